@@ -48,12 +48,13 @@ export const BLENDS: Readonly<Record<string, Blend>> = {
 };
 
 /** Sequences change places only within blocks of this size, so that the best ones still come early. */
-const BLOCK = 2;
+const BLOCK = 3;
 
-/** Varies the order of a blend's sequences. */
+/** Varies the order of a blend's sequences. The first stays, because a slow system may have time for no other. */
 export function varied(sequences: readonly string[], random: Random): readonly string[] {
-  const starts = [...sequences.keys()].filter((i) => i % BLOCK === 0);
-  return starts.flatMap((start) => random.shuffle(sequences.slice(start, start + BLOCK)));
+  const starts = [...sequences.keys()].filter((i) => i % BLOCK === 1);
+  const others = starts.flatMap((start) => random.shuffle(sequences.slice(start, start + BLOCK)));
+  return [...sequences.slice(0, 1), ...others];
 }
 
 /** The sequences that `mixed` plays first. A slow system has time for only a few rounds. */

@@ -47,7 +47,7 @@ describe('a default run', () => {
     const rounds = SEEDS.flatMap((seed) => planOf({}, seed).rounds?.slice(0, 24) ?? []);
     const strikes = rounds.filter(({ sequence }) => sequence === 'strike').flatMap(({ steps }) => steps);
     const offsets = rounds.flatMap(({ steps }) => steps.flatMap((step) => step.with?.['offsetsMs'] ?? []));
-    expect(new Set(SEEDS.map((seed) => sequencesOf({}, seed).slice(1, 4).join())).size).toBeGreaterThan(2);
+    expect(new Set(SEEDS.map((seed) => sequencesOf({}, seed).slice(1, 8).join())).size).toBeGreaterThan(2);
     expect(new Set(strikes.map(({ fault }) => fault)).size).toBeGreaterThan(5);
     expect(new Set(offsets.map((offset) => Math.sign(Number(offset))))).toEqual(new Set([-1, 1]));
   });

@@ -33,7 +33,7 @@ export interface WindowSetting {
 
 /** The sequences that a run plays beside its usual ones. */
 interface Windows {
-  /** They come right after the probe. */
+  /** They come right after the probe. A known system gets one usual round first, which finds most of its bugs. */
   readonly early: readonly string[];
   /** They alternate with the usual rounds. */
   readonly once: readonly string[];
@@ -59,12 +59,13 @@ export function withWindows(rounds: readonly Round[], setting: WindowSetting, pa
   const { early, once, again } = windowsOf(setting, random);
   const roundOf = (name: string): Round => drawWindow(name, setting, random);
   const probed = rounds.findIndex(({ sequence }) => sequence === PROBE) + 1;
+  const earlyAt = probed + (setting.isKnown ? 1 : 0);
   const opened = Math.max(probed, rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1) + USUAL_FIRST;
   const later = laterWindows(once, again, random);
   return [
-    ...rounds.slice(0, probed),
+    ...rounds.slice(0, earlyAt),
     ...early.map(roundOf),
-    ...rounds.slice(probed, opened),
+    ...rounds.slice(earlyAt, opened),
     ...rounds.slice(opened).flatMap((round) => [...later.next().value.map(roundOf), round]),
   ];
 }
@@ -79,11 +80,8 @@ function windowsOf({ faults, isKnown, nodes, timeMs = Infinity }: WindowSetting,
   const isPossible = (name: string): boolean => WINDOWS[name]?.steps(dice).every(({ fault }) => fault !== '') === true;
   const usable = (...names: readonly string[]): readonly string[] => names.filter(fits).filter(isPossible);
   return {
-    early: isKnown ? [] : usable(...GENTLE),
-    once: [
-      ...random.shuffle(usable(STRIKE, ...LONG, ...(isKnown ? GENTLE : []))),
-      ...random.shuffle(usable(...LONGEST)),
-    ],
+    early: usable(...GENTLE),
+    once: [...random.shuffle(usable(STRIKE, ...LONG)), ...random.shuffle(usable(...LONGEST))],
     again: usable(STRIKE, STRIKE, STRIKE, ...GENTLE),
   };
 }
