@@ -72,7 +72,8 @@ describe('the report of a run with rounds', () => {
   it('has words for every built-in fault', () => {
     for (const [nemesis, { kinds }] of Object.entries(nemeses))
       for (const kind of Object.keys(kinds)) {
-        const fault: Partial<RecordedFault> = { nemesis, kind, targets: ['n1'], harm: harmByName(nemesis) };
+        const targets = nemesis === 'abandon' ? [] : ['n1'];
+        const fault: Partial<RecordedFault> = { nemesis, kind, targets, harm: harmByName(nemesis) };
         expect(faultPhrase(fault as RecordedFault, { leader: 'n1', nodes: 5 }, '')).toMatch(/^[A-Z][^/@]+$/);
       }
   });
