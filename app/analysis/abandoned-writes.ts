@@ -35,7 +35,8 @@ export function abandonmentOf(finding: Anomaly, history: AnalyzedHistory): Aband
   const ofKey = history.byKey.get(finding.key ?? first.invoke.key) ?? [];
   const missing = missingIn(finding, proof, ofKey);
   // A single wrong answer does not say when all was still well.
-  const bounds = missing ? [missing.good, missing.bad] : [proof.length > 1 ? first : (ofKey[0] ?? first), ...proof];
+  const earliest = proof.length > 1 ? first : (ofKey[0] ?? first);
+  const bounds = missing ? [missing.good, missing.bad] : [earliest, ...proof];
   const writes = missing?.abandoned ?? relatedWrites(finding, proof, bounds, ofKey);
   const suspect = writes.at(-1);
   if (suspect === undefined) return undefined;

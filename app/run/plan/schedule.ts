@@ -126,8 +126,9 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
 
   const askedRace = asked.find((name) => name === 'races' || name in RACES);
   const { addsRaces, racesNote } = planRaces(plan, table, { isAll: meansAll(options.nemesis), schedule: askedRace });
-  const added = [...(addsRaces ? [RACE] : []), ...(meansAll(options.nemesis) ? windowNemeses(table) : [])];
-  const repertoire = new Repertoire(plan, added, table, random);
+  const forRaces = addsRaces ? [RACE] : [];
+  const forWindows = meansAll(options.nemesis) ? windowNemeses(table) : [];
+  const repertoire = new Repertoire(plan, [...forRaces, ...forWindows], table, random);
   const blends = PORTFOLIO.filter((name) => name !== INDEPENDENT && repertoire.allows(name));
   if (isDefault && blends.length === 0) return undefined;
 
@@ -203,7 +204,9 @@ function chooseLength(plan: StoredPlan, options: Options, choice: Choice, system
   const commitsMs = openings.includes('slow-commits') ? SLOW_COMMITS_MS : 0;
   // With a failover, the load waits for the end of the tour anyway.
   const waitsForTour = tour === undefined || timingOf(plan, options, system).failover;
-  const extraMs = commitsMs + (waitsForTour ? 0 : tourMs(tour.tiers)) + (windows ? windowsMs(windows, random) : 0);
+  const forTourMs = waitsForTour ? 0 : tourMs(tour.tiers);
+  const forWindowsMs = windows === undefined ? 0 : windowsMs(windows, random);
+  const extraMs = commitsMs + forTourMs + forWindowsMs;
   const usualMs = Math.min(USUAL_LOAD_MS + extraMs, isBundled(plan) ? MAX_BUNDLED_LOAD_MS : Infinity);
   return { timeMs: Math.max(usualMs, slowMs, plan.timeMs), leastTimeMs: Math.min(usualMs, LEAST_LOAD_MS + extraMs) };
 }
