@@ -1,6 +1,6 @@
 import type { AgentHit, AgentHits } from '../helpers/agent-requests.js';
 
-/** If nobody takes the hits, later ones are only counted. */
+/** The log keeps at most this many hits until `take` is called. Further ones are only counted. */
 const MOST_KEPT = 10_000;
 
 /** The number of a peer's messages that were cut and held. */

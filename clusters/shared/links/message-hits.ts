@@ -1,6 +1,6 @@
 import { NS_PER_MS, type MessageFault, type MessageHit } from '../../../src/index.js';
 
-/** A link forgets its oldest hits if nobody takes them. */
+/** A link keeps at most this many hits until `takeHits` is called, and drops the oldest. */
 const MAX_KEPT = 1000;
 
 /** Two numbers that are uniform in [0, 1). They decide whether a message is hit, and how long it is held. */
