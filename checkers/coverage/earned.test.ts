@@ -167,6 +167,12 @@ describe('a fault that could not have exposed a bug', () => {
     expect((await judge([fault('pause', 'n1', 2, 3), abandon])).valid).toBe('unknown');
   });
 
+  it('is not made up for by a cut request', async () => {
+    const request = fault('request', 'n1', 20, 22, { hits: [{ timeNs: 21e9, from: 'n1', to: 'n2' }] });
+    expect((await judge([request])).valid).toBe(true);
+    expect((await judge([fault('pause', 'n1', 2, 3), request])).valid).toBe('unknown');
+  });
+
   it('is a pause that is shorter than any timeout', async () => {
     const { valid, uncounted, briefs } = await judge([fault('pause', 'n1', 2, 3), kill]);
     expect([valid, uncounted]).toEqual([true, ['it ended after 1 s, before any known timeout']]);

@@ -56,9 +56,10 @@ export function earned(
 
   const gaps = gap === undefined ? [] : [gap];
   const [example] = notes;
-  // Abandoned writes hit no node and nearly always take effect, so they cannot stand in for the other faults.
   const atNodes = faults.filter((fault) => !abandonsWrites(fault));
-  const nothingCounts = example !== undefined && uncounted.size === atNodes.length;
+  // Faults for single calls and messages nearly always take effect, so they cannot stand in for the others.
+  const lasting = atNodes.filter(({ hits }) => hits === undefined);
+  const nothingCounts = example !== undefined && uncounted.size === lasting.length;
   if (nothingCounts) gaps.push(noFaultCounts(example));
   const counted = faults.filter((fault) => !uncounted.has(fault));
   if (context.hasFixedLoad !== true) {

@@ -33,6 +33,7 @@ export function isAimed(nemesis: string, { kinds }: CheckContext): boolean {
 
 function struckBy(fault: RecordedFault): readonly string[] {
   const { targets, down, grudge } = fault;
+  if (fault.hits !== undefined) return fault.hits.flatMap(({ from, to }) => [from, to]);
   if (grudge === undefined || !isBetweenNamed(fault)) return down ?? targets;
   return Object.entries(grudge).flatMap(([node, unheard]) => (unheard.length === 0 ? [] : [node, ...unheard]));
 }
