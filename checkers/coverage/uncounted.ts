@@ -7,7 +7,7 @@ import {
   type RecordedFault,
   type Timing,
 } from '../../src/index.js';
-import { isAbandoned } from '../../src/internal.js';
+import { isAbandoned, isLongReader } from '../../src/internal.js';
 import { isDivided, replicasOf } from '../shared/layout.js';
 import { electoratesOf } from './cut-off.js';
 import { lasted, type Course } from './failover-evidence.js';
@@ -26,7 +26,8 @@ interface Timeouts {
 
 /** Returns the faults that took effect but could not have exposed a bug in this system, each with the reason. */
 export function uncountedFaults(history: History, course: Course, timing: Timing): ReadonlyMap<RecordedFault, string> {
-  const calls = history.clientOperations();
+  // A long reader outlasts a fault without being held up by it.
+  const calls = history.clientOperations().filter(({ invoke }) => !isLongReader(invoke));
   const firstWrite = calls.find(({ invoke, completion }) => changesData(invoke) && completion?.type === 'ok');
   const firstWriteNs = firstWrite?.completion?.time ?? Infinity;
   const timeouts = timeoutsOf(calls, course, timing);
