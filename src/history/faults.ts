@@ -201,11 +201,14 @@ function recordedFault(
   if (note === undefined) return undefined;
   const race = raceIn(stop?.completion?.value);
   const hits = hitsIn(stop?.completion?.value);
+  const harm = harmByName(nemesis, traits);
+  // A nemesis that mostly delays messages may also have a kind that ends in a cut.
+  const isCut = harm.part === 'links' && note.grudge !== undefined;
   return Object.assign(note, {
     ...(hits && { hits }),
     ...(race === undefined ? {} : { race }),
     nemesis,
-    harm: harmByName(nemesis, traits),
+    harm: isCut ? { ...harm, state: 'partly cut' as const } : harm,
     startIndex: start.invoke.index,
     endIndex: stop?.completion?.index,
     from: start.completion?.time ?? Infinity,
