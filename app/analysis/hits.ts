@@ -65,10 +65,13 @@ export function hitCalls(
   const [first] = proof;
   if (first === undefined || hits.length === 0) return [];
   const end = proof.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.index), 0);
-  const ofKey = byKey.get(finding.key ?? first.invoke.key) ?? [];
-  const writes = ofKey.filter(({ invoke }) => invoke.index < end && changesData(invoke)).slice(-MAX_WRITES);
+  const key = finding.key ?? first.invoke.key;
+  const ofKey = byKey.get(key) ?? [];
+  const latest = ofKey.filter(({ invoke }) => invoke.index < end && changesData(invoke)).slice(-MAX_WRITES);
   const inProof = new Set(proof);
   const shown = shownBy(proof);
+  // Transactions have no key, so most of them have nothing to do with the finding.
+  const writes = key === undefined ? latest.filter((write) => shown.includes(write)) : latest;
   const calls = [...new Set([...proof, ...writes])].flatMap((operation): HitCall[] => {
     const [nearest, ...others] = hitsDuring(operation, hits);
     if (nearest === undefined) return [];
