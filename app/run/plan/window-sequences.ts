@@ -10,6 +10,12 @@ const LONG_MS = 5000;
 /** Longer than most leases, which last 10 to 20 s. */
 export const LONGEST_MS = 22_000;
 
+/** The bounds of holds. The end of a round releases every message, so longer holds would only be fewer. */
+const HOLDS_MS = [
+  [50, 500],
+  [200, 2500],
+];
+
 const JAMS = ['jam/outgoing', 'jam/incoming', 'jam/to-peers'];
 const SIDE = 'jam/side';
 const AFTER_FAILOVER: When = { after: 'replaced', plus: 0.3 };
@@ -51,7 +57,9 @@ export const SHORT_WINDOWS: Readonly<Record<string, Sequence>> = {
   },
   'held-requests': {
     description: 'Delays single requests and replies between nodes, so that later ones overtake them.',
-    steps: ({ fault }) => [{ fault: fault('request/hold'), at: 'any', to: { ms: 2500 } }],
+    steps: ({ fault, pick }) => [
+      { fault: fault('request/hold'), at: 'any', to: { ms: 2500 }, with: { holdMs: pick(...HOLDS_MS) } },
+    ],
   },
   strike: {
     description: 'Stops operations between two steps at one node, and then kills, pauses or cuts off that node.',
