@@ -4,7 +4,7 @@ import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { defined } from '../../../shared/defined.js';
-import { isRace, PROBE, type Round, type Step } from '../../../store/rounds.js';
+import { GENTLE, isRace, PROBE, type Round, type Step } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
@@ -129,6 +129,7 @@ export class Conductor {
     await this.#talks.update();
     if (this.#skips(turn)) return true;
     if (isRace(round) && length.isTooLateForRace) return false;
+    if (GENTLE.includes(round.sequence)) await this.#written();
     const startNs = this.recording.run.clock.now();
     const isProbe = this.#number === 0 && round.sequence === PROBE && !this.#isProbing;
     if (isProbe && this.recording.run.system.failover !== false) await this.#probe(round);
@@ -266,6 +267,13 @@ export class Conductor {
     const { timer, progress } = this.#context;
     const nowNs = this.recording.run.clock.now();
     await timer.until(() => progress.servedSince(nowNs).length > 0, this.#patienceMs);
+  }
+
+  /** Waits for the next successful write. A standby answers reads while its primary is still recovering. */
+  async #written(): Promise<void> {
+    const { timer, progress } = this.#context;
+    const before = progress.writes;
+    if (before > 0) await timer.until(() => progress.writes > before, this.#patienceMs);
   }
 
   get #patienceMs(): number {
