@@ -6,7 +6,7 @@ import { changesData, writtenValue } from './changes.js';
 import type { RecordedFault } from './faults.js';
 import { answeredBy, type Op, type Operation } from './op.js';
 
-/** A server may go on with a request for this long after its client has left. */
+/** A server may go on with a request for this long after its client has left, or react this late to a fault. */
 const AFTERMATH_NS = NS_PER_S;
 
 /** The two operations between which a write went missing. */
@@ -31,12 +31,12 @@ export function abandonedWithin(operations: readonly Operation[], from: number, 
   return operations.filter((one) => isAbandoned(one.completion) && one.invoke.time <= to && endOf(one).time >= from);
 }
 
-/** Whether no fault but `abandon` was starting, in force or being healed from the first operation to the last. */
+/** Whether no fault but `abandon` was starting, in force or only just healed from the first operation to the last. */
 export function hadNoOtherFault(operations: readonly Operation[], faults: readonly RecordedFault[]): boolean {
-  const first = Math.min(...operations.map(({ invoke }) => invoke.index));
+  const firstNs = Math.min(...operations.map(({ invoke }) => invoke.time));
   const last = Math.max(...operations.map((operation) => endOf(operation).index));
   const others = faults.filter(({ nemesis }) => nemesis !== ABANDON);
-  return others.every(({ startIndex, endIndex = Infinity }) => startIndex > last || endIndex < first);
+  return others.every(({ startIndex, to }) => startIndex > last || to + AFTERMATH_NS < firstNs);
 }
 
 function narrowed(write: Operation, wrong: Operation, ofKey: readonly Operation[]): Omit<Disappearance, 'abandoned'> {
@@ -48,11 +48,14 @@ function narrowed(write: Operation, wrong: Operation, ofKey: readonly Operation[
     (one) => one.completion?.type === 'ok' && !changesData(one.invoke) && precedes(write, one),
   );
   const badReads = reads.filter((read) => !isGood(read) && isLikeWrong(read));
-  // If only one node is wrong, it may have been behind all along, whatever the others have shown.
-  const node = answeredBy(wrong);
-  const isOneNode = badReads.every((read) => answeredBy(read) === node);
-  const witnesses = isOneNode ? reads.filter((read) => answeredBy(read) === node) : reads;
-  const good = witnesses.findLast((read) => precedes(read, wrong) && isGood(read)) ?? write;
+  const lastGood = (witnesses: readonly Operation[]): Operation =>
+    witnesses.findLast((read) => precedes(read, wrong) && isGood(read)) ?? write;
+  const isOfNode = (read: Operation): boolean => answeredBy(read) === answeredBy(wrong);
+  const goodAnywhere = lastGood(reads);
+  const wasWrongBefore = badReads.some((read) => isOfNode(read) && !precedes(goodAnywhere, read));
+  // Such a node may have been behind all along, whatever the others have shown.
+  const mayLag = wasWrongBefore || badReads.every(isOfNode);
+  const good = mayLag ? lastGood(reads.filter(isOfNode)) : goodAnywhere;
   const bad = badReads.find((read) => precedes(good, read) && endOf(read).index <= endOf(wrong).index);
   return { good, bad: bad ?? wrong };
 }
