@@ -195,10 +195,11 @@ class RotatingKeysGenerator implements Generator {
   }
 
   /** Returns a doubtful or a recent key, if it is the turn of one. */
-  #keyToLookAt({ nextKey, serial, doubts }: State, drawn: number): Key | undefined {
+  #keyToLookAt({ window, nextKey, serial, doubts }: State, drawn: number): Key | undefined {
     if (doubts.length > 0 && serial % REVISITS.every === 1) return doubts[Math.floor(drawn * doubts.length)]?.key;
     if (this.plan.rereads !== true || serial % REREADS.every !== 0) return undefined;
-    const age = Math.floor(drawn * Math.min(REREADS.keys, nextKey));
+    const addedKeys = window.length - this.plan.width;
+    const age = Math.floor(drawn * Math.min(REREADS.keys + addedKeys, nextKey));
     return freshKey(nextKey - 1 - age).key;
   }
 
