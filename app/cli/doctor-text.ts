@@ -6,8 +6,8 @@ import type { System } from '../../src/plugin/system.js';
 import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import { FaultTable } from '../run/plan/fault-table.js';
-import { ordinaryNemeses } from '../run/plan/nemeses.js';
-import { whyNotSteered } from '../run/plan/obstacles.js';
+import { countedNemeses } from '../run/plan/nemeses.js';
+import { needOf, obstacleToMessages, whyNotSteered, type Obstacle } from '../run/plan/obstacles.js';
 import { hasLayer } from '../run/plan/power.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
@@ -71,7 +71,7 @@ function clusterLines(report: HostReport, system: System, width: number, verbose
 
 function statusOf(report: HostReport, system: System): string {
   if (!isReady(report)) return 'not ready';
-  const all = ordinaryNemeses();
+  const all = countedNemeses();
   const table = hostTable(report, system);
   const available = all.filter(({ name }) => table.obstacles(name).length === 0);
   return `${available.length} of ${all.length} kinds of fault available for ${system.name}`;
@@ -119,12 +119,17 @@ export function missingLines(report: HostReport, width: number): readonly string
 }
 
 /** Groups the missing capabilities by reason. */
-function missingCapabilities({ capabilities }: HostReport): readonly Problem[] {
-  const missing = [...capabilities].flatMap(([name, support]) => (support.ok ? [] : { name, ...support }));
+function missingCapabilities(report: HostReport): readonly Problem[] {
+  const { capabilities } = report;
+  const missing: Obstacle[] = [...capabilities].flatMap(([capability, support]) =>
+    support.ok ? [] : { capability, ...support },
+  );
+  const forMessages = capabilities.get('link-delay')?.ok === true ? obstacleToMessages(report) : undefined;
+  if (forMessages !== undefined) missing.push(forMessages);
   const groups = groupBy(missing, ({ why, remedy }) => JSON.stringify([why, remedy]));
   return [...groups.values()].map((alike) => {
     const [{ why, remedy }] = alike;
-    return { text: `cannot ${alike.map(({ name }) => CAPABILITY_TEXTS[name]).join(', ')}: ${why}`, remedy };
+    return { text: `cannot ${alike.map(needOf).join(', ')}: ${why}`, remedy };
   });
 }
 
@@ -150,7 +155,7 @@ function allChecks(report: HostReport, system: System): readonly Row[] {
 
 function faultRow(nemesis: Nemesis, report: HostReport, table: FaultTable): Row {
   const name = `fault ${nemesis.name}`;
-  const lacking = table.obstacles(nemesis.name).map(({ capability }) => CAPABILITY_TEXTS[capability]);
+  const lacking = table.obstacles(nemesis.name).map(needOf);
   if (lacking.length > 0) return row('no', name, `cannot ${lacking.join(', ')}`);
   const obstacle = table.rule(nemesis.name, 'steering');
   if (obstacle !== undefined) return row('no', name, obstacle.why, obstacle.remedy);

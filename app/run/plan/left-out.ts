@@ -8,7 +8,7 @@ import { configure } from './configure.js';
 import type { Cause, Rule } from './fault-rules.js';
 import { FaultTable } from './fault-table.js';
 import { meansAll, withSpace } from './names.js';
-import { ordinaryNemeses, settledNodes } from './nemeses.js';
+import { countedNemeses, settledNodes } from './nemeses.js';
 import { isDeployment } from './obstacles.js';
 import { targetOf } from './target.js';
 import { workloadsOf } from './workloads.js';
@@ -41,7 +41,7 @@ function firstTable(options: TargetOptions, host: HostReport): FaultTable {
  * nothing is missing.
  */
 export function leftOutText(table: FaultTable, host: HostReport, verbose: boolean): string | undefined {
-  const names = ordinaryNemeses().map(({ name }) => name);
+  const names = countedNemeses().map(({ name }) => name);
   const leftOut = names.flatMap((name) => leftOutOf(name, table));
   if (leftOut.length === 0) return undefined;
   const available = names.filter((name) => table.row(name).use === 'default').length;

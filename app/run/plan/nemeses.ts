@@ -11,13 +11,12 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInNemesis, nemeses } from '../../registry/built-ins.js';
-import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { guess, lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
 import { GROUPS_HINT, kindIn } from './named-nodes.js';
 import { chooseNames, nemesisOfFault } from './names.js';
-import { isDeployment, type Obstacle, type Reason } from './obstacles.js';
+import { isDeployment, needOf, type Obstacle, type Reason } from './obstacles.js';
 import type { NodeSources } from './roster.js';
 import { parseScoped, SCOPE_HINT, scopedFault } from './scoped-faults.js';
 
@@ -59,7 +58,12 @@ export function nemesisNames(): readonly string[] {
 
 /** The nemeses from which `--nemesis all` selects. The others join a run through its rounds. */
 export function ordinaryNemeses(): readonly Nemesis[] {
-  return Object.values(nemeses).filter((nemesis) => nemesis.steers !== true && !isForWindows(nemesis));
+  return countedNemeses().filter((nemesis) => !isForWindows(nemesis));
+}
+
+/** The nemeses that count as kinds of fault. Steering only combines cuts, and is reported by itself. */
+export function countedNemeses(): readonly Nemesis[] {
+  return Object.values(nemeses).filter(({ steers }) => steers !== true);
 }
 
 /** The names of the nemeses that the rounds of a default run add for faults inside operations. */
@@ -197,8 +201,8 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
   return { why: obstacleText(obstacle), remedy: [obstacle.remedy ?? [], doctorHint(table.host)].flat().join(' ') };
 }
 
-function obstacleText({ capability, need, why }: Obstacle): string {
-  return `it needs to ${need ?? CAPABILITY_TEXTS[capability]}, but ${why}`;
+function obstacleText(obstacle: Obstacle): string {
+  return `it needs to ${needOf(obstacle)}, but ${obstacle.why}`;
 }
 
 function doctorHint(host: HostReport | undefined): string {

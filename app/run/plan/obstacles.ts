@@ -3,6 +3,7 @@ import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { System } from '../../../src/plugin/system.js';
 import { clusters } from '../../registry/built-ins.js';
+import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -20,6 +21,11 @@ export interface Obstacle extends Reason {
   readonly capability: Capability;
   /** What the fault needs to do, if that is more than the capability says. */
   readonly need?: string;
+}
+
+/** What a fault needs to do and cannot, such as "pause nodes". */
+export function needOf({ capability, need }: Obstacle): string {
+  return need ?? CAPABILITY_TEXTS[capability];
 }
 
 /** The capabilities of the faults that end a node's program. */
