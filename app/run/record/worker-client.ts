@@ -65,9 +65,11 @@ export class ClientWorker implements Worker {
   }
 
   tick(nowNs: number): void {
-    const { callTimeoutMs, openTimeoutMs } = this.#options;
-    if (this.#call?.deadline.abandoned(nowNs) === true)
-      this.#settle(this.#call, { type: 'info', error: { code: 'timeout', message: timeoutMessage(callTimeoutMs) } });
+    const { openTimeoutMs } = this.#options;
+    if (this.#call?.deadline.abandoned(nowNs) === true) {
+      const message = timeoutMessage(this.#timeoutMsOf(this.#call.op));
+      this.#settle(this.#call, { type: 'info', error: { code: 'timeout', message } });
+    }
     if (this.#opening?.deadline.abandoned(nowNs) === true)
       void this.#openFailed(this.#opening, `no client within ${openTimeoutMs} ms`);
   }
@@ -124,8 +126,12 @@ export class ClientWorker implements Worker {
     this.#host.released(op, false);
   }
 
+  #timeoutMsOf({ pauseMs = 0 }: AssignedDraft): number {
+    return this.#options.callTimeoutMs + pauseMs;
+  }
+
   #invoke(client: Client, op: AssignedDraft, process: ProcessId): void {
-    const call = this.#task(op, process, this.#options.callTimeoutMs + (op.pauseMs ?? 0));
+    const call = this.#task(op, process, this.#timeoutMsOf(op));
     const { signal } = call.deadline;
     this.#host.invoked(op, process);
     // The host stops all workers if recording fails.
