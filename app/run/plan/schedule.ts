@@ -47,8 +47,6 @@ const LEAST_LOAD_MS = 30_000;
 /** Without --time, the rounds of a slow system may take this many times its `detectionMs`, up to the limit. */
 const DETECTIONS = 25;
 const MAX_SLOW_LOAD_MS = 300_000;
-/** Without --time, a bundled system with quick elections gets at most this load, apart from its steered rounds. */
-const MAX_BUNDLED_LOAD_MS = 60_000;
 /** `seesaw` takes ten seconds even if elections are quick, so a blend needs a load of this length for it. */
 const SEESAW_LOAD_MS = 40_000;
 
@@ -207,7 +205,8 @@ function chooseLength(plan: StoredPlan, options: Options, choice: Choice, system
   const forTourMs = waitsForTour ? 0 : tourMs(tour.tiers);
   const forWindowsMs = windows === undefined ? 0 : windowsMs(windows, random);
   const extraMs = commitsMs + forTourMs + forWindowsMs;
-  const usualMs = Math.min(USUAL_LOAD_MS + extraMs, isBundled(plan) ? MAX_BUNDLED_LOAD_MS : Infinity);
+  // The windows of a known system fit into the usual load.
+  const usualMs = USUAL_LOAD_MS + extraMs - (windows?.isKnown === true ? forWindowsMs : 0);
   return { timeMs: Math.max(usualMs, slowMs, plan.timeMs), leastTimeMs: Math.min(usualMs, LEAST_LOAD_MS + extraMs) };
 }
 
