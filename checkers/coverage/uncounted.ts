@@ -1,13 +1,14 @@
 import {
   changesData,
   isAnswered,
+  isLongReader,
   NS_PER_MS,
   type History,
   type Operation,
   type RecordedFault,
   type Timing,
 } from '../../src/index.js';
-import { isAbandoned, isLongReader } from '../../src/internal.js';
+import { isAbandoned } from '../../src/internal.js';
 import { isDivided, replicasOf } from '../shared/layout.js';
 import { electoratesOf } from './cut-off.js';
 import { lasted, type Course } from './failover-evidence.js';
