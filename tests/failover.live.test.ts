@@ -52,8 +52,7 @@ describe('a store that names no leader and reacts after 12 s', () => {
     ['routed', /^valid: every node was cut off for 30 s; \d apparent failovers?$/],
     ['stubborn', /^valid: every node was cut off for 30 s; \d apparent failovers?$/],
     ['fixed', /^valid: every node was cut off for 30 s; no failover was seen$/],
-    // From outside, a pause in its writes during a cut looks like a failover.
-    ['leaderless', /^valid: every node was cut off for 30 s; (no failover was seen|\d apparent failovers?)$/],
+    ['leaderless', /^valid: every node was cut off for 30 s; no failover was seen$/],
   ])('is valid if it is %s and correct, with the evidence', async (kind, evidence) => {
     expect(evidenceOf(await play({ kind }))).toMatch(evidence);
   });

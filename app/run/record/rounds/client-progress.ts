@@ -19,10 +19,13 @@ export class ClientProgress {
   /** The errors that writes also get without faults, such as a deadlock. */
   readonly #usualErrors = new Set<string | undefined>();
   #hasFaults = false;
-  readonly #outages = new Set<Outage>();
+  /** When a fault was last healed. A write from before then may still suffer from that fault. */
+  #healedNs = -Infinity;
+  /** Each outage follows the writes that began after the time that it is listed with. */
+  readonly #outages = new Map<Outage, number>();
 
   observe(op: Op): void {
-    if (!isClientOp(op)) return void (this.#hasFaults ||= op.f === 'start');
+    if (!isClientOp(op)) return this.#observeFault(op);
     if (isLongReader(op)) return;
     if (op.type === 'invoke' && changesData(op)) this.begunWrites++;
     if (op.type === 'invoke') return void this.#open.set(op.process, op);
@@ -30,7 +33,7 @@ export class ClientProgress {
     if (isAbandoned(op)) return void this.#open.delete(op.process);
     const invoke = this.#open.get(op.process) ?? op;
     const { node = '', time } = invoke;
-    if (changesData(invoke)) this.#observeWrite(node, op);
+    if (changesData(invoke)) this.#observeWrite(invoke, op);
     this.#open.delete(op.process);
     this.#completed++;
     if (op.type !== 'ok') return;
@@ -41,20 +44,31 @@ export class ClientProgress {
     this.#wroteNs.set(node, time);
   }
 
-  #observeWrite(node: string, { type, f, time, error }: Op): void {
+  #observeFault({ f, time }: Op): void {
+    if (f === 'start') this.#hasFaults = true;
+    if (f === 'stop') this.#healedNs = time;
+  }
+
+  #observeWrite({ node = '', time: beganNs }: Op, { type, f, time, error }: Op): void {
     // A deadlock is an answer, even if it leaves the outcome unknown.
     const isAnswered = type === 'fail' || (type === 'info' && error?.code.includes('deadlock') === true);
     if (isAnswered && !this.#hasFaults && this.writes > 0) this.#usualErrors.add(error?.code);
     if (isAnswered && (isRefusal(f, error) || this.#usualErrors.has(error?.code))) return;
-    for (const outage of this.#outages) outage.observe({ node, endNs: time, ok: type === 'ok' });
+    const ok = type === 'ok';
+    for (const [outage, sinceNs] of this.#outages) {
+      if (ok || beganNs >= sinceNs) outage.observe({ node, endNs: time, ok });
+    }
   }
 
   /** Follows the writes during a fault, until the result is disposed. */
   follow(fault: ConstructorParameters<typeof Outage>[0]): Outage & Disposable {
-    const waitingSince = (matches: (node: string) => boolean): number =>
-      Math.min(...[...this.#open.values()].flatMap((op) => (changesData(op) && matches(op.node ?? '') ? op.time : [])));
+    const sinceNs = this.#healedNs;
+    const waitingSince = (matches: (node: string) => boolean): number => {
+      const writes = [...this.#open.values()].filter((op) => changesData(op) && op.time >= sinceNs);
+      return Math.min(...writes.filter(({ node = '' }) => matches(node)).map(({ time }) => time));
+    };
     const outage = new Outage(fault, waitingSince);
-    this.#outages.add(outage);
+    this.#outages.set(outage, sinceNs);
     return Object.assign(outage, { [Symbol.dispose]: () => void this.#outages.delete(outage) });
   }
 
