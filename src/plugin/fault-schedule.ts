@@ -1,5 +1,6 @@
 import { pending } from '../generator/ask.js';
 import type { Generator, GeneratorContext, Next, OpDraft } from '../generator/types.js';
+import { ABANDON } from '../history/abandoned.js';
 import { harmByName } from '../history/harm.js';
 import type { Op } from '../history/op.js';
 import type { Random } from '../random/random.js';
@@ -87,10 +88,13 @@ function stretched(pace: Pace, faultMs: number, timeMs: number, crowd: number): 
 
 /** Up to this many nemeses that harm the same part of a cluster keep their usual pace. */
 const MAX_AT_FULL_PACE = 1.2;
+/** Each abandoned write has an unknown outcome, which could excuse what the other faults have lost. */
+const ABANDON_CROWD = 8;
 
 /** Returns the factor by which a nemesis widens its gaps because other nemeses harm the same part. */
 function crowdOf({ nemeses, nemesisTraits }: Timing, nemesis: string): number {
   const { part } = harmByName(nemesis, nemesisTraits);
+  if (nemesis === ABANDON && nemeses.length > 1) return ABANDON_CROWD;
   if (part === undefined) return 1;
   return Math.max(1, nemeses.filter((name) => harmByName(name, nemesisTraits).part === part).length / MAX_AT_FULL_PACE);
 }

@@ -1,4 +1,4 @@
-import { abandonsWrites } from '../../../src/history/abandoned.js';
+import { ABANDON, abandonsWrites } from '../../../src/history/abandoned.js';
 import { changesData } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import {
@@ -53,6 +53,8 @@ const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/
  */
 export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): readonly string[] {
   const { rounds, nemeses, namesNemeses, script } = plan;
+  // A single node gets abandoned writes unasked, and its client may be impossible to interrupt.
+  if (plan.nodes === 1 && nemeses.length > 1) return nemeses.filter((name) => name === ABANDON);
   if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];

@@ -1,6 +1,7 @@
 /** Reads `--nemesis`, and checks it against the fault table. */
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
+import { ABANDON } from '../../../src/history/abandoned.js';
 import { ADMIN } from '../../../src/history/admin.js';
 import { traitsOf } from '../../../src/history/harm.js';
 import { splitKind } from '../../../src/history/node-groups.js';
@@ -81,9 +82,10 @@ function isForWindows({ name, insideOperations }: Nemesis): boolean {
 
 /** The names of the nemeses that `--nemesis all` selects. */
 export function defaultNemeses(table: FaultTable): readonly string[] {
-  return ordinaryNemeses()
-    .map(({ name }) => name)
-    .filter((name) => table.row(name).use === 'default');
+  const names = ordinaryNemeses().map(({ name }) => name);
+  // A single node has no rounds, which would add it. A simulated run must keep the history of its seed.
+  if (table.run.nodes === 1 && table.run.cluster !== 'sim') names.push(ABANDON);
+  return [...new Set(names)].filter((name) => table.row(name).use === 'default');
 }
 
 /** What a plan stores about these nemeses, so that it can be judged without them. */

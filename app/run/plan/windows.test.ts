@@ -70,6 +70,12 @@ it('leaves out the faults that --nemesis does not name, or that the system wants
   expect(planOf(options).nemeses).not.toContain('abandon');
 });
 
+it('abandons writes at a single node, which has no rounds', () => {
+  const { rounds, nemeses } = planOf({ ...byDefault(adapter()), nodes: 1 });
+  expect(rounds).toBeUndefined();
+  expect(nemeses).toContain('abandon');
+});
+
 it('plays windows in some simulated runs', () => {
   const seeds = SEEDS.flatMap((seed) => [seed, seed + 20, seed + 40]);
   const plans = seeds.map((seed) => planRun({ cluster: 'sim' }, seed, 0));

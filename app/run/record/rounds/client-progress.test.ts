@@ -28,3 +28,19 @@ it.each([
   for (let i = 0; i < 10; i++) write('info');
   expect(outage.reaction(2).writes).toBe(writes);
 });
+
+it.each([
+  ['before', 1, 'continued'],
+  ['after', 3, 'resumed'],
+])('judges writes around a timeout of one that began %s the last healing', (_, beganS, writes) => {
+  const progress = new ClientProgress();
+  const event = (s: number, process: Op['process'], type: Op['type'], f = 'write'): void =>
+    progress.observe({ f, value: 1, index: 0, time: s * 1e9, process, node: 'n1', type });
+  event(beganS, 0, 'invoke');
+  event(2, 'nemesis/partition', 'info', 'stop');
+  using outage = progress.follow({ timeNs: 3e9, targets: ['n2'] });
+  event(3.5, 0, 'info');
+  event(4, 1, 'invoke');
+  event(4.01, 1, 'ok');
+  expect(outage.reaction(4.02e9).writes).toBe(writes);
+});
