@@ -7,7 +7,7 @@ import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import { FaultTable } from '../run/plan/fault-table.js';
 import { countedNemeses } from '../run/plan/nemeses.js';
-import { needOf, obstacleToMessages, whyNotSteered, type Obstacle } from '../run/plan/obstacles.js';
+import { needOf, obstacleToMessages, whyNotSteered } from '../run/plan/obstacles.js';
 import { hasLayer } from '../run/plan/power.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
@@ -121,15 +121,15 @@ export function missingLines(report: HostReport, width: number): readonly string
 /** Groups the missing capabilities by reason. */
 function missingCapabilities(report: HostReport): readonly Problem[] {
   const { capabilities } = report;
-  const missing: Obstacle[] = [...capabilities].flatMap(([capability, support]) =>
-    support.ok ? [] : { capability, ...support },
+  const missing = [...capabilities].flatMap(([name, support]) =>
+    support.ok ? [] : { need: CAPABILITY_TEXTS[name], ...support },
   );
   const forMessages = capabilities.get('link-delay')?.ok === true ? obstacleToMessages(report) : undefined;
-  if (forMessages !== undefined) missing.push(forMessages);
+  if (forMessages !== undefined) missing.push({ ...forMessages, ok: false, need: needOf(forMessages) });
   const groups = groupBy(missing, ({ why, remedy }) => JSON.stringify([why, remedy]));
   return [...groups.values()].map((alike) => {
     const [{ why, remedy }] = alike;
-    return { text: `cannot ${alike.map(needOf).join(', ')}: ${why}`, remedy };
+    return { text: `cannot ${alike.map(({ need }) => need).join(', ')}: ${why}`, remedy };
   });
 }
 
