@@ -35,6 +35,12 @@ describe('a default run', () => {
     expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
   });
 
+  it('pauses one of several gateways for over 20 s before the tour of the tiers', () => {
+    const sequences = sequencesOf(byDefault(tieredAdapter(OBJECT_STORE)));
+    expect(sequences.indexOf('longest-pause')).toBe(sequences.indexOf('tour') - 1);
+    expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
+  });
+
   it('strikes every tier', () => {
     const options = byDefault(tieredAdapter(OBJECT_STORE));
     const strikes = SEEDS.flatMap(

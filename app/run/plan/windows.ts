@@ -6,7 +6,8 @@ import { diceOf, type Faults } from './dice.js';
 import { LONGEST_MS, WINDOWS } from './window-sequences.js';
 
 const LONG = ['long-pause', 'long-cut'];
-const LONGEST = ['longest-pause', 'longest-cut'];
+const LONGEST_PAUSE = 'longest-pause';
+const LONGEST = [LONGEST_PAUSE, 'longest-cut'];
 const STRIKE = 'strike';
 
 /** With a shorter --time, a run has none of these rounds, none of the long ones, or not the longest. */
@@ -48,9 +49,9 @@ export function hasRoomForWindows(timeMs = Infinity): boolean {
 
 /** The time that the windows add to a load without --time. */
 export function windowsMs(setting: WindowSetting, random: Random): number {
-  const { once } = windowsOf(setting, random.fork('windows'));
+  const { early, once } = windowsOf(setting, random.fork('windows'));
   if (once.length === 0) return 0;
-  return ONE_PASS_MS + LONGEST_MS * once.filter((name) => LONGEST.includes(name)).length;
+  return ONE_PASS_MS + LONGEST_MS * [...early, ...once].filter((name) => LONGEST.includes(name)).length;
 }
 
 /** Adds the windows to the usual rounds of a run. */
@@ -70,7 +71,8 @@ export function withWindows(rounds: readonly Round[], setting: WindowSetting, pa
   ];
 }
 
-function windowsOf({ faults, isKnown, nodes, timeMs = Infinity }: WindowSetting, random: Random): Windows {
+function windowsOf(setting: WindowSetting, random: Random): Windows {
+  const { faults, isKnown, nodes, tiers = [], timeMs = Infinity } = setting;
   const dice = diceOf(faults, random.fork('trial'));
   const fits = (name: string): boolean => {
     if (name === 'longest-cut' && nodes < LEAST_NODES_FOR_LONGEST_CUT) return false;
@@ -79,10 +81,15 @@ function windowsOf({ faults, isKnown, nodes, timeMs = Infinity }: WindowSetting,
   };
   const isPossible = (name: string): boolean => WINDOWS[name]?.steps(dice).every(({ fault }) => fault !== '') === true;
   const usable = (...names: readonly string[]): readonly string[] => names.filter(fits).filter(isPossible);
+  // Stateless servers often exclude each other with leases, and the tour of their tiers takes minutes.
+  const hasGateways = tiers.some((tier) => tier.hasClients && !tier.keepsData && tier.nodes.length > 1);
+  const forLeases = hasGateways ? [LONGEST_PAUSE] : [];
+  const longest = LONGEST.filter((name) => !forLeases.includes(name));
   return {
-    early: usable(...GENTLE),
-    once: [...random.shuffle(usable(STRIKE, ...LONG)), ...random.shuffle(usable(...LONGEST))],
-    again: usable(STRIKE, STRIKE, STRIKE, ...GENTLE),
+    early: usable(...GENTLE, ...forLeases),
+    once: [...random.shuffle(usable(STRIKE, ...LONG)), ...random.shuffle(usable(...longest))],
+    // In databases, strikes and long cuts find the most bugs per minute. The gentle rounds pay off in applications.
+    again: usable(STRIKE, STRIKE, STRIKE, 'long-cut', ...(isKnown ? [] : GENTLE)),
   };
 }
 
@@ -104,7 +111,7 @@ function* laterWindows(
 function drawWindow(sequence: string, { faults, tiers = [] }: WindowSetting, random: Random): Round {
   const dice = diceOf(faults, random);
   const steps = WINDOWS[sequence]?.steps(dice) ?? [];
-  const isAimed = !GENTLE.includes(sequence) && sequence !== 'longest-pause';
+  const isAimed = !GENTLE.includes(sequence) && sequence !== LONGEST_PAUSE;
   const tier = isAimed && tiers.length > 0 ? random.pick(tiers).name : undefined;
   return {
     sequence,
