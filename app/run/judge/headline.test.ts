@@ -130,6 +130,15 @@ describe('the cause of a stuck run', () => {
     expect(cause).toBe('n1 logged "WARN no space for entry 13".');
   });
 
+  it('skips a warning that is routine, and quotes the last error of the node that is stuck', async () => {
+    const line = (s: number, text: string): string => `${new Date(s * 1000).toISOString()} ${text}`;
+    const lines = [line(1, 'WARN access denied'), line(3, 'ERROR must leave'), line(12, 'WARN access denied')];
+    const start = note(2, 'nemesis/slow', 'start', { kind: 'one', targets: ['n1'] });
+    const events = [...STUCK, { ...start, type: 'invoke' as const }, start];
+    const { cause } = await judged(events, { readLogs: async () => [{ source: 'n1', node: 'n1', lines, omitted: 0 }] });
+    expect(cause).toBe('n1 logged "ERROR must leave".');
+  });
+
   it.each([undefined, 'busy'])('blames the client only if the primary still works (its error: %s)', async (error) => {
     const refused = [3, 4, 5, 6, 7, 8, 11, 22].flatMap((s) => call(s, 'write', 'read-only', 'n2'));
     const events = [...call(1, 'read', undefined, 'n2'), ...call(2, 'write'), FINAL, ...call(12, 'write', error)];

@@ -10,7 +10,7 @@ import { servedInPart } from '../../../src/history/served-in-part.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import { logText, placeLines } from '../../analysis/log-lines.js';
+import { logText, placeLines, type LogLine } from '../../analysis/log-lines.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { leadersOf, type LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
@@ -41,6 +41,7 @@ const AT_ONCE_NS = 1000 * NS_PER_MS;
 const MAX_QUOTE = 100;
 const ALARMING = /\b(warn(ing)?|wrn|err(or)?|fatal|panic|crit(ical)?|fail(ed|ure)?|cannot|unable)\b/i;
 const FATAL = /error|fatal|panic/i;
+const ERROR_LEVEL = /\b(ERROR|FATAL|PANIC)\b/;
 /** An unexpected exit with the end of its log: `exit code 1: Error: bad checksum`. */
 const EXIT_WITH_TAIL = /^(.*?): (.*)$/s;
 /** The runner's warning about a node: `not up after healing: n2: no answer`. */
@@ -68,7 +69,7 @@ export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   if (specific === undefined && crash !== undefined) return crash;
   const diagnosis =
     specific ?? lostFile(standstill) ?? inAny(unstableLeader) ?? inAny(noLeader) ?? idleLeader(standstill);
-  const quote = crash?.cause ?? (await commonestWarning(standstill)) ?? commonestAnswer(standstill);
+  const quote = crash?.cause ?? (await tellingLine(standstill)) ?? commonestAnswer(standstill);
   if (diagnosis === undefined) return { cause: quote, advice: READ_THE_LOGS };
   return { cause: `${diagnosis.cause} ${quote}`, advice: diagnosis.advice };
 }
@@ -236,17 +237,36 @@ function steadyLeader({ leaders, from, to }: Standstill): string | undefined {
   return leaders.find((leader) => Math.min(leader.to, to) - Math.max(leader.from, from) > (to - from) / 2)?.node;
 }
 
-/** Lines that differ only in numbers count as the same warning. */
-async function commonestWarning({ readLogs, history, results, from, to }: Standstill): Promise<string | undefined> {
+/**
+ * Quotes the most common warning of the standstill, or else the last error of a node that was stuck. A warning that
+ * also came before the first fault is routine. Lines that differ only in numbers count as the same warning.
+ */
+async function tellingLine(standstill: Standstill): Promise<string | undefined> {
+  const { readLogs, history, results, from, to } = standstill;
   const logs = (await readLogs?.())?.filter(({ node }) => node !== undefined) ?? [];
   const { lines, undated } = placeLines(logs, history.ops, results.zeroWallMs ?? 0);
+  const shapeOf = ({ text }: Pick<LogLine, 'text'>): string => text.replace(/\d+/g, '');
+  const firstFaultNs = history.faults[0]?.from ?? -Infinity;
+  const routine = new Set(lines.filter(({ time }) => time < firstFaultNs).map(shapeOf));
+  const unusual = lines.filter((line) => line.time < to && !routine.has(shapeOf(line)));
   const warnings = [
-    ...lines.filter(({ time }) => time >= from && time < to),
+    ...unusual.filter(({ time }) => time >= from),
     ...undated.flatMap(({ source, lines: texts }) => texts.slice(-20).map((text) => ({ source, text }))),
   ].filter(({ text }) => ALARMING.test(text));
-  const groups = groupBy(warnings, ({ source, text }) => source + text.replace(/\d+/g, ''));
-  const last = [...groups.values()].sort((a, b) => b.length - a.length)[0]?.at(-1);
-  return last && `${last.source} logged "${clip(last.text, MAX_QUOTE)}".`;
+  const groups = groupBy(warnings, (warning) => warning.source + shapeOf(warning));
+  const commonest = [...groups.values()].sort((a, b) => b.length - a.length)[0]?.at(-1);
+  const stuckNode = onlyStuckNode(standstill);
+  const sources = logs.filter(({ node }) => node === stuckNode).map(({ source }) => source);
+  const line = commonest ?? unusual.findLast(({ source, text }) => sources.includes(source) && ERROR_LEVEL.test(text));
+  return line && `${line.source} logged "${clip(line.text, MAX_QUOTE)}".`;
+}
+
+/** The node at which all the fruitless attempts were made, if there is only one. */
+function onlyStuckNode({ history, results }: Standstill): string | undefined {
+  const events = new Set(decisiveFindings(results).flatMap(({ ops }) => ops));
+  const attempts = history.clientOperations.filter(({ invoke }) => events.has(invoke.index));
+  const [node, ...others] = new Set(attempts.map(({ invoke }) => invoke.node));
+  return others.length === 0 ? node : undefined;
 }
 
 function commonestAnswer({ history, from, to }: Standstill): string {
