@@ -70,7 +70,7 @@ describe('a default run of two servers in a compose project', () => {
 
   it('lets transactions meet in one group, and adds the time of the slow commits', () => {
     const plan = planWith(0, { workload: ['list-append'] });
-    expect([plan.keys, plan.concurrency, plan.timeMs]).toEqual([undefined, 12, 105_000]);
-    expect(planWith(0, {})).toMatchObject({ keys: 2, concurrency: 8, timeMs: 85_000 });
+    expect([plan.keys, plan.concurrency, plan.timeMs]).toEqual([undefined, 12, 80_000]);
+    expect(planWith(0, {})).toMatchObject({ keys: 2, concurrency: 8, timeMs: 60_000 });
   });
 });

@@ -74,6 +74,7 @@ describe('a nemesis that needs more nodes', () => {
       'clock',
       'power',
       'disk',
+      'abandon',
     ]);
     expect(() => planRun({ nodes: 1, nemesis: ['kill', 'partition'] }, 1, 0)).toThrow(
       /--nemesis partition: it needs 2 nodes, but the run has 1/,
