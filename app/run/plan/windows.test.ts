@@ -31,7 +31,7 @@ describe('a default run', () => {
   it('of an unknown system begins with the windows that stop no node, and has one pause of over 20 s', () => {
     const options = byDefault(adapter());
     const sequences = sequencesOf(options);
-    expect(sequences.slice(0, 4)).toEqual(['probe', ...GENTLE]);
+    expect(sequences.slice(0, 5)).toEqual(['probe', 'abandoned-calls', ...GENTLE]);
     expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
   });
 

@@ -9,6 +9,7 @@ const LONG = ['long-pause', 'long-cut'];
 const LONGEST_PAUSE = 'longest-pause';
 const LONGEST = [LONGEST_PAUSE, 'longest-cut'];
 const STRIKE = 'strike';
+const ABANDONED = 'abandoned-calls';
 
 /** With a shorter --time, a run has none of these rounds, none of the long ones, or not the longest. */
 const LEAST_TIME_MS = { any: 30_000, long: 60_000, longest: 120_000 };
@@ -85,8 +86,10 @@ function windowsOf(setting: WindowSetting, random: Random): Windows {
   const hasGateways = tiers.some((tier) => tier.hasClients && !tier.keepsData && tier.nodes.length > 1);
   const forLeases = hasGateways ? [LONGEST_PAUSE] : [];
   const longest = LONGEST.filter((name) => !forLeases.includes(name));
+  // A slow service has only about ten writes abandoned in one round.
+  const moreAbandoned = isKnown ? [] : [ABANDONED];
   return {
-    early: usable(...GENTLE, ...forLeases),
+    early: usable(...moreAbandoned, ...GENTLE, ...forLeases),
     once: [...random.shuffle(usable(STRIKE, ...LONG)), ...random.shuffle(usable(...longest))],
     // In databases, strikes and long cuts find the most bugs per minute. The gentle rounds pay off in applications.
     again: usable(STRIKE, STRIKE, STRIKE, 'long-cut', ...(isKnown ? [] : GENTLE)),
