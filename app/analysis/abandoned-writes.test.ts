@@ -72,6 +72,7 @@ it('blames a write that was abandoned just before the last good answer', async (
 
 it.each<[string, Event[][]]>([
   ['nothing shows that the write survived the partition', GONE],
+  ['another fault had only just ended', [fault('partition', 7, 7.5), GOOD, ...GONE]],
   ['another fault came after the last good answer', [GOOD, fault('partition', 11.2, 11.5), ...GONE]],
   ['the only wrong node may have lagged since the partition', [GOOD, call(12, 'n1', 'read', null)]],
 ])('only mentions the abandoned write if %s', async (_, events) => {

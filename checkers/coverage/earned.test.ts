@@ -192,6 +192,12 @@ describe('a fault that could not have exposed a bug', () => {
     expect((await judge(pauses, { failover: false })).uncounted).toEqual(['no operation had to wait for it']);
   });
 
+  it('is a pause that only a long reader outlasted', async () => {
+    const reader = write(1.9, 4).map((event) => ({ ...event, f: 'read', pauseMs: 2000 }));
+    const { uncounted } = await judge([fault('pause', 'n1', 2, 3), reader], { failover: false });
+    expect(uncounted).toEqual(['no operation had to wait for it']);
+  });
+
   it('does not make a run valid on its own', async () => {
     expect(await judge([fault('pause', 'n1', 2, 3)])).toMatchObject({
       valid: 'unknown',

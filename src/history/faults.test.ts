@@ -76,3 +76,17 @@ it('knows the harm of every capability', () => {
 it('describes the nemeses of old runs as they describe themselves', () => {
   expect(traitsOf(NEMESES)).toMatchObject(TRAITS_OF_OLD_RUNS);
 });
+
+it.each([
+  [{ links: [['n1', 'n2']] }, 'disturbed'],
+  [{ grudge: { n1: ['n2'] } }, 'partly cut'],
+])('takes a jam with %j to leave its target %s', (extent, state) => {
+  const { invoke, completion = invoke } = operation(
+    'start',
+    { kind: 'a', targets: ['n1'], ...extent },
+    {},
+    'nemesis/jam',
+  );
+  const history = History.from([invoke, completion]);
+  expect(faultsOf(history, { jam: { needs: ['link-delay'] } }).faults[0]?.harm.state).toBe(state);
+});
