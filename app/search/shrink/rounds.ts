@@ -5,7 +5,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { nemesesIn } from '../../run/plan/rounds.js';
 import { defined } from '../../shared/defined.js';
-import { isRace, type Round, type When } from '../../store/rounds.js';
+import { isRace, PROBE, type Round, type When } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { ddmin } from './ddmin.js';
@@ -43,18 +43,42 @@ export async function fewerRounds(
   }
 }
 
+/** A round as the history shows it. */
+interface Turn {
+  readonly sequence: string;
+  readonly ms: number;
+}
+
 function timedRounds({ rounds = [] }: StoredPlan, ops: readonly Op[]): readonly TimedRound[] {
+  const turns = turnsIn(ops);
+  const isProbe = ({ sequence }: Turn | Round): boolean => sequence === PROBE;
+  const others = matched(
+    rounds.filter((round) => !isProbe(round)),
+    turns.filter((turn) => !isProbe(turn)),
+  );
+  // If the system names no leader, the probe is played several times, between the other rounds.
+  const probeMs = turns.filter(isProbe).reduce((sum, { ms }) => sum + ms, 0);
+  const probe = rounds.find(isProbe);
+  return probe === undefined || probeMs === 0 ? others : [{ ...probe, ms: probeMs }, ...others];
+}
+
+function turnsIn(ops: readonly Op[]): readonly Turn[] {
   const notes = ops.filter((op) => isRunnerNote(op, 'round'));
   const end = phaseStart(ops, 'heal') ?? ops.at(-1);
+  return notes.map(({ time, value }, i) => ({
+    sequence: (value as RoundStart).sequence,
+    ms: (((notes[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS,
+  }));
+}
+
+/** Finds the planned round of each turn. A turn that has none, such as a second try, extends the one before it. */
+function matched(rounds: readonly Round[], turns: readonly Turn[]): readonly TimedRound[] {
   const played: TimedRound[] = [];
   let next = 0;
-  for (const [i, { time, value }] of notes.entries()) {
-    const { sequence } = value as RoundStart;
-    const ms = (((notes[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS;
+  for (const { sequence, ms } of turns) {
     const ahead = rounds.map((_, k) => rounds[(next + k) % rounds.length]);
     const skipped = ahead.findIndex((round) => round?.optional !== true || round.sequence === sequence);
     const round = ahead[skipped];
-    // The probe is played several times if the system names no leader.
     const again = round?.sequence === sequence ? undefined : played.pop();
     if (again !== undefined) played.push({ ...again, ms: again.ms + ms });
     else if (round !== undefined) {
