@@ -139,7 +139,9 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const isKnown = isBundled(plan) || plan.deployed?.database !== undefined;
   const hasWindows = schedule[0] === 'mixed' && hasRoomForWindows(options.time);
   const { faults } = repertoire;
-  const windows = hasWindows ? { faults, isKnown, timeMs: options.time, nodes: plan.nodes, tiers } : undefined;
+  const { detectionMs } = table.system;
+  const shape = { isKnown, detectionMs, nodes: plan.nodes, tiers };
+  const windows = hasWindows ? { ...shape, faults, timeMs: options.time } : undefined;
   return { schedule, openings, repertoire, tour, windows, racesNote };
 }
 

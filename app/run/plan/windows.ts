@@ -19,6 +19,8 @@ const ONE_PASS_MS = 25_000;
 const LEAST_NODES_FOR_LONGEST_CUT = 5;
 /** This many of the usual rounds come first, because the first failovers find the most. */
 const USUAL_FIRST = 3;
+/** With this `detectionMs`, one usual round can take a minute, and the load may end after it. */
+const SLOW_DETECTION_MS = 10_000;
 /** After the first pass, one of these rounds follows this many of the usual ones. */
 const AGAIN_EVERY = 3;
 
@@ -27,6 +29,8 @@ export interface WindowSetting {
   readonly faults: Faults;
   /** Whether the system is bundled or a known database. The others may be applications, or have long leases. */
   readonly isKnown: boolean;
+  /** The time that the system takes to notice a failure, if that is known. */
+  readonly detectionMs: number | undefined;
   /** The user's --time. */
   readonly timeMs: number | undefined;
   readonly nodes: number;
@@ -35,7 +39,7 @@ export interface WindowSetting {
 
 /** The sequences that a run plays beside its usual ones. */
 interface Windows {
-  /** They come right after the probe. A known system gets one usual round first, which finds most of its bugs. */
+  /** They follow the probe. A quick known system gets one usual round first, which finds most of its bugs. */
   readonly early: readonly string[];
   /** They alternate with the usual rounds. */
   readonly once: readonly string[];
@@ -61,7 +65,8 @@ export function withWindows(rounds: readonly Round[], setting: WindowSetting, pa
   const { early, once, again } = windowsOf(setting, random);
   const roundOf = (name: string): Round => drawWindow(name, setting, random);
   const probed = rounds.findIndex(({ sequence }) => sequence === PROBE) + 1;
-  const earlyAt = probed + (setting.isKnown ? 1 : 0);
+  const isQuick = (setting.detectionMs ?? 0) < SLOW_DETECTION_MS;
+  const earlyAt = probed + (setting.isKnown && isQuick ? 1 : 0);
   const opened = Math.max(probed, rounds.findLastIndex(({ sequence }) => sequence === TOUR) + 1) + USUAL_FIRST;
   const later = laterWindows(once, again, random);
   return [
