@@ -1,6 +1,6 @@
 /** The writes that clients abandoned around a finding, and whether the run leaves any other fault to blame. */
 import { abandonedWithin, disappearanceOf, hadNoOtherFault } from '../../src/history/abandoned-damage.js';
-import { ABANDON } from '../../src/history/abandoned.js';
+import { ABANDON, abandonsWrites } from '../../src/history/abandoned.js';
 import { recordedCalls } from '../../src/history/admin.js';
 import { stepKey } from '../../src/history/call-text.js';
 import { canonical } from '../../src/history/canonical.js';
@@ -28,7 +28,7 @@ export interface Abandonment {
 
 /** Returns undefined if no abandoned write bears on the finding. */
 export function abandonmentOf(finding: Anomaly, history: AnalyzedHistory): Abandonment | undefined {
-  if (!history.faults.some(({ nemesis }) => nemesis === ABANDON)) return undefined;
+  if (!history.faults.some(abandonsWrites)) return undefined;
   const proof = proofOf(finding, history);
   const [first] = proof;
   if (first === undefined) return undefined;

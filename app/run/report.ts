@@ -1,6 +1,5 @@
 import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
-import { ABANDON } from '../../src/history/abandoned.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
 import { describedSystem } from '../deployed/system.js';
 import { isBuiltInNemesis } from '../registry/built-ins.js';
@@ -138,7 +137,8 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
     : `${leastTimeMs === undefined ? '' : 'up to '}${formatDuration(timeMs)}`;
   const data = describedSystem(deployed, client).footprint?.(runId) ?? `data that is named after the run, ${runId}`;
   const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
-  const abandons = plan.nemeses.includes(ABANDON) ? ' The clients abandon some writes midway, and reconnect.' : '';
+  const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
+  const abandons = hitsClients ? ' The clients abandon some writes midway, and reconnect.' : '';
   return [...nodes, load + abandons];
 }
 

@@ -22,7 +22,11 @@ const paceSchema = z.object({
 });
 export type StoredPace = z.infer<typeof paceSchema>;
 
-const traitsSchema = z.object({ needs: z.array(z.string()), stateLabel: z.string().exactOptional() });
+const traitsSchema = z.object({
+  needs: z.array(z.string()),
+  stateLabel: z.string().exactOptional(),
+  hitsClients: z.literal(true).exactOptional(),
+});
 
 const timedOpSchema = z.object({
   thread: z.int().min(0),
@@ -133,7 +137,7 @@ export const planSchema = z.object({
   burst: z.object({ rate: z.number().positive(), ms: z.number() }).exactOptional(),
   /** Absent in runs without faults, and in those of older versions, whose verdict did not require a failover. */
   timing: timingSchema.exactOptional(),
-  /** Whether the user named the nemeses of the rounds, so that the verdict requires an effect of each. */
+  /** Whether the user named the nemeses, so that the verdict requires an effect of each. */
   namesNemeses: z.boolean().exactOptional(),
   /** A fixed schedule. If absent, the workload and the nemeses choose. */
   script: scriptSchema.exactOptional(),

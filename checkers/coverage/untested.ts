@@ -1,7 +1,7 @@
 /** Finds the requested nemeses and kinds of fault that never took effect, or never hit the leader. */
 import { z } from 'zod';
 import { faultsOf, type Anomaly, type CheckContext, type History, type RecordedFault } from '../../src/index.js';
-import { ABANDON, namesNodes, plural, scopedWord, scopeIn, type ScopedFault } from '../../src/internal.js';
+import { namesNodes, plural, scopedWord, scopeIn, type ScopedFault } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
 import { tookEffect } from './fault-words.js';
@@ -46,7 +46,7 @@ export function untestedNemeses(
     const finding = findingAbout(nemesis, faults, history, context);
     if (finding === undefined) continue;
     const isOptional = context.optionalNemeses?.includes(nemesis) === true;
-    if (isOptional && !threw.has(nemesis) && !hadFairChance(nemesis, finding)) excused.push(nemesis);
+    if (isOptional && !threw.has(nemesis) && !hadFairChance(nemesis, finding, context)) excused.push(nemesis);
     else untested.push({ nemesis, finding });
   }
   if (isTolerated(untested, context)) return { gaps: [], warnings: untested.map(asWarning), excused };
@@ -94,9 +94,9 @@ function obstacleOf(nemesis: string, history: History): string | undefined {
 }
 
 /** A nemesis that cannot work here, or that missed the leader, has had its chance. */
-function hadFairChance(nemesis: string, { kind, ops }: Anomaly): boolean {
+function hadFairChance(nemesis: string, { kind, ops }: Anomaly, { nemesisTraits }: CheckContext): boolean {
   // A correct system may never let itself be steered, and a client that blocks cannot give up.
-  if (kind === 'unsteered' || nemesis === ABANDON) return false;
+  if (kind === 'unsteered' || nemesisTraits?.[nemesis]?.hitsClients === true) return false;
   return kind !== 'no-effect' || ops.length >= FAIR_TRIES;
 }
 

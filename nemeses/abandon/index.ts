@@ -27,7 +27,7 @@ const { kindScopeNodes: _, ...unscoped } = defineNemesis({
 });
 
 /** It acts on the clients, so it cannot be aimed at a tier or a group. */
-export const abandonNemesis: Nemesis = unscoped;
+export const abandonNemesis: Nemesis = { ...unscoped, hitsClients: true };
 
 class AbandonFault implements Fault {
   readonly #value: FaultValue;

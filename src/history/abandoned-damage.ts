@@ -1,6 +1,6 @@
 /** Finds the abandoned writes between the last sign that data was intact and the first sign that it was not. */
 import { NS_PER_S } from '../time/clock.js';
-import { ABANDON, isAbandoned } from './abandoned.js';
+import { abandonsWrites, isAbandoned } from './abandoned.js';
 import { canonical } from './canonical.js';
 import { changesData, writtenValue } from './changes.js';
 import type { RecordedFault } from './faults.js';
@@ -35,7 +35,7 @@ export function abandonedWithin(operations: readonly Operation[], from: number, 
 export function hadNoOtherFault(operations: readonly Operation[], faults: readonly RecordedFault[]): boolean {
   const firstNs = Math.min(...operations.map(({ invoke }) => invoke.time));
   const last = Math.max(...operations.map((operation) => endOf(operation).index));
-  const others = faults.filter(({ nemesis }) => nemesis !== ABANDON);
+  const others = faults.filter((fault) => !abandonsWrites(fault));
   return others.every(({ startIndex, to }) => startIndex > last || to + AFTERMATH_NS < firstNs);
 }
 

@@ -4,6 +4,8 @@ export interface NemesisTraits {
   readonly needs: readonly string[];
   /** How reports label an affected node, such as "without power". */
   readonly stateLabel?: string;
+  /** Set if it makes clients give up calls, and harms no node. */
+  readonly hitsClients?: true;
 }
 
 /** The traits of a run's nemeses, by name. */
@@ -65,11 +67,11 @@ export function harmByName(nemesis: string, traits = TRAITS_OF_OLD_RUNS): Harm {
 /** The traits of nemeses as plain data, for a plan. */
 export function traitsOf(
   nemeses: readonly (NemesisTraits & { readonly name: string })[],
-): Record<string, { needs: string[]; stateLabel?: string }> {
+): Record<string, Omit<NemesisTraits, 'needs'> & { needs: string[] }> {
   return Object.fromEntries(
-    nemeses.map(({ name, needs, stateLabel }) => [
+    nemeses.map(({ name, needs, stateLabel, hitsClients }) => [
       name,
-      { needs: [...needs], ...(stateLabel === undefined ? {} : { stateLabel }) },
+      { needs: [...needs], ...(stateLabel === undefined ? {} : { stateLabel }), ...(hitsClients && { hitsClients }) },
     ]),
   );
 }

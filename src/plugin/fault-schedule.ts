@@ -1,6 +1,5 @@
 import { pending } from '../generator/ask.js';
 import type { Generator, GeneratorContext, Next, OpDraft } from '../generator/types.js';
-import { ABANDON } from '../history/abandoned.js';
 import { harmByName } from '../history/harm.js';
 import type { Op } from '../history/op.js';
 import type { Random } from '../random/random.js';
@@ -94,7 +93,7 @@ const ABANDON_CROWD = 8;
 /** Returns the factor by which a nemesis widens its gaps because other nemeses harm the same part. */
 function crowdOf({ nemeses, nemesisTraits }: Timing, nemesis: string): number {
   const { part } = harmByName(nemesis, nemesisTraits);
-  if (nemesis === ABANDON && nemeses.length > 1) return ABANDON_CROWD;
+  if (nemesisTraits?.[nemesis]?.hitsClients === true && nemeses.length > 1) return ABANDON_CROWD;
   if (part === undefined) return 1;
   return Math.max(1, nemeses.filter((name) => harmByName(name, nemesisTraits).part === part).length / MAX_AT_FULL_PACE);
 }

@@ -90,6 +90,11 @@ export interface Nemesis {
    */
   readonly insideOperations?: true;
   /**
+   * Set if it makes clients give up calls, and harms no node. It acts less often beside other nemeses, and a client that
+   * cannot be interrupted does not count against it unless `--nemesis` names it.
+   */
+  readonly hitsClients?: true;
+  /**
    * Returns the random parameters of a fault of this kind, or undefined if the run does not allow the kind. A round of
    * faults adds `kind` and `order` (the nodes, targets first) to make the value of a `start`. A nemesis without this
    * method follows its own generator beside the rounds.

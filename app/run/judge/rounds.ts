@@ -1,4 +1,4 @@
-import { ABANDON, abandonsWrites } from '../../../src/history/abandoned.js';
+import { abandonsWrites } from '../../../src/history/abandoned.js';
 import { changesData } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import {
@@ -52,10 +52,11 @@ const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/
  * are required. All are if no fault after the first cut of the probe affected a node: such a run has tested too little.
  */
 export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): readonly string[] {
-  const { rounds, nemeses, namesNemeses, script } = plan;
+  const { rounds, nemeses, nemesisTraits, namesNemeses, script } = plan;
+  if (namesNemeses === true) return [];
   // A single node gets abandoned writes unasked, and its client may be impossible to interrupt.
-  if (plan.nodes === 1 && nemeses.length > 1) return nemeses.filter((name) => name === ABANDON);
-  if (rounds === undefined || script?.faults !== undefined || namesNemeses === true) return [];
+  if (plan.nodes === 1 && nemeses.length > 1) return nemeses.filter((name) => nemesisTraits?.[name]?.hitsClients);
+  if (rounds === undefined || script?.faults !== undefined) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
   const last = history.faults.findLast((fault) => fault.effect?.observed === true && !abandonsWrites(fault));

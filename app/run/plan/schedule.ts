@@ -85,7 +85,8 @@ export type PlannedSchedule = Length &
  */
 export function planSchedule(plan: StoredPlan, options: Options, setting: Setting): PlannedSchedule {
   const random = Random.fromSeed(plan.seed).fork('schedule');
-  const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses };
+  const named = meansAll(options.nemesis) ? {} : { namesNemeses: true };
+  const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses, ...named };
 
   const choice = chooseSchedule(plan, options, setting, random);
   if (choice === undefined) return unchanged;
@@ -104,7 +105,7 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
     rounds,
     ...defined({ shardRounds: forShards }),
     ...nemesesOf([...rounds, ...(forShards ?? [])], plan, usesEveryNemesis(schedule, options)),
-    ...(meansAll(options.nemesis) ? {} : { namesNemeses: true }),
+    ...named,
     ...defined({ racesNote: hasBlend ? choice.racesNote : undefined }),
     ...length,
   };

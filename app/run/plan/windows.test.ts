@@ -1,13 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
+import { paceFor } from '../../../src/plugin/fault-schedule.js';
+import { Random } from '../../../src/random/random.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import type { StoredPlan } from '../../store/schema.js';
 import { RACES_MS } from '../../store/timing.js';
+import { optionalNemeses } from '../judge/rounds.js';
 import { FaultTable } from './fault-table.js';
 import { chooseNemeses, windowNemeses } from './nemeses.js';
 import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
 import { WINDOWS } from './window-sequences.js';
+import { withWindows } from './windows.js';
 
 const GENTLE = ['abandoned-calls', 'cut-requests', 'held-requests'];
 const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
@@ -76,10 +82,38 @@ it('leaves out the faults that --nemesis does not name, or that the system wants
   expect(planOf(options).nemeses).not.toContain('abandon');
 });
 
-it('abandons writes at a single node, which has no rounds', () => {
-  const { rounds, nemeses } = planOf({ ...byDefault(adapter()), nodes: 1 });
-  expect(rounds).toBeUndefined();
-  expect(nemeses).toContain('abandon');
+it.each([
+  [1000, ['probe', 'depose', 'abandoned-calls']],
+  [10_000, ['probe', 'abandoned-calls', 'depose']],
+])('a known system that notices a failure after %i ms plays %j', (detectionMs, expected) => {
+  const rounds = ['probe', 'depose'].map((sequence) => ({ sequence, steps: [], calm: 0 }));
+  const known = { isKnown: true, nodes: 3, tiers: undefined, timeMs: undefined, faults: ['abandon/writes'] };
+  const played = withWindows(rounds, { ...known, detectionMs }, Random.fromSeed(1));
+  expect(played.map(({ sequence }) => sequence)).toEqual(expected);
+});
+
+describe('a single node', () => {
+  const single = () => ({ ...byDefault(adapter()), nodes: 1 });
+  const NO_HISTORY = AnalyzedHistory.from([]);
+
+  it('gets abandoned writes although it has no rounds, and its verdict does not require them', () => {
+    const plan = planOf(single());
+    expect(plan.rounds).toBeUndefined();
+    expect(optionalNemeses(plan, NO_HISTORY)).toEqual(['abandon']);
+  });
+
+  it('must have writes abandoned if that is named', () => {
+    expect(optionalNemeses(planOf({ ...single(), nemesis: ['abandon', 'kill'] }), NO_HISTORY)).toEqual([]);
+  });
+
+  it("neither excuses nor slows a plug-in's nemesis that is also called abandon", () => {
+    const plan = planOf(single());
+    const ofPlugin = { ...plan, nemesisTraits: { ...plan.nemesisTraits, abandon: { needs: [] } } };
+    expect(optionalNemeses(ofPlugin, NO_HISTORY)).toEqual([]);
+    const gapOf = ({ timeMs, nemeses, nemesisTraits }: StoredPlan): number =>
+      paceFor({ timeMs, nemeses, nemesisTraits }, 'abandon').gapMean;
+    expect(gapOf(plan)).toBe(8 * gapOf(ofPlugin));
+  });
 });
 
 it('plays windows in some simulated runs', () => {
