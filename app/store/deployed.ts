@@ -30,6 +30,8 @@ export const deployedSchema = z.object({
     leaveOut: names.exactOptional(),
     alsoStart: names.exactOptional(),
     internet: z.boolean().exactOptional(),
+    isApplication: z.boolean().exactOptional(),
+    neverKill: names.exactOptional(),
   }),
   /** What n1, n2 and so on stand for. */
   instances: z.array(instanceSchema).readonly(),

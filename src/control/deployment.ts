@@ -18,6 +18,10 @@ export interface Deployment extends ServiceChoice {
   readonly needsUsers?: boolean;
   /** Whether a client file has operations, which may be meant for any service. */
   readonly hasOperations?: boolean;
+  /** Whether the project is a web application, whose clients go to the service that answers HTTP. */
+  readonly isApplication?: boolean;
+  /** The services of an application that no fault may kill. */
+  readonly neverKill?: readonly string[];
   /** What earlier copies have shown. A plan stores the resulting nodes instead. */
   readonly answers?: Answers;
   /** The nodes of the plan, which replace any guess. */
