@@ -54,7 +54,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['bin/*.js', '.ci/*.js', 'scripts/*.?(c)js', '*.js'],
+    files: ['bin/*.js', '.ci/*.js', 'scripts/*.?(c)js', '*.js', 'examples/shop/**/*.js'],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
   },
   {
