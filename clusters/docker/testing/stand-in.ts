@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createReadStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +22,8 @@ export interface StandIn {
   readonly base: Base;
   /** Packages of conda-forge. They go into /opt/conda, whose programs come first on the PATH. */
   readonly conda?: readonly string[];
+  /** Packages of npm, as NAME@VERSION. They go into /node_modules, where a program in any folder finds them. */
+  readonly npm?: readonly string[];
   /** Returns the programs for /usr/local/bin, by name. They must have at most 100 kB in all. */
   readonly scripts?: () => Readonly<Record<string, string>>;
   /** A shell script that runs once, as root and without a network. */
@@ -34,6 +36,7 @@ export const SERVERS: Base = {
   packages: ['etcd-server', 'postgresql', 'redis-sentinel'],
   flags: '--system etcd,redis,postgres',
 };
+const ARCHIVE = 'packages.tar';
 const CONDA_PATH = 'ENV PATH=/opt/conda/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Returns the ID of a base image that has the packages. */
@@ -53,18 +56,21 @@ export async function imageVariables(...standIns: readonly StandIn[]): Promise<R
   return Object.fromEntries(await Promise.all(made));
 }
 
-export async function makeImage({ name, conda, scripts, setup = '', changes }: StandIn, base: string): Promise<string> {
+export async function makeImage(standIn: StandIn, base: string): Promise<string> {
+  const { name, conda, npm, scripts, setup = '', changes } = standIn;
   const { docker } = await connectEngine();
   const installs = Object.entries(scripts?.() ?? {}).map(
     ([file, text]) => `printf '%s\\n' ${shellWord(text)} | install /dev/stdin /usr/local/bin/${file}`,
   );
   const script = [...installs, setup].join('\n');
-  const [repo, tag] = [`faultline-test/${name}`, shortHash([base, script, ...changes, ...(conda ?? [])])];
+  const repo = `faultline-test/${name}`;
+  const tag = shortHash([base, script, ...changes, ...(conda ?? []), ...(npm ?? [])]);
   if ((await imageId(docker, `${repo}:${tag}`)) === undefined) {
     const Cmd = ['bash', '-ec', script];
     const container = await docker.createContainer({ Image: base, Cmd, HostConfig: { NetworkMode: 'none' } });
     try {
       if (conda !== undefined) await addConda(container, conda);
+      if (npm !== undefined) await addNpm(container, npm);
       await container.start();
       const { StatusCode } = (await container.wait()) as { StatusCode: number };
       if (StatusCode !== 0)
@@ -82,13 +88,31 @@ export async function condaObstacle(): Promise<string | undefined> {
   return (await execa('micromamba', ['--version'], { reject: false })).failed ? 'needs micromamba' : undefined;
 }
 
-async function addConda(container: Container, packages: readonly string[]): Promise<void> {
-  const cwd = await mkdtemp(join(tmpdir(), 'stand-in-'));
-  try {
+function addConda(container: Container, packages: readonly string[]): Promise<void> {
+  return addArchive(container, '/opt', async (cwd) => {
     const $ = execa({ cwd });
     await $`micromamba create -q -y -p ${cwd}/conda --relocate-prefix /opt/conda -c conda-forge ${packages}`;
-    await $`tar -cf conda.tar --exclude conda/include --exclude *.a conda`;
-    await container.putArchive(createReadStream(join(cwd, 'conda.tar')), { path: '/opt' });
+    await $`tar -cf ${ARCHIVE} --exclude conda/include --exclude *.a conda`;
+  });
+}
+
+function addNpm(container: Container, packages: readonly string[]): Promise<void> {
+  return addArchive(container, '/', async (cwd) => {
+    // vitest.config.ts moves the extra certificates to another variable.
+    const certificates = process.env['REGISTRY_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'];
+    const $ = execa({ cwd, env: { NODE_EXTRA_CA_CERTS: certificates } });
+    await writeFile(join(cwd, 'package.json'), '{}');
+    await $`npm install --prefer-offline --ignore-scripts --omit=optional --no-audit --no-fund ${packages}`;
+    await $`tar -cf ${ARCHIVE} --exclude *.map --exclude *.d.ts --exclude .package-lock.json node_modules`;
+  });
+}
+
+/** Lets `pack` make ARCHIVE in a temporary folder, and unpacks it at a path of the container. */
+async function addArchive(container: Container, path: string, pack: (cwd: string) => Promise<void>): Promise<void> {
+  const cwd = await mkdtemp(join(tmpdir(), 'stand-in-'));
+  try {
+    await pack(cwd);
+    await container.putArchive(createReadStream(join(cwd, ARCHIVE)), { path });
   } finally {
     await rm(cwd, { recursive: true, force: true });
   }
