@@ -31,6 +31,16 @@ interface Standstill extends Evidence {
   readonly ailments: Readonly<Record<string, string>>;
 }
 
+type Quote = Pick<LogLine, 'source' | 'text'>;
+
+/** The lines of the nodes' logs that may explain a standstill. */
+interface UnusualLogs {
+  readonly dated: readonly LogLine[];
+  /** The last lines of each log that has no timestamps. */
+  readonly undated: readonly Quote[];
+  readonly sourcesOf: (node: string | undefined) => readonly string[];
+}
+
 /** A healthy cluster holds a few elections for each fault, and most have a winner. */
 const MANY_ELECTIONS = 50;
 const FEW_WON = 0.1;
@@ -237,28 +247,41 @@ function steadyLeader({ leaders, from, to }: Standstill): string | undefined {
   return leaders.find((leader) => Math.min(leader.to, to) - Math.max(leader.from, from) > (to - from) / 2)?.node;
 }
 
-/**
- * Quotes the most common warning of the standstill, or else the last error of a node that was stuck. A warning that
- * also came before the first fault is routine. Lines that differ only in numbers count as the same warning.
- */
+/** Quotes the most common warning of the standstill, or else the last error of a node that was stuck. */
 async function tellingLine(standstill: Standstill): Promise<string | undefined> {
-  const { readLogs, history, results, from, to } = standstill;
+  const logs = await unusualLogs(standstill);
+  const line = commonestWarning(logs, standstill) ?? lastError(logs, onlyStuckNode(standstill));
+  return line && `${line.source} logged "${clip(line.text, MAX_QUOTE)}".`;
+}
+
+/** Reads the nodes' logs up to the end of the standstill. A line that also came before the first fault is routine. */
+async function unusualLogs({ readLogs, history, results, to }: Standstill): Promise<UnusualLogs> {
   const logs = (await readLogs?.())?.filter(({ node }) => node !== undefined) ?? [];
   const { lines, undated } = placeLines(logs, history.ops, results.zeroWallMs ?? 0);
-  const shapeOf = ({ text }: Pick<LogLine, 'text'>): string => text.replace(/\d+/g, '');
   const firstFaultNs = history.faults[0]?.from ?? -Infinity;
   const routine = new Set(lines.filter(({ time }) => time < firstFaultNs).map(shapeOf));
-  const unusual = lines.filter((line) => line.time < to && !routine.has(shapeOf(line)));
-  const warnings = [
-    ...unusual.filter(({ time }) => time >= from),
-    ...undated.flatMap(({ source, lines: texts }) => texts.slice(-20).map((text) => ({ source, text }))),
-  ].filter(({ text }) => ALARMING.test(text));
+  return {
+    dated: lines.filter((line) => line.time < to && !routine.has(shapeOf(line))),
+    undated: undated.flatMap(({ source, lines: texts }) => texts.slice(-20).map((text) => ({ source, text }))),
+    sourcesOf: (name) => logs.filter(({ node }) => node === name).map(({ source }) => source),
+  };
+}
+
+function commonestWarning({ dated, undated }: UnusualLogs, { from }: Standstill): Quote | undefined {
+  const during = dated.filter(({ time }) => time >= from);
+  const warnings = [...during, ...undated].filter(({ text }) => ALARMING.test(text));
   const groups = groupBy(warnings, (warning) => warning.source + shapeOf(warning));
-  const commonest = [...groups.values()].sort((a, b) => b.length - a.length)[0]?.at(-1);
-  const stuckNode = onlyStuckNode(standstill);
-  const sources = logs.filter(({ node }) => node === stuckNode).map(({ source }) => source);
-  const line = commonest ?? unusual.findLast(({ source, text }) => sources.includes(source) && ERROR_LEVEL.test(text));
-  return line && `${line.source} logged "${clip(line.text, MAX_QUOTE)}".`;
+  return [...groups.values()].sort((a, b) => b.length - a.length)[0]?.at(-1);
+}
+
+function lastError({ dated, sourcesOf }: UnusualLogs, node: string | undefined): Quote | undefined {
+  const sources = sourcesOf(node);
+  return dated.findLast(({ source, text }) => sources.includes(source) && ERROR_LEVEL.test(text));
+}
+
+/** Lines that differ only in numbers count as the same. */
+function shapeOf({ text }: Quote): string {
+  return text.replace(/\d+/g, '');
 }
 
 /** The node at which all the fruitless attempts were made, if there is only one. */
