@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { lossesOf } from '../../checkers/lost/losses.js';
+import { disappearanceOf } from '../../src/history/abandoned-damage.js';
 import { faultsOf, History, type Op, type Operation } from '../../src/index.js';
 import { renderHtml } from '../report/html/render.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
@@ -88,6 +89,13 @@ it.each<[string, Event[][]]>([
   const { verdict, cause = '' } = await judgeRun(PLAN, historyOf(...BEGINNING, GOOD, ...events, ...GONE), FACTS);
   expect(verdict).toBe('invalid');
   expect(cause).not.toContain('abandon');
+});
+
+it('does not count the good answer of another node for a node that was wrong before it', () => {
+  const ops = historyOf(...BEGINNING, call(5, 'n1', 'read', null), GOOD, abandoned(10, 2), ...GONE);
+  const calls = History.from(ops).clientOperations();
+  const at = (s: number) => calls.find(({ invoke }) => invoke.time === s * 1e9) as Operation;
+  expect(disappearanceOf(at(2), at(12), calls)).toEqual({ good: at(2), bad: at(5), abandoned: [] });
 });
 
 it.each<[string, Event[][]]>([

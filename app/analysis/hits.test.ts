@@ -11,22 +11,33 @@ function hit(atMs: number, more: Partial<RecordedHit> = {}): RecordedHit {
   return { timeNs: atMs * NS_PER_MS, from: 'n2', to: 'n3', ...more };
 }
 
-/** Three appends from 10, 30 and 50 ms on, each for 10 ms. A read from 70 to 80 ms shows the first twice. */
-function historyWith(...hits: readonly RecordedHit[]): AnalyzedHistory {
-  const call = (atMs: number, op: object, result: object = {}) => [
+function call(atMs: number, op: object, result: object = {}): readonly object[] {
+  return [
     { time: atMs * NS_PER_MS, type: 'invoke', process: 0, node: 'n1', ...op },
     { time: (atMs + 10) * NS_PER_MS, type: 'ok', process: 0, node: 'n1', ...op, ...result },
   ];
+}
+
+/** Puts calls inside a fault that has these hits. */
+function historyOf(calls: readonly object[], hits: readonly RecordedHit[]): AnalyzedHistory {
   const fault = { process: 'nemesis/request', value: { kind: 'cut' } };
   const events = [
     ...call(0, { ...fault, f: 'start' }, { type: 'info' }),
+    ...calls,
+    ...call(90, { ...fault, f: 'stop' }, { type: 'info', value: { kind: 'cut', hits } }),
+  ];
+  return AnalyzedHistory.from(events.map((event, index) => ({ index, ...event }) as Op));
+}
+
+/** Three appends from 10, 30 and 50 ms on, each for 10 ms. A read from 70 to 80 ms shows the first twice. */
+function historyWith(...hits: readonly RecordedHit[]): AnalyzedHistory {
+  const calls = [
     ...call(10, { f: 'append', key: 'a', value: 1 }),
     ...call(30, { f: 'append', key: 'b', value: 2 }),
     ...call(50, { f: 'append', key: 'a', value: 3 }),
     ...call(70, { f: 'read', key: 'a', value: null }, { value: [1, 1] }),
-    ...call(90, { ...fault, f: 'stop' }, { type: 'info', value: { kind: 'cut', hits } }),
   ];
-  return AnalyzedHistory.from(events.map((event, index) => ({ index, ...event }) as Op));
+  return historyOf(calls, hits);
 }
 
 it('lists the write that the proof shows, then the proof, then other writes to its key', () => {
@@ -49,4 +60,16 @@ it("names a hit at the call's own node first, and does not claim that it belonge
 
 it('has no sentence if only operations that the proof does not involve were open', () => {
   expect(hitsText(FINDING, historyWith(hit(35), hit(55), hit(85)))).toBeUndefined();
+});
+
+it('lists only the transactions that the proof shows, since they have no key in common with it', () => {
+  const transactions = [
+    ...call(10, { f: 'txn', value: [['append', 'a', 1]] }),
+    ...call(30, { f: 'txn', value: [['append', 'b', 2]] }),
+    ...call(50, { f: 'txn', value: [['r', 'a', null]] }, { value: [['r', 'a', [1, 1]]] }),
+  ];
+  const { clientOperations, byKey, spans } = historyOf(transactions, [hit(15), hit(35)]);
+  const finding = { kind: 'duplicate', message: 'twice', ops: [6, 7] };
+  const calls = hitCalls(finding, clientOperations.slice(-1), byKey, spans.hits);
+  expect(calls.map(({ operation }) => operation.invoke.value)).toEqual([[['append', 'a', 1]]]);
 });
