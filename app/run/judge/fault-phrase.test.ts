@@ -110,3 +110,12 @@ it('stays short for a system of equal nodes', () => {
   expect(faultPhrase(one, { nodes: 5, leader: 'n3' }, '')).toBe('Leader n3 and follower n1 cut off');
   expect(faultWords('partition', one)).toBe('partition leader-in-minority: n1, n3');
 });
+
+it.each([
+  ['outgoing', 'Messages from n1 held back'],
+  ['incoming', 'Messages to n1 held back'],
+  ['to-peers', 'Messages from n1 to some nodes held back'],
+  ['side', 'n1 cut off for 5 s'],
+])('gives the length of a jam only if it ends in a cut: %s', (kind, words) => {
+  expect(faultPhrase(fault(`jam/${kind}`, 'n1'), { nodes: 5 }, ' for 5 s')).toBe(words);
+});

@@ -36,10 +36,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/^partition\/.*-from-group/, '@ cut off from the rest of its group'],
   [/^partition\/one-from-two/, '@ cut off from two other nodes'],
   [/^partition\//, '@ cut off'],
-  [/^jam\/outgoing/, 'Messages from @ held back'],
   [/^jam\/side/, '@ cut off'],
-  [/^jam\/incoming/, 'Messages to @ held back'],
-  [/^jam\//, 'Messages from @ to some nodes held back'],
   [/^slow\/to-/, 'Messages to @ delayed'],
   [/^slow\/one-way/, 'One direction of every link delayed'],
   [/^slow\/.*-bandwidth/, 'Bandwidth of @ limited'],
@@ -65,9 +62,12 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/^members\/remove/, '@ removed from the cluster'],
 ];
 
-/** Faults that happen at one moment, so that their length says nothing. */
+/** Faults whose length says nothing. They happen at one moment, or do their work before they count as begun. */
 const EVENTS: Readonly<Record<string, string>> = {
   'disk/torn-tail': '@ restarted with a torn write in its log',
+  'jam/outgoing': 'Messages from @ held back',
+  'jam/incoming': 'Messages to @ held back',
+  'jam/to-peers': 'Messages from @ to some nodes held back',
   'members/replace': '@ wiped and replaced',
 };
 
