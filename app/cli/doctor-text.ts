@@ -1,5 +1,5 @@
 import type { Capability } from '../../src/control/capability.js';
-import type { HostReport } from '../../src/control/host-report.js';
+import type { HostReport, Support } from '../../src/control/host-report.js';
 import { groupBy } from '../../src/history/group-by.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
@@ -7,11 +7,11 @@ import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import { FaultTable } from '../run/plan/fault-table.js';
 import { countedNemeses } from '../run/plan/nemeses.js';
-import { needOf, obstacleToMessages, whyNotSteered } from '../run/plan/obstacles.js';
+import { HIT_MESSAGES, needOf, obstacleToMessages, whyNotSteered, type Obstacle } from '../run/plan/obstacles.js';
 import { hasLayer } from '../run/plan/power.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
-import { hang, printableLines, wrapMessage } from '../shared/text.js';
+import { andList, hang, printableLines, wrapMessage } from '../shared/text.js';
 
 const MARKS = { ok: 'ok', failed: 'FAILED', 'not-checked': 'skipped' } as const;
 /** Matches the line breaks before the indented log lines with which the detail of a finding may end. */
@@ -36,6 +36,14 @@ export function isReady({ facts }: HostReport): boolean {
 /** The fault table of a system on this host, with any number of nodes. */
 export function hostTable(report: HostReport, system: System): FaultTable {
   return new FaultTable({ system }, { cluster: report.provider }, report);
+}
+
+/** What a fault lacks as a whole, or else what every one of its kinds lacks. */
+export function obstaclesOf({ name, kinds }: Nemesis, table: FaultTable): readonly Obstacle[] {
+  const ofNemesis = table.obstacles(name);
+  if (ofNemesis.length > 0) return ofNemesis;
+  const [first = [], ...others] = Object.keys(kinds).map((kind) => table.obstacles(`${name}/${kind}`));
+  return first.filter(({ capability }) => others.every((each) => each.some((one) => one.capability === capability)));
 }
 
 /** The capabilities that a fault needs from the system, because the host lacks them. */
@@ -65,6 +73,7 @@ function clusterLines(report: HostReport, system: System, width: number, verbose
     ...linksLines(report, width),
     ...powerLines(report, width),
     ...racesLines(report, system, width),
+    ...windowsLines(report, system, width),
     ...missingLines(report, width),
   ];
 }
@@ -73,7 +82,7 @@ function statusOf(report: HostReport, system: System): string {
   if (!isReady(report)) return 'not ready';
   const all = countedNemeses();
   const table = hostTable(report, system);
-  const available = all.filter(({ name }) => table.obstacles(name).length === 0);
+  const available = all.filter((nemesis) => obstaclesOf(nemesis, table).length === 0);
   return `${available.length} of ${all.length} kinds of fault available for ${system.name}`;
 }
 
@@ -102,6 +111,18 @@ function racesLines(report: HostReport, system: System, width: number): readonly
   return hang('  steered elections: ', text, width);
 }
 
+/** If one of these faults is unavailable, `missingLines` says why. */
+function windowsLines(report: HostReport, system: System, width: number): readonly string[] {
+  if (!isReady(report)) return [];
+  const table = hostTable(report, system);
+  const all = Object.values(nemeses).filter(({ insideOperations }) => insideOperations === true);
+  const available = all.filter((nemesis) => obstaclesOf(nemesis, table).length === 0);
+  const missing = all.filter((nemesis) => !available.includes(nemesis));
+  const names = (some: readonly Nemesis[]): readonly string[] => some.map(({ name }) => name).sort();
+  const rest = missing.length === 0 ? ' (--schedule windows)' : `, but not ${names(missing).join(' or ')}`;
+  return hang('  faults inside an operation: ', andList(names(available)) + rest, width);
+}
+
 interface Problem {
   readonly text: string;
   readonly remedy: string | undefined;
@@ -118,14 +139,21 @@ export function missingLines(report: HostReport, width: number): readonly string
   ]);
 }
 
+type Ability = readonly [need: string, support: Support];
+
+/** The capabilities of the host, and whether links that can delay messages can also hit single ones. */
+function abilitiesOf(report: HostReport): readonly Ability[] {
+  return [...report.capabilities].flatMap(([name, support]): readonly Ability[] => {
+    const ability: Ability = [CAPABILITY_TEXTS[name], support];
+    if (name !== 'link-delay' || !support.ok) return [ability];
+    const obstacle = obstacleToMessages(report);
+    return [ability, [HIT_MESSAGES, obstacle === undefined ? support : { ...obstacle, ok: false }]];
+  });
+}
+
 /** Groups the missing capabilities by reason. */
 function missingCapabilities(report: HostReport): readonly Problem[] {
-  const { capabilities } = report;
-  const missing = [...capabilities].flatMap(([name, support]) =>
-    support.ok ? [] : { need: CAPABILITY_TEXTS[name], ...support },
-  );
-  const forMessages = capabilities.get('link-delay')?.ok === true ? obstacleToMessages(report) : undefined;
-  if (forMessages !== undefined) missing.push({ ...forMessages, ok: false, need: needOf(forMessages) });
+  const missing = abilitiesOf(report).flatMap(([need, support]) => (support.ok ? [] : { ...support, need }));
   const groups = groupBy(missing, ({ why, remedy }) => JSON.stringify([why, remedy]));
   return [...groups.values()].map((alike) => {
     const [{ why, remedy }] = alike;
@@ -144,10 +172,8 @@ function allChecks(report: HostReport, system: System): readonly Row[] {
   const faults = report.capabilities.size === 0 ? [] : Object.values(nemeses);
   return [
     ...report.facts.map(({ what, ok, detail, remedy }) => row(ok ? 'yes' : 'no', what, detail, remedy)),
-    ...[...report.capabilities].map(([name, support]) =>
-      support.ok
-        ? row('yes', CAPABILITY_TEXTS[name], support.by)
-        : row('no', CAPABILITY_TEXTS[name], support.why, support.remedy),
+    ...abilitiesOf(report).map(([need, support]) =>
+      support.ok ? row('yes', need, support.by) : row('no', need, support.why, support.remedy),
     ),
     ...faults.map((nemesis) => faultRow(nemesis, report, table)),
   ];
@@ -155,7 +181,7 @@ function allChecks(report: HostReport, system: System): readonly Row[] {
 
 function faultRow(nemesis: Nemesis, report: HostReport, table: FaultTable): Row {
   const name = `fault ${nemesis.name}`;
-  const lacking = table.obstacles(nemesis.name).map(needOf);
+  const lacking = obstaclesOf(nemesis, table).map(needOf);
   if (lacking.length > 0) return row('no', name, `cannot ${lacking.join(', ')}`);
   const obstacle = table.rule(nemesis.name, 'steering');
   if (obstacle !== undefined) return row('no', name, obstacle.why, obstacle.remedy);

@@ -18,7 +18,7 @@ import type { Obstacle } from '../run/plan/obstacles.js';
 import { lookForLeftovers } from '../doctor/leftovers.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
-import { doctorText, hostTable, isReady, neededFromSystem } from './doctor-text.js';
+import { doctorText, hostTable, isReady, neededFromSystem, obstaclesOf } from './doctor-text.js';
 import { textWidth } from '../shared/answer.js';
 
 const OPTIONS = {
@@ -128,7 +128,7 @@ function plain(report: HostReport, system: System): unknown {
   const obstacles: Record<string, readonly Obstacle[]> = {};
   const systemHelps: Record<string, readonly Capability[]> = {};
   for (const nemesis of Object.values(nemeses)) {
-    const lacking = table.obstacles(nemesis.name);
+    const lacking = obstaclesOf(nemesis, table);
     obstacles[nemesis.name] = lacking;
     const fromSystem = neededFromSystem(nemesis, report);
     if (lacking.length === 0 && fromSystem.length > 0) systemHelps[nemesis.name] = fromSystem;

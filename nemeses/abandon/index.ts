@@ -10,7 +10,7 @@ const TEMPER = z.object({ share: z.number().min(0).max(1), seed: z.int() });
 
 const { kindScopeNodes: _, ...unscoped } = defineNemesis({
   name: ABANDON,
-  description: 'Makes clients give up writes midway and close their connections. It harms no node.',
+  description: 'Makes clients give up writes midway and close their connections. Nodes and links are left alone.',
   needs: [],
   insideOperations: true,
   kinds: {

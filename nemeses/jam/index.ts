@@ -98,8 +98,8 @@ function drawLengths(random: Random): Lengths {
 export const jamNemesis = defineNemesis({
   name: 'jam',
   description:
-    'Slows one direction of some links until operations have piled up at each of their steps, and then holds it. ' +
-    'Rounds follow this with a kill, a pause, a power failure or a cut.',
+    'Stops operations between two steps: slows one direction of some links, and then holds their messages back. ' +
+    'A default run follows this with a kill, a pause, a power failure or a cut.',
   needs: ['link-delay'],
   stateLabel: 'jammed',
   insideOperations: true,

@@ -77,13 +77,16 @@ function whyUnsupported(capability: Capability, host: HostReport, system: System
   return undefined;
 }
 
+/** What the `request` nemesis needs to do. */
+export const HIT_MESSAGES = 'cut or hold single messages';
+
 /** Returns what keeps links that can delay messages from cutting or holding single ones, if anything. */
 export function obstacleToMessages({ provider, capabilities }: HostReport): Obstacle | undefined {
   const support = capabilities.get('link-delay');
   const hitsMessages = support?.ok === true ? support.hitsMessages : undefined;
   if (hitsMessages === true) return undefined;
   const reason = hitsMessages ?? { why: `the links of the ${provider} cluster cannot` };
-  return { capability: 'link-delay', need: 'cut or hold single messages', ...reason };
+  return { capability: 'link-delay', need: HIT_MESSAGES, ...reason };
 }
 
 /** Whether the host runs a system that faultline does not set up itself, as with --compose. */
