@@ -8,7 +8,7 @@ import { outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** The fields that are read, but that a table has no column for. */
-const MARKS: readonly string[] = ['final', 'final?', 'routed', 'readOnly', 'pauseMs'];
+const MARKS: readonly string[] = ['final', 'final?', 'routed', 'readOnly', 'pauseMs', 'requests'];
 const KAFKA_FIELDS: readonly string[] = ['seek-to-beginning?', 'rebalance-log'];
 const READ = new Set([
   'index',

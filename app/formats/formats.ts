@@ -253,7 +253,8 @@ function titleHint(text: string, name: string): string | undefined {
 /** An event as one JSON object, its fields always in the same order. */
 export function ndjsonLine(op: Op): string {
   const { index, time, process, type, f, value, key, node, routed, readOnly, final, pauseMs, error } = op;
-  return jsonOf({ index, time, process, type, f, value, key, node, routed, readOnly, final, pauseMs, error });
+  const marks = { routed, readOnly, final, pauseMs };
+  return jsonOf({ index, time, process, type, f, value, key, node, ...marks, error, requests: op.requests });
 }
 
 /** Splits [key, value] tuples into key and value. */

@@ -110,9 +110,10 @@ export class JournalWriter implements Disposable {
     const final = op.final === true ? ',"final":true' : '';
     const pause = op.pauseMs === undefined ? '' : `,"pauseMs":${op.pauseMs}`;
     const error = op.error === undefined ? '' : `,"error":${JSON.stringify(op.error)}`;
+    const requests = op.requests === undefined ? '' : `,"requests":${JSON.stringify(op.requests)}`;
     const format = op.index === 0 ? `,"format":${HISTORY_FORMAT}` : '';
     const head = `"index":${op.index},"time":${op.time},"process":${process},"type":"${op.type}"`;
-    const tail = `${key}${node}${routed}${readOnly}${final}${pause}${error}${format}`;
+    const tail = `${key}${node}${routed}${readOnly}${final}${pause}${error}${requests}${format}`;
     return `{${head},"f":${this.#quote(op.f)},"value":${this.#json(op)}${tail}}\n`;
   }
 

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../src/errors.js';
 import type { Key, Op, OpError, OpType } from '../../src/history/op.js';
+import { areRequests, type RecordedRequest } from '../../src/history/requests.js';
 import { OutOfOrder, type EventOrder } from './event-order.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
@@ -38,6 +39,7 @@ export interface OpLine {
   readonly readOnly?: boolean;
   readonly final?: true;
   readonly pauseMs?: number;
+  readonly requests?: readonly RecordedRequest[];
   readonly error: OpError | undefined;
   /** The names of its other fields. */
   readonly ignored: readonly string[] | undefined;
@@ -188,6 +190,7 @@ function withMarks(unmarked: OpLine, fields: Fields): OpLine {
   if (isMarkedFinal(fields)) line = { ...line, final: true };
   if (fields.routed === true) line = { ...line, routed: true };
   if (typeof fields.pauseMs === 'number') line = { ...line, pauseMs: fields.pauseMs };
+  if (areRequests(fields.requests)) line = { ...line, requests: fields.requests };
   return line;
 }
 

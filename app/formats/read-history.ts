@@ -151,7 +151,7 @@ class OpReader {
   }
 
   #op(line: OpLine, index: number, time: number): ReadOp {
-    const { process, type, value, key, node, routed, readOnly, final, pauseMs, error } = line;
+    const { process, type, value, key, node, routed, readOnly, final, pauseMs, error, requests } = line;
     return {
       index,
       time,
@@ -166,6 +166,7 @@ class OpReader {
       ...(final === undefined ? undefined : { final }),
       ...(pauseMs === undefined ? undefined : { pauseMs }),
       ...(error === undefined ? undefined : { error }),
+      ...(requests === undefined ? undefined : { requests }),
       ...(this.#open && line.ignored && { ignored: line.ignored }),
     };
   }

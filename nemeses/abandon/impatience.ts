@@ -150,8 +150,9 @@ export class Impatience implements Disposable {
     // A client that heeds its signal says which node it asked. Its outcome may be a misreading of the abort.
     const late = await Promise.race([calling.catch(() => undefined), clock.turn() ?? clock.sleep(0)]);
     watched.hangUp();
-    const node = late?.node;
-    return { type: 'info', error: { code: ABANDONED, message }, ...(node !== undefined && { node }) };
+    const { node, requests } = late ?? {};
+    const error = { code: ABANDONED, message };
+    return { type: 'info', error, ...(node !== undefined && { node }), ...(requests && { requests }) };
   }
 
   #count(thread: number, wasSent: boolean): void {

@@ -1,3 +1,5 @@
+import type { RecordedRequest } from './requests.js';
+
 /**
  * The process that performed an operation. Clients are integers. Other processes have names, such as
  * `nemesis/partition`, `monitor` or `runner`.
@@ -48,6 +50,8 @@ export interface Op {
   /** Marks a long reader: how long its client was to wait after the first step, in milliseconds. */
   readonly pauseMs?: number;
   readonly error?: OpError;
+  /** On a completion, the HTTP requests that the operation made, if its client records them. */
+  readonly requests?: readonly RecordedRequest[];
 }
 
 /** Whether an event belongs to a long reader, whose duration says nothing about the system. */

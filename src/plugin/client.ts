@@ -1,4 +1,5 @@
 import type { Key, OpError } from '../history/op.js';
+import type { RecordedRequest } from '../history/requests.js';
 import type { Node } from '../control/cluster.js';
 
 /** An operation, as passed to a client. */
@@ -21,6 +22,8 @@ export type Outcome = (
 ) & {
   /** The node that responded, if it is not the one that the client is pinned to, or if the client `routes`. */
   readonly node?: string;
+  /** The HTTP requests that the call made, for the history. */
+  readonly requests?: readonly RecordedRequest[];
 };
 
 /** One logical client. It makes one call at a time, and is closed after its first unknown outcome (`info`). */

@@ -128,12 +128,12 @@ class Interpreter implements WorkerHost {
   }
 
   invoked(op: AssignedDraft, process: ProcessId): void {
-    this.#record(op, process, 'invoke', op.value);
+    this.#record(op, process, { type: 'invoke', value: op.value });
   }
 
   completed(op: AssignedDraft, process: ProcessId, completion: Completion): void {
     this.#open--;
-    this.#record(op, process, completion.type, completion.value, completion.error, completion.node);
+    this.#record(op, process, completion);
   }
 
   released(op: AssignedDraft, retired: boolean): void {
@@ -217,14 +217,8 @@ class Interpreter implements WorkerHost {
     return false;
   }
 
-  #record(
-    op: AssignedDraft,
-    process: ProcessId,
-    type: Op['type'],
-    value: unknown,
-    error?: Op['error'],
-    answeredBy?: string,
-  ): void {
+  #record(op: AssignedDraft, process: ProcessId, content: Omit<Completion, 'type'> & Pick<Op, 'type'>): void {
+    const { type, value, error, node: answeredBy, requests } = content;
     const event: { -readonly [K in keyof Unrecorded]: Unrecorded[K] } = { process, type, f: op.f, value };
     if (op.key !== undefined) event.key = op.key;
     try {
@@ -238,6 +232,7 @@ class Interpreter implements WorkerHost {
         event.readOnly = changesData(event);
       if (op.pauseMs !== undefined) event.pauseMs = op.pauseMs;
       if (error !== undefined) event.error = error;
+      if (requests !== undefined) event.requests = requests;
       const recorded = this.#options.record(event);
       if (!this.ended.aborted) this.#schedule.tell(recorded);
     } catch (thrown) {

@@ -1,6 +1,7 @@
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import type { AssignedDraft } from '../../../src/generator/ask.js';
-import type { OpError, OpType, ProcessId } from '../../../src/history/op.js';
+import type { Op, OpError, OpType, ProcessId } from '../../../src/history/op.js';
+import { areRequests } from '../../../src/history/requests.js';
 import type { Clock } from '../../../src/time/clock.js';
 import type { Outcome } from '../../../src/plugin/client.js';
 import { isRecord } from '../../../src/history/is-record.js';
@@ -37,7 +38,7 @@ export interface WorkerHost {
 }
 
 /** The recorded end of an operation: either its result, or its argument and an error. */
-export interface Completion {
+export interface Completion extends Pick<Op, 'requests'> {
   readonly type: Exclude<OpType, 'invoke'>;
   readonly value: unknown;
   readonly error?: OpError;
@@ -57,9 +58,9 @@ export async function closeWithin(ms: number, closing: AsyncDisposable, clock: C
 /** Validates a client's outcome. An invalid one becomes `info` with an error that names the client. */
 export function checkedOutcome(outcome: unknown, client: string): Outcome {
   if (isRecord(outcome)) {
-    if (outcome.type === 'ok') return { type: 'ok', value: outcome.value ?? null, ...nodeOf(outcome) };
+    if (outcome.type === 'ok') return { type: 'ok', value: outcome.value ?? null, ...detailsOf(outcome) };
     if ((outcome.type === 'fail' || outcome.type === 'info') && isOpError(outcome.error))
-      return { type: outcome.type, error: outcome.error, ...nodeOf(outcome) };
+      return { type: outcome.type, error: outcome.error, ...detailsOf(outcome) };
   }
   const message =
     `${client} returned ${shown(outcome)}, which is not a valid outcome; expected {type: "ok", value} or {type: ` +
@@ -76,8 +77,8 @@ export function thrownError(error: unknown, signal: AbortSignal): OpError {
   return { code: cause instanceof FaultlineError ? cause.code : 'exception', message: messageOf(cause) };
 }
 
-function nodeOf({ node }: Record<string, unknown>): { readonly node?: string } {
-  return typeof node === 'string' ? { node } : {};
+function detailsOf({ node, requests }: Record<string, unknown>): Pick<Outcome, 'node' | 'requests'> {
+  return { ...(typeof node === 'string' && { node }), ...(areRequests(requests) && { requests }) };
 }
 
 function isOpError(error: unknown): error is OpError {
