@@ -54,6 +54,11 @@ export interface Workload {
   readonly fixedKeys?: readonly string[];
   /** Why the checkers would not notice a write that took effect twice, if so. `faultline doctor` reports it. */
   readonly missesDuplicates?: string;
+  /**
+   * Set if the generator keeps to `run.rate` by itself, and ends once it has found all that it can. The load and its
+   * faults then end too.
+   */
+  readonly steersItself?: true;
   /** Gives the workload every second run when several take turns. */
   readonly preferred?: boolean;
   /** The operations per second on real nodes unless `--rate` is given. Long runs lower it. Defaults to 100. */

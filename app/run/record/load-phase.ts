@@ -1,6 +1,7 @@
 import { widened } from '../../../src/generator/context.js';
 import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst } from '../../../src/generator/pace.js';
+import { VIOLATED } from '../../../src/history/notes.js';
 import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -34,7 +35,9 @@ export async function loadPhase(recording: Recording): Promise<void> {
       : timedFaults(name, plan.script.faults, startNs),
   );
   const work =
-    plan.script?.load === undefined ? clientSchedule(plan, parts, run, startNs) : timedOps(plan.script.load, startNs);
+    plan.script?.load === undefined
+      ? endingLoad(clientSchedule(plan, parts, run, startNs), recording)
+      : timedOps(plan.script.load, startNs);
   const all = any(clients(widening(work, recording)), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
   await using intervals = new Intervals(recording, load);
@@ -46,6 +49,18 @@ export async function loadPhase(recording: Recording): Promise<void> {
     load.start(conductor.steer(limited));
     await finish(conductor.conduct(), recording, load);
   }
+}
+
+/** Ends the faults too when a workload has nothing more to look for. */
+function endingLoad(work: Generator, recording: Recording): Generator {
+  if (recording.parts.workload.steersItself !== true) return work;
+  return gated(work, (rest, context) => {
+    const next = rest.next(context);
+    if (next.kind !== 'done' || recording.hasProof) return next;
+    recording.recorder.note('runner', VIOLATED, 'the workload has nothing more to look for');
+    recording.endLoad();
+    return next;
+  });
 }
 
 /** Asks the workload for a wide load while faults hit operations midway. */
@@ -75,7 +90,7 @@ export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): 
 export function clientSchedule(plan: StoredPlan, { workload }: RunParts, run: Run, startNs = 0): Generator {
   const { rate, burst, together } = plan;
   const work = workload.generator(withKeysForShards(run, workload));
-  if (rate === 0) return work;
+  if (rate === 0 || workload.steersItself === true) return work;
   const first = burst && { meanGapMs: 1000 / burst.rate, untilNs: startNs + burst.ms * NS_PER_MS };
   return staggerWithBurst(first, 1000 / rate, work, together);
 }
