@@ -1,0 +1,57 @@
+import { statSync } from 'node:fs';
+import { dirname, extname, resolve } from 'node:path';
+import { messageOf } from '../../../src/errors.js';
+import { messageWithPlace } from '../../../src/plugin/client-errors.js';
+import { heeding } from '../../../src/time/within.js';
+import { importScript } from '../../registry/import-module.js';
+import type { Exports } from './members.js';
+import { mistake } from './mistake.js';
+
+const LOAD_S = 60;
+
+const HINTS = {
+  'client file': {
+    missing: 'Pass the path of a client file. faultline init compose writes one.',
+    language: "For another language, write a client.mjs with: export const command = ['python3', 'client.py'];",
+    exports: 'Write export default { read, write } instead.',
+    connecting: 'Connect in connect({ host, port }), because no node runs yet.',
+  },
+  'test file': {
+    missing: 'Pass the path of a test file. faultline init app drafts one.',
+    language: 'The application itself can be in any language. faultline init app drafts a test file for it.',
+    exports: 'Write export const tests = { ... } instead.',
+    connecting: 'Send requests only from login and from the tests, because the application does not run yet.',
+  },
+};
+
+/** Imports a file that the user has written. Throws a usage error that says why it cannot be loaded. */
+export async function importUserFile(path: string, kind: keyof typeof HINTS): Promise<Exports> {
+  const hints = HINTS[kind];
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    throw mistake('there is no such file', hints.missing);
+  if (!/^\.[mc]?[jt]s$/.test(extname(path)))
+    throw mistake(`a ${kind} must be JavaScript or TypeScript`, hints.language);
+  // Top-level code may wait for a server that never answers.
+  const limit = new AbortController();
+  using _timer = setTimeout(() => limit.abort(new Error(`it is still waiting after ${LOAD_S} s`)), LOAD_S * 1000);
+  try {
+    return await heeding(limit.signal, importScript(resolve(path)));
+  } catch (error) {
+    const message = messageOf(error);
+    const missing = /^Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)/.exec(message)?.[1];
+    if (missing !== undefined)
+      throw mistake(
+        `the package ${missing} is not installed`,
+        `In ${dirname(resolve(path))}, run: npm install ${missing}`,
+      );
+    if (/^(module|exports) is not defined/.test(message))
+      throw mistake('an ES module cannot use module.exports', hints.exports);
+    const syntax = /([^/\n]+:\d+):\d+: ERROR: (.*)/.exec(message);
+    if (syntax?.[2]?.includes('\uFFFD')) throw mistake('it is not UTF-8 text', 'Save it as UTF-8 instead of UTF-16.');
+    if (syntax !== null) throw mistake(`${syntax[2]} (${syntax[1]})`, 'Fix this syntax error.');
+    throw mistake(
+      `it cannot be loaded: ${messageWithPlace(error)}`,
+      `Check its imports and top-level code. ${hints.connecting}`,
+    );
+  }
+}
