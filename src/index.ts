@@ -47,6 +47,8 @@ export * from './plugin/system.js';
 export type { LogPattern, LogPatterns } from './plugin/log-patterns.js';
 export * from './plugin/nemesis.js';
 export * from './plugin/workload.js';
+export type * from './plugin/app-tests.js';
+export type { RecordedRequest } from './history/requests.js';
 export * from './plugin/checker.js';
 export * from './explore/index.js';
 export * from './plugin/model.js';

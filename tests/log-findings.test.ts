@@ -50,7 +50,7 @@ it('a client file adds to the patterns of a known database, and gets a warning t
   writeFileSync(client, "export const logPatterns = ['mine']; export const ignoredLogPatterns = [/planned/];");
   await useClient(client);
   const database = { name: 'etcd', summary: '', settings: { electionMs: 1000 } };
-  const { logPatterns, ignoredLogPatterns } = describedSystem({ database } as unknown as StoredDeployed, client);
+  const { logPatterns, ignoredLogPatterns } = describedSystem({ database } as unknown as StoredDeployed, { client });
   expect(logPatterns).toEqual(expect.arrayContaining([/^panic: /, 'mine']));
   expect(ignoredLogPatterns).toContainEqual(/planned/);
   expect(warningsAbout(client, undefined, false)).toEqual([expect.stringContaining('--at cannot read the logs')]);

@@ -6,6 +6,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { readHistory } from '../formats/journal.js';
+import { useApplication, workloadIn } from '../deployed/applications.js';
 import { summaryText } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { nextSteps, reportRun } from '../run/report.js';
@@ -17,7 +18,6 @@ import { choicesAmong, knows, promiseName } from '../registry/promises.js';
 import { judgedPromise } from '../registry/promised.js';
 import { defined } from '../shared/defined.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
-import { workloads } from '../registry/built-ins.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
@@ -28,7 +28,6 @@ import { explainOptionsOf } from '../run/explain-options.js';
 import { earlierRun, type EarlierRun } from './earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
 import { showCount } from '../shared/text.js';
-import { lookUp } from '../shared/suggest.js';
 import { namedResults } from '../report/named-results.js';
 
 /** The options of `check` that a stored run uses or rejects. */
@@ -107,7 +106,8 @@ function assertOfRuns({ init, format, keyed, order }: CheckOptions, path: string
 async function planToJudge(folder: RunFolder, promise: string | undefined, context: CliContext): Promise<StoredPlan> {
   const plan = folder.fullPlan();
   await useStoredPlugins(plan, context);
-  const workload = lookUp('workload', plan.workload, workloads);
+  await useApplication(plan);
+  const workload = workloadIn(plan);
   return promise === undefined ? plan : withPromise(plan, promise, workload);
 }
 

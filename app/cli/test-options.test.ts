@@ -10,6 +10,7 @@ import { planRun } from '../run/plan/plan.js';
 import { loadOptions, optionText, type OptionSources } from '../shared/load-options.js';
 import { planSchema } from '../store/schema.js';
 import { commandWith } from './options.js';
+import { useApplication } from '../deployed/applications.js';
 import { useClient } from '../deployed/clients.js';
 
 const { folder, file } = scratchFolder();
@@ -24,6 +25,11 @@ const PLUGIN = file(
 await usePlugins([PLUGIN]);
 const CLIENT = file('client.mjs', 'export const read = (db, key) => 1, write = (db, key, value) => {};');
 await useClient(CLIENT);
+const APP = file(
+  'app.mjs',
+  'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };',
+);
+await useApplication({ app: APP });
 
 /** Runs are only planned here: no host is contacted. */
 const SSH = { cluster: 'ssh', hosts: '127.0.0.1:1,127.0.0.1:2' };
@@ -38,6 +44,8 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   at: [['127.0.0.1:1', '[::1]:2']],
   service: [['db', 'replica']],
   client: [CLIENT],
+  app: [APP],
+  tests: [['stock', 'orders']],
   yesHarmIt: [true],
   links: ['relays', { cluster: 'local' }],
   tcpBackoff: ['kernel'],

@@ -12,12 +12,14 @@ export type DeploymentKey = (typeof DEPLOYMENT_KEYS)[number];
 
 /** The options for nodes that faultline sets up itself. */
 const OWN_NODES = ['system', 'cluster', 'nodes', 'image', 'hosts', 'basePort', 'bug'] as const;
+const NOT_FOR_APPS = ['client', 'workload', 'promise', 'failFast'] as const;
 const FAULT_OPTIONS = ['nemesis', 'schedule', 'faultLength'] as const;
 
 /** Returns the option that names a deployment, if any. Throws a usage error for options that conflict. */
 export function deploymentKey(options: Options): DeploymentKey | undefined {
   const [key, other] = DEPLOYMENT_KEYS.filter((name) => options[name] !== undefined);
   refuseIdleService(options, key);
+  refuseBesideApp(options, key);
   if (key === undefined) {
     refuseWithoutDeployment(options);
     return undefined;
@@ -40,6 +42,25 @@ function refuseIdleService({ service }: Options, key: DeploymentKey | undefined)
   throw usageError(
     '--service chooses among the services of --compose or --attach',
     key === 'at' ? 'Remove --service, and list the nodes with --at.' : 'Add --compose FILE, or remove --service.',
+  );
+}
+
+function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void {
+  if (options.app === undefined) {
+    if (options.tests === undefined) return;
+    throw usageError('--tests chooses among the tests of --app', 'Add --app FILE, or remove --tests.');
+  }
+  if (key === undefined)
+    throw usageError(
+      `--app ${options.app} needs an application to test`,
+      'Add --compose compose.yaml, or --at http://localhost:3000 for a running development server.',
+    );
+  const conflict = NOT_FOR_APPS.find((name) => options[name] !== undefined && options[name] !== false);
+  if (conflict === undefined) return;
+  const flag = longFlag(TEST_OPTIONS[conflict]);
+  throw usageError(
+    `${flag} cannot be combined with --app, whose file says what to do and what to check`,
+    `Remove ${flag}. To run only some tests, name them with --tests.`,
   );
 }
 

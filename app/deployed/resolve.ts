@@ -1,7 +1,7 @@
 /**
  * The way from `--compose`, `--attach` or `--at` to a plan:
  *
- * 1. clients.ts loads the client file, if there is one.
+ * 1. clients.ts loads the client file, or applications.ts the test file of `--app`, if there is one.
  * 2. The cluster's `layout` chooses the nodes and starts nothing. For a compose file, see clusters/docker/compose/.
  * 3. Unless the client file has operations, recognize/ provisions the nodes without faults, and asks them for their
  *    database and its settings. If it has, and the tiers are in doubt, recognize/ tries the file at them instead. If
@@ -23,6 +23,7 @@ import { lookUp } from '../shared/suggest.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { withPorts } from './addresses.js';
+import { useApplication } from './applications.js';
 import type { LoadedFile } from './client-file/load.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
@@ -35,6 +36,9 @@ import { deployedParts, describedSystem } from './system.js';
 
 /** Options, with what `targetResolver` found out if they name a deployment. */
 export type TargetOptions = Partial<TestOptions> & { readonly deployed?: StoredDeployed | undefined };
+
+/** A client file, or the test file of an application. */
+type UserFile = Pick<LoadedFile, 'choice' | 'system' | 'status' | 'tryOut'>;
 
 /** May throw to stop before anything connects to a node. */
 type Approval = (options: TargetOptions, layout: Layout) => void;
@@ -76,9 +80,10 @@ class TargetResolver {
 
   async resolve<Options extends TargetOptions>(options: Options): Promise<Options & TargetOptions> {
     const cluster = deploymentKey(options);
-    const file = await this.#loadClientFile(options, cluster);
+    const file: UserFile | undefined =
+      (await useApplication(options)) ?? (await this.#loadClientFile(options, cluster));
     if (cluster === undefined) return options;
-    if (file?.system !== undefined) refuseOptions(options, file.system, 'a client file');
+    if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const deployment = deploymentOf(options, file);
     const { layout, database, ports } =
       file?.system === undefined
@@ -86,8 +91,7 @@ class TargetResolver {
         : await this.#findTiers(cluster, forClientFile(deployment), file, options);
     const { unstartedUsers = [] } = layout;
     const found: StoredDeployed = {
-      name:
-        folderName(cluster === 'at' ? (database?.name ?? parse(options.client ?? '').name) : layout.name) || cluster,
+      name: folderName(cluster === 'at' ? (database?.name ?? nameOfFile(options)) : layout.name) || cluster,
       deployment: storedDeployment(deployment, ports),
       instances: layout.instances,
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
@@ -100,7 +104,7 @@ class TargetResolver {
     return { ...options, ...addresses, cluster, nodes: layout.instances.length, deployed };
   }
 
-  async #loadClientFile({ client, workload }: TargetOptions, cluster?: DeploymentKey): Promise<LoadedFile | undefined> {
+  async #loadClientFile({ client, workload }: TargetOptions, cluster?: DeploymentKey): Promise<UserFile | undefined> {
     const file = await useClient(client);
     for (const warning of warningsAbout(client, workload, cluster !== 'at')) {
       if (!this.#warned.has(warning)) notice(this.context, warning);
@@ -125,7 +129,7 @@ class TargetResolver {
   async #findTiers(
     cluster: DeploymentKey,
     deployment: Deployment,
-    { tryOut }: LoadedFile,
+    { tryOut }: UserFile,
     options: TargetOptions,
   ): Promise<Findings> {
     const proposed = await this.#propose(cluster, deployment, options);
@@ -134,12 +138,12 @@ class TargetResolver {
       const { name, instances, startMs, guess } = target.layout;
       if (guess === undefined || !hasDoubtfulTiers(guess)) return undefined;
       const draft = { name, deployment: {}, instances, spared: [], ...defined({ startMs }) };
-      const file = { tryOut, system: deployedParts(draft, options.client).system, chosen: options.workload ?? [] };
+      const file = { tryOut, system: deployedParts(draft, options).system, chosen: options.workload ?? [] };
       await tryFileAtTiers(target, guess, file, { options, firstCopy }, context);
       return undefined;
     };
     const settle = (): Promise<Findings> => this.#settle(cluster, deployment, proposed, check, options);
-    return once(this.#findings, [deployment, options.client], settle);
+    return once(this.#findings, [deployment, options.client, options.app], settle);
   }
 
   /** Chooses the nodes without starting anything. */
@@ -186,7 +190,7 @@ function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: An
 }
 
 /** The options overrule the settings of the client file. */
-function deploymentOf(options: TargetOptions, file: LoadedFile | undefined) {
+function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
   const { attach, pull, service } = options;
   const at = options.at && withPorts(options.at);
   const compose = options.compose?.map((path) => portablePath(path));
@@ -227,6 +231,10 @@ function mergeAnswers(earlier: Answers | undefined, later: Answers): Answers {
   };
 }
 
+function nameOfFile({ client = '', app }: TargetOptions): string {
+  return parse(app ?? client).name.replace(/\.faultline$/, '');
+}
+
 /** Makes a name fit for the folder of results. It may become empty. */
 function folderName(name: string): string {
   return name
@@ -244,7 +252,7 @@ function asksForRaces({ schedule = [], nemesis = [] }: TargetOptions): boolean {
 /** Refuses the `-o` options that the database does not take, and adds the faults that it gets only by name. */
 function checkedAgainstDatabase(found: StoredDeployed, options: TargetOptions): StoredDeployed {
   const { database } = found;
-  const known = database && describedSystem(found, options.client);
+  const known = database && describedSystem(found, options);
   if (database && known) refuseOptions(options, known, database.name);
   const unspared = unsparedFaults(options.nemesis, known);
   return { ...found, ...(unspared.length > 0 && { unspared }) };
@@ -253,6 +261,7 @@ function checkedAgainstDatabase(found: StoredDeployed, options: TargetOptions): 
 /** Loads the client file of a stored run, and checks that its deployment still has the same nodes. */
 export async function reopenTarget(plan: StoredPlan, context: CliContext): Promise<Layout | undefined> {
   await useClient(plan.client);
+  await useApplication(plan);
   if (plan.deployed === undefined) return undefined;
   const layout = await showLayout(plan.cluster, planned(plan.deployed), context);
   const before = labelsOf(plan.deployed);

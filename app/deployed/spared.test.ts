@@ -70,7 +70,7 @@ it('kills a whole Galera cluster only if --nemesis names that kind', () => {
     spared: [],
   };
   const sparedKills = (...nemesis: string[]) => {
-    const deployed = { ...galera, unspared: unsparedFaults(nemesis, describedSystem(galera, undefined)) };
+    const deployed = { ...galera, unspared: unsparedFaults(nemesis, describedSystem(galera, {})) };
     const { system } = partsOf(planRun({ cluster: 'compose', nodes: 3, nemesis, deployed }, 1, 0));
     return Object.keys(system.unbearable ?? {}).filter((fault) => fault.startsWith('kill'));
   };

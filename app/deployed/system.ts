@@ -11,6 +11,7 @@ import { tearDownClient } from '../shared/client-hooks.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { hidingSecrets, withAdminCalls } from './admin.js';
+import { applicationOf, type NamedTests } from './applications.js';
 import { clientPortOf } from './client-file/nodes.js';
 import {
   hinted,
@@ -62,9 +63,13 @@ export function withClientFile(system: System, path: string): System {
   return withAdminCalls(withLoadedStatus(combined, path), loadedAdminCalls(path, clientPortOf(system)));
 }
 
-/** The known database or the client file of a deployment. */
-export function describedSystem({ database, steered }: StoredDeployed, client: string | undefined): DeployedSystem {
-  if (database === undefined) return loadedSystem(client);
+/** The options, or the fields of a plan, that name the user's own code. */
+type UserCode = NamedTests & { readonly client?: string | undefined };
+
+/** The known database, the client file or the application of a deployment. */
+export function describedSystem({ database, steered }: StoredDeployed, code: UserCode): DeployedSystem {
+  const { client } = code;
+  if (database === undefined) return applicationOf(code)?.system ?? loadedSystem(client);
   const known = knownDatabase(database.name);
   if (known === undefined)
     throw usageError(`this version has no client for ${database.name}`, 'Update faultline, or add --plugin.');
@@ -74,8 +79,9 @@ export function describedSystem({ database, steered }: StoredDeployed, client: s
 }
 
 /** Builds the parts of a run whose nodes the provider has already started. */
-export function deployedParts(deployed: StoredDeployed, client: string | undefined, systemOptions: unknown = {}) {
-  const described = withLoadedStatus(describedSystem(deployed, client), client);
+export function deployedParts(deployed: StoredDeployed, code: UserCode, systemOptions: unknown = {}) {
+  const { client } = code;
+  const described = withLoadedStatus(describedSystem(deployed, code), client);
   const system = systemOf(described, deployed, detectionWith(systemOptions, described, client));
   const adminCalls = { ...hidingSecrets(adminCallsOf(described), secretHider), ...loadedAdminCalls(client, 'client') };
   return {

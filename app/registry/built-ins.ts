@@ -45,7 +45,14 @@ export function protocolOf(name: string | undefined): string | undefined {
 }
 
 export { PROMISES } from './models.js';
-export { checkerOf, judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../checkers/index.js';
+export {
+  checkOperations,
+  checkerOf,
+  judge,
+  standardCheckers,
+  type CheckerOutcome,
+  type Judgement,
+} from '../../checkers/index.js';
 export {
   composeInputs,
   connectEngine,

@@ -135,7 +135,7 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
   const length = isOpenEnded(plan)
     ? `${formatDuration(leastTimeMs ?? timeMs)} or more`
     : `${leastTimeMs === undefined ? '' : 'up to '}${formatDuration(timeMs)}`;
-  const data = describedSystem(deployed, client).footprint?.(runId) ?? `data that is named after the run, ${runId}`;
+  const data = describedSystem(deployed, plan).footprint?.(runId) ?? `data that is named after the run, ${runId}`;
   const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
   const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
   const abandons = hitsClients ? ' The clients abandon some writes midway, and reconnect.' : '';
@@ -144,8 +144,8 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
 
 /** The settings of a known database from which the run's promise follows. */
 export function conditionsOf(plan: StoredPlan): string | undefined {
-  const { deployed, client, cluster } = plan;
-  const known = deployed?.database && describedSystem(deployed, client);
+  const { deployed, cluster } = plan;
+  const known = deployed?.database && describedSystem(deployed, plan);
   return known?.conditions?.({ ...plan, systemOptions: known.options?.parse(plan.systemOptions) }, cluster);
 }
 

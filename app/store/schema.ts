@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
+import { testResultSchema } from './app-tests.js';
 import { deployedSchema } from './deployed.js';
 import { reachSchema } from './reach.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
@@ -214,6 +215,8 @@ export const resultsSchema = z.object({
   advice: z.string().exactOptional(),
   /** The calls around the headline's finding that failed or have an unknown outcome. */
   calls: z.string().exactOptional(),
+  /** With --app, the result of each test. */
+  tests: z.array(testResultSchema).readonly().exactOptional(),
   checkers: z.array(checkerSchema),
   /** Client operations by function and outcome, with the latencies of ok operations in milliseconds. */
   operations: z.array(

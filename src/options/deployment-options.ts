@@ -56,6 +56,23 @@ export const DEPLOYMENT_OPTIONS = {
     parse: filled,
     plan: planField('client', z.string().exactOptional()),
   },
+  app: {
+    flag: '--app <file>',
+    group: 'What to test',
+    help: 'test an application, with the actions and rules that this file exports',
+    ...TEXT,
+    parse: filled,
+    plan: planField('app', z.string().exactOptional()),
+  },
+  tests: {
+    flag: '--tests <names>',
+    group: 'What to test',
+    help: 'the tests of --app to run, separated by commas',
+    defaultText: 'all',
+    ...NAMES,
+    parse: (value: string, source: string) => list(filled(value, source)),
+    plan: planField('tests', z.array(z.string()).readonly().exactOptional()),
+  },
   yesHarmIt: {
     flag: '--yes-harm-it',
     group: 'What to test',

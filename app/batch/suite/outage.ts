@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { DEPLOYMENT_KEYS } from '../../../src/options/deployment-options.js';
+import { useApplication } from '../../deployed/applications.js';
 import { useClient } from '../../deployed/clients.js';
 import { requireConsent } from '../../deployed/consent.js';
 import { planFields, runCommand, withDefaults } from '../../run/plan/from-options.js';
@@ -18,6 +19,7 @@ export async function isSoundDeployment({ options }: Draft, flags: Readonly<Reco
   if (DEPLOYMENT_KEYS.every((key) => options[key] === undefined)) return false;
   try {
     await useClient(options.client);
+    await useApplication(options);
     refuseUnknownNames(options);
     requireConsent(options, { name: '', instances: [], lines: [] }, flags);
   } catch {

@@ -2,9 +2,9 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { deadlineIn } from '../../../src/time/deadline.js';
-import { judge, workloads } from '../../registry/built-ins.js';
+import { workloadIn } from '../../deployed/applications.js';
+import { judge } from '../../registry/built-ins.js';
 import { isNamed } from '../../shared/findings.js';
-import { lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import type { InterimViolation } from '../record/provision.js';
@@ -17,7 +17,7 @@ const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
 
 /** The checkers that can make a run INVALID by its history alone. */
 export function safetyCheckers(plan: StoredPlan): readonly Checker[] {
-  const workload = lookUp('workload', plan.workload, workloads);
+  const workload = workloadIn(plan);
   const all = [...promisedCheckers(workload, plan.promise), ...termCheckers(plan)];
   return all.filter(({ judges }) => judges === 'safety');
 }

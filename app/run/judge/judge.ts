@@ -6,18 +6,11 @@ import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import { leavingTime, until, type Deadline } from '../../../src/time/deadline.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import {
-  checkerOf,
-  judge,
-  standardCheckers,
-  workloads,
-  type CheckerOutcome,
-  type Judgement,
-} from '../../registry/built-ins.js';
+import { workloadIn } from '../../deployed/applications.js';
+import { checkerOf, judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import { DEFAULT_LIMITS, outOfTime, type JudgeLimits } from '../../registry/models.js';
 import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
-import { lookUp } from '../../shared/suggest.js';
 import { isUsersSystem, type StoredChecker, type StoredPlan, type StoredResults } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { promisedCheckers } from '../../registry/promised.js';
@@ -25,6 +18,7 @@ import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
 import { adminChecker } from './admin-calls.js';
+import { applicationAnswer } from './application.js';
 import { planContext } from './check-context.js';
 import { preferFaultFree } from './fault-free.js';
 import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
@@ -73,7 +67,8 @@ export async function judgeRun(
   const results = { ...resultsOf(plan, facts, checked, limits.deadline), checkMs: Math.round(clock.now() / NS_PER_MS) };
   const { history, faultFree, onlyLags } = checked;
   const evidence = { results, history, readLogs: facts.readLogs, faultFree, onlyLags };
-  const headline = await headlineOf(plan, evidence, limits.deadline);
+  const usual = await headlineOf(plan, evidence, limits.deadline);
+  const headline = plan.app === undefined ? usual : applicationAnswer(plan, evidence, usual);
   // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;
   return { format, runId, verdict, ...headline, ...details };
@@ -94,7 +89,7 @@ async function runCheckers(
   });
   if (prepared === undefined) return undefined;
   const { paired, history, round, optional } = prepared;
-  const workload = lookUp('workload', plan.workload, workloads);
+  const workload = workloadIn(plan);
   const promised = promisedCheckers(workload, plan.promise);
   const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];
   const context = {
@@ -105,7 +100,9 @@ async function runCheckers(
   };
   const judged = await judge(unlessStarved(checkers, ops), paired, context);
   const isViolated = judged.valid === false && judged.kind === 'safety';
-  const led = isViolated ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
+  // The tests of an application choose their own examples.
+  const mayBeFaultFree = isViolated && plan.app === undefined;
+  const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
   const onlyLags = isViolated && (await isExplainedByLag(plan, paired, context));
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
   const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(ops) : undefined;

@@ -13,7 +13,7 @@ type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
 const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1, option: 1, bug: 2 };
 
 /** Options that name files of the project. */
-const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client'];
+const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client', '--app'];
 
 /** Matches what follows the first name in a flag such as `-o, --option <name=value>`. */
 const AFTER_FIRST_NAME = /[, ].*/;
@@ -42,6 +42,7 @@ export function runCommand(requested: TargetOptions): string {
   const options = {
     ...requested,
     ...(requested.deployed && { system: undefined, cluster: undefined, nodes: undefined }),
+    ...(requested.app !== undefined && { workload: undefined }),
   };
   const words = TEST_OPTION_ROWS.filter(([, { repeatIn }]) => repeatIn === undefined)
     .sort(([a], [b]) => (RANKS[a] ?? 0) - (RANKS[b] ?? 0))

@@ -64,7 +64,8 @@ function preferredLoad(options: TargetOptions, setting: LoadSetting): Pick<Workl
   // A simulation draws its load.
   if (isSimulated) return {};
   // Addresses that others may use get a high load only if the user has asked for it.
-  if (isInUse(options.deployed) && !asksForLoad(options, workload, promise)) return {};
+  const isAsked = options.app !== undefined || asksForLoad(options, workload, promise);
+  if (isInUse(options.deployed) && !isAsked) return {};
   return workload;
 }
 
@@ -115,7 +116,8 @@ export function withEnoughKeys(plan: StoredPlan, { minKeys }: System): StoredPla
 }
 
 /** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
-export function finalReadsMs({ rate, timeMs, concurrency, nodes }: StoredPlan): number {
-  if (rate === 0) return 0;
+export function finalReadsMs({ rate, timeMs, concurrency, nodes, app }: StoredPlan): number {
+  // An application has only one read for each round.
+  if (rate === 0 || app !== undefined) return 0;
   return timeMs * Math.ceil(nodes / 10) + 1000 * Math.ceil((4 * concurrency + 10 * nodes) / rate);
 }

@@ -15,6 +15,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
+import { APP_CALL_TIMEOUT_MS, applicationSchedule, settleMsOf } from './application.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { finalReadsMs, planLoad, withEnoughKeys, type Load } from './load.js';
@@ -107,6 +108,7 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
     ...options,
     plugin: plugins.length === 0 ? undefined : plugins,
     seed,
+    callTimeout: options.callTimeout ?? (options.app === undefined ? undefined : APP_CALL_TIMEOUT_MS),
     name: options.name ?? `${deployed?.name ?? system.name}-${workload.name}`,
     system: system.name,
     cluster: provider.name,
@@ -124,7 +126,8 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
   });
 }
 
-function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choices, load: Load) {
+function derivedFields(options: Options, choices: Choices, load: Load) {
+  const { livenessBound, bug, deployed } = options;
   const { system, workload, access, promise } = choices;
   const { systemOptions, survivesPower, adviceFor, declaredTiers } = choices.configuration;
   // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
@@ -137,7 +140,7 @@ function derivedFields({ livenessBound, bug, deployed }: Options, choices: Choic
     workload: workload.name,
     concurrency: load.concurrency,
     // The default is not settled as an option: a bound in the repeat command would not grow with slow elections.
-    livenessBoundMs: livenessBound ?? recoveryLimitMs(system),
+    livenessBoundMs: livenessBound ?? settleMsOf(options, choices.faults) ?? recoveryLimitMs(system),
     ...(livenessBound !== undefined && { isBoundFixed: true as const }),
     ...choices.faults,
     ...load.startAndEnd,
@@ -172,7 +175,8 @@ function withSchedule(draft: Draft, number: number): StoredPlan {
   const { provider, period } = draft.choices;
   if (isInUse(options.deployed)) return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
   const table = draft.choices.table.onNodes(plan.nodes);
-  const scheduled = planSchedule(plan, options, { table, provider, number, period });
+  const scheduled =
+    applicationSchedule(plan, options, table) ?? planSchedule(plan, options, { table, provider, number, period });
   if (scheduled.rounds !== undefined) return roundsPlan(draft, scheduled);
   return provider.virtual === undefined ? independentPlan(draft, scheduled) : swarmPlan(draft, scheduled);
 }

@@ -77,7 +77,8 @@ interface Choice {
 type Length = Pick<StoredPlan, 'timeMs' | 'leastTimeMs'>;
 
 export type PlannedSchedule = Length &
-  Pick<StoredPlan, 'schedule' | 'rounds' | 'shardRounds' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote'>;
+  Pick<StoredPlan, 'schedule' | 'rounds' | 'shardRounds' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote'> &
+  Pick<StoredPlan, 'calmMs'>;
 
 /**
  * Chooses the schedule of a plan and the length of its load, and draws its rounds. Throws a usage error if the run does
@@ -294,7 +295,7 @@ function newNemesesFirst(rounds: readonly Round[]): Round[] {
 }
 
 /** Adds the nemeses that only the rounds have, and drops those that they do not use, unless `keepsAll` is set. */
-function nemesesOf(
+export function nemesesOf(
   rounds: readonly Round[],
   plan: StoredPlan,
   keepsAll: boolean,

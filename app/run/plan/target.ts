@@ -3,10 +3,11 @@ import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
+import { workloadIn } from '../../deployed/applications.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
-import { adminNemesis, clusters, nemeses, systems, workloads } from '../../registry/built-ins.js';
+import { adminNemesis, clusters, nemeses, systems } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -23,13 +24,13 @@ export interface Target extends Pick<RunParts, 'system' | 'provider' | 'deployme
 
 /** Throws FaultlineError (usage) for an unknown name. */
 export function targetOf(
-  options: Pick<Options, 'system' | 'cluster' | 'client' | 'deployed' | 'option'> & {
+  options: Pick<Options, 'system' | 'cluster' | 'client' | 'app' | 'tests' | 'deployed' | 'option'> & {
     readonly systemOptions?: unknown;
   },
 ): Target {
   const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
   const provider = lookUp('cluster', cluster, clusters);
-  if (deployed !== undefined) return { ...deployedParts(deployed, client, systemOptions), provider };
+  if (deployed !== undefined) return { ...deployedParts(deployed, options, systemOptions), provider };
   const system = lookUp('system', options.system ?? 'paxos', systems);
   return { system: client === undefined ? system : withClientFile(system, client), provider };
 }
@@ -50,7 +51,7 @@ export function partsOf(plan: StoredPlan): RunParts {
     system: runningSystem(target.system, spared, plan.promise),
     systemOptions: parsed.data,
     skipsLayer: skipsLayer(plan, target.system, target.provider),
-    workload: lookUp('workload', plan.workload, workloads),
+    workload: workloadIn(plan),
     nemeses: [
       ...plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
       ...(plan.admin === undefined ? [] : [adminNemesis(plan.admin.calls)]),

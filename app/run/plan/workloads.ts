@@ -4,11 +4,11 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
+import { workloadIn } from '../../deployed/applications.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { canPromise, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { EVENTUAL } from '../../registry/promises.js';
-import { lookUp } from '../../shared/suggest.js';
 import type { RunParts } from '../record/provision.js';
 import { configure, type Configuration } from './configure.js';
 import { chooseNames } from './names.js';
@@ -119,7 +119,7 @@ export function checkedWorkload(
   { name, client }: System,
   promise: string | undefined,
 ): Workload {
-  const workload = lookUp('workload', asked, workloads);
+  const workload = workloadIn({ ...options, workload: asked });
   const required = Object.keys(workload.operations).filter((f) => workload.optional?.includes(f) !== true);
   const missing = required.filter((f) => client.operations?.includes(f) === false);
   if (missing.length > 0) {

@@ -11,8 +11,9 @@ const OF_MACHINE = /^(PATH|PWD|HOME|USER|LOGNAME|SHELL|TMPDIR|HOSTNAME|DOCKER_HO
 
 /** Finds the user's files and variables that a plan depends on. Returns undefined if it uses only built-in parts. */
 export async function sourcesOf(plan: StoredPlan, signal: AbortSignal): Promise<StoredSources | undefined> {
-  const { deployed, client, plugins = [] } = plan;
-  const modules = [...plugins, ...(client === undefined || knownDatabase(client) ? [] : [client])];
+  const { deployed, client, app, plugins = [] } = plan;
+  const file = app ?? (knownDatabase(client) ? undefined : client);
+  const modules = file === undefined ? plugins : [...plugins, file];
   if (deployed === undefined && modules.length === 0) return undefined;
   const code = importsOf(modules);
   const project = deployed?.deployment.compose && (await ingredientsOf(hinted(planned(deployed)), signal));

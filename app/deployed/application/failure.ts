@@ -1,0 +1,60 @@
+/** Decides whether a round has failed. The trial, the load and the final check all ask here. */
+import type { Operation } from '../../../src/history/op.js';
+import { clip, orList, showValue } from '../../shared/text.js';
+import type { Test } from './file.js';
+import { misfitIn, type Misfit } from './model.js';
+import { overlapping, readsOf, sizeOf, statusOf, upTo } from './round.js';
+import { holds, type RuleName } from './rules.js';
+
+const VALUE_LENGTH = 200;
+const MAX_SHOWN_ANSWERS = 4;
+
+/** A wrong answer. */
+export interface Failure {
+  readonly broken: Exclude<RuleName, 'sometimes'> | 'model';
+  readonly wrong: Operation;
+  /** The calls that began before the wrong answer came. */
+  readonly calls: readonly Operation[];
+  /** Completes "stock: ", as in `read returned {"sold":4}, which breaks always: (product) => product.sold <= 3`. */
+  readonly text: string;
+}
+
+/** Applies `always` and the model. Throws a usage error for a mistake in either. */
+export function failureIn(test: Test, round: readonly Operation[], limitMs: number): Failure | 'undecided' | undefined {
+  const read = readsOf(round).find((one) => !holds(test, 'always', one, round));
+  if (read !== undefined) return brokenRule(test, 'always', read, round);
+  const misfit = misfitIn(test, round, limitMs);
+  return typeof misfit === 'object' ? brokenModel(misfit, round) : misfit;
+}
+
+/** Applies `eventually` to the latest read. That is a failure only once the application has had its time. */
+export function unsettledIn(test: Test, round: readonly Operation[]): Failure | undefined {
+  const reads = readsOf(round);
+  const read = reads.at(-1);
+  if (read === undefined || holds(test, 'eventually', read, round)) return undefined;
+  const others = round.filter((call) => call === read || !reads.includes(call));
+  return brokenRule(test, 'eventually', read, others);
+}
+
+export function sizeOfFailure({ calls }: Failure): number {
+  return sizeOf(overlapping(calls));
+}
+
+function brokenRule(test: Test, broken: 'always' | 'eventually', wrong: Operation, round: readonly Operation[]) {
+  const source = clip(String(test[broken]).replace(/\s+/g, ' '), VALUE_LENGTH);
+  return { broken, wrong, calls: upTo(wrong, round), text: `${answerOf(wrong)}, which breaks ${broken}: ${source}` };
+}
+
+function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): Failure {
+  const answers = expected.map((answer) => showValue(answer, VALUE_LENGTH));
+  const shown = answers.length > MAX_SHOWN_ANSWERS ? [...answers.slice(0, MAX_SHOWN_ANSWERS), 'the like'] : answers;
+  const allowed = orList(shown) || 'another answer';
+  const text = `${answerOf(call)}, but the model expects ${allowed}`;
+  return { broken: 'model', wrong: call, calls: upTo(call, round), text };
+}
+
+function answerOf(call: Operation): string {
+  const status = statusOf(call) ?? 0;
+  const value = showValue(call.completion?.value, VALUE_LENGTH);
+  return `${call.invoke.f} returned ${value}${status >= 300 ? ` with status ${status}` : ''}`;
+}

@@ -1,0 +1,160 @@
+/** Checks the exports of the test file for `--app`. */
+import { z } from 'zod';
+import type { Endpoint } from '../../../src/control/cluster.js';
+import { isRecord } from '../../../src/history/is-record.js';
+import type { AppApi, AppTest } from '../../../src/plugin/app-tests.js';
+import { defined } from '../../shared/defined.js';
+import { guess, lookUp, nearestName } from '../../shared/suggest.js';
+import { membersOf, type Exports } from '../client-file/members.js';
+import { mistake, show } from '../client-file/mistake.js';
+
+/** The operations of a round beside its actions. */
+export const SETUP = 'setup';
+export const READ = 'read';
+
+const USUAL_CALLS = 16;
+const MAX_CALLS = 64;
+const MAX_TESTS = 100;
+
+export interface Test extends AppTest<unknown> {
+  readonly name: string;
+  readonly calls: number;
+}
+
+const callable = <F>() => z.custom<F>((value) => typeof value === 'function');
+const name = z.string().min(1);
+const services = z.union([z.array(name), name.transform((one) => [one])]);
+const number = z.union([z.number(), name.transform(Number)]);
+
+const SETTINGS = z
+  .object({
+    service: services,
+    port: number.pipe(z.int().min(1).max(65535)),
+    headers: z.record(name, z.string()),
+    login: callable<(api: AppApi) => unknown>(),
+    connect: callable<(address: Endpoint) => unknown>(),
+    // A smaller number is probably meant as seconds.
+    settleMs: number.pipe(z.number().min(500)),
+    neverKill: services,
+    leaveOut: services,
+    alsoStart: services,
+    internet: z.boolean(),
+  })
+  .partial();
+
+const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
+  service: "'api'",
+  port: '3000',
+  headers: '{ authorization: `Bearer ${process.env.TOKEN}` }',
+  login: 'async (api) => ({ authorization: ... })',
+  connect: '({ host, port }) => new Client(host, port)',
+  settleMs: '30_000',
+  neverKill: "['cache']",
+  leaveOut: "['frontend']",
+  alsoStart: "['mailer']",
+  internet: 'true',
+} satisfies Record<keyof typeof SETTINGS.shape, string>;
+
+const rule = callable<NonNullable<Test['always']>>();
+const TEST = z.object({
+  setup: callable<NonNullable<Test['setup']>>().optional(),
+  actions: z.record(name, callable<Test['actions'][string]>()).refine((actions) => Object.keys(actions).length > 0),
+  read: callable<NonNullable<Test['read']>>().optional(),
+  always: rule.optional(),
+  eventually: rule.optional(),
+  sometimes: rule.optional(),
+  model: callable<NonNullable<Test['model']>>()
+    .refine((model) => isRecord(model.prototype))
+    .optional(),
+  retry: z.boolean().optional(),
+  calls: z.int().min(2).max(MAX_CALLS).default(USUAL_CALLS),
+  expires: z.boolean().optional(),
+});
+
+const FIELD_EXAMPLES: Readonly<Record<string, string>> = {
+  setup: '(api, id) => api.put(`/products/${id}`, { stock: 3 })',
+  actions: '{ buy: (api, id) => api.post(`/products/${id}/buy`) }',
+  read: '(api, id) => api.get(`/products/${id}`)',
+  always: '(product) => product.sold <= 3',
+  eventually: '(orders) => orders.every((order) => order.shipped)',
+  sometimes: '(product) => product.stock === 0',
+  model: 'class { total = 0; charge(n) { this.total += n; } read() { return this.total; } }',
+  retry: 'true',
+  calls: `32, which may be at most ${MAX_CALLS}`,
+  expires: 'true',
+} satisfies Record<keyof typeof TEST.shape, string>;
+
+export interface AppFile extends z.infer<typeof SETTINGS> {
+  readonly path: string;
+  /** The tests of the run. */
+  readonly tests: readonly Test[];
+}
+
+/** Throws a usage error that says what to change. `chosen` are the names in `--tests`. */
+export function readAppFile(path: string, module: Exports, chosen?: readonly string[]): AppFile {
+  const exports = membersOf(module);
+  const settings = settingsOf(exports);
+  const all = testsOf(exports);
+  const names = chosen === undefined ? Object.keys(all) : [...new Set(chosen)];
+  const tests = names.map((one) => testOf(one, lookUp('test', one, all)));
+  const retrying = tests.find(({ retry }) => retry);
+  if (settings.connect !== undefined && retrying !== undefined)
+    throw mistake(
+      `${retrying.name}: retry repeats the requests of api, which connect replaces`,
+      'Remove retry, and let the action or its client repeat the request.',
+    );
+  return { path, ...settings, tests };
+}
+
+function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
+  const known = Object.keys(SETTING_EXAMPLES);
+  for (const key of Object.keys(exports)) {
+    const meant = known.includes(key) || key === 'tests' ? undefined : nearestName(key, known);
+    if (meant !== undefined && !(meant in exports))
+      throw mistake(`the export ${key} means nothing. Did you mean ${meant}?`, 'Rename it, or do not export it.');
+  }
+  const parsed = SETTINGS.safeParse(exports);
+  if (parsed.success) return parsed.data;
+  const setting = String(parsed.error.issues[0]?.path[0]);
+  const hint = `Write it like this: export const ${setting} = ${SETTING_EXAMPLES[setting]};`;
+  throw mistake(`${setting} cannot be ${show(exports[setting])}`, hint);
+}
+
+function testsOf({ tests }: Exports): Exports {
+  if (!isRecord(tests) || Object.keys(tests).length === 0)
+    throw mistake(
+      'it exports no tests',
+      'Write export const tests = { stock: { actions, read, always } }. faultline init app drafts such a file.',
+    );
+  if (Object.keys(tests).length > MAX_TESTS)
+    throw mistake(`it has more than ${MAX_TESTS} tests`, 'Split it into several files.');
+  return tests;
+}
+
+function testOf(testName: string, draft: unknown): Test {
+  const wrong = (message: string, hint: string): Error => mistake(`${testName}: ${message}`, hint);
+  const example = (field: string): string => `Write it like this: ${field}: ${FIELD_EXAMPLES[field]}`;
+  if (!isRecord(draft))
+    throw wrong(`a test cannot be ${show(draft)}`, 'Give each test a name: tests = { stock: { actions, ... } }');
+  const fields = Object.keys(FIELD_EXAMPLES);
+  const unknown = Object.keys(draft).find((field) => !fields.includes(field));
+  if (unknown !== undefined)
+    throw wrong(`a test has no field ${unknown}.${guess(unknown, fields)}`, `The fields are ${fields.join(', ')}.`);
+  const parsed = TEST.safeParse(draft);
+  if (!parsed.success) {
+    const field = String(parsed.error.issues[0]?.path[0]);
+    throw wrong(field in draft ? `${field} cannot be ${show(draft[field])}` : `it has no ${field}`, example(field));
+  }
+
+  const { actions, read, always, eventually, sometimes, model, calls } = parsed.data;
+  const reserved = [SETUP, READ].find((f) => f in actions);
+  if (reserved !== undefined)
+    throw wrong(`an action cannot be called ${reserved}`, `Move it out of actions. ${example(reserved)}`);
+  if ((always ?? eventually ?? model) === undefined)
+    throw wrong('it checks nothing', `Add always, eventually or model. ${example('always')}`);
+  if (read === undefined && (always ?? eventually ?? sometimes) !== undefined)
+    throw wrong('its rules have no read to judge', example('read'));
+  if (model !== undefined && /\bthis\.#/.test(String(model)))
+    throw wrong('faultline cannot compare the private fields of a model', 'Remove the # from their names.');
+  return { ...defined(parsed.data), name: testName, actions, calls };
+}

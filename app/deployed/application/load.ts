@@ -1,0 +1,72 @@
+/** Makes a system and a workload of the test file for `--app`. */
+import type { Deployment } from '../../../src/control/deployment.js';
+import { isUsageError } from '../../../src/errors.js';
+import type { DeployedSystem } from '../../../src/plugin/known-database.js';
+import type { Run } from '../../../src/plugin/system.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import { defined } from '../../shared/defined.js';
+import { APP_WORKLOAD } from '../../store/app-tests.js';
+import { importUserFile } from '../client-file/import-file.js';
+import { mistake } from '../client-file/mistake.js';
+import { clientHider } from '../secrets.js';
+import { Session } from './client.js';
+import { readAppFile, type AppFile } from './file.js';
+import { tryTests } from './trial.js';
+import { workloadOf } from './workload.js';
+
+const NOT_FOR_APPLICATIONS = 'an application does not get it unless --nemesis names it';
+
+export interface Application {
+  readonly file: AppFile;
+  /** What the file says about the services. */
+  readonly choice: Deployment;
+  readonly system: DeployedSystem;
+  readonly workload: Workload;
+  /** Resolves if the tests pass their trial at the nodes with clients. */
+  readonly tryOut: (run: Run, copyId: string, signal: AbortSignal) => Promise<void>;
+}
+
+/** Throws a usage error that says what to change. `chosen` are the names in `--tests`. */
+export async function loadApplication(path: string, chosen: readonly string[] | undefined): Promise<Application> {
+  const file = await inFile(path, async () => readAppFile(path, await importUserFile(path, 'test file'), chosen));
+  const { service, port, neverKill, leaveOut, alsoStart, internet } = file;
+  return {
+    file,
+    choice: { isApplication: true, ...defined({ service, port, neverKill, leaveOut, alsoStart, internet }) },
+    system: systemOf(file),
+    workload: workloadOf(file),
+    tryOut: (run, _copyId, signal) => inFile(path, () => tryTests(new Session(file, run), signal)),
+  };
+}
+
+function systemOf(file: AppFile): DeployedSystem {
+  const sessions = new WeakMap<Run['cluster'], Session>();
+  const sessionOf = (run: Run): Session => {
+    const session = sessions.get(run.cluster) ?? new Session(file, run);
+    sessions.set(run.cluster, session);
+    return session;
+  };
+  return {
+    workloads: [APP_WORKLOAD],
+    failover: false,
+    onlyIfNamed: { clock: NOT_FOR_APPLICATIONS, disk: NOT_FOR_APPLICATIONS, memory: NOT_FOR_APPLICATIONS },
+    footprint: () => 'new data for each of several hundred rounds, and that data stays behind',
+    client: {
+      setup: (run, signal) => inFile(file.path, () => tryTests(sessionOf(run), signal)),
+      // Every call of the trial has its own limit.
+      setupMs: Infinity,
+      open: ({ node }, run, signal) => sessionOf(run).open(node, signal),
+    },
+  };
+}
+
+/** Names the file in the message about a mistake, and hides its passwords. */
+async function inFile<T>(path: string, work: () => Promise<T>): Promise<T> {
+  const hide = clientHider(path);
+  try {
+    return await work();
+  } catch (error) {
+    if (!isUsageError(error)) throw error;
+    throw mistake(`${path}: ${hide(error.message)}`, error.hint ?? 'Correct the name.');
+  }
+}

@@ -1,0 +1,77 @@
+/** A round of a test as the history has it: the operations of one key. */
+import type { Key, Operation } from '../../../src/history/op.js';
+import type { RecordedRequest } from '../../../src/history/requests.js';
+import { READ, SETUP, type AppFile, type Test } from './file.js';
+
+/** The key of a round, such as `stock-12`. */
+export function keyOf(test: Test, serial: number | string): string {
+  return `${test.name}-${serial}`;
+}
+
+/** Undefined if the file has no such test any more. */
+export function testOf(key: Key | undefined, { tests }: Pick<AppFile, 'tests'>): Test | undefined {
+  const name = String(key).replace(/-[^-]*$/, '');
+  return tests.find((test) => test.name === name);
+}
+
+export function isAction({ invoke }: Operation): boolean {
+  return invoke.f !== SETUP && invoke.f !== READ;
+}
+
+export function isAnswered({ completion }: Operation): boolean {
+  return completion?.type === 'ok';
+}
+
+/** The reads that were answered, in the order in which they began. */
+export function readsOf(calls: readonly Operation[]): readonly Operation[] {
+  return calls.filter((call) => call.invoke.f === READ && isAnswered(call));
+}
+
+export function requestsOf({ completion }: Operation): readonly RecordedRequest[] {
+  return completion?.requests ?? [];
+}
+
+/** The status with which a call ended. A client of `connect` has none. */
+export function statusOf(call: Operation): number | undefined {
+  return requestsOf(call).at(-1)?.status;
+}
+
+/** Whether a call was answered, and not with a 4xx. */
+export function hasSucceeded(call: Operation): boolean {
+  return isAnswered(call) && (statusOf(call) ?? 0) < 400;
+}
+
+/** Whether a call has succeeded, or got a status that its test expects. */
+export function hasWorked(call: Operation): boolean {
+  return hasSucceeded(call) || requestsOf(call).at(-1)?.isExpected === true;
+}
+
+/** The index of the event that ended a call. */
+export function endOf({ completion }: Operation): number {
+  return completion?.index ?? Infinity;
+}
+
+/** The calls that began before this one ended, including itself. */
+export function upTo(last: Operation, calls: readonly Operation[]): readonly Operation[] {
+  return calls.filter(({ invoke }) => invoke.index < endOf(last));
+}
+
+/** Divides calls into groups that overlap in time. A call that ran alone is a group of one. */
+export function overlapping(calls: readonly Operation[]): readonly (readonly Operation[])[] {
+  const groups: Operation[][] = [];
+  let end = -1;
+  for (const call of calls) {
+    if (call.invoke.index < end) groups.at(-1)?.push(call);
+    else groups.push([call]);
+    end = Math.max(end, endOf(call));
+  }
+  return groups;
+}
+
+/** A call that overlaps another is as hard to follow as this many that do not. */
+const OVERLAP_WEIGHT = 4;
+
+/** The measure by which the smallest round is chosen. */
+export function sizeOf(groups: readonly (readonly unknown[])[]): number {
+  return groups.reduce((size, { length }) => size + 1 + OVERLAP_WEIGHT * (length - 1), 0);
+}

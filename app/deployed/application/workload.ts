@@ -1,0 +1,86 @@
+/** Makes a workload of the tests of a file. */
+import * as gen from '../../../src/generator/index.js';
+import type { Key } from '../../../src/history/op.js';
+import type { Run } from '../../../src/plugin/system.js';
+import type { Workload } from '../../../src/plugin/workload.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
+import { APP_WORKLOAD } from '../../store/app-tests.js';
+import { checkerOf } from './checker.js';
+import { READ, SETUP, type AppFile, type Test } from './file.js';
+import { play } from './play.js';
+import { keyOf, testOf } from './round.js';
+import { CLIENTS } from './script.js';
+import { Steering } from './steering.js';
+
+const RATE = 400;
+/** The rounds that go on at once. With one for each test, every fault meets every test. */
+const LANES = { least: 3, most: 10 };
+
+export function workloadOf(file: AppFile): Workload {
+  const { tests, path } = file;
+  const steerings = new WeakMap<Run['cluster'], Steering>();
+  const operations = [SETUP, READ, ...tests.flatMap(({ actions }) => Object.keys(actions))];
+  return {
+    name: APP_WORKLOAD,
+    description: `Plays the tests of ${path}.`,
+    operations: Object.fromEntries(operations.map((f) => [f, `The function ${f} of a test.`])),
+    readOnly: [READ],
+    rate: RATE,
+    concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, tests.length)),
+    steersItself: true,
+    generator: (run) => {
+      const steering = new Steering(tests, run.random.fork('rounds'));
+      steerings.set(run.cluster, steering);
+      return load(steering, run);
+    },
+    // A load that follows a script has no steering.
+    final: (run, keys) => final(steerings.get(run.cluster) ?? new Steering(tests, run.random), keys, run),
+    checkers: [checkerOf(file)],
+  };
+}
+
+/** Neighboring clients talk to different replicas, so each lane takes a range of them. */
+function load(steering: Steering, { concurrency, rate }: Run): gen.Generator {
+  const lanes = Math.max(1, Math.floor(concurrency / CLIENTS));
+  const callGapNs = rate === 0 ? 0 : Math.round((lanes * NS_PER_S) / rate);
+  function* rounds(): Iterable<gen.Generator> {
+    for (let turn = steering.begin(); turn !== undefined; turn = steering.begin()) {
+      yield play(turn.test, turn.key, turn.script, callGapNs, turn.random);
+      steering.end(turn);
+    }
+  }
+  const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, gen.fromIterable(rounds())] as const);
+  return gen.onUpdate(gen.reserve(others, gen.fromIterable(rounds())), (generator, event) => {
+    steering.observe(event);
+    return generator;
+  });
+}
+
+/** Reads the earlier rounds again, and lets each client play one more, to show that the application has recovered. */
+function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): gen.Generator {
+  const { passing } = steering;
+  const isWorthReading = (key: Key): boolean => {
+    const test = testOf(key, { tests: passing });
+    return test?.read !== undefined && test.expires !== true && steering.wasPrepared(key);
+  };
+  const lastRound = (_: unknown, thread: number): gen.Generator => {
+    const test = passing[Math.floor(thread / CLIENTS) % passing.length];
+    const calls = test === undefined ? gen.concat() : oneAction(test, keyOf(test, `f${thread}`));
+    return gen.onThreads((candidate) => candidate === thread, calls);
+  };
+  return gen.phases(
+    gen.concurrentKeys(1, keys.filter(isWorthReading), () => gen.untilOk(gen.repeat({ f: READ }))),
+    gen.any(...Array.from({ length: concurrency }, lastRound)),
+  );
+}
+
+function oneAction(test: Test, key: string): gen.Generator {
+  const [action = ''] = Object.keys(test.actions);
+  const attempts = gen.withState(
+    null,
+    () => null,
+    (_state, _context, serial) => ({ f: action, key, value: serial + 1 }),
+  );
+  const once = (f: string): gen.Generator => gen.untilOk(gen.repeat({ f, key }));
+  return gen.phases(...(test.setup ? [once(SETUP)] : []), gen.untilOk(attempts), ...(test.read ? [once(READ)] : []));
+}

@@ -1,0 +1,38 @@
+/** Keeps the loaded test files of `--app`, so that planning and checking can look them up without waiting. */
+import type { Workload } from '../../src/plugin/workload.js';
+import { workloads } from '../registry/built-ins.js';
+import { lookUp } from '../shared/suggest.js';
+import { APP_WORKLOAD } from '../store/app-tests.js';
+import type { Application } from './application/load.js';
+
+/** The options, or the fields of a plan, that name an application's tests. */
+export interface NamedTests {
+  readonly app?: string | undefined;
+  readonly tests?: readonly string[] | undefined;
+}
+
+const loaded = new Map<string, Application>();
+
+const keyOf = ({ app, tests }: NamedTests): string => JSON.stringify([app, tests]);
+
+/** Loads the file that `--app` names, once. Returns undefined without that option. */
+export async function useApplication(named: NamedTests): Promise<Application | undefined> {
+  if (named.app !== undefined && !loaded.has(keyOf(named))) {
+    const { loadApplication } = await import('./application/load.js');
+    loaded.set(keyOf(named), await loadApplication(named.app, named.tests));
+  }
+  return applicationOf(named);
+}
+
+/** Returns what `useApplication` has loaded, or undefined without `--app`. */
+export function applicationOf(named: NamedTests): Application | undefined {
+  const application = loaded.get(keyOf(named));
+  if (named.app !== undefined && application === undefined) throw new Error(`${named.app} has not been loaded`);
+  return application;
+}
+
+/** The workload of a plan: the tests of its application, or else the registered one of that name. */
+export function workloadIn(plan: NamedTests & { readonly workload: string }): Workload {
+  const application = plan.workload === APP_WORKLOAD ? applicationOf(plan) : undefined;
+  return application?.workload ?? lookUp('workload', plan.workload, workloads);
+}

@@ -1,0 +1,151 @@
+/** Says for each failed test of an application what was special about its round, and words the verdict of the run. */
+import { abandonsWrites } from '../../../src/history/abandoned.js';
+import type { RecordedFault } from '../../../src/history/faults.js';
+import { groupBy } from '../../../src/history/group-by.js';
+import { splitKind } from '../../../src/history/node-groups.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
+import { showSpan } from '../../analysis/round-words.js';
+import { hitSpans, type HitSpan } from '../../analysis/hits.js';
+import { counts, operationCount } from '../../analysis/results.js';
+import { defined } from '../../shared/defined.js';
+import { andList, formatDuration, plural, shellWord } from '../../shared/text.js';
+import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
+import { NodeNames } from '../../store/node-names.js';
+import type { StoredPlan, StoredResults } from '../../store/schema.js';
+import type { Evidence, Headline } from './evidence.js';
+
+/** A read that comes this long after the other calls belongs to the end of the run. */
+const LATE_NS = 3000 * NS_PER_MS;
+
+/** `usual` is the headline that any run would get. It stays if the application was stuck or too little was tested. */
+export function applicationAnswer(
+  plan: StoredPlan,
+  { results, history }: Evidence,
+  usual: Headline,
+): Headline & Pick<StoredResults, 'tests'> {
+  const checked = results.checkers.find(({ name }) => name === APP_WORKLOAD)?.details?.['tests'];
+  if (checked === undefined) return usual;
+  const names = NodeNames.ofPlan(plan);
+  const faults = history.faults.filter(({ effect }) => effect?.observed !== false);
+  const tests = (checked as readonly TestResult[]).map((test) => ({ ...test, ...diagnosis(test, faults, names) }));
+  const failed = tests.filter(({ verdict }) => verdict === 'invalid');
+  const [first, second] = failed;
+  if (first !== undefined) {
+    const headline = second === undefined ? usual.headline : `The tests ${andList(namesOf(failed), 6)} failed.`;
+    const advice = tests.length === 1 ? undefined : `To run only one test, add --tests ${shellWord(first.name)}.`;
+    return { headline, ...defined({ advice }), tests };
+  }
+  if (results.verdict !== 'valid') return { ...usual, tests };
+  const counted = results.faults.filter(counts).length;
+  const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
+  const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
+  return { ...usual, headline, tests };
+}
+
+const namesOf = (tests: readonly TestResult[]): readonly string[] => tests.map(({ name }) => name);
+
+/** States what the history shows. Whether a fault was the cause, it cannot show. */
+function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: NodeNames): Partial<TestResult> {
+  const { steps = [], calmRounds } = test;
+  const wrong = steps.findLast(({ isWrong }) => isWrong);
+  if (wrong === undefined) return {};
+  const before = steps.filter((step) => step.event !== wrong.event);
+  const isLate = before.length > 0 && wrong.startNs - lastEndOf(before) > LATE_NS;
+  const [fromNs, toNs] = [steps[0]?.startNs ?? 0, lastEndOf(isLate ? before : steps)];
+  const during = faults.filter(({ from, to }) => from <= toNs && to >= fromNs);
+  const afterward = isLate ? faults.filter(({ from }) => from > toNs) : [];
+  const wasCalm = !faults.some(({ from }) => from <= wrong.startNs);
+
+  const sentences = [...collisions(steps), ...repeats(steps)];
+  if (wasCalm) sentences.push('No fault had been injected.');
+  else if (during.length === 0) sentences.push('No fault was in force during the round.');
+  else sentences.push(`During the round, ${andList(faultClauses(during, steps, names))}.`);
+  if (isLate && test.broken !== 'eventually') {
+    const later = `The wrong answer came ${showSpan((wrong.startNs - toNs) / NS_PER_MS)} later`;
+    sentences.push(afterward.length === 0 ? `${later}.` : `${later}, after ${plural(afterward.length, 'fault')}.`);
+  }
+  if (!wasCalm && toNs > (faults[0]?.from ?? 0))
+    sentences.push(`The test passed ${plural(calmRounds, 'round')} before the first fault.`);
+  return { cause: sentences.join(' '), ...defined({ advice: adviceFor(test, wrong, isLate, afterward) }) };
+}
+
+function lastEndOf(steps: readonly TestStep[]): number {
+  return Math.max(...steps.map(({ startNs, endNs = startNs }) => endNs));
+}
+
+/** Names the calls that overlapped, if the round is so small that only they did. */
+function collisions(steps: readonly TestStep[]): readonly string[] {
+  const groups = [...groupBy(steps, ({ group }) => group).values()];
+  const callsOf = (group: readonly TestStep[]) => [...groupBy(group, ({ event }) => event).values()];
+  const [only, other] = groups.map(callsOf).filter(({ length }) => length > 1);
+  if (only === undefined || other !== undefined) return [];
+  const calls = only.map(([{ call }]) => call);
+  const which = new Set(calls).size === 1 ? `${calls.length} calls of ${calls[0]}` : `The calls ${andList(calls)}`;
+  return [`${which.replace(/^2 /, 'Two ')} ran at the same time.`];
+}
+
+function repeats(steps: readonly TestStep[]): readonly string[] {
+  const calls = [...new Set(steps.filter(({ isRepeat }) => isRepeat).map(({ call }) => call))];
+  return calls.length === 0 ? [] : [`The client repeated ${andList(calls)} with the same Idempotency-Key.`];
+}
+
+/** A jam only prepares the fault after it. */
+function faultClauses(faults: readonly RecordedFault[], steps: readonly TestStep[], names: NodeNames): string[] {
+  const telling = faults.some(({ nemesis }) => nemesis !== 'jam')
+    ? faults.filter(({ nemesis }) => nemesis !== 'jam')
+    : faults;
+  return [...new Set(telling.map((fault) => faultClause(fault, steps, names)))];
+}
+
+function faultClause(fault: RecordedFault, steps: readonly TestStep[], names: NodeNames): string {
+  const { nemesis, targets, harm, from, undoing, hits } = fault;
+  const listed = (nodes: readonly string[]): string => andList(nodes.map((node) => names.of(node)));
+  const were = `${listed(targets)} ${targets.length === 1 ? 'was' : 'were'}`;
+  const length = Number.isFinite(undoing) ? ` for ${showSpan((undoing - from) / NS_PER_MS)}` : '';
+  if (abandonsWrites(fault)) return 'clients gave up on some calls midway';
+  if (hits !== undefined) return hitClause(fault, steps, names);
+  const [side, otherSide] = splitKind(fault.kind).groups ?? [];
+  if (side !== undefined && otherSide !== undefined) return `${listed(side)} could not reach ${listed(otherSide)}`;
+  if (harm.state === 'killed') return `${were} ${harm.stateLabel ?? 'killed'}`;
+  if (nemesis === 'jam') return `the messages of ${listed(targets)} were held back`;
+  return `${were} ${harm.stateLabel ?? harm.state}${length}`;
+}
+
+/** Names the hit that is most likely to belong to the round: one at the node of its longest call, during that call. */
+function hitClause(fault: RecordedFault, steps: readonly TestStep[], names: NodeNames): string {
+  const hits = hitSpans([fault]);
+  const lengthOf = ({ startNs, endNs = Infinity }: TestStep): number => endNs - startNs;
+  const meets = ({ startNs, endNs = Infinity, node }: TestStep, { from, hit }: HitSpan): boolean =>
+    from >= startNs && from <= endNs && (hit.from === node || hit.to === node);
+  const isUnusual = ({ answer, isRepeat }: TestStep): number => Number(!/^[23]/.test(answer) || isRepeat === true);
+  for (const step of steps.toSorted((a, b) => isUnusual(b) - isUnusual(a) || lengthOf(b) - lengthOf(a))) {
+    const ownFirst = ({ to }: HitSpan): number => Math.abs((step.endNs ?? to) - to);
+    const [span] = hits.filter((one) => meets(step, one)).sort((a, b) => ownFirst(a) - ownFirst(b));
+    if (span !== undefined)
+      return `${hitWords(span, names)} while ${step.call} was open (perhaps that of another call)`;
+  }
+  return `single messages between the services were ${fault.kind === 'cut' ? 'cut' : 'delayed'}`;
+}
+
+function hitWords({ hit }: HitSpan, names: NodeNames): string {
+  const { from, to, isReply, label, holdMs } = hit;
+  const [caller, callee] = (isReply === true ? [to, from] : [from, to]).map((node) => names.of(node));
+  const request = `a request${label === undefined ? '' : ` (${label})`}`;
+  if (holdMs === undefined) {
+    const when = isReply === true ? `after ${request}, before the reply` : `before ${request} arrived`;
+    return `${caller}'s connection to ${callee} broke ${when},`;
+  }
+  const message = isReply === true ? `the reply to ${request}` : request;
+  return `${message} from ${caller} to ${callee} was delayed by ${formatDuration(holdMs)}`;
+}
+
+function adviceFor({ broken }: TestResult, wrong: TestStep, isLate: boolean, afterward: readonly RecordedFault[]) {
+  const [status] = /^4\d\d/.exec(wrong.answer) ?? [];
+  if (broken === 'eventually') return 'If the application only needs more time, export settleMs.';
+  if (isLate) {
+    const kills = afterward.some(({ harm }) => harm.state === 'killed');
+    const inMemory = kills ? ' If a service is meant to lose it when it is killed, name that one in neverKill.' : '';
+    return `If the data is meant to expire, set expires in this test.${inMemory}`;
+  }
+  return status && `If ${status} only means "try again" here, add { refusedBy: ${status} } to the request.`;
+}

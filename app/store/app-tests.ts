@@ -1,0 +1,47 @@
+import { z } from 'zod';
+
+/** The name of the workload and of the checker in a run with `--app`. */
+export const APP_WORKLOAD = 'app';
+
+/** A request of a round. A client that `connect` has made has one step for each call. */
+const stepSchema = z.object({
+  /** The function of the test that made it: `setup`, `read` or an action. */
+  call: z.string(),
+  /** The invocation of that call, and when it began and ended. The requests of one call share them. */
+  event: z.int(),
+  startNs: z.number(),
+  endNs: z.number().exactOptional(),
+  /** Calls with the same number overlapped in time. */
+  group: z.int(),
+  /** Such as `POST /charges {"amount":3}` and `200 {"total":3}`. */
+  request: z.string(),
+  answer: z.string(),
+  node: z.string().exactOptional(),
+  /** Set if it repeats the previous request. */
+  isRepeat: z.literal(true).exactOptional(),
+  /** Set for the call whose answer is wrong. */
+  isWrong: z.literal(true).exactOptional(),
+});
+
+/** The result of one test of an application. */
+export const testResultSchema = z.object({
+  name: z.string(),
+  verdict: z.enum(['valid', 'invalid', 'unknown']),
+  /** What was checked, what is wrong, or why the test proved too little. It follows the name, and has no period. */
+  text: z.string(),
+  /** All its rounds, those that began before the first fault, and those that failed. */
+  rounds: z.int(),
+  calmRounds: z.int(),
+  failedRounds: z.int(),
+  /** What the smallest round that failed has broken, and its requests. */
+  broken: z.enum(['always', 'eventually', 'model']).exactOptional(),
+  steps: z.array(stepSchema).readonly().exactOptional(),
+  /** What was special about that round, in sentences that use the names of the services. */
+  cause: z.string().exactOptional(),
+  advice: z.string().exactOptional(),
+  /** Something that deserves a look, although it does not change the verdict. */
+  warning: z.string().exactOptional(),
+});
+
+export type TestResult = z.infer<typeof testResultSchema>;
+export type TestStep = z.infer<typeof stepSchema>;

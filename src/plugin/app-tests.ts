@@ -1,0 +1,82 @@
+/** The types of the test file for `--app`. docs/use/applications.md explains it. */
+
+/** A parsed response body. Its shape is the application's own, so a test may use it freely. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any
+export type AppValue = any;
+
+/** The last argument of a request. */
+export interface RequestOptions {
+  /** The statuses that mean that the request had no effect and tells nothing, such as 423 for a busy lock. */
+  readonly refusedBy?: number | readonly number[];
+  /** The statuses that are ordinary answers here, although they usually show a failure or a mistake, such as 429. */
+  readonly answeredBy?: number | readonly number[];
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+export interface AppResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  /** The parsed JSON, the text of any other body, or null if there is none. */
+  readonly body: AppValue;
+}
+
+/**
+ * Sends JSON to the application, and returns the parsed body, also of a 4xx. A 5xx or no response makes the outcome of
+ * the call unknown, and a 401 or 429 makes it a failure. The methods then throw.
+ */
+export interface AppApi {
+  get(path: string, options?: RequestOptions): Promise<AppValue>;
+  post(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
+  put(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
+  patch(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
+  delete(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
+  /** Like the others, but returns the status and the headers too. */
+  send(method: string, path: string, body?: unknown, options?: RequestOptions): Promise<AppResponse>;
+}
+
+/** An action of a round, as a rule sees it. One that is neither `ok` nor `refused` may or may not have taken effect. */
+export interface AppCall {
+  readonly action: string;
+  readonly n: number;
+  /** Whether it had succeeded before the read began. */
+  readonly ok: boolean;
+  /** Whether it got a 4xx, or failed for certain. */
+  readonly refused: boolean;
+  /** The status of its last request, if that was answered. */
+  readonly status: number | undefined;
+  /** What the action returned, if it was answered. */
+  readonly result: AppValue;
+}
+
+/** Judges what `read` has returned. `calls` are the actions of the round that began before the read ended. */
+export type AppRule = (value: AppValue, calls: readonly AppCall[]) => unknown;
+
+/** One test. It is played in many short rounds, each on a new `id`. `Api` is what `connect` returns, if it is there. */
+export interface AppTest<Api = AppApi> {
+  /** Prepares a round. It may return `{ id }` to replace the id, and `{ headers }` for the round's requests. */
+  readonly setup?: (api: Api, id: string) => unknown;
+  /** What the clients do at the same time. `n` numbers the calls of a round from 1. */
+  readonly actions: Readonly<Record<string, (api: Api, id: AppValue, n: number) => unknown>>;
+  /** Returns the state that the rules judge. It must change nothing. */
+  readonly read?: (api: Api, id: AppValue) => unknown;
+  /** Must hold for every read. */
+  readonly always?: AppRule;
+  /** Must hold once the faults are over and the application has settled. */
+  readonly eventually?: AppRule;
+  /** Must hold for some read of the run. Otherwise the test has proved too little. */
+  readonly sometimes?: AppRule;
+  /**
+   * A class with a method for each action and for `read`, which gets `n` and returns the correct answer. The answers of
+   * a round must fit some order of its calls. Only the fields that a method returns are compared.
+   */
+  readonly model?: new () => object;
+  /** Repeats each request of an action until it is answered, with the same `Idempotency-Key`. */
+  readonly retry?: boolean;
+  /** The number of calls in a round, from 2 to 64. Defaults to 16. */
+  readonly calls?: number;
+  /** Set it if the data expires by itself. Old rounds are then not read again at the end of the run. */
+  readonly expires?: boolean;
+}
+
+/** The export `tests`. */
+export type AppTests<Api = AppApi> = Readonly<Record<string, AppTest<Api>>>;

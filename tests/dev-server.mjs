@@ -1,0 +1,54 @@
+// A small web application with its data in memory. The words in BUGS switch its races on. It prints its port.
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const bugs = process.env.BUGS?.split(',') ?? [];
+const TOKEN = 'a-token-of-the-test-server';
+const products = new Map();
+const totals = new Map();
+const orders = new Map();
+const keys = new Set();
+
+const routes = {
+  'POST login': () => [200, { token: TOKEN }],
+  'GET me': (id, body, { authorization }) => (authorization === `Bearer ${TOKEN}` ? [200, { token: TOKEN }] : [401]),
+  'GET broken': () => [500, { error: 'boom' }],
+  'POST reset': () => [200, totals.clear()],
+  'PUT products': (id, { stock }) => [200, products.set(id, { stock, sold: 0 }).get(id)],
+  'GET products': (id) => (products.has(id) ? [200, products.get(id)] : [404, { error: 'no such product' }]),
+  'POST products': async (id) => {
+    const product = products.get(id);
+    if (product.stock <= 0) return [409, { error: 'sold out' }];
+    if (bugs.includes('oversell')) await sleep(2);
+    product.stock--;
+    product.sold++;
+    return [200, { ok: true }];
+  },
+  'GET charges': (id) => [200, totals.get(id) ?? 0],
+  'POST charges': (id, { amount }, headers) => {
+    const isRepeat = keys.has(headers['idempotency-key']) && !bugs.includes('charge-twice');
+    keys.add(headers['idempotency-key']);
+    if (!isRepeat) totals.set(id, (totals.get(id) ?? 0) + amount);
+    return [201];
+  },
+  'GET orders': (id) => [200, orders.get(id) ?? []],
+  'POST orders': (id, { n }) => {
+    const order = { n, shipped: false };
+    const earlier = orders.get(id) ?? [];
+    orders.set(id, [...earlier, order]);
+    const isLost = bugs.includes('lose-job') && earlier.some(({ isNew }) => isNew);
+    order.isNew = true;
+    setTimeout(() => (order.shipped = !isLost), 20);
+    return sleep(2).then(() => [201, void delete order.isNew]);
+  },
+};
+
+const server = createServer(async (request, response) => {
+  const [, resource, id] = request.url.split('/');
+  const body = await json(request).catch(() => ({}));
+  const route = routes[`${request.method} ${resource}`];
+  const [status, answer] = route === undefined ? [404, { error: 'not found' }] : await route(id, body, request.headers);
+  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(answer));
+});
+server.listen(Number(process.env.PORT ?? 0), '127.0.0.1', () => console.log(server.address().port));
