@@ -20,6 +20,7 @@ import { earlyEndText, roundsLine } from '../rounds.js';
 import { troublesOf } from '../verdict.js';
 import { NodeNames } from '../../store/node-names.js';
 import { groupsLine, tiersLine } from '../reach-words.js';
+import { testLines } from './app-tests.js';
 import { detailsText } from './details.js';
 
 /** How the summary of a run is printed. */
@@ -63,14 +64,18 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
   };
   const warnings = warningsOf(results);
   const more = warnings.length - MAX_WARNINGS;
+  const earlyEnd = earlyEndText(results);
+  const notes = [
+    ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
+    ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
+  ];
+  if (results.tests !== undefined) return [...notes, ...testLines(results, { columns, color })].join('\n');
   const found = foundText(results);
   const { rounds, reach } = results;
   const tiers = reach && tiersLine(reach);
   const groups = reach && groupsLine(reach);
-  const earlyEnd = earlyEndText(results);
   return [
-    ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
-    ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
+    ...notes,
     ...(earlyEnd === undefined ? [] : [row('note', earlyEnd)]),
     ...(rounds === undefined ? [] : [row('rounds', roundsLine(rounds))]),
     ...(rounds?.races === undefined ? [] : [row('races', racesText(rounds.races))]),

@@ -1,0 +1,51 @@
+/** Chooses which requests of a failed round to show, and what to say beside each. */
+import { NS_PER_MS } from '../../src/time/clock.js';
+import { showSpan } from '../analysis/round-words.js';
+import type { TestStep } from '../store/app-tests.js';
+import type { NodeNames } from '../store/node-names.js';
+
+const MAX_STEPS = 9;
+/** A call that takes this long was probably held up. */
+const SLOW_MS = 90;
+
+export type StepRow =
+  | {
+      readonly step: TestStep;
+      /** Whether another call ran at the same time. */
+      readonly overlaps: boolean;
+      /** Such as "api-1", "took 2.1 s" and "wrong". */
+      readonly remarks: readonly string[];
+    }
+  | { readonly omitted: number };
+
+/** A round that is longer than `limit` keeps its unusual requests and its last ones. */
+export function stepRows(steps: readonly TestStep[], names: NodeNames, limit = MAX_STEPS): readonly StepRow[] {
+  const kept = new Set(steps.toSorted((a, b) => weightOf(a) - weightOf(b)).slice(-limit));
+  const hasReplicas = new Set(steps.map(({ node }) => node)).size > 1;
+  const rows: StepRow[] = [];
+  for (const step of steps) {
+    const last = rows.at(-1);
+    const overlaps = steps.some(({ group, event }) => group === step.group && event !== step.event);
+    const isLastOfCall = steps.findLast(({ event }) => event === step.event) === step;
+    const remarks = [
+      ...(step.isRepeat === true ? ['repeated'] : []),
+      ...(hasReplicas && step.node !== undefined ? [names.of(step.node)] : []),
+      ...(isLastOfCall && msOf(step) >= SLOW_MS ? [`took ${showSpan(msOf(step))}`] : []),
+      ...(isLastOfCall && step.isWrong === true ? ['wrong'] : []),
+    ];
+    if (kept.has(step)) rows.push({ step, overlaps, remarks });
+    else if (last !== undefined && 'omitted' in last) rows[rows.length - 1] = { omitted: last.omitted + 1 };
+    else rows.push({ omitted: 1 });
+  }
+  return rows;
+}
+
+function msOf({ startNs, endNs = startNs }: TestStep): number {
+  return (endNs - startNs) / NS_PER_MS;
+}
+
+function weightOf(step: TestStep): number {
+  if (step.isWrong === true) return 3;
+  if (step.isRepeat === true || !/^[2-4]\d\d/.test(step.answer) || msOf(step) >= SLOW_MS) return 2;
+  return step.call === 'read' ? 0 : 1;
+}

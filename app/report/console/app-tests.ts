@@ -1,0 +1,71 @@
+/** The tests of an application on the console: a line for each, and the smallest round of those that failed. */
+import { textWidth, VERDICT_LOOKS, type Layout } from '../../shared/answer.js';
+import { painter } from '../../shared/style.js';
+import { clip, hang, plural, printable, showCount } from '../../shared/text.js';
+import type { TestResult, TestStep } from '../../store/app-tests.js';
+import { NodeNames } from '../../store/node-names.js';
+import type { StoredResults } from '../../store/schema.js';
+import { stepRows, type StepRow } from '../app-steps.js';
+
+const INDENT = '    ';
+const MAX_NAME = 24;
+const MAX_CALL = 16;
+
+/** The tests that failed come last, next to the verdict. */
+export function testLines(results: StoredResults, layout: Layout): readonly string[] {
+  const { tests = [] } = results;
+  const names = new NodeNames(results);
+  const failed = tests.filter(({ verdict }) => verdict === 'invalid');
+  const others = tests.filter((test) => !failed.includes(test));
+  const nameWidth = Math.min(MAX_NAME, Math.max(...others.map(({ name }) => name.length)));
+  const lines = [
+    ...others.flatMap((test) => [...headLines(test, nameWidth, layout), ...noteLines(test, layout)]),
+    ...failed.flatMap((test) => [
+      '',
+      ...headLines(test, 0, layout),
+      ...roundLines(test, names, layout),
+      ...noteLines(test, layout),
+    ]),
+  ];
+  return lines[0] === '' ? lines.slice(1) : lines;
+}
+
+function headLines({ name, verdict, text }: TestResult, nameWidth: number, { columns, color }: Layout): string[] {
+  const { mark, style } = VERDICT_LOOKS[verdict];
+  const head = `${mark} ${printable(name)}`;
+  const [first = '', ...rest] = hang(`  ${head.padEnd(nameWidth + 2)}  `, printable(text), textWidth(columns));
+  return [first.replace(head, () => painter(color)(style, head)), ...rest];
+}
+
+function roundLines({ steps = [], failedRounds, rounds }: TestResult, names: NodeNames, layout: Layout): string[] {
+  const paint = painter(layout.color);
+  const rows = stepRows(steps, names);
+  const callWidth = Math.min(MAX_CALL, Math.max(...steps.map(({ call }) => call.length)));
+  const lines = rows.flatMap((row, i) => {
+    if ('omitted' in row) return paint('dim', `${INDENT}  … ${plural(row.omitted, 'more request')}`);
+    const { step, remarks } = row;
+    const head = `${INDENT}${bracketOf(rows, i)} ${printable(clip(step.call, callWidth)).padEnd(callWidth)}  `;
+    const text = `${step.request} → ${step.answer}${remarks.length === 0 ? '' : `  [${remarks.join(', ')}]`}`;
+    const hung = hang(head, printable(text), textWidth(layout.columns));
+    return step.isWrong === true ? hung.map((line) => paint('red', line)) : hung;
+  });
+  const tally = `${showCount(failedRounds)} of ${plural(rounds, 'round')} failed`;
+  return [paint('dim', `${INDENT}${tally}${failedRounds === 1 ? ':' : '. The smallest:'}`), ...lines];
+}
+
+/** Joins the calls that ran at the same time. */
+function bracketOf(rows: readonly StepRow[], i: number): string {
+  const stepAt = (position: number): TestStep | undefined => {
+    const row = rows[position];
+    return row !== undefined && 'step' in row && row.overlaps ? row.step : undefined;
+  };
+  const group = stepAt(i)?.group;
+  if (group === undefined) return ' ';
+  if (stepAt(i - 1)?.group !== group) return '┌';
+  return stepAt(i + 1)?.group === group ? '│' : '└';
+}
+
+function noteLines({ cause, advice, warning }: TestResult, { columns }: Layout): readonly string[] {
+  const notes = [[cause, advice].filter(Boolean).join(' '), warning === undefined ? '' : `Warning: ${warning}`];
+  return notes.flatMap((note) => (note === '' ? [] : hang(INDENT, printable(note), textWidth(columns))));
+}
