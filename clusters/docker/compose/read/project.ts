@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../../../src/index.js';
+import { FaultlineError, type Deployment } from '../../../../src/index.js';
 
 /** The output of `docker compose config`. Every literal `$` in it is doubled. It contains passwords: never store it. */
 export interface ComposeFile {
@@ -82,6 +82,8 @@ export interface ImageFacts {
   readonly startMs?: number;
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly workingDir?: string | undefined;
+  /** When it was last built, in milliseconds since the epoch. */
+  readonly builtAtMs?: number;
 }
 
 /** The source of a bind mount. `empty` includes missing and unreadable folders; `special` is a socket or device. */
@@ -119,6 +121,8 @@ export interface Project {
   readonly disabled?: readonly Profiled[];
   /** By service. */
   readonly images: Readonly<Record<string, ImageFacts>>;
+  /** For each outdated image, the one that was built in its place. */
+  readonly rebuilt?: Readonly<Record<string, string>>;
   /** By the `source` of the bind mounts. */
   readonly paths: Readonly<Record<string, HostPath>>;
 }
@@ -164,7 +168,20 @@ export function freeName(name: string, taken: object): string {
 }
 
 export function imageOf(project: Project, service: string): string {
-  return project.file.services[service]?.image ?? `${project.name}-${service}`;
+  const image = project.file.services[service]?.image ?? `${project.name}-${service}`;
+  return project.rebuilt?.[image] ?? image;
+}
+
+/** The part of a deployment that decides what messages call the user's file. */
+export type Audience = Pick<Deployment, 'isApplication'>;
+
+/** The file that has the user's settings. */
+export const settingsFile = ({ isApplication }: Audience): string =>
+  isApplication === true ? 'the test file' : 'the client file';
+
+/** Tells the user to add a setting. Only an application is certain to have a file for it. */
+export function addSetting(setting: string, { isApplication }: Audience): string {
+  return `add to ${isApplication === true ? 'the test file' : 'a file for --client'}: export const ${setting};`;
 }
 
 export function refusal(message: string, hint: string, flag?: string): FaultlineError {
