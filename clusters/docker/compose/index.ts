@@ -3,7 +3,7 @@
  *
  * 1. read/ has Docker Compose resolve the files into a `Project`, and inspects its images.
  * 2. choose/ classifies each service (kinds.ts), and picks the nodes (nodes.ts) and what else must start (needs.ts).
- *    source.ts runs both steps.
+ *    application/ picks the nodes of a web application instead. source.ts runs both steps.
  * 3. copy/ rewrites the project, so that the copy shares nothing writable with the original.
  * 4. start/ starts the copy, waits for its setup, and turns its containers into nodes. names/ filters their DNS.
  *
@@ -28,7 +28,8 @@ const provider = defineCluster({
     const caveat = describeBlanks(source.project.blanks, (service) => source.needs.has(service));
     const copy = draftOf(source);
     const [fixedNetwork] = Object.entries(copy.file.networks ?? {}).find(([, network]) => 'ipam' in network) ?? [];
-    const notes = [...copy.notes, ...(caveat === undefined ? [] : [`warning: ${caveat}`])];
+    const warnings = [caveat ?? [], source.warnings].flat();
+    const notes = [...copy.notes, ...warnings.map((warning) => `warning: ${warning}`)];
     const allLines = [...lines, ...notes];
     return { name, instances, guess, startMs, caveat, fixedNetwork, details, unstartedUsers, lines: allLines };
   },

@@ -1,9 +1,12 @@
 import type { Deployment, Instance, Layout } from '../../../../src/index.js';
 import { instanceOf } from '../../../../src/internal.js';
 import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Service } from '../read/project.js';
+import { chooseApplication } from './application/choose.js';
+import { asApplication } from './application/parts.js';
 import { withHints } from './candidate.js';
 import { factsOf, healthMs } from './facts.js';
 import { classifyProject, type Group } from './kinds.js';
+import { Mentions } from './mentions.js';
 import { chooseNodes, type NodeService } from './nodes.js';
 import { omittedServices, refuseShared } from './omitted.js';
 import { stoppable, whyNotStopped } from './tmpfs.js';
@@ -20,19 +23,28 @@ export interface CopyLayout extends Layout {
 /** The services that a copy omits, each with the reason. */
 type Omitted = ReadonlyMap<string, string>;
 
+/** Classifies the services for the kind of test that the user has asked for. */
+export function servicesOf(project: Project, { databases, isApplication }: Deployment): Group {
+  const services = classifyProject(project, databases);
+  return isApplication === true ? asApplication(services) : services;
+}
+
 /** The nodes of a project's copy. */
 export function layoutOf(
   project: Project,
   choice: Deployment,
-  services: Group = classifyProject(project, choice.databases),
+  services: Group = servicesOf(project, choice),
 ): CopyLayout {
   const omitted = omittedServices(project, choice.leaveOut);
   const kept = Object.fromEntries(Object.entries(project.file.services).filter(([name]) => !omitted.has(name)));
   const candidates = candidatesAmong(services, omitted, choice);
-  const dormant = dormantDatabase(project, choice);
+  const { isApplication = false } = choice;
+  const dormant = isApplication ? undefined : dormantDatabase(project, choice);
   if (dormant !== undefined && candidates.length === 0) throw refusal('no service is enabled', dormant);
-  const chosen = chooseNodes(candidates, choice);
-  for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted);
+  const chosen = isApplication
+    ? chooseApplication(candidates, new Mentions(project, services), choice)
+    : chooseNodes(candidates, choice);
+  for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted, choice);
   const nodes = chosen.nodes
     .flatMap((node) => containersOf(node, kept))
     .map((node, i) => ({ ...node, name: `n${i + 1}` }));
@@ -47,7 +59,7 @@ export function layoutOf(
   const sparesTiers = stoppable(nodes).length > 0;
   const spared = nodes.find(whyNotStopped)?.tier;
   const sparing = spared === undefined ? 'spare a tier' : `spare the tier ${spared}`;
-  if (volatile !== undefined)
+  if (volatile !== undefined && !isApplication)
     lines.push(`Faults that stop a node ${sparesTiers ? sparing : 'are skipped'}: ${volatile}`);
   return {
     name: project.name,
@@ -84,14 +96,14 @@ function dormantDatabase(project: Project, { databases }: Deployment): string | 
   return `${dormant.name} looks like a database, but is disabled. To test it, set COMPOSE_PROFILES=${dormant.profile}.`;
 }
 
-function refuseUncopyable(project: Project, name: string, omitted: Omitted): void {
+function refuseUncopyable(project: Project, name: string, omitted: Omitted, choice: Deployment): void {
   if (omitted.has(name) || !hasOwnNetwork(project.file.services[name] ?? {})) {
     throw refusal(
       `${name} cannot be a node, because it ${omitted.get(name) ?? 'has no network of its own'}`,
       'Override that in a second file (--compose FILE,OVERRIDE), or name other nodes with --service.',
     );
   }
-  refuseShared(project, name);
+  refuseShared(project, name, choice);
 }
 
 /** Each replica of a service is a node with a label of its own. */

@@ -26,15 +26,18 @@ export function needsOf(
   project: Project,
   services: Group,
   nodes: readonly string[],
-  { databases = [], alsoStart = [], needsUsers = false }: Deployment,
+  { databases = [], alsoStart = [], needsUsers = false, isApplication: isWebApplication }: Deployment,
   absent: { has(service: string): boolean },
 ): ReadonlyMap<string, Need> {
   const available = services.filter(({ name }) => !absent.has(name));
   const list = new StartList(new Relations(project, services, nodes, databases), available, needsUsers);
   for (const name of nodes) list.addWithDependencies(name, true, 'it is a node');
   for (const name of alsoStart) list.addWithDependencies(name, true, 'alsoStart names it');
-  list.addNamedHosts();
-  list.addParts();
+  if (isWebApplication === true) list.addHelpers();
+  else {
+    list.addNamedHosts();
+    list.addParts();
+  }
   return list.started;
 }
 
@@ -68,6 +71,15 @@ class StartList {
       }
     }
     for (const [name, reason] of reasons) this.addWithDependencies(name, relations.isCoordinator(name), reason);
+  }
+
+  /** All that an application relies on is a node. That leaves its setup jobs, and what shares a node's network. */
+  addHelpers(): void {
+    const { relations } = this;
+    for (const { name, kind } of this.available) {
+      if (kind === 'setup job') this.addWithDependencies(name, relations.refersToNode(name), 'it is a setup job');
+      else if (relations.sharesNodeNetwork(name)) this.addWithDependencies(name, false, "it shares a node's network");
+    }
   }
 
   /** Each service that is added may give another one a part, so this repeats until nothing changes. */

@@ -1,5 +1,5 @@
 import type { Deployment, Guess, Instance } from '../../../../src/index.js';
-import { refusal } from '../read/project.js';
+import { refusal, settingsFile, type Audience } from '../read/project.js';
 import { startsAsUsual } from './candidate.js';
 import { declaredTiers, tiersWarning } from './declared-tiers.js';
 import { explainNodes } from './explain.js';
@@ -10,7 +10,7 @@ import { isStatelessTier, nameTiers, plannedTiers, type NamedTier } from './tier
 import { areTwins, belongTogether, connected, isFollower } from './ties.js';
 import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
-export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless' | 'isImplied'> {
+export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless' | 'isImplied' | 'whyNotStopped'> {
   readonly service: string;
   readonly hasClients: boolean;
   readonly port: number;
@@ -21,7 +21,7 @@ export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStatel
   readonly mayServe?: true;
 }
 
-interface Choice {
+export interface Choice {
   /** Those with clients come first. */
   readonly nodes: readonly NodeService[];
   readonly lines: readonly string[];
@@ -78,11 +78,17 @@ function standsForSystem(asked: Group, all: Group, { hasOperations, attach }: De
   return hasOperations === true && attach === undefined && isStatelessTier(asked, all);
 }
 
-export function requireServices(setting: string, names: readonly string[], services: readonly string[]): void {
+export function requireServices(
+  setting: string,
+  names: readonly string[],
+  services: readonly string[],
+  audience: Audience = {},
+): void {
   const unknown = names.find((name) => !services.includes(name));
   if (unknown === undefined) return;
   const flag = setting.startsWith('--') ? setting : undefined;
-  const who = flag === undefined ? `the client file names "${unknown}" in ${setting}` : `${flag} names "${unknown}"`;
+  const inFile = `${settingsFile(audience)} names "${unknown}" in ${setting}`;
+  const who = flag === undefined ? inFile : `${flag} names "${unknown}"`;
   throw refusal(
     `${who}, but there is no such service`,
     `The services are ${services.join(', ')}. One that is in a profile needs COMPOSE_PROFILES.`,
@@ -136,7 +142,7 @@ function isWatcher({ watches }: Classified): boolean {
   return watches !== undefined;
 }
 
-function nodeOf(service: Classified, hasClients: boolean, port: number): NodeService {
+export function nodeOf(service: Classified, hasClients: boolean, port: number): NodeService {
   const { name, published, exposed } = service;
   const peerPorts = [...new Set([...exposed, ...published])].filter((other) => other !== port);
   return { service: name, hasClients, port, peerPorts, ...tmpfsUseOf(service) };

@@ -1,4 +1,12 @@
-import { partnersOf, refusal, replicasOf, type Project, type Service } from '../read/project.js';
+import {
+  addSetting,
+  partnersOf,
+  type Audience,
+  refusal,
+  replicasOf,
+  type Project,
+  type Service,
+} from '../read/project.js';
 import { requireServices } from './nodes.js';
 
 /** The engine's socket, or a folder that contains it. */
@@ -40,20 +48,20 @@ function whyOmitted({ paths }: Project, service: Service): string | undefined {
 export function selectServices(
   project: Project,
   leaveOut: readonly string[] = [],
+  audience: Audience = {},
 ): { kept: Record<string, Service>; omitted: Map<string, string> } {
   const omitted = omittedServices(project, leaveOut);
   const kept = Object.entries(project.file.services).filter(([name]) => !omitted.has(name));
-  for (const [name] of kept) refuseShared(project, name);
+  for (const [name] of kept) refuseShared(project, name, audience);
   return { kept: Object.fromEntries(kept), omitted };
 }
 
-export function refuseShared(project: Project, name: string): void {
+export function refuseShared(project: Project, name: string, audience: Audience): void {
   const shared = sharedPart(project, name);
   if (shared === undefined) return;
   throw refusal(
     `${name} uses ${shared}, so a copy would not be separate from the original`,
-    'Override that in a second file (--compose FILE,OVERRIDE), ' +
-      `or add to a file for --client: export const leaveOut = ['${name}'];`,
+    `Override that in a second file (--compose FILE,OVERRIDE), or ${addSetting(`leaveOut = ['${name}']`, audience)}`,
   );
 }
 

@@ -2,13 +2,14 @@ import { basename } from 'node:path';
 import { messageOf, type Deployment } from '../../../../src/index.js';
 import { connectEngine, type Engine } from '../../engine/connect.js';
 import { ProjectImages } from '../read/images.js';
-import { refusal, type Project } from '../read/project.js';
+import { addSetting, refusal, type Project } from '../read/project.js';
 import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
+import { partsOf } from './application/parts.js';
 import { withHints, wordsOf, type Candidate, type Hints } from './candidate.js';
 import { explainServices } from './explain.js';
 import { factsOf } from './facts.js';
-import { classifyProject, CLIENT, isApplication, PROXY, type Classified, type Group } from './kinds.js';
-import { layoutOf, type CopyLayout } from './layout.js';
+import { CLIENT, isApplication, PROXY, type Classified, type Group } from './kinds.js';
+import { layoutOf, servicesOf, type CopyLayout } from './layout.js';
 import { needsOf, type Need } from './needs.js';
 import { requireServices } from './nodes.js';
 import { omittedServices, selectServices, sharedPart } from './omitted.js';
@@ -36,6 +37,8 @@ interface Selection {
 export interface Source extends Selection {
   readonly engine: Engine;
   readonly compose: Compose;
+  /** What the reader of a verdict must know about the images. */
+  readonly warnings: readonly string[];
 }
 
 /** Reads the compose files, and chooses the nodes and the other services of a copy. It starts nothing. */
@@ -48,17 +51,20 @@ export async function loadProject(
     throw refusal('the cluster "compose" needs a compose file', 'Use --compose FILE instead of --cluster.');
   const [engine, compose] = await Promise.all([connectEngine(process.env), findCompose()]);
   const project = await resolveProject(compose, deployment.compose, signal);
-  const images = new ProjectImages(compose, engine.docker, project, { pull: deployment.pull, signal, onProgress });
-  return { engine, compose, ...(await select(images, deployment)) };
+  const images = new ProjectImages(compose, engine.docker, project, { ...deployment, signal, onProgress });
+  const selection = await select(images, deployment);
+  return { engine, compose, ...selection, warnings: images.warningsAbout([...selection.needs.keys()]) };
 }
 
 /** Chooses the nodes and what they need, and fetches no other image unless it may be that of the database. */
 export async function select(images: Images, deployment: Deployment): Promise<Selection> {
   const all = Object.keys(images.project.file.services);
-  requireServices('alsoStart', deployment.alsoStart ?? [], all);
+  for (const setting of ['alsoStart', 'leaveOut', 'neverKill'] as const)
+    requireServices(setting, deployment[setting] ?? [], all, deployment);
   const omitted = omittedServices(images.project, deployment.leaveOut);
   const possible = all.filter((name) => !omitted.has(name));
-  await fetchPossibleNodes(images, possible, deployment);
+  if (deployment.isApplication === true) await fetchApplication(images, possible, deployment);
+  else await fetchPossibleNodes(images, possible, deployment);
   for (;;) {
     const selection = selectWith(images, omitted, deployment);
     // A new image may change which services are nodes.
@@ -89,6 +95,17 @@ async function fetchPossibleNodes(images: Images, possible: readonly string[], d
   requireImages(images, haveAllFailed ? possible : possible.filter((name) => current(name).hasVolume));
 }
 
+/** Gets the images that show the command and the port of an application. Those of its consoles are not needed. */
+async function fetchApplication(images: Images, possible: readonly string[], deployment: Deployment): Promise<void> {
+  await images.inspect(possible);
+  const services = servicesOf(images.project, deployment).filter(({ name }) => possible.includes(name));
+  const asked = services.filter(({ name }) => deployment.service?.includes(name));
+  const servers = [...partsOf(services, asked)].flatMap(([{ name }, part]) => (part === 'server' ? name : []));
+  await images.fetch(servers);
+  await images.inspect(possible);
+  requireImages(images, servers);
+}
+
 /** Whether a service may be a database although the name of its image does not say so. */
 function mayHideDatabase(project: Project, name: string, databases: Hints): boolean {
   const { build, volumes = [], healthcheck } = project.file.services[name] ?? {};
@@ -112,20 +129,21 @@ function requireImages({ failures }: Images, services: readonly string[]): void 
 /** Chooses with the images that are known so far. Throws if a copy cannot have an essential service. */
 function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deployment: Deployment): Selection {
   const { project } = images;
-  const services = classifyProject(project, deployment.databases);
+  const services = servicesOf(project, deployment);
   const layout = layoutOf(project, deployment, services);
   const nodes = [...new Set(layout.nodes.map(({ service }) => service))];
   const allNeeds = needsOf(project, services, nodes, deployment, omitted);
   const skipped = skippedAmong(allNeeds, images);
   const unneeded = services.filter(({ name }) => !omitted.has(name) && !allNeeds.has(name));
   const leaveOut = [...(deployment.leaveOut ?? []), ...unneeded.map(({ name }) => name), ...skipped.keys()];
-  const { omitted: absent } = selectServices(project, leaveOut);
+  const { omitted: absent } = selectServices(project, leaveOut, deployment);
   const essential = [...allNeeds].filter(([, { isEssential }]) => isEssential).map(([name]) => name);
   requireImages(images, essential);
   const needs = new Map([...allNeeds].filter(([name]) => !absent.has(name)));
 
   const lines = [...layout.lines];
-  if (unneeded.length > 0) lines.push(`Not started, because no node needs them: ${shortList(unneeded)}`);
+  const title = deployment.isApplication === true ? 'Not started' : 'Not started, because no node needs them';
+  if (unneeded.length > 0) lines.push(`${title}: ${shortList(unneeded)}`);
   for (const [name, why] of skipped) lines.push(`warning: ${name} may matter to the nodes, but is not started: ${why}`);
   const details = explainServices(services, layout.nodes, (name) => {
     if (needs.has(name)) return `started, because ${needs.get(name)?.reason}`;
@@ -169,9 +187,13 @@ function shortList(services: Group): string {
 }
 
 /** The remedy if a start has failed because the choice was wrong. */
-export function unneededHint({ unneeded }: Pick<Selection, 'unneeded'>): string | undefined {
+export function unneededHint({
+  unneeded,
+  deployment = {},
+}: Pick<Selection, 'unneeded'> & Partial<Selection>): string | undefined {
   const [first] = unneeded;
   if (first === undefined) return undefined;
   const which = unneeded.length === 1 ? first.name : `a service that was not started (${shortList(unneeded)})`;
-  return `If the nodes need ${which}, add to a file for --client: export const alsoStart = ['${first.name}'];`;
+  const who = deployment.isApplication === true ? 'the application needs' : 'the nodes need';
+  return `If ${who} ${which}, ${addSetting(`alsoStart = ['${first.name}']`, deployment)}`;
 }

@@ -53,16 +53,18 @@ function possibly(tmpfs: readonly string[]): TmpfsUse {
 }
 
 /** Why a node must not be stopped, if it must not. */
-export function whyNotStopped({ label, dataOnTmpfs }: TmpfsUse & { readonly label: string }): string | undefined {
+export function whyNotStopped(node: TmpfsUse & Pick<Instance, 'label' | 'whyNotStopped'>): string | undefined {
+  const { label, dataOnTmpfs } = node;
+  if (node.whyNotStopped !== undefined) return node.whyNotStopped;
   return dataOnTmpfs && `${label} keeps its data on a tmpfs (${dataOnTmpfs}), which is emptied when it stops`;
 }
 
-type TierMember = TmpfsUse & Pick<Instance, 'tier' | 'hasClients'>;
+type TierMember = TmpfsUse & Pick<Instance, 'tier' | 'hasClients' | 'whyNotStopped'>;
 
-/** Returns the nodes that faults may stop: those of the tiers in which no node has its data on a tmpfs. */
+/** Returns the nodes that faults may stop: those of the tiers in which no node would lose its data. */
 export function stoppable<Node extends TierMember>(nodes: readonly Node[]): readonly Node[] {
   const tierOf = ({ tier, hasClients }: TierMember): string | boolean => tier ?? hasClients;
-  const spared = nodes.filter(({ dataOnTmpfs }) => dataOnTmpfs !== undefined).map(tierOf);
+  const spared = nodes.filter((node) => (node.dataOnTmpfs ?? node.whyNotStopped) !== undefined).map(tierOf);
   return nodes.filter((node) => !spared.includes(tierOf(node)));
 }
 

@@ -15,6 +15,7 @@ import { ENDING, stoppable, whyNotStopped } from '../choose/tmpfs.js';
 const DEFAULT_GATEWAY = '172.17.0.1';
 const ON_DISKS: readonly ClusterCapability[] = ['disk-damage', 'full-disk', 'power-loss'];
 const USE_A_VOLUME = 'Put the data on a volume, for example in a second file (--compose FILE,OVERRIDE).';
+const ALLOW_KILLS = 'Remove a service from neverKill in the test file.';
 
 interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
   /** faultline's node image. */
@@ -80,7 +81,7 @@ function holderOf(self: string, { runId, needs, image }: Purpose): Service {
 
 /** Where the faults of a copy differ from those of the Docker cluster. */
 export function limitsOf(
-  nodes: readonly Pick<PlacedNode, 'label' | 'volumes' | 'dataOnTmpfs' | 'tier' | 'hasClients'>[],
+  nodes: readonly Pick<PlacedNode, 'label' | 'volumes' | 'dataOnTmpfs' | 'tier' | 'hasClients' | 'whyNotStopped'>[],
   facts: Pick<EngineFacts, 'architecture' | 'hasCgroups'>,
 ): ReadonlyMap<ClusterCapability, Support> {
   const limits = new Map<ClusterCapability, Support>([
@@ -91,7 +92,8 @@ export function limitsOf(
   const obstacle = diskObstacle(nodes) ?? diskObstacle(targets);
   if (obstacle !== undefined) for (const capability of ON_DISKS) limits.set(capability, obstacle);
   const why = nodes.map(whyNotStopped).find(Boolean);
+  const remedy = nodes.some(({ dataOnTmpfs }) => dataOnTmpfs !== undefined) ? USE_A_VOLUME : ALLOW_KILLS;
   if (why !== undefined && targets.length === 0)
-    for (const capability of [...ENDING, ...ON_DISKS]) limits.set(capability, { ok: false, why, remedy: USE_A_VOLUME });
+    for (const capability of [...ENDING, ...ON_DISKS]) limits.set(capability, { ok: false, why, remedy });
   return limits;
 }

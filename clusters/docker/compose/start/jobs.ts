@@ -6,6 +6,7 @@ import { isIdle, mainProcessOf } from './activity.js';
 import { hasEndedWell, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
 import { SetupWatch, type Sighting, type Worker } from './setup.js';
+import { addSetting } from '../read/project.js';
 import type { Source } from '../choose/source.js';
 
 const SHOWN_COLUMNS = 200;
@@ -62,7 +63,7 @@ export class SetupWatcher {
         if (service === undefined || signal.aborted) continue;
         this.#endless.delete(id);
         const message = `${service} finished only during the test, and may have changed the database`;
-        const hint = `To wait for it, add to a file for --client: export const alsoStart = ['${service}'];`;
+        const hint = `To wait for it, ${addSetting(`alsoStart = ['${service}']`, this.source.deployment)}`;
         // A fault may also end an application.
         if (worker === 'maybe' && hasFaults) this.#warn(`${message}. ${hint}`);
         else onLost(new FaultlineError('late-job', message, { kind: 'usage', hint }));

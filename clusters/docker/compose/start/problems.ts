@@ -1,4 +1,5 @@
 import { lastCheckOf, type Inspected } from '../../inspect.js';
+import { addSetting, type Audience } from '../read/project.js';
 
 export const NO_MEMORY = 'ran out of memory, and the kernel killed it';
 const READ_ONLY = /read-only file system|EROFS/i;
@@ -16,14 +17,14 @@ export function problemOf(info: Inspected): string | undefined {
 }
 
 /** What may help a service that said this and did not start. */
-export function remediesFor(output: string, isOffline: boolean): string[] {
+export function remediesFor(output: string, isOffline: boolean, audience: Audience = {}): string[] {
   if (READ_ONLY.test(output))
     return [
       'A large mounted folder is read-only in the copy. Create any missing mount point in it, and mount a volume',
       'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
     ];
   const empty = 'Check that it can start with empty volumes.';
-  const internet = 'If it needs the internet, add to a file for --client: export const internet = true;';
+  const internet = `If it needs the internet, ${addSetting('internet = true', audience)}`;
   if (!isOffline) return [empty];
   return OFFLINE.test(output) ? [internet] : [empty, internet];
 }

@@ -71,6 +71,7 @@ function copyWith(services: Record<string, Service>, lives: Record<string, objec
       docker: { getContainer, listContainers: async () => [...states.keys()].map((Id) => ({ Id, Labels: {} })) },
     },
     project: { file: { services: { ...services, vault: {} } } },
+    warnings: [],
     ...{ layout: {}, deployment: {}, needs: new Map(), unneeded: [{ name: 'vault', aliases: [] }] },
   } as unknown as Source;
   const copy = { file: { services }, nodes: [{ service: 'db', program: 'db', label: 'db' }] } as unknown as Copy;

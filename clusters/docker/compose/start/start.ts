@@ -17,7 +17,7 @@ import { listenersOf } from './listeners.js';
 import { mentionedIn } from '../choose/hosts.js';
 import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
 import { Progress } from './progress.js';
-import { alwaysRestarts, dependenciesOf, withDependencies, type Service } from '../read/project.js';
+import { alwaysRestarts, dependenciesOf, settingsFile, withDependencies, type Service } from '../read/project.js';
 import { unneededHint, type Source } from '../choose/source.js';
 import { withSubnets } from '../copy/subnets.js';
 
@@ -31,6 +31,7 @@ const JOB_LINES = 200;
 const ERLANG_PORTS = [4369, 25_672];
 const WITHOUT_FUSE =
   'For power failures, its volumes are on FUSE. If it cannot use that, leave power out of --nemesis.';
+const AS_JOB = 'If it is a job, let a service depend on it with `condition: service_completed_successfully`.';
 /** A line of output about a host name that does not resolve. */
 const UNRESOLVED =
   /resol(ve|ution)|no such host|not known|EAI_AGAIN|ENOTFOUND|Unknown ?Host|bad address|translate host/i;
@@ -145,6 +146,7 @@ export class CopyStarter {
 
   /** What the reader of a verdict should know about the start. */
   readonly warnings = (): readonly string[] => [
+    ...this.#source.warnings,
     ...[...this.#broken].map(([name, why]) => `${name} could not be started in the copy: ${this.redact(why)}`),
     ...this.setup.warnings,
     ...(this.#failed === undefined ? [] : [`before the test, ${this.#failed}`]),
@@ -349,7 +351,7 @@ export class CopyStarter {
     // Patroni and RabbitMQ open other ports long before the one for clients.
     const known = this.#source.deployment.databases?.flatMap(({ otherPorts = [] }) => otherPorts) ?? [];
     const isStarting = open.some((listener) => [...known, ...ERLANG_PORTS].includes(listener.port));
-    const advice = isStarting ? '' : ' (set `port` in the client file)';
+    const advice = isStarting ? '' : ` (set \`port\` in ${settingsFile(this.#source.deployment)})`;
     const instead = others && `, only on ${others}${advice}`;
     return `accepts no connections from outside on port ${port}${instead}`;
   }
@@ -384,7 +386,8 @@ export class CopyStarter {
 
   #remediesForProblem(problem: string, log: string): string[] {
     if (problem === NO_MEMORY) return ['Raise its mem_limit, or give the engine more memory.'];
-    const remedies = remediesFor(log + problem, this.#source.deployment.internet !== true);
+    const { deployment } = this.#source;
+    const remedies = remediesFor(log + problem, deployment.internet !== true, deployment);
     const startMore = unneededHint(this.#source);
     return startMore === undefined ? remedies : [...remedies, startMore];
   }
@@ -397,8 +400,10 @@ export class CopyStarter {
     if (node !== undefined && this.#request.needs.includes('power-loss')) remedies.push(WITHOUT_FUSE);
     if (info.State.Running && info.RestartCount === 0)
       remedies.push('If it is only slow, give it a health check with a longer start_period.');
-    if (info.Config.Labels[LABEL.node] === undefined)
-      remedies.push(`To test without it: export const leaveOut = ['${service}'];`);
+    const isOfApplication = this.#source.deployment.isApplication === true && node?.hasClients === false;
+    if (isOfApplication && hasEndedWell(info)) remedies.push(AS_JOB);
+    if (info.Config.Labels[LABEL.node] === undefined || isOfApplication)
+      remedies.push(`To test without it: export const leaveOut = ['${node?.service ?? service}'];`);
     return remedies;
   }
 

@@ -1,0 +1,124 @@
+import type { Deployment, FrontTier } from '../../../../../src/index.js';
+import { refusal } from '../../read/project.js';
+import { namesOf, type Classified, type Group } from '../kinds.js';
+import type { Mentions } from '../mentions.js';
+import { byPurpose } from '../purpose.js';
+import { connected, reachedFrom, stemOf, uses } from '../ties.js';
+import { httpPortOf } from './http-port.js';
+import { partsOf, type Part, type Parts } from './parts.js';
+
+/** The parts that may get the requests, the likeliest first. */
+const FRONT_PARTS: readonly Part[] = ['proxy', 'server', 'unknown', 'frontend'];
+const COLOR = /-?\b(blue|green)\b/;
+
+/** How the services of a web application relate to each other. */
+export class Application {
+  readonly #parts: Parts;
+
+  /** `asked` are the services that the user has named as those that answer the requests. */
+  constructor(
+    readonly all: Group,
+    private readonly asked: Group,
+    readonly mentions: Mentions,
+  ) {
+    this.#parts = partsOf(all, asked);
+  }
+
+  is(service: Classified, ...parts: readonly Part[]): boolean {
+    return parts.includes(this.#parts.get(service) ?? 'no node');
+  }
+
+  /** Whether a service depends on another, or names it as a host in its settings, its files or its sources. */
+  reliesOn(user: Classified, used: Classified): boolean {
+    return uses(user, used) || this.mentions.hostsOf(user.name).includes(used.name);
+  }
+
+  /** Splits services into the sets that are copies of each other, such as `api1` and `api2`. */
+  twinsAmong(services: Group): Group[] {
+    const nameOf = (service: Classified): string => stemOf(service).replace(COLOR, '');
+    return connected(services, (a, b) => {
+      if (a.image !== b.image || nameOf(a) !== nameOf(b) || this.is(a, 'dependency', 'no node')) return false;
+      return this.#parts.get(a) === this.#parts.get(b) && byPurpose([a, b]).length === 1;
+    });
+  }
+
+  /** The sets of services that may answer the requests, the likeliest first. Throws if there is none. */
+  fronts({ port }: Deployment): Group[] {
+    const { all, asked } = this;
+    if (asked.length > 1) return [asked];
+    const tiers = this.twinsAmong(all);
+    if (asked.length === 1) return tiers.filter((tier) => tier.some((service) => asked.includes(service)));
+    const possible = tiers.filter((tier) => tier.some((service) => this.#mayAnswer(service)));
+    const hasPort = (service: Classified): boolean => httpPortOf(service) !== undefined;
+    const hasNamedPort = (service: Classified): boolean =>
+      port !== undefined && [httpPortOf(service), ...service.published, ...service.exposed].includes(port);
+    // An API without a known port must not lose its requests to the pages.
+    const isOfServer = (service: Classified): boolean => this.is(service, 'server', 'proxy');
+    const isLikely = (service: Classified): boolean => hasPort(service) && isOfServer(service);
+    const withPort = possible.filter((tier) => tier.some(hasPort));
+    const choices = [
+      possible.filter((tier) => tier.some(hasNamedPort)),
+      port === undefined && possible.flat().some(isLikely) ? withPort : [],
+      possible.filter((tier) => tier.some((service) => isOfServer(service) && !hasPort(service))),
+      withPort,
+      possible,
+      tiers.filter((tier) => tier.some((service) => this.is(service, 'worker') && service.published.length > 0)),
+    ];
+    const fronts = choices.find((choice) => choice.length > 0) ?? noFront(all);
+    const aboveCount = (tier: Group): number => fronts.filter((other) => this.#isPreferred(other, tier)).length;
+    const publishes = (tier: Group): number => Number(tier.some(({ published }) => published.length > 0));
+    return fronts.toSorted((a, b) => aboveCount(a) - aboveCount(b) || publishes(b) - publishes(a));
+  }
+
+  /** The fronts as their trial needs them. `members` are the nodes if the first one is right. */
+  describeFronts(fronts: readonly Group[], members: Group): FrontTier[] {
+    return fronts.map((tier) => ({
+      services: namesOf(tier),
+      above: namesOf(fronts.filter((other) => this.#isPreferred(other, tier)).flat()),
+      ...(!tier.some((service) => members.includes(service)) && { isOutsider: true }),
+    }));
+  }
+
+  /** The front, the application's other code, and all that they rely on. */
+  membersWith(front: Group): Group {
+    const possible = this.all.filter((service) => !this.is(service, 'no node'));
+    // The sources may have its address where faultline does not look.
+    const isUnclaimed = (service: Classified): boolean =>
+      service.database !== undefined && !possible.some((other) => other !== service && uses(other, service));
+    const core = possible.filter((service) => this.is(service, 'server', 'worker') || isUnclaimed(service));
+    const members = reachedFrom([...front, ...core], possible, (user, used) => {
+      if (user.dependsOn?.includes(used.name) === true) return true;
+      if (used.kind === 'voter') return uses(used, user);
+      // A server names its pages and its proxy for the sake of links and CORS.
+      if (this.is(used, 'frontend', 'proxy') && !this.is(user, 'proxy')) return false;
+      return this.reliesOn(user, used);
+    });
+    return this.all.filter((service) => members.includes(service));
+  }
+
+  /** A program of another maker that the application calls is a dependency, unless it works on a database itself. */
+  #mayAnswer(service: Classified): boolean {
+    if (!this.is(service, 'unknown')) return this.is(service, ...FRONT_PARTS);
+    const isCalled = this.all.some((other) => this.is(other, 'server', 'worker') && this.reliesOn(other, service));
+    const usesDatabase = this.all.some((other) => other.database !== undefined && uses(service, other));
+    const hasServer = this.all.some((other) => this.is(other, 'server'));
+    return !hasServer || (!isCalled && usesDatabase);
+  }
+
+  /** Whether `a` should get the requests if both answer them. */
+  #isPreferred([a]: Group, [b]: Group): boolean {
+    if (a === undefined || b === undefined || a === b) return false;
+    const rankOf = (service: Classified): number => FRONT_PARTS.findIndex((part) => this.is(service, part));
+    if (rankOf(a) !== rankOf(b)) return rankOf(a) < rankOf(b);
+    // A shared env_file makes every service name every other, so depends_on says more.
+    if (b.dependsOn?.includes(a.name) === true) return false;
+    return a.dependsOn?.includes(b.name) === true || (uses(a, b) && !uses(b, a));
+  }
+}
+
+function noFront(all: Group): never {
+  throw refusal(
+    'no service seems to answer HTTP',
+    `Name it in the test file, as in: export const service = 'api'; The services are ${namesOf(all).join(', ')}.`,
+  );
+}
