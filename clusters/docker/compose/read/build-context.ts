@@ -1,9 +1,12 @@
 /** Finds out when the sources of an image were last changed. */
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
-import dockerignore from '@balena/dockerignore';
+import ignoreModule from '@balena/dockerignore';
 import { textOf } from './env-file.js';
 import { unescaped } from './project.js';
+
+/** The package exports the function itself, although its types call that `default`. */
+const dockerignore = ignoreModule as unknown as typeof ignoreModule.default;
 
 export interface Change {
   readonly path: string;
