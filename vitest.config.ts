@@ -10,7 +10,7 @@ const LIVE = '**/*.live.test.ts';
 
 /** Live tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
 const isLongRun = process.env['LONG_RUNS'] === '1';
-const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns/;
+const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns|BOTH_TIERS/;
 
 /**
  * The slowest live tests. They start first, so that none runs alone at the end. The order pairs a file that needs the

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../src/index.js';
+import { BOTH_TIERS, cases } from '../tests/long-runs.js';
 import { checkOperations, modelOf, type KeyFinding } from './linearizable/index.js';
 import {
   counterMachine,
@@ -31,7 +32,7 @@ import {
 import { priorityQueueMachine, stackMachine } from './testing/stack-machines.js';
 
 /** The total number of generated histories. Set ORACLE_HISTORIES for a longer run. */
-const HISTORIES = Number(process.env.ORACLE_HISTORIES ?? 100_000);
+const HISTORIES = Number(process.env.ORACLE_HISTORIES ?? cases(100_000));
 /** The seed is fixed unless ORACLE_SEED is set. */
 const SEED = Number(process.env.ORACLE_SEED ?? 1);
 /** This many histories are checked together as keys of one history, which also tests that keys are independent. */
@@ -79,7 +80,7 @@ const CASES: readonly (readonly [string, string, unknown])[] = [
 
 const EACH = Math.ceil(HISTORIES / CASES.length / 2 / KEYS);
 
-describe.each(CASES)('against brute force over every order: %s, %s', (name, _, of) => {
+describe.each(CASES)('against brute force over every order: %s, %s', BOTH_TIERS, (name, _, of) => {
   const model = modelOf(name);
   const machine = of as Machine<never>;
   const made = fc.oneof(

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/index.js';
+import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { historyOf, operationsOf, registerMachine } from '../testing/arbitrary.js';
 import { budgetOf, type Budget } from '../shared/budget.js';
 import { blocksOf } from './blocks.js';
@@ -40,21 +41,21 @@ function agree(
   return seen;
 }
 
-describe.each(LEVELS)('%s', (level) => {
+describe.each(LEVELS)('%s', BOTH_TIERS, (level) => {
   it('agrees with the definition on two keys', () => {
-    const { valid, invalid } = agree(unique, level, 3000);
-    expect(valid).toBeGreaterThan(300);
-    expect(invalid).toBeGreaterThan(150);
+    const { valid, invalid } = agree(unique, level, cases(3000));
+    expect(valid).toBeGreaterThan(cases(300));
+    expect(invalid).toBeGreaterThan(cases(150));
   });
 
   it('agrees with the definition on one key', () => {
-    const { valid, invalid } = agree(narrow, level, 3000);
-    expect(valid).toBeGreaterThan(300);
-    expect(invalid).toBeGreaterThan(150);
+    const { valid, invalid } = agree(narrow, level, cases(3000));
+    expect(valid).toBeGreaterThan(cases(300));
+    expect(invalid).toBeGreaterThan(cases(150));
   });
 });
 
-describe('sequential consistency when each key is consistent by itself', () => {
+describe('sequential consistency when each key is consistent by itself', BOTH_TIERS, () => {
   const litmus = litmusHistories({ minOps: 9, maxOps: 12, processes: 5, keys: 2 });
   const replicas = weakHistories({
     minOps: 8,
@@ -78,9 +79,9 @@ describe('sequential consistency when each key is consistent by itself', () => {
         expect(valid).toBe(oracle('sequential', operations));
         if (valid === false && judgeLevel('cache', operations, LIMITS).valid === true) contradictions++;
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
-    expect(contradictions).toBeGreaterThan(enough);
+    expect(contradictions).toBeGreaterThan(cases(enough));
   });
 
   it('gets the same verdict from the search alone as after deriving all constraints', () => {
@@ -95,20 +96,20 @@ describe('sequential consistency when each key is consistent by itself', () => {
         expect(alone.kind).toBe(cycle === undefined ? findWitness(graph, history, blocks, budget()).kind : 'invalid');
         if (alone.kind === 'valid') expectLegal(alone.order, history);
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 });
 
-describe.each(['sequential', 'cache'] as const)('%s with repeated values', (level) => {
+describe.each(['sequential', 'cache'] as const)('%s with repeated values', BOTH_TIERS, (level) => {
   it('agrees with the definition', () => {
-    const { valid, invalid } = agree(small, level, 2000);
-    expect(valid).toBeGreaterThan(300);
-    expect(invalid).toBeGreaterThan(150);
+    const { valid, invalid } = agree(small, level, cases(2000));
+    expect(valid).toBeGreaterThan(cases(300));
+    expect(invalid).toBeGreaterThan(cases(150));
   });
 });
 
-describe('session guarantees', () => {
+describe('session guarantees', BOTH_TIERS, () => {
   it('get the same verdicts without the shortcut through cache consistency', () => {
     fc.assert(
       fc.property(narrow, (ops) => {
@@ -120,12 +121,12 @@ describe('session guarantees', () => {
           ).toBe(oracle(guarantee, operations));
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 });
 
-describe('the levels', () => {
+describe('the levels', BOTH_TIERS, () => {
   it('are implied by stronger ones', () => {
     fc.assert(
       fc.property(fc.oneof(unique, small), (ops) => {
@@ -134,7 +135,7 @@ describe('the levels', () => {
         if (sequential === true) expect(cache).toBe(true);
         if (cache === true) expect(guarantees).toEqual([true, true, true, true]);
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 
@@ -145,7 +146,7 @@ describe('the levels', () => {
         for (const level of LEVELS)
           expect(levels[level].valid).toBe(judgeLevel(level, operationsOf(ops), LIMITS).valid);
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 
@@ -157,7 +158,7 @@ describe('the levels', () => {
           for (const level of LEVELS) expect(judgeLevel(level, operationsOf(ops), LIMITS).valid).toBe(true);
         },
       ),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 });

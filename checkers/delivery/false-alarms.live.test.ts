@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../src/index.js';
+import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { CONTEXT } from '../testing/script.js';
 import { tryCorrectBrokers, tryCorrectTransactions } from './testing/correct-brokers.js';
@@ -10,11 +11,15 @@ describe('correct brokers', () => {
   it.each([
     ['queue', 0.8],
     ['log', 0.9],
-  ] as const)('raise no false alarm in 10,000 histories of a %s, and most are valid', async (model, share) => {
-    const { falseAlarm, validShare } = await tryCorrectBrokers(model, 'quick', 10_000);
-    expect(falseAlarm).toBeUndefined();
-    expect(validShare).toBeGreaterThan(share);
-  });
+  ] as const)(
+    'raise no false alarm in random histories of a %s, and most are valid',
+    BOTH_TIERS,
+    async (model, share) => {
+      const { falseAlarm, validShare } = await tryCorrectBrokers(model, 'quick', cases(10_000));
+      expect(falseAlarm).toBeUndefined();
+      expect(validShare).toBeGreaterThan(share);
+    },
+  );
 
   it('raise none in 10,000 histories of a log with transactions', { tags: 'long' }, async () => {
     const { falseAlarm, validShare } = await tryCorrectTransactions('many', 10_000);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { History, Random } from '../../src/index.js';
+import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { checkOperations, modelOf } from '../linearizable/index.js';
 import { implies, isMinor, ISOLATION_LEVELS } from './levels.js';
 import { UNCOMMITTED } from './testing/brute-force.js';
@@ -13,11 +14,11 @@ import { STORE_BUGS, STORE_MODES, storeHistory, type StoreBug } from './testing/
 const SEED = process.env['PROPERTY_SEED'] ?? 1;
 const STRICT = 'strict-serializable';
 
-describe('10,000 random small histories', { timeout: 600_000 }, () => {
+describe('random small histories', { ...BOTH_TIERS, timeout: 600_000 }, () => {
   let drawn: readonly Judged[] | undefined;
-  const histories = (): readonly Judged[] => (drawn ??= [...smallHistories(SEED, 10_000)]);
+  const histories = (): readonly Judged[] => (drawn ??= [...smallHistories(SEED, cases(10_000))]);
 
-  it.each(['lists', 'registers'])('separate every two levels that differ, on %s', (model) => {
+  it.each(['lists', 'registers'])('separate every two levels that differ, on %s', { tags: 'long' }, (model) => {
     const all = histories().filter(({ hasLists }) => hasLists === (model === 'lists'));
     // The textbook anomalies separate the minor levels.
     const major = ISOLATION_LEVELS.filter((level) => !isMinor(level));
@@ -42,7 +43,7 @@ describe('10,000 random small histories', { timeout: 600_000 }, () => {
 
   it('never keep more levels after a final read', () => {
     const random = Random.fromSeed(SEED);
-    for (const sample of histories().slice(0, 2000)) {
+    for (const sample of histories().slice(0, cases(2000))) {
       const broken = ISOLATION_LEVELS.filter(
         (level) => sample.verdicts[level] === false && !UNCOMMITTED.includes(level),
       );

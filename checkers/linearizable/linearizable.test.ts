@@ -19,7 +19,8 @@ import { UniqueChecker } from './unique.js';
 
 const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 };
 const SIZE = { maxOps: 7, processes: 4 };
-const RUNS = { numRuns: 1500 };
+/** checkers/oracle.live.test.ts makes the same comparison on many more histories. */
+const RUNS = { numRuns: 300 };
 
 const MACHINES = [
   ['cas-register', 'unique values', registerMachine('unique')],

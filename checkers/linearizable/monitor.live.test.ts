@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/index.js';
+import { BOTH_TIERS, cases } from '../../tests/long-runs.js';
 import { modelOf, type AnyModel, type ObjectHistory, type Quick } from './index.js';
 import { LinearizabilityMonitor, type MonitorOptions } from './monitor.js';
 import {
@@ -96,7 +97,7 @@ function interleaved(histories: readonly (readonly Op[])[], order: readonly numb
   return ops;
 }
 
-describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
+describe.each(MACHINES)('watching a %s, %s', BOTH_TIERS, (model, _kind, machine) => {
   const opaque = machine as Machine<unknown>;
 
   it('names the first event that makes the prefix impossible', () => {
@@ -105,7 +106,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
       fc.property(edited, (ops) => {
         expect(reported(ops, model)).toEqual({ at: firstInvalid(ops, model), givenUp: 0 });
       }),
-      { numRuns: 1200 },
+      { numRuns: cases(1200) },
     );
   });
 
@@ -115,7 +116,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
       fc.property(edited, (ops) => {
         expect(reported(ops, model).at < 0).toBe(bruteForce(operationsOf(ops), modelOf(model)));
       }),
-      { numRuns: 600 },
+      { numRuns: cases(600) },
     );
   });
 
@@ -127,7 +128,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
         if (givenUp > 0) expect(at).toBe(-1);
         else expect(at).toBe(firstInvalid(ops, model));
       }),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 
@@ -135,7 +136,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
     const valid = historyOf(opaque, { maxOps: 40, processes: 8, edited: false, spread: 6 });
     fc.assert(
       fc.property(valid, (ops) => reported(ops, model).at === -1),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -146,7 +147,7 @@ describe.each(MACHINES)('watching a %s, %s', (model, _kind, machine) => {
         const ops = interleaved(histories, order);
         expect(reported(ops, model)).toEqual({ at: firstInvalid(ops, model), givenUp: 0 });
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });
@@ -179,7 +180,7 @@ const OTHER_MACHINES: readonly (readonly [string, string, unknown])[] = [
   ['priority-queue', 'pairs', priorityQueueMachine('pairs')],
 ];
 
-describe.each(OTHER_MACHINES)('watching a %s, %s', (model, _kind, of) => {
+describe.each(OTHER_MACHINES)('watching a %s, %s', BOTH_TIERS, (model, _kind, of) => {
   const machine = of as Machine<never>;
 
   it('names the first event that makes the prefix impossible', () => {
@@ -191,7 +192,7 @@ describe.each(OTHER_MACHINES)('watching a %s, %s', (model, _kind, of) => {
       fc.property(histories, (ops) => {
         expect(reported(ops, model)).toEqual({ at: firstInvalid(ops, model), givenUp: 0 });
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -199,7 +200,7 @@ describe.each(OTHER_MACHINES)('watching a %s, %s', (model, _kind, of) => {
     const valid = historyOf(machine, { maxOps: 20, processes: 5, edited: false, spread: 5 });
     fc.assert(
       fc.property(valid, (ops) => reported(ops, model).at === -1),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 });
@@ -216,14 +217,14 @@ function recurring(period: number): Machine<unknown> {
   };
 }
 
-describe('values that are written again', () => {
+describe('values that are written again', BOTH_TIERS, () => {
   it.each([6, 12, 20, 30])('are followed: period %d', (period) => {
     const histories = historyOf(recurring(period), { maxOps: 80, processes: 4, edited: true, spread: 2 });
     fc.assert(
       fc.property(histories, (ops) => {
         expect(reported(ops, 'cas-register')).toEqual({ at: firstInvalid(ops, 'cas-register'), givenUp: 0 });
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });

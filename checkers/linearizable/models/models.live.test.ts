@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf } from '../../../src/index.js';
+import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import {
@@ -39,7 +40,7 @@ const MACHINES: readonly (readonly [string, string, unknown])[] = [
   ['consensus', 'few values', consensusMachine],
 ];
 
-describe.each(MACHINES)('linearizable as %s (%s)', (name, _, of) => {
+describe.each(MACHINES)('linearizable as %s (%s)', BOTH_TIERS, (name, _, of) => {
   const machine = of as Machine<never>;
   const judged = modelOf(name);
 
@@ -55,9 +56,9 @@ describe.each(MACHINES)('linearizable as %s (%s)', (name, _, of) => {
           expect(checkOperations(operations, judged, { ...LIMITS, algorithm, results: 'judge' }).valid).toBe(expected);
         }
       }),
-      { numRuns: 600 },
+      { numRuns: cases(600) },
     );
-    expect(invalid).toBeGreaterThan(20);
+    expect(invalid).toBeGreaterThan(cases(20));
   });
 
   it('accepts the histories of its reference machine', () => {
@@ -65,7 +66,7 @@ describe.each(MACHINES)('linearizable as %s (%s)', (name, _, of) => {
       fc.property(historyOf(machine, { maxOps: 30, processes: 6, edited: false, spread: 5 }), (ops) => {
         expect(checkOperations(operationsOf(ops), judged, { ...LIMITS, results: 'judge' }).valid).toBe(true);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });

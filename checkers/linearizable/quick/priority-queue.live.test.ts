@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
 import { historyOf } from '../../testing/arbitrary.js';
 import { agrees, isImpossible } from '../../testing/brute-lifo.js';
 import { anyHistory, historyColumns, priorityQueueMachine } from '../../testing/stack-machines.js';
@@ -40,9 +41,9 @@ const ARBITRARIES = [
 ] as const;
 
 /** The number of histories of each kind. Set QUICK_RUNS for a longer run, which also prints statistics. */
-const RUNS = Number(process.env['QUICK_RUNS'] ?? 3000);
+const RUNS = Number(process.env['QUICK_RUNS'] ?? cases(3000));
 
-describe.each(ARBITRARIES)('a priority queue, histories %s', (name, arbitrary) => {
+describe.each(ARBITRARIES)('a priority queue, histories %s', BOTH_TIERS, (name, arbitrary) => {
   it('agrees with brute force, usually without a search', () => {
     const counts = { valid: 0, invalid: 0, 'not-applicable': 0 };
     fc.assert(

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op } from '../../../src/index.js';
+import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
 import { counterMachine, historyOf, listMachine, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import {
@@ -28,7 +29,7 @@ import { objectsOf, type ObjectHistory, type Quick } from '../object-history.js'
 
 const SIZE = { maxOps: 9, processes: 4, edited: true };
 /** The number of histories per algorithm. Set QUICK_RUNS for a longer run. */
-const RUNS = Number(process.env.QUICK_RUNS ?? 2500);
+const RUNS = Number(process.env.QUICK_RUNS ?? cases(2500));
 
 interface Case {
   readonly name: string;
@@ -142,7 +143,7 @@ const CASES: readonly Case[] = [
   { name: 'list-append', model: modelOf('list-append'), machine: machine(listTxnMachine), decides: 100, core: true },
 ];
 
-describe.each(CASES)('the quick algorithm for a $name', ({ model, machine, silent, decides, core }) => {
+describe.each(CASES)('the quick algorithm for a $name', BOTH_TIERS, ({ model, machine, silent, decides, core }) => {
   const edited = fc.oneof(historyOf(machine, SIZE), wildHistoryOf(machine, SIZE));
   const valid = historyOf(machine, { maxOps: 60, processes: 10, edited: false, spread: 10 });
   const objectOf = (ops: readonly Op[]): ObjectHistory | undefined =>
@@ -183,7 +184,7 @@ describe.each(CASES)('the quick algorithm for a $name', ({ model, machine, silen
           if (history !== undefined) expect(decide(history)).not.toMatchObject({ kind: 'invalid' });
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op, type Random } from '../../../src/index.js';
+import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import { longRun, type Service } from '../../testing/long-run.js';
@@ -12,7 +13,7 @@ import { modelOf } from '../models/index.js';
 import { objectsOf } from '../object-history.js';
 
 /** The number of histories of each kind. Set QUICK_RUNS for a longer run. */
-const RUNS = Number(process.env.QUICK_RUNS ?? 1500);
+const RUNS = Number(process.env.QUICK_RUNS ?? cases(1500));
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 29 };
 
 type Micro = readonly [f: string, key: string, value: unknown];
@@ -72,7 +73,7 @@ const CASES = [
   ['multi-register', 'w', 'repeated'],
 ] as const;
 
-describe.each(CASES)('transactions of %s (%s %s values)', (name, change, values) => {
+describe.each(CASES)('transactions of %s (%s %s values)', BOTH_TIERS, (name, change, values) => {
   const model = modelOf(name);
   const machine = machineOf(change, values);
   const size = { maxOps: 8, processes: 5 };
