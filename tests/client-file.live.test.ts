@@ -74,8 +74,11 @@ it.each([
   const { store, flags } = await target(`${name}.mjs`, source);
   store.data.set('ping', '1');
   const load = ['--time', '1s', '--rate', '0', '--concurrency', '8', '--results', join(folder, name)];
-  const { stdout, stderr, exitCode } = await faultline('test', ...flags, ...load);
+  // The final reads wait for lost writes until the liveness bound has passed.
+  const bound = code === 1 ? ['--liveness-bound', '5s'] : [];
+  const { stdout, stderr, exitCode } = await faultline('test', ...flags, ...load, ...bound);
   expect(exitCode, stdout + stderr).toBe(code);
+  expect(/breaks\s+strict\s+serializability/.test(stdout + stderr), stdout + stderr).toBe(code === 1);
   expect(stdout + stderr).toContain('list-append');
 });
 
