@@ -14,17 +14,7 @@ function typed(command: string) {
 }
 
 describe('the console output of a run', () => {
-  it.each([
-    ['--seed 7 --time 3s', 0, /✓ VALID No stale or lost data in \d+ operations under \d+ faults/],
-    [
-      '--seed 12 --time 8s --bug local-read',
-      1,
-      /✗ INVALID n\d returned \S+ for k\d+, although .* keys affected .* why /,
-    ],
-    ['--seed 15 --bug never-steps-down', 1, /✗ INVALID Stuck: .* cause n\d stayed leader although .* next Check/],
-    ['--seed 1 --time 2s --nodes 2 --nemesis kill', 2, /\? UNKNOWN cas never succeeded .* cause .* next Run longer/],
-    ['--seed 1 --runs 20 --jobs 1 --bug faux-leader', 1, /1 safe but stuck.* ✗ INVALID Stuck: .* its disk hung/],
-  ])('of %s ends with the answer and with steps that work', async (options, exitCode, answer) => {
+  async function expectAnswer(options: string, exitCode: number, answer: RegExp): Promise<void> {
     const run = await typed(`faultline test --cluster sim ${options}`);
     const lines = run.all.split('\n');
     expect(run.exitCode, run.all).toBe(exitCode);
@@ -37,5 +27,24 @@ describe('the console output of a run', () => {
     const again = await typed(`${run.all.split('  repeat ')[1] ?? ''} --verbose`);
     expect(again.exitCode, again.all).toBe(exitCode);
     expect(again.all).toMatch(/^operation +ok +failed/m);
-  });
+  }
+
+  it.each([
+    ['--seed 7 --time 3s', 0, /✓ VALID No stale or lost data in \d+ operations under \d+ faults/],
+    [
+      '--seed 12 --time 8s --bug local-read',
+      1,
+      /✗ INVALID n\d returned \S+ for k\d+, although .* keys affected .* why /,
+    ],
+    ['--seed 15 --bug never-steps-down', 1, /✗ INVALID Stuck: .* cause n\d stayed leader although .* next Check/],
+    ['--seed 1 --time 2s --nodes 2 --nemesis kill', 2, /\? UNKNOWN cas never succeeded .* cause .* next Run longer/],
+  ])('of %s ends with the answer and with steps that work', expectAnswer);
+
+  it('of a search ends with the answer and with steps that work', { tags: 'long' }, () =>
+    expectAnswer(
+      '--seed 1 --runs 20 --jobs 1 --bug faux-leader',
+      1,
+      /1 safe but stuck.* ✗ INVALID Stuck: .* its disk hung/,
+    ),
+  );
 });

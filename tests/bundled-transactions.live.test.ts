@@ -52,8 +52,9 @@ describe.skipIf(obstacle !== undefined)(
   `transactions of the bundled databases${obstacle === undefined ? '' : ` (skipped: ${obstacle})`}`,
   { timeout: 300_000, concurrent: true },
   () => {
-    it('One MariaDB server loses updates unless it has snapshot isolation', () =>
-      losesUpdates(1, 'snapshot-isolation'));
+    it('One MariaDB server loses updates unless it has snapshot isolation', { tags: 'long' }, () =>
+      losesUpdates(1, 'snapshot-isolation'),
+    );
 
     it('PostgreSQL allows write skew unless the level is SERIALIZABLE', async () => {
       const flags = `postgres ${LISTS} ${CALM}`;

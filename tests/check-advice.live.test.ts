@@ -54,7 +54,7 @@ describe('advice on the options of check', () => {
     ...(model === 'log' ? [] : [{ model, keyed: true as const, history: historyOf(operations, [7, 'k']) }]),
   ]);
 
-  it.each(files)('leads to a verdict on $model (keyed: $keyed) in two steps', async ({ model, keyed, history }) => {
+  async function expectVerdictInTwoSteps({ model, keyed, history }: (typeof files)[number]): Promise<void> {
     expect((await check(history, { model, keyed })).code).toBe(EXIT.valid);
     // The models that know none of its operations all refuse it by their names, so they take turns.
     const turn = files.findIndex((file) => file.model === model && file.keyed === keyed) % 8;
@@ -78,7 +78,15 @@ describe('advice on the options of check', () => {
       }
       expect(isStuck(ran), `${JSON.stringify(start)} led to ${JSON.stringify(options)}: ${ran.said}`).toBe(false);
     }
-  });
+  }
+
+  // A history with keys has twice as many wrong starts, so most of those are left to the long tier.
+  for (const file of files) {
+    const tags = file.keyed && !['register', 'fifo-queue', 'list-append'].includes(file.model) ? ['long'] : [];
+    it(`leads to a verdict on ${file.model} (keyed: ${file.keyed}) in two steps`, { tags }, () =>
+      expectVerdictInTwoSteps(file),
+    );
+  }
 
   it.each(files.filter(({ keyed }) => keyed))('never accuses $model for want of --keyed', async (file) => {
     const { code, said } = await check(file.history, { model: file.model });

@@ -27,7 +27,7 @@ describe('faultline init', () => {
     expect(await run(['init'])).toMatchObject({ code: 254 });
   });
 
-  it('asks which of two adapters to use, and writes a suite that the chosen one passes', async () => {
+  it('asks which of two adapters to use, and writes a suite that the chosen one passes', { tags: 'long' }, async () => {
     for (const name of ['one', 'two']) await run(['init', 'adapter', name]);
     expect(await cli('init', 254)).toContain(' init --plugin two/adapter.mjs --system two');
     expect(existsSync(SUITE)).toBe(false);

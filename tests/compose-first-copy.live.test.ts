@@ -65,7 +65,7 @@ describe.skipIf(obstacle !== undefined)(`the first copy of a project${skipped}`,
     expect(left).toEqual([]);
   });
 
-  it('is removed if the options do not suit its settings', async () => {
+  it('is removed if the options do not suit its settings', { tags: 'long' }, async () => {
     const { exitCode, all, left, copies } = await test('--nemesis kill --workload bank');
     expect(exitCode, all).toBe(EXIT.usage);
     expect(copies).toHaveLength(1);

@@ -48,8 +48,12 @@ describe.skipIf(obstacle !== undefined)(`the kinds of a project's services${skip
     return `${stderr}\n`;
   }
 
-  it.each(['plan', 'test --dry-run'])('are printed by %s --verbose', async (command) => {
-    expect(await messagesOf(`${command} --verbose`)).toContain(SERVICES);
+  it('are printed by plan --verbose', async () => {
+    expect(await messagesOf('plan --verbose')).toContain(SERVICES);
+  });
+
+  it('are printed by test --dry-run --verbose', { tags: 'long' }, async () => {
+    expect(await messagesOf('test --dry-run --verbose')).toContain(SERVICES);
   });
 
   it('are not printed otherwise', async () => {

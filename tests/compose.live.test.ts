@@ -88,7 +88,7 @@ async function monotonicReads(flags: string): Promise<void> {
 }
 
 describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }, () => {
-  it('of etcd is valid without a client file', async () => {
+  it('of etcd is valid without a client file', { tags: 'long' }, async () => {
     const { output } = await test(
       project('etcd'),
       'valid',

@@ -39,11 +39,7 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
     }
   });
 
-  it.each([
-    ['porcupine/jepsen/', 12, 'cas-register'],
-    ['knossos/cas-register/', 60, 'cas-register'],
-    ['porcupine/kv/', 9, 'kv'],
-  ])('of %s have their verdicts, as they are and converted', async (prefix, most, model) => {
+  async function expectVerdicts(prefix: string, most: number, model: string): Promise<void> {
     const rows = rowsOf(prefix);
     const chosen = rows.filter((_, i) => i % Math.ceil(rows.length / most) === 0 || rows.length <= most);
     expect(chosen.length).toBeGreaterThan(1);
@@ -58,5 +54,16 @@ describe.skipIf(!corporaPresent)(overCorpora('recorded histories'), () => {
         expect((await run(['check', '-', ...flags, ...keyed], out)).code, `${file} as ${to}`).toBe(code);
       }
     }
-  });
+  }
+
+  it.each([
+    ['porcupine/jepsen/', 12, 'cas-register'],
+    ['porcupine/kv/', 9, 'kv'],
+  ])('of %s have their verdicts, as they are and converted', expectVerdicts);
+
+  it.each([['knossos/cas-register/', 60, 'cas-register']])(
+    'of %s have their verdicts, as they are and converted',
+    { tags: 'long' },
+    expectVerdicts,
+  );
 });

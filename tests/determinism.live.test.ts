@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { Worker } from 'node:worker_threads';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { partsOf } from '../app/run/plan/target.js';
@@ -119,16 +119,22 @@ function askedOfNode(event: string): string {
 }
 
 describe('a seed in virtual time', () => {
-  it('gives the same history in this process, a thread, another process and a busy event loop', async () => {
-    const first: Hashes[] = [];
+  const first: Hashes[] = [];
+  beforeAll(async () => {
     for (const plan of PLANS) first.push(await hashesOf(plan));
+  });
+
+  it('gives the same history in this process and in another one with a busy event loop', async () => {
     expect(new Set(first.map(({ history }) => history)).size).toBe(PLANS.length);
+    expect(await inProcess(PLANS, BUSY + ELSEWHERE)).toEqual(first);
+  });
+
+  it('gives the same history in another order, a thread and an idle process', { tags: 'long' }, async () => {
     const again: Hashes[] = [];
     for (const plan of PLANS.toReversed()) again.unshift(await hashesOf(plan));
     expect(again, 'again, in another order').toEqual(first);
     expect(await inThread(PLANS), 'in a thread').toEqual(first);
     expect(await inProcess(PLANS, ELSEWHERE), 'in another process').toEqual(first);
-    expect(await inProcess(PLANS, BUSY + ELSEWHERE), 'with a busy event loop').toEqual(first);
   });
 
   it('gives the same history when several runs overlap', async () => {

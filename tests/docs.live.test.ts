@@ -19,6 +19,9 @@ const RUN_PAGES = ['README.md', ...PAGES.filter((page) => /^docs\/(use|start)\/(
   (page) => readPage(textOf(page)).commands.length > 0,
 );
 
+/** These pages are slow, and other tests cover their features. */
+const LONG_PAGES = ['docs/use/containers.md', 'docs/use/replay-and-shrink.md', 'docs/use/schedules.md'];
+
 /** Options that name the reader's own system. Other tests run them on systems that they start. */
 const READERS_SYSTEM = / --(compose|attach|at|client) /;
 
@@ -130,9 +133,10 @@ describe.concurrent.each(RUN_PAGES)('%s', (page) => {
   // Only the bundled service can be simulated.
   const isSimulated = !commands.some(({ command }) => /init adapter|--system (?!paxos)/.test(command));
   const readsResults = commands.some(({ command }) => /results\/|faultline serve/.test(command));
+  const tags = LONG_PAGES.includes(page) ? ['long'] : [];
 
   for (const shown of commands) {
-    const options = { concurrent: false, timeout: IMAGE_TIMEOUT_MS + COMMAND_TIMEOUT_MS };
+    const options = { concurrent: false, timeout: IMAGE_TIMEOUT_MS + COMMAND_TIMEOUT_MS, tags };
     it(`line ${shown.line}: ${shown.command}`, options, async ({ skip }) => {
       const { command, exitCodes } = shortened(shown, isSimulated);
       if (READERS_SYSTEM.test(command)) {

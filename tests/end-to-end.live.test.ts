@@ -168,7 +168,7 @@ describe('faultline test on real processes', () => {
     expect(checked.exitCode, checked.stderr).toBe(0);
   });
 
-  it('reaches its verdict after its output is closed', { timeout: 120_000 }, async () => {
+  it('reaches its verdict after its output is closed', { tags: 'long', timeout: 120_000 }, async () => {
     const running = faultline(testArguments('unread', '--time', '2s', '--nemesis', 'none'));
     await until('the load phase', () => isUnderLoad('unread'));
     running.stderr.destroy();

@@ -1,3 +1,4 @@
+// @module-tag long
 import { execa } from 'execa';
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

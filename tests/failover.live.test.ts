@@ -27,8 +27,16 @@ function planOf(option: Record<string, unknown>, options: Partial<TestOptions> =
   );
 }
 
-const play = async (...args: Parameters<typeof planOf>): Promise<StoredResults> =>
-  (await runInMemory(planOf(...args), signal)).results;
+const played = new Map<string, StoredResults>();
+
+/** Tests that look at the same run share it. */
+async function play(...args: Parameters<typeof planOf>): Promise<StoredResults> {
+  const id = JSON.stringify(args);
+  const results = played.get(id) ?? (await runInMemory(planOf(...args), signal)).results;
+  played.set(id, results);
+  return results;
+}
+
 const evidenceOf = (results: StoredResults): string => `${results.verdict}: ${answerOf(results).extent[0]}`;
 const isLong = ({ fromMs, toMs }: StoredResults['faults'][number]): boolean => (toMs ?? 0) - fromMs > 29_000;
 const cutsOf = ({ faults, rounds }: StoredResults, count: number): readonly string[] =>
@@ -41,11 +49,15 @@ const cutsOf = ({ faults, rounds }: StoredResults, count: number): readonly stri
     );
 
 describe('a store that names no leader and reacts after 12 s', () => {
-  it.each(['routed', 'stubborn', 'forwarding', 'fixed', 'leaderless', 'lonely', 'wary'])(
+  async function expectInvalid(kind: string): Promise<void> {
+    expect(await play({ kind, broken: true })).toMatchObject({ verdict: 'invalid', kind: 'safety' });
+  }
+
+  it.each(['routed', 'fixed', 'leaderless'])('is invalid if it is %s and broken', expectInvalid);
+  it.each(['stubborn', 'forwarding', 'lonely', 'wary'])(
     'is invalid if it is %s and broken',
-    async (kind) => {
-      expect(await play({ kind, broken: true })).toMatchObject({ verdict: 'invalid', kind: 'safety' });
-    },
+    { tags: 'long' },
+    expectInvalid,
   );
 
   it.each([
@@ -72,7 +84,7 @@ describe('a store that names no leader and reacts after 12 s', () => {
     expect(rounds?.loadMs).toBeGreaterThanOrEqual(2 * longMs);
   });
 
-  it('has the nodes of a minority cut off one by one if it stays down', async () => {
+  it('has the nodes of a minority cut off one by one if it stays down', { tags: 'long' }, async () => {
     expect(cutsOf(await play({ kind: 'fixed' }, { nodes: 5 }), 3)).toEqual(['n1,n4 3x s', 'n1 6x s', 'n4 3x s']);
   });
 
@@ -122,7 +134,7 @@ describe('a store that names its leader', () => {
     expect((await play({ kind: 'stubborn', broken: true, afterMs: 40_000 }, named)).verdict).toBe('invalid');
   });
 
-  it('has its followers cut off too if it never fails over', async () => {
+  it('has its followers cut off too if it never fails over', { tags: 'long' }, async () => {
     const results = await play({ kind: 'fixed' }, named);
     expect(evidenceOf(results)).toBe('valid: the leader was cut off for 60 s; no failover was seen');
     expect(results.rounds && roundsLine(results.rounds)).toBe('no round replaced the leader');

@@ -35,17 +35,22 @@ async function eventsIn(source: AsyncIterable<Uint8Array>, format?: HistoryForma
 }
 
 describe('a long event', () => {
+  async function expectRefused(format: HistoryFormat, start: string, unit: string): Promise<void> {
+    await expect(eventsIn(repeated(start, unit, Infinity), format)).rejects.toThrow(/^h:1.* longer than 64 MiB$/);
+  }
+
   it.each([
     ['ndjson', '{"value":"', 'x'],
-    ['json', '[{"value":"', 'x'],
-    ['edn', '{:value [', '[]'],
     ['jepsen-txt', '0 :invoke :write "', 'x'],
     ['jepsen-log', 'INFO  jepsen.util - 0 :invoke :write "', 'x'],
     ['plume', 'w(', '1'],
     ['awdit', 'w ', '1'],
-  ] as const)('in %s is refused even if it never ends', async (format, start, unit) => {
-    await expect(eventsIn(repeated(start, unit, Infinity), format)).rejects.toThrow(/^h:1.* longer than 64 MiB$/);
-  });
+  ] as const)('in %s is refused even if it never ends', expectRefused);
+
+  it.each([
+    ['json', '[{"value":"', 'x'],
+    ['edn', '{:value [', '[]'],
+  ] as const)('in %s is refused even if it never ends', { tags: 'long' }, expectRefused);
 
   it('is parsed only a few times', async () => {
     let parsed = 0;

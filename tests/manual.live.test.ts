@@ -9,15 +9,23 @@ describe('a command on the other pages', () => {
     .flatMap((page) => readPage(textOf(page)).commands)
     .flatMap(({ command }) => /(?:^|\s)faultline (\w[^|>&;]+)/.exec(command)?.[1]?.trim() ?? []);
 
+  const wordsOf = (command: string) => command.split(/\s+/).map((word) => word.replace(/^['"]|['"]$/g, ''));
+
   it.each([...new Set(commands)])('has only options that exist: %s', async (command) => {
-    const words = command.split(/\s+/).map((word) => word.replace(/^['"]|['"]$/g, ''));
+    const words = wordsOf(command);
     const help = await run([...words.slice(0, /^(image|explore) \w/.test(command) ? 2 : 1), '--help']);
     expect(help.out).toMatch(new RegExp(`^Usage: .* ${words[0] ?? ''}`));
     expect(help.out.match(/--?[a-z][\w-]*/g)).toEqual(
       expect.arrayContaining(words.filter((word) => /^--?[a-z]/.test(word))),
     );
-    // Even a dry run contacts the engine or the hosts.
-    if (words[0] !== 'test' || /--cluster (docker|ssh)|--(compose|attach|at) /.test(command)) return;
+  });
+
+  const tests = [...new Set(commands)].filter((command) => wordsOf(command)[0] === 'test');
+  // Even a dry run contacts the engine or the hosts.
+  const localTests = tests.filter((command) => !/--cluster (docker|ssh)|--(compose|attach|at) /.test(command));
+
+  it.each(localTests)('passes a dry run: %s', { tags: 'long' }, async (command) => {
+    const words = wordsOf(command);
     const { code, err } = await run([...words, ...(words.includes('--runs') ? ['--runs', '2'] : []), '--dry-run']);
     // A fault that this machine cannot inject is not a mistake of the page.
     if (!/doctor/.test(err)) expect(code, err).toBe(0);

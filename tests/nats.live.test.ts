@@ -1,3 +1,4 @@
+// @module-tag long
 import { execa } from 'execa';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -63,7 +64,7 @@ describe.skipIf(obstacle !== undefined)(
 
     it.each(['log', 'queue'])(
       'keeps exactly-once+fifo in the workload %s without faults',
-      { tags: 'long', timeout: 200_000 },
+      { timeout: 200_000 },
       async (workload) => {
         const flags = `--workload ${workload} --promise exactly-once+fifo --nodes 1 --nemesis none --call-timeout 30s`;
         const ran = await repeatIfUnknown(2, (time) =>

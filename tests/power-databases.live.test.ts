@@ -1,3 +1,4 @@
+// @module-tag long
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -35,23 +36,23 @@ async function test(system: System, flags: string) {
   return { command, exitCode, text: (stdout + stderr).replace(/\s+/g, ' '), history };
 }
 
-describe.each<[System, string, string, string, string[]]>([
-  ['mariadb', 'set', '-o flush=2', '-o flush=1', ['long']],
-  ['postgres', 'append', '-o synchronousCommit=off', '-o synchronousCommit=on', []],
-])('one %s server under power failures', { timeout: 600_000 }, (system, workload, unsafe, safe, tags) => {
+describe.each<[System, string, string, string]>([
+  ['mariadb', 'set', '-o flush=2', '-o flush=1'],
+  ['postgres', 'append', '-o synchronousCommit=off', '-o synchronousCommit=on'],
+])('one %s server under power failures', { timeout: 600_000 }, (system, workload, unsafe, safe) => {
   const obstacle = obstacleOf(system);
   // A cut right after a sync loses nothing, so the run needs several.
   const flags = `--nodes 1 --nemesis power --fault-length 200ms --workload ${workload} --seed 1`;
   const cut = (option: string) => repeatIfUnknown(12, (time) => test(system, `${flags} ${option} --time ${time}`));
 
-  it(`loses acknowledged writes with ${unsafe}`, { tags }, async ({ skip }) => {
+  it(`loses acknowledged writes with ${unsafe}`, async ({ skip }) => {
     skip(obstacle !== undefined, obstacle);
     const run = await cut(unsafe);
     expect(run.exitCode, run.text).toBe(EXIT.invalid);
     expect(run.text).toMatch(new RegExp(`was acknowledged at .* power cut at .* use ${safe}`));
   });
 
-  it(`keeps them with ${safe}`, { tags }, async ({ skip }) => {
+  it(`keeps them with ${safe}`, async ({ skip }) => {
     skip(obstacle !== undefined, obstacle);
     const run = await cut(safe);
     expect(run.exitCode, run.text).toBe(0);

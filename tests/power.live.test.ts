@@ -95,7 +95,7 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(code, text).toBe(EXIT.valid);
   });
 
-  it('catch one that acknowledges just before its sync has finished', async () => {
+  it('catch one that acknowledges just before its sync has finished', { tags: 'long' }, async () => {
     const { code, text } = await shortTest('syncs-late');
     expect(code, text).toBe(EXIT.invalid);
     expect(text).toMatch(/was acknowledged at .*power cut at/);

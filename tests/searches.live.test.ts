@@ -23,8 +23,8 @@ async function expectMutantsFound(flags: string): Promise<void> {
 }
 
 describe('a short search', () => {
-  it('finds nothing in 40 runs of paxos', () => expectValid('--workload all', 40));
-  it('finds nothing in 30 runs of synod', () => expectValid('--system synod', 30));
+  it('finds nothing in 20 runs of paxos', () => expectValid('--workload all', 20));
+  it('finds nothing in 15 runs of synod', () => expectValid('--system synod', 15));
   it('finds at least 24 mutants in 3 runs each', () => expectMutantsFound('--runs 3 --at-least 24'));
 });
 

@@ -81,7 +81,7 @@ describe.each(SCHEDULES)('a load with %s', (_, options) => {
     expect(run.cause).toMatch(/^This needs no fault: it happened before any was injected\./);
   });
 
-  it.each(['register', 'append'])('of %s is no longer or shorter for a correct system', async (name) => {
+  async function expectSameLength(name: string): Promise<void> {
     const plan = earlyPlan({ ...options, workload: [name] });
     const plain = planRun({ cluster: 'sim', nodes: 3, rate: 50, ...options, workload: [name] }, 1, 0);
     const run = await earlyRun(plan);
@@ -89,7 +89,10 @@ describe.each(SCHEDULES)('a load with %s', (_, options) => {
     expect(run.verdict).toBe('valid');
     expect(run.msOf(isFault) - run.msOf(isPhase('load'))).toBeGreaterThanOrEqual(CALM_MS);
     expect(Math.abs(run.msOf(isPhase('heal')) - before.msOf(isPhase('heal')))).toBeLessThan(2500);
-  });
+  }
+
+  it('of register is no longer or shorter for a correct system', () => expectSameLength('register'));
+  it('of append is no longer or shorter for a correct system', { tags: 'long' }, () => expectSameLength('append'));
 
   it('goes on until it has the finding that a suite expects', async () => {
     const plan = { ...earlyPlan(options), finding: 'duplicate' };

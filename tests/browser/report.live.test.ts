@@ -48,33 +48,35 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
     return { page, errors };
   }
 
+  async function expectAccessible(name: string, run: Parameters<typeof renderHtml>[0], words: string): Promise<void> {
+    const url = pageOf(folder, name, renderHtml(run));
+    for (const [scheme, width] of [
+      ['light', 1400],
+      ['dark', 420],
+    ] as const) {
+      const { page, errors } = await open(url, scheme, width);
+      expect(await page.locator('h1').textContent()).toContain(words);
+      expect(await axeSerious(page)).toEqual([]);
+      expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBeLessThanOrEqual(0);
+      await screenshot(page, `report-${name}-${scheme}`);
+      expect(errors).toEqual([]);
+      await page.close();
+    }
+  }
+
+  it.each([
+    ['valid', syntheticRun({ seed: 1, operations: 3000, clocks: true }), 'VALID'],
+    ['invalid', syntheticRun({ seed: 2, operations: 3000, verdict: 'invalid' }), 'INVALID'],
+  ])('is accessible and error-free for a %s run, in both themes and widths', expectAccessible, TIMEOUT_MS);
+
   const empty = { ...syntheticRun({ seed: 3, operations: 10, verdict: 'unknown' }), ops: [] };
   it.each([
-    ['valid', renderHtml(syntheticRun({ seed: 1, operations: 3000, clocks: true })), 'VALID'],
-    ['invalid', renderHtml(syntheticRun({ seed: 2, operations: 3000, verdict: 'invalid' })), 'INVALID'],
-    ['unknown', renderHtml(syntheticRun({ seed: 3, operations: 500, verdict: 'unknown' })), 'UNKNOWN'],
-    [
-      'empty',
-      renderHtml({ ...empty, results: { ...empty.results, operations: [], faults: [], events: 0 } }),
-      'UNKNOWN',
-    ],
+    ['unknown', syntheticRun({ seed: 3, operations: 500, verdict: 'unknown' }), 'UNKNOWN'],
+    ['empty', { ...empty, results: { ...empty.results, operations: [], faults: [], events: 0 } }, 'UNKNOWN'],
   ])(
-    'is accessible and error-free for a %s run, in both themes and widths',
-    async (name, html, words) => {
-      for (const [scheme, width] of [
-        ['light', 1400],
-        ['dark', 420],
-      ] as const) {
-        const { page, errors } = await open(pageOf(folder, name, html), scheme, width);
-        expect(await page.locator('h1').textContent()).toContain(words);
-        expect(await axeSerious(page)).toEqual([]);
-        expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBeLessThanOrEqual(0);
-        await screenshot(page, `report-${name}-${scheme}`);
-        expect(errors).toEqual([]);
-        await page.close();
-      }
-    },
-    TIMEOUT_MS,
+    'is accessible and error-free for an %s run, in both themes and widths',
+    { tags: 'long', timeout: TIMEOUT_MS },
+    expectAccessible,
   );
 
   it(

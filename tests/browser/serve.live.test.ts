@@ -186,6 +186,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     ['light', DESKTOP],
     ['dark', PHONE],
   ] as const)('%s, at %j', (colorScheme, viewport) => {
+    const tags = viewport === PHONE ? ['long'] : [];
     // `keys`: what Tab must reach, where a page has too many similar controls to try them all.
     it.each([
       { name: 'runs', path: '/?q=invalid', first: ['.action', 'tbody:first-of-type td'] },
@@ -204,22 +205,26 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       { name: 'compare', path: '/compare?run=correct/latest&run=latest', first: ['.card', '.plot:first-child'] },
       { name: 'summary', path: '/runs/middle', first: ['.card', '.command'] },
       { name: 'folder', path: '/files/latest', first: [] },
-    ])('the $name page starts with the answer, and is legible and accessible', async ({ name, path, first, keys }) => {
-      await withPage(
-        async (page) => {
-          await page.goto(path);
-          await screenshot(page, `serve-${name}-${colorScheme}-${viewport.width}`);
-          for (const selector of ['#site a', 'h1', ...first])
-            expect(await outsideFirstView(page, selector)).toEqual([]);
-          expect((await page.locator('#site').boundingBox())?.height).toBeLessThan(40);
-          expect(await axeSerious(page)).toEqual([]);
-          // At the end of the list, the bar for comparing no longer floats above the runs.
-          if (name === 'runs') await page.evaluate('scrollTo(0, document.body.scrollHeight)');
-          expect(await layoutProblems(page, name === 'run' ? '#site, header' : 'body')).toEqual([]);
-          expect(await unreachableByTab(page, keys)).toEqual([]);
-        },
-        { colorScheme, viewport },
-      );
-    });
+    ])(
+      'the $name page starts with the answer, and is legible and accessible',
+      { tags },
+      async ({ name, path, first, keys }) => {
+        await withPage(
+          async (page) => {
+            await page.goto(path);
+            await screenshot(page, `serve-${name}-${colorScheme}-${viewport.width}`);
+            for (const selector of ['#site a', 'h1', ...first])
+              expect(await outsideFirstView(page, selector)).toEqual([]);
+            expect((await page.locator('#site').boundingBox())?.height).toBeLessThan(40);
+            expect(await axeSerious(page)).toEqual([]);
+            // At the end of the list, the bar for comparing no longer floats above the runs.
+            if (name === 'runs') await page.evaluate('scrollTo(0, document.body.scrollHeight)');
+            expect(await layoutProblems(page, name === 'run' ? '#site, header' : 'body')).toEqual([]);
+            expect(await unreachableByTab(page, keys)).toEqual([]);
+          },
+          { colorScheme, viewport },
+        );
+      },
+    );
   });
 });

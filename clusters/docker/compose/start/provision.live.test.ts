@@ -130,7 +130,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${obstacle === undefined ? '' : `
     expect(await project.left()).toEqual([]);
   });
 
-  it('starts although a job has failed, and reports that job and what it waits for', async () => {
+  it('starts although a job has failed, and reports that job and what it waits for', { tags: 'long' }, async () => {
     const project = await projectOf({
       db: { command: ['sh', '-c', 'until [ -e /tmp/go ]; do sleep 0.1; done; exec node -e "$$0"', SERVER] },
       seed: { command: ['sh', '-c', 'echo "$$DB_PASSWORD is wrong"; exit 3'] },

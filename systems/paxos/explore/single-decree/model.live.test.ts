@@ -17,19 +17,24 @@ function counts(scope: Partial<SynodScope>, symmetry = false): readonly (string 
 }
 
 describe("the states of Lamport's Paxos.tla, counted as TLC counts them", () => {
+  function expectCounts(_name: string, scope: Partial<SynodScope>, golden: readonly number[]): void {
+    expect(counts(scope)).toEqual(['complete', ...golden]);
+  }
+
   it.each<[string, Partial<SynodScope>, readonly number[]]>([
     ['as published: 3 acceptors, 2 values, 2 ballots', {}, [3921, 23_563, 17]],
     ['1 value', { values: 1 }, [1681, 9903, 17]],
     ['3 ballots', { ballots: 3 }, [185_369, 1_361_380, 25]],
-    ['3 values, 3 ballots', { values: 3, ballots: 3 }, [362_361, 2_697_682, 25]],
     ['4 acceptors', { acceptors: 4, q1: 3, q2: 3 }, [20_609, 142_947, 21]],
-    ['5 acceptors, quorums of 3 and 3', { acceptors: 5, q1: 3, q2: 3 }, [701_505, 6_147_491, 25]],
     ['5 acceptors, quorums of 4 and 2', { acceptors: 5, q1: 4, q2: 2 }, [106_305, 838_411, 25]],
     ['every ballot owned', { owned: true }, [1777, 10_383, 17]],
     ['every ballot owned, 3 ballots', { owned: true, ballots: 3 }, [74_681, 535_654, 25]],
-  ])('%s', (_, scope, golden) => {
-    expect(counts(scope)).toEqual(['complete', ...golden]);
-  });
+  ])('%s', expectCounts);
+
+  it.each<[string, Partial<SynodScope>, readonly number[]]>([
+    ['3 values, 3 ballots', { values: 3, ballots: 3 }, [362_361, 2_697_682, 25]],
+    ['5 acceptors, quorums of 3 and 3', { acceptors: 5, q1: 3, q2: 3 }, [701_505, 6_147_491, 25]],
+  ])('%s', { tags: 'long' }, expectCounts);
 
   it.each<[number, readonly number[]]>([
     [2, [443, 2697, 17]],
