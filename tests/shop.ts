@@ -1,15 +1,21 @@
-// Stand-ins for the images of the shop in examples/shop.
+// Stand-ins for the images of the shop in examples/shop, and of its twin in tests/python-shop.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findBase, imageVariables, makeImage, SERVERS } from '../clusters/docker/testing/stand-in.js';
+import { execa } from 'execa';
+import { type Base, findBase, imageVariables, makeImage, SERVERS } from '../clusters/docker/testing/stand-in.js';
 import { standIn as postgres } from '../clusters/docker/testing/stand-ins/postgres.js';
 import { standIn as redis } from '../clusters/docker/testing/stand-ins/redis.js';
 import { shellWord } from '../src/internal.js';
 import { ROOT, sourceFiles } from './source-files.js';
 
 const SHOP = 'examples/shop';
+const PYTHON: Base = {
+  packages: ['gunicorn', 'nginx-light', 'python3-flask', 'python3-psycopg2', 'python3-redis', 'python3-rq'],
+  flags: '--plugin tests/python-shop/packages.mjs --system python-shop',
+};
 
 export const SHOP_COMPOSE = join(ROOT, SHOP, 'compose.yaml');
+export const PYTHON_SHOP_COMPOSE = join(ROOT, 'tests/python-shop/docker-compose.yml');
 export const SHOP_TESTS = join(ROOT, SHOP, 'shop.faultline.mjs');
 
 const textOf = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
@@ -18,6 +24,17 @@ const textOf = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 export async function shopImages(): Promise<Record<string, string>> {
   const [servers, shop] = await Promise.all([imageVariables(postgres, redis), makeShop()]);
   return { ...servers, SHOP_IMAGE: shop };
+}
+
+/** The same for PYTHON_SHOP_COMPOSE. It is for long tests only: the first call builds a base image, for minutes. */
+export async function pythonShopImages(): Promise<Record<string, string>> {
+  const build = ['bin/faultline.js', 'image', 'build', '--offline', ...PYTHON.flags.split(' ')];
+  await findBase(PYTHON).catch(() => execa(process.execPath, build, { cwd: ROOT }));
+  const python = await makeImage(
+    { name: 'python-shop', base: PYTHON, changes: ['CMD ["sh"]'] },
+    await findBase(PYTHON),
+  );
+  return { ...(await imageVariables(postgres, redis)), PYTHON_SHOP_IMAGE: python };
 }
 
 /** The packages have an image of their own, so that a change to the code does not install them again. */
