@@ -5,8 +5,8 @@ import type { TestStep } from '../store/app-tests.js';
 import type { NodeNames } from '../store/node-names.js';
 
 const MAX_STEPS = 9;
-/** A call that takes this long was probably held up. */
-const SLOW_MS = 90;
+/** A call was probably held up if it took this long, and this multiple of the quickest in its round. */
+const SLOW = { ms: 90, multiple: 5 };
 
 export type StepRow =
   | {
@@ -20,7 +20,8 @@ export type StepRow =
 
 /** A round that is longer than `limit` keeps its unusual requests and its last ones. */
 export function stepRows(steps: readonly TestStep[], names: NodeNames, limit = MAX_STEPS): readonly StepRow[] {
-  const kept = new Set(steps.toSorted((a, b) => weightOf(a) - weightOf(b)).slice(-limit));
+  const slowMs = Math.max(SLOW.ms, SLOW.multiple * Math.min(...steps.map(msOf)));
+  const kept = new Set(steps.toSorted((a, b) => weightOf(a, slowMs) - weightOf(b, slowMs)).slice(-limit));
   const hasReplicas = new Set(steps.map(({ node }) => node)).size > 1;
   const rows: StepRow[] = [];
   for (const step of steps) {
@@ -30,7 +31,7 @@ export function stepRows(steps: readonly TestStep[], names: NodeNames, limit = M
     const remarks = [
       ...(step.isRepeat === true ? ['repeated'] : []),
       ...(hasReplicas && step.node !== undefined ? [names.of(step.node)] : []),
-      ...(isLastOfCall && msOf(step) >= SLOW_MS ? [`took ${showSpan(msOf(step))}`] : []),
+      ...(isLastOfCall && msOf(step) >= slowMs ? [`took ${showSpan(msOf(step))}`] : []),
       ...(isLastOfCall && step.isWrong === true ? ['wrong'] : []),
     ];
     if (kept.has(step)) rows.push({ step, overlaps, remarks });
@@ -44,8 +45,8 @@ function msOf({ startNs, endNs = startNs }: TestStep): number {
   return (endNs - startNs) / NS_PER_MS;
 }
 
-function weightOf(step: TestStep): number {
+function weightOf(step: TestStep, slowMs: number): number {
   if (step.isWrong === true) return 3;
-  if (step.isRepeat === true || !/^[2-4]\d\d/.test(step.answer) || msOf(step) >= SLOW_MS) return 2;
-  return step.call === 'read' ? 0 : 1;
+  if (step.isRepeat === true || !/^[2-4]\d\d/.test(step.answer) || msOf(step) >= slowMs) return 2;
+  return step.call === 'read' || step.answer.startsWith('4') ? 0 : 1;
 }

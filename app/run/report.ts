@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
+import { applicationOf } from '../deployed/applications.js';
 import { describedSystem } from '../deployed/system.js';
 import { isBuiltInNemesis } from '../registry/built-ins.js';
 import { replacedParts } from '../registry/registered.js';
@@ -11,7 +12,7 @@ import type { NextStep } from '../shared/answer.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
-import { formatDuration, plural, shellWord } from '../shared/text.js';
+import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
 import { nodesText } from '../store/deployed.js';
 import { faultNames } from '../store/fault-names.js';
 import { TOUR } from '../store/rounds.js';
@@ -22,6 +23,8 @@ import { isOpenEnded } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
+
+const PRIVATE_COPY = 'This is a private copy. Your containers and volumes are not touched.';
 
 /** A run that has been checked and stored. */
 export interface FinishedRun {
@@ -74,6 +77,8 @@ export function shortPath(path: string): string {
 
 /** The lines that are printed before a run starts. */
 export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): string {
+  const stored = `stored in ${shortPath(folder.dir)}\n`;
+  if (plan.app !== undefined) return [...applicationLines(plan), ...replacedParts(), stored].join('\n');
   const where = `${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster})`;
   const faults = `${faultNames(plan).join(', ') || 'none'}${faultLengthText(plan)}`;
   const short = shortLoadText(plan);
@@ -87,8 +92,22 @@ export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): 
     ...probeLines(plan),
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
-    `stored in ${shortPath(folder.dir)}\n`,
+    stored,
   ].join('\n');
+}
+
+/** What a run will do to an application. The warning about its data comes first. */
+function applicationLines(plan: StoredPlan): readonly string[] {
+  const { seed, app, deployed, rate, concurrency } = plan;
+  const tests = plural(applicationOf(plan)?.file.tests.length ?? 0, 'test');
+  const pace = `${plural(concurrency, 'client')}${rate === 0 ? '' : `, at most ${plural(rate, 'call')} per second`}`;
+  const where = andList(deployed?.instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])) ?? []);
+  return [
+    deployed?.deployment.compose === undefined
+      ? `The tests leave their data behind in ${where}, for hundreds of ids.`
+      : PRIVATE_COPY,
+    `seed ${seed}: ${tests} of ${app}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`,
+  ];
 }
 
 /** Rounds need built-in faults, and have more clients. A user who swaps in a nemesis would not expect the change. */
@@ -129,8 +148,7 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
   if (deployed === undefined) return client === undefined ? [] : [`client: ${client}`];
   const conditions = conditionsOf(plan);
   const nodes = [`nodes: ${nodesText(deployed)}`, ...(conditions === undefined ? [] : [conditions])];
-  if (deployed.deployment.compose !== undefined)
-    return [...nodes, 'This is a private copy. Your containers and volumes are not touched.'];
+  if (deployed.deployment.compose !== undefined) return [...nodes, PRIVATE_COPY];
   const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;
   const length = isOpenEnded(plan)
     ? `${formatDuration(leastTimeMs ?? timeMs)} or more`

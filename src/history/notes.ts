@@ -99,6 +99,9 @@ export const AUDIT_END = 'audit-end';
 /** The runner's note that the load ends because the history already shows a violation. */
 export const VIOLATED = 'violated';
 
+/** The runner's note of a line that a workload has for the user. */
+export const NEWS = 'news';
+
 /** The name of an `UnreadNote`. */
 export const UNREAD = 'unread';
 

@@ -404,6 +404,8 @@ export interface Run<Options = unknown> {
   readonly systemOptions: Options;
   /** Writes a line to the run's log, runner.log. */
   log(message: string): void;
+  /** Prints a line during the load, and notes it in the history. Only a workload that `steersItself` gets it. */
+  readonly announce?: (line: string) => void;
   /** Tells the user what the start is waiting for. The text completes "waiting for", and must contain no password. */
   readonly waiting?: (what: string) => void;
 }

@@ -57,6 +57,11 @@ function unsettledKeys(file: AppFile, history: History): readonly Key[] {
   });
 }
 
+/** While a service is down, rounds end before any action has reached it. */
+function wasPlayed(round: Round): boolean {
+  return round.some((call) => isAction(call) && call.completion?.type !== 'fail');
+}
+
 function roundsOf(test: Test, file: AppFile, history: History): readonly Round[] {
   return [...history.byKey()].flatMap(([key, calls]) => (testOf(key, file) === test ? [calls] : []));
 }
@@ -67,7 +72,7 @@ function check(file: AppFile, history: History, { livenessBoundMs }: CheckContex
     finalNs: phaseStart(history.ops, 'final')?.time ?? Infinity,
     settleNs: livenessBoundMs * NS_PER_MS,
   };
-  const judged = file.tests.map((test) => judgeTest(test, roundsOf(test, file, history), course));
+  const judged = file.tests.map((test) => judgeTest(test, roundsOf(test, file, history).filter(wasPlayed), course));
   const tests = judged.map(({ result }) => result);
   const anomalies = judged.flatMap(({ result, failure }, rank) => (failure ? anomalyOf(result, failure, rank) : []));
   const facts = { anomalies, details: { tests } };

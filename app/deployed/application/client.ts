@@ -12,7 +12,7 @@ import { heeding } from '../../../src/time/within.js';
 import { closerOf, isEmitter, preventResending } from '../client-file/drivers.js';
 import { mistake } from '../client-file/mistake.js';
 import { secretHider } from '../secrets.js';
-import { Exchange, Unanswered, type CallSetting } from './exchange.js';
+import { Exchange, NO_RESPONSE, Unanswered, type CallSetting } from './exchange.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './http.js';
 import { Identity } from './identity.js';
@@ -159,7 +159,7 @@ export class Session {
     if (signal.aborted) return { type: 'info', error: { code: 'timeout', message } };
     if (!(error instanceof Unanswered)) return { type: 'info', error: { code: 'exception', message } };
     const { status, remark } = exchange.requests.at(-1) ?? {};
-    const code = status === undefined ? 'no-response' : `http-${status}`;
+    const code = status === undefined ? NO_RESPONSE : `http-${status}`;
     const type = exchange.mayHaveChanged ? 'info' : 'fail';
     return { type, error: { code, ...(remark !== undefined && { message: this.#hide(remark) }) } };
   }

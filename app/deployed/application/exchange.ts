@@ -25,6 +25,9 @@ const FIRST_WAIT_MS = 700;
 const FIRST_PAUSE_MS = 20;
 const SHOWN_LENGTH = 160;
 
+/** The error code of a call whose last request got no response. */
+export const NO_RESPONSE = 'no-response';
+
 /** What the requests of a call share. */
 export interface CallSetting {
   readonly connections: Connections;

@@ -1,9 +1,9 @@
 /** Decides whether a round has failed. The trial, the load and the final check all ask here. */
 import type { Operation } from '../../../src/history/op.js';
 import { clip, orList, showValue } from '../../shared/text.js';
-import type { Test } from './file.js';
+import { READ, type Test } from './file.js';
 import { misfitIn, type Misfit } from './model.js';
-import { overlapping, readsOf, sizeOf, statusOf, upTo } from './round.js';
+import { isAnswered, overlapping, readsOf, sizeOf, statusOf, upTo } from './round.js';
 import { holds, type RuleName } from './rules.js';
 
 const VALUE_LENGTH = 200;
@@ -13,7 +13,7 @@ const MAX_SHOWN_ANSWERS = 4;
 export interface Failure {
   readonly broken: Exclude<RuleName, 'sometimes'> | 'model';
   readonly wrong: Operation;
-  /** The calls that began before the wrong answer came. */
+  /** The calls that can have led to the wrong answer, including its own. */
   readonly calls: readonly Operation[];
   /** Completes "stock: ", as in `read returned {"sold":4}, which breaks always: (product) => product.sold <= 3`. */
   readonly text: string;
@@ -41,8 +41,13 @@ export function sizeOfFailure({ calls }: Failure): number {
 }
 
 function brokenRule(test: Test, broken: 'always' | 'eventually', wrong: Operation, round: readonly Operation[]) {
-  const source = clip(String(test[broken]).replace(/\s+/g, ' '), VALUE_LENGTH);
-  return { broken, wrong, calls: upTo(wrong, round), text: `${answerOf(wrong)}, which breaks ${broken}: ${source}` };
+  const source = clip(sourceOf(test[broken]), VALUE_LENGTH);
+  return {
+    broken,
+    wrong,
+    calls: leadingTo(wrong, round),
+    text: `${answerOf(wrong)}, which breaks ${broken}: ${source}`,
+  };
 }
 
 function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): Failure {
@@ -50,7 +55,22 @@ function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): F
   const shown = answers.length > MAX_SHOWN_ANSWERS ? [...answers.slice(0, MAX_SHOWN_ANSWERS), 'the like'] : answers;
   const allowed = orList(shown) || 'another answer';
   const text = `${answerOf(call)}, but the model expects ${allowed}`;
-  return { broken: 'model', wrong: call, calls: upTo(call, round), text };
+  return { broken: 'model', wrong: call, calls: leadingTo(call, round), text };
+}
+
+/** Leaves out the calls that had no effect, and the reads that began later or were not answered. */
+function leadingTo(wrong: Operation, round: readonly Operation[]): readonly Operation[] {
+  const isTellingRead = (read: Operation): boolean => isAnswered(read) && read.invoke.index <= wrong.invoke.index;
+  return upTo(wrong, round).filter((call) =>
+    call.invoke.f === READ ? isTellingRead(call) : call.completion?.type !== 'fail',
+  );
+}
+
+/** The loader of the file has written 1000 as 1e3. */
+function sourceOf(rule: unknown): string {
+  return String(rule)
+    .replace(/\s+/g, ' ')
+    .replace(/\b\d+e\d\b/g, (number) => String(Number(number)));
 }
 
 function answerOf(call: Operation): string {

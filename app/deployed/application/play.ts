@@ -3,6 +3,7 @@ import * as gen from '../../../src/generator/index.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Random } from '../../../src/random/random.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { NO_RESPONSE } from './exchange.js';
 import { READ, SETUP, type Test } from './file.js';
 import type { PlannedCall, Script } from './script.js';
 
@@ -14,6 +15,10 @@ const SPREADS_MS = [0, 0, 0, 2, 6];
  */
 const PATIENCES_MS = [100, 250, 600];
 const PATIENCE_GROWTH = 3;
+/** A call does not hang until it has taken this multiple of the usual time. */
+const HANGING = 5;
+/** The pause after a call that found its service down. */
+const DOWN_NS = 100 * NS_PER_MS;
 /** A round with this many unknown outcomes ends, because nearly any answer would fit it. */
 const MAX_UNKNOWN = 4;
 
@@ -30,26 +35,38 @@ interface Progress {
   readonly ended: number;
   readonly unknown: number;
   readonly lastLeftNs: number;
+  readonly restsUntilNs: number;
   readonly isUnprepared: boolean;
 }
 
+/** A round that is about to be played. */
+export interface Turn {
+  readonly test: Test;
+  readonly key: string;
+  readonly script: Script;
+  /** How long a call of this test usually takes. */
+  readonly usualNs: number;
+  readonly random: Random;
+}
+
 /** The calls of a round. `callGapNs` is the mean time between two calls that the rate allows. */
-export function play(test: Test, key: string, script: Script, callGapNs: number, random: Random): gen.Generator {
+export function play({ test, key, script, usualNs, random }: Turn, callGapNs: number): gen.Generator {
   const steps = stepsOf(test, script, callGapNs, random);
-  const patienceNs = random.pick(PATIENCES_MS) * NS_PER_MS;
-  const initial: Progress = { open: [], ended: 0, unknown: 0, lastLeftNs: 0, isUnprepared: false };
+  const patienceNs = Math.max(random.pick(PATIENCES_MS) * NS_PER_MS, HANGING * usualNs);
+  const initial: Progress = { open: [], ended: 0, unknown: 0, lastLeftNs: 0, restsUntilNs: 0, isUnprepared: false };
   const rounds = gen.withState(initial, advanced, (progress, _context, begun) => {
     const isIdle = progress.ended === begun;
     const step = nextStep(steps, progress, begun);
     if (step === undefined) return isIdle ? undefined : 'pending';
     const call = { f: step.f, value: step.value, key };
-    if (isIdle || step.start === 'together') return { ...call, time: progress.lastLeftNs + step.gapNs };
+    if (step.start === 'together') return { ...call, time: progress.lastLeftNs + step.gapNs };
+    const dueNs = Math.max(progress.lastLeftNs + step.gapNs, progress.restsUntilNs);
+    if (isIdle) return { ...call, time: dueNs };
     const [oldest] = progress.open;
     if (step.start === 'alone' || oldest === undefined || oldest.f === SETUP) return 'pending';
     const waitNs = Math.max(patienceNs, PATIENCE_GROWTH * (progress.lastLeftNs - oldest.time));
-    return { ...call, time: Math.max(oldest.time + waitNs, progress.lastLeftNs + step.gapNs) };
+    return { ...call, time: Math.max(oldest.time + waitNs, dueNs) };
   });
-  // The pause also keeps a service that refuses connections from flooding the history.
   return gen.concat(gen.sleep(callGapNs / NS_PER_MS), rounds);
 }
 
@@ -76,6 +93,7 @@ function advanced(progress: Progress, event: Op): Progress {
     ...progress,
     open: open.filter(({ process }) => process !== event.process),
     ended: ended + 1,
+    ...(event.error?.code === NO_RESPONSE && { restsUntilNs: event.time + DOWN_NS }),
     unknown: unknown + Number(event.type === 'info' && event.f !== READ),
     isUnprepared: isUnprepared || (event.f === SETUP && event.type !== 'ok'),
   };

@@ -1,9 +1,11 @@
 /** Decides which test gets the next round. It judges each round as it ends, so it is the one part that is not pure. */
 import { History } from '../../../src/history/history.js';
 import type { Key, Op, Operation } from '../../../src/history/op.js';
-import type { Random } from '../../../src/random/random.js';
+import type { Run } from '../../../src/plugin/system.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import { failureIn } from './failure.js';
 import { SETUP, type Test } from './file.js';
+import type { Turn } from './play.js';
 import { isAnswered, keyOf, sizeOf } from './round.js';
 import { drawScript, drawSmaller, scriptOf, type Script } from './script.js';
 
@@ -11,13 +13,7 @@ import { drawScript, drawSmaller, scriptOf, type Script } from './script.js';
 const PATIENCE = 60;
 /** A check holds up the clients. What takes longer is left to the end of the run. */
 const CHECK_MS = 20;
-
-export interface Turn {
-  readonly test: Test;
-  readonly key: string;
-  readonly script: Script;
-  readonly random: Random;
-}
+const FIRST_GUESS_NS = 200 * NS_PER_MS;
 
 interface Standing {
   readonly test: Test;
@@ -26,6 +22,8 @@ interface Standing {
   /** The smallest script that has failed, and how many smaller ones have passed since. */
   smallest?: Script;
   passed: number;
+  /** The median length of a call in its latest round. */
+  usualNs: number;
 }
 
 export class Steering {
@@ -37,9 +35,9 @@ export class Steering {
 
   constructor(
     tests: readonly Test[],
-    private readonly random: Random,
+    private readonly run: Pick<Run, 'random' | 'announce'>,
   ) {
-    this.#standings = tests.map((test) => ({ test, playing: 0, played: 0, passed: 0 }));
+    this.#standings = tests.map((test) => ({ test, playing: 0, played: 0, passed: 0, usualNs: FIRST_GUESS_NS }));
   }
 
   /** The tests that have not failed so far. */
@@ -63,9 +61,9 @@ export class Steering {
     const open = this.#standings.filter(({ passed }) => passed < PATIENCE);
     const [standing] = open.sort((a, b) => a.playing - b.playing || a.played - b.played);
     if (standing === undefined) return undefined;
-    const { test, smallest } = standing;
+    const { test, smallest, usualNs } = standing;
     const key = keyOf(test, ++this.#serial);
-    const random = this.random.fork(key);
+    const random = this.run.random.fork(`round ${key}`);
     const script = smallest === undefined ? drawScript(test, random) : drawSmaller(smallest, random);
     if (script === undefined) {
       standing.passed = PATIENCE;
@@ -74,20 +72,24 @@ export class Steering {
     standing.playing++;
     standing.played++;
     this.#events.set(key, []);
-    return { test, key, script, random };
+    return { test, key, script, usualNs, random };
   }
 
-  /** Judges a round. Throws a usage error for a mistake in its rules or its model. */
-  end({ test, key }: Turn): void {
+  /** Judges a round, and returns whether any call was answered. Throws a usage error for a mistake in its test. */
+  end({ test, key }: Turn): boolean {
     const standing = this.#standings.find((one) => one.test === test) as Standing;
     const round: readonly Operation[] = History.from(this.#events.get(key) ?? []).operations;
     this.#events.delete(key);
     standing.playing--;
+    const lengths = round.filter(isAnswered).map(({ invoke, completion = invoke }) => completion.time - invoke.time);
+    standing.usualNs = lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? standing.usualNs;
     const failure = failureIn(test, round, CHECK_MS);
     const script = typeof failure === 'object' ? scriptOf(failure) : undefined;
     const { smallest } = standing;
+    if (script !== undefined && smallest === undefined) this.run.announce?.(`${test.name} has failed; the run goes on`);
     if (script !== undefined && (smallest === undefined || sizeOf(script) < sizeOf(smallest)))
       Object.assign(standing, { smallest: script, passed: 0 });
-    else if (smallest !== undefined && round.every(isAnswered)) standing.passed++;
+    else if (smallest !== undefined && lengths.length > 0) standing.passed++;
+    return lengths.length > 0;
   }
 }

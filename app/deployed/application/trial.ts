@@ -9,6 +9,7 @@ import { formatDuration } from '../../shared/text.js';
 import { mistake } from '../client-file/mistake.js';
 import { firstAnswerMs, refuseExited } from '../recognize/complete.js';
 import type { Session } from './client.js';
+import { NO_RESPONSE } from './exchange.js';
 import { failureIn, unsettledIn } from './failure.js';
 import { READ, SETUP, type Test } from './file.js';
 import { expectsAnything } from './model.js';
@@ -160,7 +161,7 @@ class Trial {
     const made = await this.#record(call, () => client.invoke(call, this.#deadline));
     const status = statusOf(made);
     const { type, error } = made.completion ?? {};
-    const wasRefused = type === 'fail' && call.f !== SETUP && error?.code !== 'no-response' && (status ?? 0) < 500;
+    const wasRefused = type === 'fail' && call.f !== SETUP && error?.code !== NO_RESPONSE && (status ?? 0) < 500;
     if (isAnswered(made) || (wasRefused && status !== 401)) return made;
     const hint = HINTS[status ?? 0] ?? (status === undefined && error?.code !== 'exception' ? this.#silence : ORDINARY);
     throw unanswered(`${test.name}: ${call.f} failed`, [...earlier, made], hint);

@@ -13,6 +13,8 @@ import { CLIENTS } from './script.js';
 import { Steering } from './steering.js';
 
 const RATE = 400;
+/** The pause after a round in which no call was answered. */
+const UNSERVED_MS = 200;
 /** The rounds that go on at once. With one for each test, every fault meets every test. */
 const LANES = { least: 3, most: 10 };
 
@@ -29,12 +31,12 @@ export function workloadOf(file: AppFile): Workload {
     concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, tests.length)),
     steersItself: true,
     generator: (run) => {
-      const steering = new Steering(tests, run.random.fork('rounds'));
+      const steering = new Steering(tests, run);
       steerings.set(run.cluster, steering);
       return load(steering, run);
     },
     // A load that follows a script has no steering.
-    final: (run, keys) => final(steerings.get(run.cluster) ?? new Steering(tests, run.random), keys, run),
+    final: (run, keys) => final(steerings.get(run.cluster) ?? new Steering(tests, run), keys, run),
     checkers: [checkerOf(file)],
   };
 }
@@ -45,8 +47,8 @@ function load(steering: Steering, { concurrency, rate }: Run): gen.Generator {
   const callGapNs = rate === 0 ? 0 : Math.round((lanes * NS_PER_S) / rate);
   function* rounds(): Iterable<gen.Generator> {
     for (let turn = steering.begin(); turn !== undefined; turn = steering.begin()) {
-      yield play(turn.test, turn.key, turn.script, callGapNs, turn.random);
-      steering.end(turn);
+      yield play(turn, callGapNs);
+      if (!steering.end(turn)) yield gen.sleep(UNSERVED_MS);
     }
   }
   const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, gen.fromIterable(rounds())] as const);

@@ -44,9 +44,12 @@ function roundLines({ steps = [], failedRounds, rounds }: TestResult, names: Nod
   const lines = rows.flatMap((row, i) => {
     if ('omitted' in row) return paint('dim', `${INDENT}  … ${plural(row.omitted, 'more request')}`);
     const { step, remarks } = row;
-    const head = `${INDENT}${bracketOf(rows, i)} ${printable(clip(step.call, callWidth)).padEnd(callWidth)}  `;
+    const bracket = bracketOf(rows, i);
+    const head = `${INDENT}${bracket} ${printable(clip(step.call, callWidth)).padEnd(callWidth)}  `;
     const text = `${step.request} → ${step.answer}${remarks.length === 0 ? '' : `  [${remarks.join(', ')}]`}`;
-    const hung = hang(head, printable(text), textWidth(layout.columns));
+    const [first = '', ...more] = hang(head, printable(text), textWidth(layout.columns));
+    const bar = '┌│'.includes(bracket) ? '│' : ' ';
+    const hung = [first, ...more.map((line) => INDENT + bar + line.slice(INDENT.length + 1))];
     return step.isWrong === true ? hung.map((line) => paint('red', line)) : hung;
   });
   const tally = `${showCount(failedRounds)} of ${plural(rounds, 'round')} failed`;

@@ -1,4 +1,4 @@
-import type { Phase } from '../../../src/history/notes.js';
+import { isRunnerNote, NEWS, type Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Timing } from '../../../src/history/rounds.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
@@ -101,6 +101,12 @@ export class Progress {
   /** Counts an event. The timer does the drawing. */
   event(op: Op): void {
     this.#tally.add(op);
+    if (isRunnerNote(op, NEWS)) this.#announce(String(op.value));
+  }
+
+  /** Runs beside each other share the screen, and have only one line each. */
+  #announce(line: string): void {
+    if (this.#options.onLine === undefined) this.#options.write(`${this.#erase()}${printableLines(line).join(' ')}\n`);
   }
 
   /** Stops and erases the block to make room for the summary. Idempotent. */

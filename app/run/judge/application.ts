@@ -26,7 +26,10 @@ export function applicationAnswer(
   const checked = results.checkers.find(({ name }) => name === APP_WORKLOAD)?.details?.['tests'];
   if (checked === undefined) return usual;
   const names = NodeNames.ofPlan(plan);
-  const faults = history.faults.filter(({ effect }) => effect?.observed !== false);
+  // A kill has its effect before its start is complete.
+  const faults = history.faults
+    .filter(({ effect }) => effect?.observed !== false)
+    .map((fault) => ({ ...fault, from: history.ops[fault.startIndex]?.time ?? fault.from }));
   const tests = (checked as readonly TestResult[]).map((test) => ({ ...test, ...diagnosis(test, faults, names) }));
   const failed = tests.filter(({ verdict }) => verdict === 'invalid');
   const [first, second] = failed;
@@ -79,9 +82,9 @@ function collisions(steps: readonly TestStep[]): readonly string[] {
   const callsOf = (group: readonly TestStep[]) => [...groupBy(group, ({ event }) => event).values()];
   const [only, other] = groups.map(callsOf).filter(({ length }) => length > 1);
   if (only === undefined || other !== undefined) return [];
-  const calls = only.map(([{ call }]) => call);
-  const which = new Set(calls).size === 1 ? `${calls.length} calls of ${calls[0]}` : `The calls ${andList(calls)}`;
-  return [`${which.replace(/^2 /, 'Two ')} ran at the same time.`];
+  const [first, second, third] = only.map(([{ call }]) => call);
+  if (third !== undefined) return [`${only.length} calls ran at the same time.`];
+  return [`${first === second ? `Two calls of ${first}` : `The calls ${first} and ${second}`} ran at the same time.`];
 }
 
 function repeats(steps: readonly TestStep[]): readonly string[] {

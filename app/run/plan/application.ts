@@ -1,4 +1,4 @@
-/** Plans the faults of a run with `--app`: those that a correct application must survive, in about 80 s. */
+/** Plans the faults of a run with `--app`: those that a correct application must survive. */
 import type { Tier } from '../../../src/control/tiers.js';
 import { joinKind } from '../../../src/history/node-groups.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
@@ -16,11 +16,12 @@ import { suitsTier } from './scoped-faults.js';
 
 /** Long enough for a call to wait out a pause or to be retried. */
 export const APP_CALL_TIMEOUT_MS = 6000;
-const LOAD_MS = 85_000;
+/** Without --time, each round of faults is played once. That takes this long only if the services restart slowly. */
+const MOST_LOAD_MS = 240_000;
 /** The concurrent calls before the first fault, and their greatest share of a shorter --time. */
-const CALM = { ms: 8000, share: 0.2 };
+const CALM = { ms: 6000, share: 0.2 };
 /** The time for `eventually`. Job queues commonly need a minute to notice that a worker has died. */
-const SETTLE_MS = { afterFaults: 90_000, otherwise: 20_000 };
+const SETTLE_MS = { afterFaults: 75_000, otherwise: 20_000 };
 
 const AFTER_FIRST: When = { after: 'started', step: 0 };
 const UNTIL_SECOND: When = { after: 'started', step: 1 };
@@ -52,12 +53,13 @@ export function applicationSchedule(
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const rounds = roundsOf(tiers, random).filter(({ steps }) => steps.every(isAllowed));
   if (rounds.length === 0) return undefined;
-  const timeMs = time ?? LOAD_MS;
+  const timeMs = time ?? MOST_LOAD_MS;
   const calmMs = Math.min(CALM.ms, Math.round(CALM.share * timeMs));
-  return { schedule: ['mixed'], rounds, ...nemesesOf(rounds, plan, false), timeMs, calmMs };
+  const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };
+  return { schedule: ['mixed'], rounds, ...nemesesOf(rounds, plan, false), ...length };
 }
 
-/** The order puts first what finds the most. The rounds repeat if the load outlasts them. */
+/** The faults that find the most come first, and a worker dies early, because its jobs may be stuck for a minute. */
 function roundsOf(tiers: readonly Tier[], random: Random): readonly Round[] {
   const front = tiers.find(({ hasClients }) => hasClients);
   const behind = random.shuffle(tiers.filter((tier) => tier !== front));
@@ -66,20 +68,19 @@ function roundsOf(tiers: readonly Tier[], random: Random): readonly Round[] {
   const cuts = (tier: Tier | undefined, make: (cut: Cut) => Round): readonly Round[] =>
     tier === undefined ? [] : stores.map((store) => make({ tier, store }));
   return [
-    round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 4000 } }),
+    round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
     held(SHORT_HOLDS_MS, 4000),
-    ...cuts(front, killWhileCut),
     longPause(front),
+    ...workers.map((tier) => strike(tier, 'jam/outgoing')),
+    ...cuts(front, killWhileCut),
     held(LONG_HOLDS_MS, 4000),
     round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
-    ...workers.map((tier) => strike(tier, 'jam/outgoing')),
     ...cuts(front, outage),
     strike(front, 'jam/incoming'),
     held(SHORT_HOLDS_MS, 3000),
-    ...stores.map((tier) => round('tour', stop('kill/one', tier, 1000))),
+    ...stores.map((tier) => round('tour', stop('kill/one', tier, 500))),
     ...workers.map((tier) => longPause(tier)),
-    ...workers.flatMap((tier) => cuts(tier, killWhileCut)),
-    ...stores.map((tier) => round('tour', stop('pause/one', tier, 2500))),
+    ...stores.map((tier) => round('tour', stop('pause/one', tier, 2000))),
     // Without other services, there is nothing to jam.
     ...(tiers.length === 0 ? [round('tour', stop('kill/one', front, 500))] : []),
     round('tour', stop('pause/one', front, 1500)),

@@ -21,6 +21,8 @@ const NOTEWORTHY: readonly Cause[] = ['system', 'deployment', 'tiers', 'capabili
 /** Returns the note for these options, if they leave the choice of faults open. A dry run lists the faults instead. */
 export function leftOutNote(options: TargetOptions, host: HostReport): string | undefined {
   if (options.dryRun === true || !meansAll(options.nemesis)) return undefined;
+  // An application gets few kinds of fault on purpose.
+  if (options.app !== undefined && options.verbose !== true) return undefined;
   return leftOutText(firstTable(options, host), host, options.verbose === true);
 }
 

@@ -78,7 +78,7 @@ type Length = Pick<StoredPlan, 'timeMs' | 'leastTimeMs'>;
 
 export type PlannedSchedule = Length &
   Pick<StoredPlan, 'schedule' | 'rounds' | 'shardRounds' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote'> &
-  Pick<StoredPlan, 'calmMs'>;
+  Pick<StoredPlan, 'calmMs' | 'playsOnce'>;
 
 /**
  * Chooses the schedule of a plan and the length of its load, and draws its rounds. Throws a usage error if the run does

@@ -1,7 +1,7 @@
 import { widened } from '../../../src/generator/context.js';
 import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst } from '../../../src/generator/pace.js';
-import { VIOLATED } from '../../../src/history/notes.js';
+import { NEWS, VIOLATED } from '../../../src/history/notes.js';
 import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -34,10 +34,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
       ? load.holdable(spaced(recording, name, faultSchedule(name, nemesis, run), startNs))
       : timedFaults(name, plan.script.faults, startNs),
   );
-  const work =
-    plan.script?.load === undefined
-      ? endingLoad(clientSchedule(plan, parts, run, startNs), recording)
-      : timedOps(plan.script.load, startNs);
+  const work = plan.script?.load === undefined ? unscripted(recording, startNs) : timedOps(plan.script.load, startNs);
   const all = any(clients(widening(work, recording)), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
   await using intervals = new Intervals(recording, load);
@@ -51,13 +48,15 @@ export async function loadPhase(recording: Recording): Promise<void> {
   }
 }
 
-/** Ends the faults too when a workload has nothing more to look for. */
-function endingLoad(work: Generator, recording: Recording): Generator {
-  if (recording.parts.workload.steersItself !== true) return work;
-  return gated(work, (rest, context) => {
+/** The workload's own load. If it steers itself, its end is also that of the faults. */
+function unscripted(recording: Recording, startNs: number): Generator {
+  const { plan, parts, run, recorder } = recording;
+  if (parts.workload.steersItself !== true) return clientSchedule(plan, parts, run, startNs);
+  const announce = (line: string): void => void recorder.note('runner', NEWS, line);
+  return gated(clientSchedule(plan, parts, { ...run, announce }, startNs), (rest, context) => {
     const next = rest.next(context);
     if (next.kind !== 'done' || recording.hasProof) return next;
-    recording.recorder.note('runner', VIOLATED, 'the workload has nothing more to look for');
+    recorder.note('runner', VIOLATED, 'the workload has nothing more to look for');
     recording.endLoad();
     return next;
   });
