@@ -9,22 +9,31 @@ import type { PlannedCall, Script } from './script.js';
 
 /** The calls of a volley may leave up to this many milliseconds apart, because some races need a head start. */
 const SPREADS_MS = [0, 0, 0, 2, 6];
+/** A call hangs once it has taken this long, and this multiple of the usual time. */
+const HANGING = { ms: 100, multiple: 5 };
 /**
- * If a call hangs, the next volley leaves after one of these times, and each further one waits three times as long. So
- * other clients arrive both before and after a lock of the hanging call has expired.
+ * While a call hangs, the round goes on without it, in ever longer intervals and with spare actions if need be. So
+ * other clients arrive both before and after a lock of that call has expired.
  */
-const PATIENCES_MS = [100, 250, 600];
-const PATIENCE_GROWTH = 3;
-/** A call does not hang until it has taken this multiple of the usual time. */
-const HANGING = 5;
+const MEANWHILE = { growth: 1.6, spareActions: 10 };
 /** The pause after a call that found its service down. */
 const DOWN_NS = 100 * NS_PER_MS;
 /** A round with this many unknown outcomes ends, because nearly any answer would fit it. */
 const MAX_UNKNOWN = 4;
 
+/** A round that is about to be played. */
+export interface Turn {
+  readonly test: Test;
+  readonly key: string;
+  readonly script: Script;
+  /** How long a call of this test usually takes. */
+  readonly usualNs: number;
+  readonly random: Random;
+}
+
 interface Step extends PlannedCall {
-  /** `together`: with the previous call. `after`: once the earlier calls have ended or hang. `alone`: once all ended. */
-  readonly start: 'together' | 'after' | 'alone';
+  /** Set if it leaves with the previous call. Otherwise it waits until the earlier calls have ended or hang. */
+  readonly joins?: true;
   /** The least time since the previous call left. */
   readonly gapNs: number;
 }
@@ -39,51 +48,58 @@ interface Progress {
   readonly isUnprepared: boolean;
 }
 
-/** A round that is about to be played. */
-export interface Turn {
-  readonly test: Test;
-  readonly key: string;
-  readonly script: Script;
-  /** How long a call of this test usually takes. */
-  readonly usualNs: number;
-  readonly random: Random;
-}
+const START: Progress = { open: [], ended: 0, unknown: 0, lastLeftNs: 0, restsUntilNs: 0, isUnprepared: false };
 
 /** The calls of a round. `callGapNs` is the mean time between two calls that the rate allows. */
-export function play({ test, key, script, usualNs, random }: Turn, callGapNs: number): gen.Generator {
-  const steps = stepsOf(test, script, callGapNs, random);
-  const patienceNs = Math.max(random.pick(PATIENCES_MS) * NS_PER_MS, HANGING * usualNs);
-  const initial: Progress = { open: [], ended: 0, unknown: 0, lastLeftNs: 0, restsUntilNs: 0, isUnprepared: false };
-  const rounds = gen.withState(initial, advanced, (progress, _context, begun) => {
+export function play(turn: Turn, callGapNs: number): gen.Generator {
+  const { test, key, usualNs } = turn;
+  const planned = plannedSteps(turn, callGapNs);
+  const steps = [...planned, ...spareSteps(turn, callGapNs)];
+  const hangingNs = Math.max(HANGING.ms * NS_PER_MS, HANGING.multiple * usualNs);
+  const calls = gen.withState(START, advanced, (progress, _context, begun) => {
     const isIdle = progress.ended === begun;
-    const step = nextStep(steps, progress, begun);
-    if (step === undefined) return isIdle ? undefined : 'pending';
-    const call = { f: step.f, value: step.value, key };
-    if (step.start === 'together') return { ...call, time: progress.lastLeftNs + step.gapNs };
-    const dueNs = Math.max(progress.lastLeftNs + step.gapNs, progress.restsUntilNs);
-    if (isIdle) return { ...call, time: dueNs };
-    const [oldest] = progress.open;
-    if (step.start === 'alone' || oldest === undefined || oldest.f === SETUP) return 'pending';
-    const waitNs = Math.max(patienceNs, PATIENCE_GROWTH * (progress.lastLeftNs - oldest.time));
-    return { ...call, time: Math.max(oldest.time + waitNs, dueNs) };
+    const step = progress.isUnprepared || progress.unknown >= MAX_UNKNOWN ? undefined : steps[begun];
+    if (isIdle && (step === undefined || begun >= planned.length)) return undefined;
+    const time = step && dueNs(step, progress, isIdle, hangingNs);
+    return step === undefined || time === undefined ? 'pending' : { f: step.f, value: step.value, key, time };
   });
-  return gen.concat(gen.sleep(callGapNs / NS_PER_MS), rounds);
+  const pause = gen.sleep(callGapNs / NS_PER_MS);
+  // The client fails this read at once if the setup has failed.
+  const lastRead = test.read === undefined ? [] : [pause, { f: READ, key }];
+  return gen.concat(pause, calls, ...lastRead, gen.synchronize(gen.concat()));
 }
 
-function stepsOf(test: Test, script: Script, callGapNs: number, random: Random): readonly Step[] {
-  const alone = (f: string): Step => ({ f, value: null, start: 'alone', gapNs: callGapNs });
+function plannedSteps({ test, script, random }: Turn, callGapNs: number): readonly Step[] {
   const volleys = script.flatMap((volley) => {
     const spreadNs = random.pick(SPREADS_MS) * NS_PER_MS;
     return volley.map((call, i): Step => {
-      if (i === 0) return { ...call, start: 'after', gapNs: volley.length * callGapNs };
-      return { ...call, start: 'together', gapNs: Math.round(random.float() * spreadNs) };
+      if (i === 0) return { ...call, gapNs: volley.length * callGapNs };
+      return { ...call, joins: true, gapNs: Math.round(random.float() * spreadNs) };
     });
   });
-  return [...(test.setup ? [alone(SETUP)] : []), ...volleys, ...(test.read ? [alone(READ)] : [])];
+  return test.setup === undefined ? volleys : [{ f: SETUP, value: null, gapNs: 0 }, ...volleys];
 }
 
-function nextStep(steps: readonly Step[], { isUnprepared, unknown }: Progress, begun: number): Step | undefined {
-  return isUnprepared || unknown >= MAX_UNKNOWN ? undefined : steps[begun];
+function spareSteps({ test, script, random }: Turn, gapNs: number): readonly Step[] {
+  const firstN = Math.max(0, ...script.flat().map(({ value }) => value ?? 0)) + 1;
+  const actions = Object.keys(test.actions);
+  return Array.from({ length: MEANWHILE.spareActions }, (_, i) => ({
+    f: random.pick(actions),
+    value: firstN + i,
+    gapNs,
+  }));
+}
+
+/** When a step may leave. Undefined if it must wait for a call to end. */
+function dueNs(step: Step, progress: Progress, isIdle: boolean, hangingNs: number): number | undefined {
+  const { open, lastLeftNs, restsUntilNs } = progress;
+  if (step.joins) return lastLeftNs + step.gapNs;
+  const pacedNs = Math.max(lastLeftNs + step.gapNs, restsUntilNs);
+  if (isIdle) return pacedNs;
+  const [oldest] = open;
+  if (oldest === undefined || oldest.f === SETUP) return undefined;
+  const waitNs = Math.max(hangingNs, MEANWHILE.growth * (lastLeftNs - oldest.time));
+  return Math.max(pacedNs, oldest.time + Math.round(waitNs));
 }
 
 function advanced(progress: Progress, event: Op): Progress {

@@ -1,0 +1,68 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import type { StoredResults } from '../app/store/schema.js';
+import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
+import { EXIT } from '../src/index.js';
+import { BIN, scratchFolder } from './command.js';
+import { longerRuns } from './long-runs.js';
+import { PYTHON_SHOP_COMPOSE, pythonShopImages, SHOP_COMPOSE, SHOP_TESTS, shopImages } from './shop.js';
+
+const obstacle = await composeObstacle();
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+const { folder } = scratchFolder();
+
+const NODE_SHOP = { compose: SHOP_COMPOSE, images: shopImages };
+const PYTHON_SHOP = { compose: PYTHON_SHOP_COMPOSE, images: pythonShopImages };
+const BUGS = ['stock', 'cart', 'transfers', 'invoices', 'orders', 'charges', 'prices'];
+let runs = 0;
+
+async function test({ compose, images }: typeof NODE_SHOP, fixed: string, options: string) {
+  const results = join(folder, `${++runs}`);
+  const argv = ['test', '--compose', compose, '--app', SHOP_TESTS, '--results', results, ...options.split(' ')];
+  const env = { ...(await images()), FIXED: fixed, FAULTLINE_PULL: 'never' };
+  const { exitCode, all } = await execa({ env, reject: false, all: true })`node ${BIN} ${argv}`;
+  expect([EXIT.valid, EXIT.invalid], all).toContain(exitCode);
+  const { tests = [], faults } = JSON.parse(
+    readFileSync(join(results, 'latest/results.json'), 'utf8'),
+  ) as StoredResults;
+  return { exitCode, all, faults, failed: tests.filter(({ verdict }) => verdict === 'invalid') };
+}
+
+describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout: 600_000 }, () => {
+  it('oversells without faults, and loses a job when a connection to its database breaks', async () => {
+    const options = '--tests stock,orders --nemesis request/cut --time 12s --liveness-bound 6s --seed 1';
+    const { failed, all } = await test(NODE_SHOP, '', options);
+    const [stock, orders] = failed;
+    expect(stock?.text, all).toContain('breaks always');
+    expect(orders?.text, all).toContain('breaks eventually');
+    expect(orders?.cause).toMatch(/During the round, .*(connection to \w+ broke|were cut)/);
+  });
+
+  it('passes under faults once it is fixed', async () => {
+    const { exitCode, all, faults } = await test(NODE_SHOP, 'all', '--time 20s --seed 1');
+    expect(exitCode, all).toBe(EXIT.valid);
+    expect(all).toContain('7 tests passed');
+    expect(faults.map(({ nemesis }) => nemesis)).toContain('request');
+  });
+});
+
+longerRuns(obstacle, () => {
+  describe.each([
+    ['Node.js', NODE_SHOP],
+    ['Python', PYTHON_SHOP],
+  ])('the shop in %s', { timeout: 3_000_000 }, (_, shop) => {
+    it('shows each of its seven bugs in one of three default runs', async () => {
+      const found = new Set<string>();
+      for (const seed of [1, 2, 3])
+        for (const { name } of (await test(shop, '', `--seed ${seed}`)).failed) found.add(name);
+      expect(found).toEqual(new Set(BUGS));
+    });
+
+    it.each([1, 2, 3])('passes a default run once it is fixed, with seed %i', async (seed) => {
+      const { exitCode, all } = await test(shop, 'all', `--seed ${seed}`);
+      expect(exitCode, all).toBe(EXIT.valid);
+    });
+  });
+});
