@@ -17,6 +17,8 @@ export interface Failure {
   readonly calls: readonly Operation[];
   /** Completes "stock: ", as in `read returned {"sold":4}, which breaks always: (product) => product.sold <= 3`. */
   readonly text: string;
+  /** The same with shorter values, and without the source of the rule. */
+  readonly brief: string;
 }
 
 /** Applies `always` and the model. Throws a usage error for a mistake in either. */
