@@ -183,7 +183,7 @@ function anomalyOf(
     kind: name,
     title: name,
     rank,
-    brief: clip(`${name}: ${text}`, MAX_SENTENCE),
+    brief: clip(`${name}: ${failure.brief}.`, MAX_SENTENCE),
     message: `${name}: ${text}`,
     ops: [...new Set(events)].sort((a, b) => a - b),
     ...defined({ key: wrong.invoke.key }),

@@ -107,9 +107,11 @@ export class Session {
       if (f === READ) return test.read?.(api, id);
       if (isAction) return test.actions[f]?.(api, id, Number(value));
       const created = await test.setup?.(api, String(id));
-      if (isRecord(created) && isRecord(created['headers'])) identity.add(created['headers']);
-      this.#subjects.set(key, { identity, id: (isRecord(created) ? created['id'] : undefined) ?? id });
-      return null;
+      const { id: chosen, headers } = isRecord(created) ? created : {};
+      if (isRecord(headers)) identity.add(headers);
+      this.#subjects.set(key, { identity, id: chosen ?? id });
+      // An id that is an object may hold a token.
+      return typeof chosen === 'number' || typeof chosen === 'string' ? { id: chosen } : null;
     });
 
     const last = outcome.requests?.at(-1);

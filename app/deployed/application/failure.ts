@@ -7,6 +7,7 @@ import { isAnswered, overlapping, readsOf, sizeOf, statusOf, upTo } from './roun
 import { holds, type RuleName } from './rules.js';
 
 const VALUE_LENGTH = 200;
+const BRIEF_LENGTH = 28;
 const MAX_SHOWN_ANSWERS = 4;
 
 /** A wrong answer. */
@@ -44,20 +45,19 @@ export function sizeOfFailure({ calls }: Failure): number {
 
 function brokenRule(test: Test, broken: 'always' | 'eventually', wrong: Operation, round: readonly Operation[]) {
   const source = clip(sourceOf(test[broken]), VALUE_LENGTH);
-  return {
-    broken,
-    wrong,
-    calls: leadingTo(wrong, round),
-    text: `${answerOf(wrong)}, which breaks ${broken}: ${source}`,
-  };
+  const words = (length: number): string => `${answerOf(wrong, length)}, which breaks ${broken}`;
+  const text = `${words(VALUE_LENGTH)}: ${source}`;
+  return { broken, wrong, calls: leadingTo(wrong, round), text, brief: words(2 * BRIEF_LENGTH) };
 }
 
 function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): Failure {
-  const answers = expected.map((answer) => showValue(answer, VALUE_LENGTH));
-  const shown = answers.length > MAX_SHOWN_ANSWERS ? [...answers.slice(0, MAX_SHOWN_ANSWERS), 'the like'] : answers;
-  const allowed = orList(shown) || 'another answer';
-  const text = `${answerOf(call)}, but the model expects ${allowed}`;
-  return { broken: 'model', wrong: call, calls: leadingTo(call, round), text };
+  const words = (length: number, count: number): string => {
+    const answers = expected.slice(0, count).map((answer) => showValue(answer, length));
+    const allowed = orList(expected.length > count ? [...answers, 'the like'] : answers) || 'another answer';
+    return `${answerOf(call, length)}, but the model expects ${allowed}`;
+  };
+  const text = words(VALUE_LENGTH, MAX_SHOWN_ANSWERS);
+  return { broken: 'model', wrong: call, calls: leadingTo(call, round), text, brief: words(BRIEF_LENGTH, 1) };
 }
 
 /** Leaves out the calls that had no effect, and the reads that began later or were not answered. */
@@ -75,8 +75,8 @@ function sourceOf(rule: unknown): string {
     .replace(/\b\d+e\d\b/g, (number) => String(Number(number)));
 }
 
-function answerOf(call: Operation): string {
+function answerOf(call: Operation, length: number): string {
   const status = statusOf(call) ?? 0;
-  const value = showValue(call.completion?.value, VALUE_LENGTH);
+  const value = showValue(call.completion?.value, length);
   return `${call.invoke.f} returned ${value}${status >= 300 ? ` with status ${status}` : ''}`;
 }

@@ -6,7 +6,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { failureIn } from './failure.js';
 import { SETUP, type Test } from './file.js';
 import type { Turn } from './play.js';
-import { isAnswered, keyOf, sizeOf } from './round.js';
+import { endOf, isAction, isAnswered, keyOf, sizeOf } from './round.js';
 import { drawScript, drawSmaller, scriptOf, type Script } from './script.js';
 
 /** A test that has failed ends after this many smaller rounds in a row have passed. */
@@ -31,6 +31,7 @@ export class Steering {
   readonly #events = new Map<Key | undefined, Op[]>();
   /** The rounds whose setup has failed. They have nothing to read. */
   readonly #unprepared = new Set<Key>();
+  readonly #openers = new Map<Test, string>();
   #serial = 0;
 
   constructor(
@@ -43,6 +44,11 @@ export class Steering {
   /** The tests that have not failed so far. */
   get passing(): readonly Test[] {
     return this.#standings.filter(({ smallest }) => smallest === undefined).map(({ test }) => test);
+  }
+
+  /** An action that is answered even if it is the first of its round. */
+  openerOf(test: Test): string {
+    return this.#openers.get(test) ?? Object.keys(test.actions)[0] ?? '';
   }
 
   wasPrepared(key: Key): boolean {
@@ -81,6 +87,9 @@ export class Steering {
     const round: readonly Operation[] = History.from(this.#events.get(key) ?? []).operations;
     this.#events.delete(key);
     standing.playing--;
+    const [first, second] = round.filter(isAction);
+    if (first !== undefined && isAnswered(first) && endOf(first) < (second?.invoke.index ?? Infinity))
+      this.#openers.set(test, first.invoke.f);
     const lengths = round.filter(isAnswered).map(({ invoke, completion = invoke }) => completion.time - invoke.time);
     standing.usualNs = lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? standing.usualNs;
     const failure = failureIn(test, round, CHECK_MS);

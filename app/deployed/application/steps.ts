@@ -4,7 +4,6 @@ import type { RecordedRequest } from '../../../src/history/requests.js';
 import { defined } from '../../shared/defined.js';
 import { showValue } from '../../shared/text.js';
 import type { TestStep } from '../../store/app-tests.js';
-import { SETUP } from './file.js';
 import { isAction, isAnswered, overlapping, requestsOf } from './round.js';
 
 const VALUE_LENGTH = 160;
@@ -55,7 +54,7 @@ function lastAnswer(request: RecordedRequest, call: Operation): string {
   if (error?.code === 'exception') return `${answerOf(request)}, and then ${call.invoke.f} threw: ${error.message}`;
   const wasCutShort = (request.status ?? request.remark) === undefined;
   if (type === 'info') return `${wasCutShort ? error?.message : answerOf(request)} (outcome unknown)`;
-  const showsValue = isAnswered(call) && call.invoke.f !== SETUP && value !== null;
+  const showsValue = isAnswered(call) && value !== null;
   return showsValue ? `${request.status} ${showValue(value, VALUE_LENGTH)}` : answerOf(request);
 }
 

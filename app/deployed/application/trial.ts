@@ -13,7 +13,7 @@ import { NO_RESPONSE } from './exchange.js';
 import { failureIn, unsettledIn } from './failure.js';
 import { READ, SETUP, type Test } from './file.js';
 import { expectsAnything } from './model.js';
-import { hasWorked, isAction, isAnswered, keyOf, statusOf } from './round.js';
+import { hasSucceeded, hasWorked, isAction, isAnswered, keyOf, statusOf } from './round.js';
 import { drawScript } from './script.js';
 import { withCalls } from './steps.js';
 
@@ -36,7 +36,10 @@ const ORDINARY = 'There was one client and no fault, so this is a mistake in the
 const SHARED =
   'The test passes alone, but not between the calls of other rounds. Each round needs data of its own: use its id ' +
   'in every path, and reset nothing that other rounds use.';
-const LOG_IN = 'Export headers or login, so that the requests are authenticated.';
+const ONLY_BODIES = 'A model is compared with what the function returns, which is usually the body and not the status.';
+const LOG_IN =
+  'The request needs credentials. Export headers, or a function login that returns headers, such as ' +
+  '{ authorization: `Bearer ${token}` }.';
 const HINTS: Readonly<Record<number, string>> = {
   401: LOG_IN,
   403: LOG_IN,
@@ -176,7 +179,10 @@ class Trial {
   async #judge(client: Client, test: Test, played: readonly Operation[], hint: string): Promise<void> {
     const { file, run } = this.session;
     const failure = failureIn(test, played, CHECK_MS);
-    if (typeof failure === 'object') throw mistake(withCalls(`${test.name}: ${failure.text}`, failure.calls), hint);
+    if (typeof failure === 'object') {
+      const more = failure.broken === 'model' && !hasSucceeded(failure.wrong) ? ` ${ONLY_BODIES}` : '';
+      throw mistake(withCalls(`${test.name}: ${failure.text}`, failure.calls), hint + more);
+    }
     const settleMs = file.settleMs ?? SETTLE_MS;
     const limit = run.clock.within(settleMs, this.signal);
     let round = played;

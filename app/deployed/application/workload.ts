@@ -67,7 +67,8 @@ function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): 
   };
   const lastRound = (_: unknown, thread: number): gen.Generator => {
     const test = passing[Math.floor(thread / CLIENTS) % passing.length];
-    const calls = test === undefined ? gen.concat() : oneAction(test, keyOf(test, `f${thread}`));
+    const calls =
+      test === undefined ? gen.concat() : oneAction(test, steering.openerOf(test), keyOf(test, `f${thread}`));
     return gen.onThreads((candidate) => candidate === thread, calls);
   };
   return gen.phases(
@@ -76,8 +77,7 @@ function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): 
   );
 }
 
-function oneAction(test: Test, key: string): gen.Generator {
-  const [action = ''] = Object.keys(test.actions);
+function oneAction(test: Test, action: string, key: string): gen.Generator {
   const attempts = gen.withState(
     null,
     () => null,

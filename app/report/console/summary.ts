@@ -69,7 +69,8 @@ function notesText(results: StoredResults, figures: string, { columns, color }: 
     ...warnings.slice(0, MAX_WARNINGS).map((warning) => row('warning', warning)),
     ...(more > 0 ? [row('warning', `${more} more: see the report, or add --verbose`)] : []),
   ];
-  if (results.tests !== undefined) return [...notes, ...testLines(results, { columns, color })].join('\n');
+  if (results.tests !== undefined)
+    return [notes.join('\n'), testLines(results, { columns, color }).join('\n')].filter(Boolean).join('\n\n');
   const found = foundText(results);
   const { rounds, reach } = results;
   const tiers = reach && tiersLine(reach);

@@ -10,10 +10,13 @@ import { counts, operationCount } from '../../analysis/results.js';
 import { defined } from '../../shared/defined.js';
 import { andList, formatDuration, plural, shellWord } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
+import { isInUse } from '../../store/deployed.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import type { Evidence, Headline } from './evidence.js';
 
+const AFTER_PASS = 'A pass is a sample. To try other timings and faults, add --runs 3.';
+const AFTER_PASS_AT = 'A pass is a sample: a longer --time finds rarer races. To test under faults, use --compose.';
 /** A read that comes this long after the other calls belongs to the end of the run. */
 const LATE_NS = 3000 * NS_PER_MS;
 
@@ -34,7 +37,8 @@ export function applicationAnswer(
   const failed = tests.filter(({ verdict }) => verdict === 'invalid');
   const [first, second] = failed;
   if (first !== undefined) {
-    const headline = second === undefined ? usual.headline : `The tests ${andList(namesOf(failed), 6)} failed.`;
+    const headline =
+      second === undefined ? usual.headline : `${failed.length} tests failed: ${andList(namesOf(failed), 8)}.`;
     const advice = tests.length === 1 ? undefined : `To run only one test, add --tests ${shellWord(first.name)}.`;
     return { headline, ...defined({ advice }), tests };
   }
@@ -42,7 +46,7 @@ export function applicationAnswer(
   const counted = results.faults.filter(counts).length;
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
-  return { ...usual, headline, tests };
+  return { headline, advice: isInUse(plan.deployed) ? AFTER_PASS_AT : AFTER_PASS, tests };
 }
 
 const namesOf = (tests: readonly TestResult[]): readonly string[] => tests.map(({ name }) => name);
@@ -59,10 +63,10 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const afterward = isLate ? faults.filter(({ from }) => from > toNs) : [];
   const wasCalm = !faults.some(({ from }) => from <= wrong.startNs);
 
-  const sentences = [...collisions(steps), ...repeats(steps)];
+  const sentences = [...(during.length === 0 ? collisions(steps) : []), ...repeats(steps)];
   if (wasCalm) sentences.push('No fault had been injected.');
   else if (during.length === 0) sentences.push('No fault was in force during the round.');
-  else sentences.push(`During the round, ${andList(faultClauses(during, steps, names))}.`);
+  else sentences.push(`During the round, ${faultClauses(during, steps, names).join(', and ')}.`);
   if (isLate && test.broken !== 'eventually') {
     const later = `The wrong answer came ${showSpan((wrong.startNs - toNs) / NS_PER_MS)} later`;
     sentences.push(afterward.length === 0 ? `${later}.` : `${later}, after ${plural(afterward.length, 'fault')}.`);
@@ -102,8 +106,8 @@ function faultClauses(faults: readonly RecordedFault[], steps: readonly TestStep
 
 function faultClause(fault: RecordedFault, steps: readonly TestStep[], names: NodeNames): string {
   const { nemesis, targets, harm, from, undoing, hits } = fault;
-  const listed = (nodes: readonly string[]): string => andList(nodes.map((node) => names.of(node)));
-  const were = `${listed(targets)} ${targets.length === 1 ? 'was' : 'were'}`;
+  const listed = (nodes: readonly string[]): string => andList(servicesOf(nodes, names));
+  const were = `${listed(targets)} ${servicesOf(targets, names).length === 1 ? 'was' : 'were'}`;
   const length = Number.isFinite(undoing) ? ` for ${showSpan((undoing - from) / NS_PER_MS)}` : '';
   if (abandonsWrites(fault)) return 'clients gave up on some calls midway';
   if (hits !== undefined) return hitClause(fault, steps, names);
@@ -112,6 +116,13 @@ function faultClause(fault: RecordedFault, steps: readonly TestStep[], names: No
   if (harm.state === 'killed') return `${were} ${harm.stateLabel ?? 'killed'}`;
   if (nemesis === 'jam') return `the messages of ${listed(targets)} were held back`;
   return `${were} ${harm.stateLabel ?? harm.state}${length}`;
+}
+
+/** All replicas together are called like their service. */
+function servicesOf(nodes: readonly string[], names: NodeNames): readonly string[] {
+  const whole = names.tiers.filter((tier) => tier.nodes.every((node) => nodes.includes(node)));
+  const nameOf = (node: string): string => whole.find((tier) => tier.nodes.includes(node))?.name ?? names.of(node);
+  return [...new Set(nodes.map(nameOf))];
 }
 
 /** Names the hit that is most likely to belong to the round: one at the node of its longest call, during that call. */
@@ -138,8 +149,10 @@ function hitWords({ hit }: HitSpan, names: NodeNames): string {
     const when = isReply === true ? `after ${request}, before the reply` : `before ${request} arrived`;
     return `${caller}'s connection to ${callee} broke ${when},`;
   }
-  const message = isReply === true ? `the reply to ${request}` : request;
-  return `${message} from ${caller} to ${callee} was delayed by ${formatDuration(holdMs)}`;
+  const sort = label === undefined ? '' : ` (${label})`;
+  const message =
+    isReply === true ? `a reply from ${callee} to ${caller}${sort}` : `${request} from ${caller} to ${callee}`;
+  return `${message} was delayed by ${formatDuration(holdMs)}`;
 }
 
 function adviceFor({ broken }: TestResult, wrong: TestStep, isLate: boolean, afterward: readonly RecordedFault[]) {
