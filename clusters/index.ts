@@ -26,7 +26,7 @@ export type { ImageMode } from './docker/image/request.js';
 export { liveNodes, type LiveNode } from './local/namespaces/enter.js';
 
 /** Exports for `faultline init compose`. */
-export { defaultFile as defaultComposeFile } from './docker/compose/read/files.js';
+export { composeFiles, defaultFile as defaultComposeFile } from './docker/compose/read/files.js';
 export { valuesIn as envFileValues } from './docker/compose/read/env-file.js';
 export { surveyCompose } from './docker/compose/choose/survey.js';
 export { inputsOf as composeInputs, type Variable as ComposeVariable } from './docker/compose/read/variables.js';

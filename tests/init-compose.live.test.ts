@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadClientFile } from '../app/deployed/client-file/load.js';
@@ -17,11 +17,15 @@ const isMissing = await findCompose().then(
   () => true,
 );
 
-async function init(files: Readonly<Record<string, string>>, ...args: string[]) {
+type Files = Readonly<Record<string, string>>;
+
+const init = (files: Files, ...args: string[]) => initAny(files, 'compose', ...args);
+
+async function initAny(files: Files, ...args: string[]) {
   const cwd = mkdtempSync(join(folder, 'project'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
   const env = { DOCKER_HOST: `unix://${cwd}/no-engine` };
-  const result = await execa(process.execPath, [BIN, 'init', 'compose', ...args], {
+  const result = await execa(process.execPath, [BIN, 'init', ...args], {
     cwd,
     env,
     reject: false,
@@ -87,4 +91,17 @@ describe('init compose', () => {
       expect(client()).toContain(written);
     },
   );
+});
+
+describe.skipIf(isMissing)('init app', () => {
+  const server = (name: string): string => `${name}: { build: ${name}, ports: ['4000'], depends_on: [db] }`;
+  const db = 'db: { image: postgres, environment: ["POSTGRES_PASSWORD=${DB_PASSWORD:?}"] }';
+
+  it.each([
+    [['api'], /^export const service = 'api';.*\nexport const port = 4000;/m],
+    [['orders', 'users'], /^\/\/ export const service/m],
+  ])('names the service among %j, unless that is in doubt', async (names, settings) => {
+    const { cwd } = await initAny({ 'compose.yaml': `services: { ${names.map(server).join()}, ${db} }` }, 'app', '.');
+    expect(readFileSync(join(cwd, `${basename(cwd)}.faultline.mjs`), 'utf8')).toMatch(settings);
+  });
 });

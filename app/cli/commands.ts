@@ -23,7 +23,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'init',
     group: 'Test',
-    summary: 'create a suite, a nightly CI job, a client file or an adapter',
+    summary: 'create a test file, a suite, a CI job, a client or an adapter',
     withoutPlugins: true,
     load: async () => (await import('./init.js')).initCommand,
   },

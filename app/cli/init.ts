@@ -8,30 +8,41 @@ import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { createFile } from '../store/replace-file.js';
 import { commandWith } from './options.js';
 import { adapterProject } from '../init/adapter.js';
+import { applicationDraft } from '../init/app.js';
 import { composeClient } from '../init/compose.js';
 import { nightlyJob, SERVICES } from '../init/job.js';
 import { ignoreResults, projectWarnings } from '../init/project.js';
 import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
 
-/** `faultline init`: writes an adapter, a client file, a suite, or its nightly job. Never replaces a file. */
+/** The options that apply to something other than a suite. */
+const OWN_FLAGS = new Map([
+  ['app', ['compose', 'at']],
+  ['compose', ['plugin']],
+]);
+
+/** `faultline init`: writes a test file, a client file, an adapter, a suite or a nightly job. Never replaces a file. */
 export function initCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('init', INIT_OPTIONS)
     .argument(
       '[what]',
-      `suite (faultline.suite.yaml), ${Object.keys(SERVICES).join(' or ')} (a nightly job), compose (a client file), ` +
+      'app (a test file for your application), suite (faultline.suite.yaml), ' +
+        `${Object.keys(SERVICES).join(' or ')} (a nightly job), compose (a client file), ` +
         'or adapter (a project that tests your own database)',
       'suite',
     )
-    .argument('[name]', 'name of your database (for init adapter); compose file or database (for init compose)')
+    .argument(
+      '[name]',
+      'compose file or its folder (for init app); compose file or database (for init compose); ' +
+        'name of your database (for init adapter)',
+    )
     .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
-      if (what !== 'suite' && Object.keys(flags).some((flag) => what !== 'compose' || flag !== 'plugin'))
-        throw usageError(
-          `init ${what} takes no options${what === 'compose' ? ' except --plugin' : ''}`,
-          'They describe the suite: pass them to faultline init.',
-        );
-      if (what === 'adapter' || what === 'compose') {
-        const { files, next } =
-          what === 'adapter' ? adapterProject(name, messageWidth(context)) : await composeClient(name, flags, context);
+      if (what !== 'suite') refuseSuiteFlags(what, Object.keys(flags));
+      if (what === 'app' || what === 'adapter' || what === 'compose') {
+        const { files, next } = await {
+          app: () => applicationDraft(name, flags, context),
+          adapter: async () => adapterProject(name, messageWidth(context)),
+          compose: () => composeClient(name, flags, context),
+        }[what]();
         for (const [path, text] of Object.entries(files)) writeNew(path, text);
         notice(context, [`Wrote ${Object.keys(files).join(', ')}.`, ...ignoreResults(), next].join('\n'));
         return done(EXIT.valid);
@@ -48,6 +59,13 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
       notice(context, [`Wrote ${to}. ${about}`, ...ignoreResults(), next, ...projectWarnings()].join('\n'));
       done(EXIT.valid);
     });
+}
+
+function refuseSuiteFlags(what: string, given: readonly string[]): void {
+  const allowed = OWN_FLAGS.get(what) ?? [];
+  if (given.every((flag) => allowed.includes(flag))) return;
+  const except = allowed.length === 0 ? '' : ` except ${allowed.map((flag) => `--${flag}`).join(' or ')}`;
+  throw usageError(`init ${what} takes no options${except}`, 'They describe the suite: pass them to faultline init.');
 }
 
 function writeNew(path: string, text: string): void {

@@ -1,4 +1,5 @@
 /** Keeps the loaded test files of `--app`, so that planning and checking can look them up without waiting. */
+import { usageError } from '../../src/options/option-spec.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../registry/built-ins.js';
 import { lookUp } from '../shared/suggest.js';
@@ -11,6 +12,11 @@ export interface NamedTests {
   readonly tests?: readonly string[] | undefined;
 }
 
+/** The test that `faultline init app` drafts. Its paths are made up, so no run starts while it has this name. */
+export const DRAFT_TEST = 'RENAME_ME';
+
+export const TO_TEST_APPLICATION = 'To test an application, run faultline init app, and add --app with its file.';
+
 const loaded = new Map<string, Application>();
 
 const keyOf = ({ app, tests }: NamedTests): string => JSON.stringify([app, tests]);
@@ -19,7 +25,13 @@ const keyOf = ({ app, tests }: NamedTests): string => JSON.stringify([app, tests
 export async function useApplication(named: NamedTests): Promise<Application | undefined> {
   if (named.app !== undefined && !loaded.has(keyOf(named))) {
     const { loadApplication } = await import('./application/load.js');
-    loaded.set(keyOf(named), await loadApplication(named.app, named.tests));
+    const application = await loadApplication(named.app, named.tests);
+    if (application.file.tests.some(({ name }) => name === DRAFT_TEST))
+      throw usageError(
+        `${named.app} still has the example test ${DRAFT_TEST}`,
+        'Put the paths of your application and a rule into that test, and name it after what it checks.',
+      );
+    loaded.set(keyOf(named), application);
   }
   return applicationOf(named);
 }

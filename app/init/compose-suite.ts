@@ -48,7 +48,6 @@ export async function composeSuite(
 
 async function readProject(options: TestOptions, files: readonly string[], context: CliContext): Promise<Project> {
   const compose = files.map((path) => portablePath(path));
-  const inputs = composeInputs(compose);
   const client = options.client === undefined ? nearbyClient(compose) : portablePath(options.client);
   const clientFile = await useClient(client);
   const namedDatabase = knownDatabase(client)?.names[0];
@@ -59,7 +58,7 @@ async function readProject(options: TestOptions, files: readonly string[], conte
     ...defined({ service: options.service, database: namedDatabase }),
   };
   // The client file may have set variables.
-  const environment = withPlaceholders(inputs, context);
+  const environment = withPlaceholders(compose, context);
   const survey = await surveyCompose(compose, environment, databaseHints(), choice).catch(unreadableSurvey);
   const database = hasOperations ? undefined : (namedDatabase ?? knownDatabase(survey.database)?.names[0]);
   return { compose, client, clientFile, database, choiceLines: survey.lines, containers: survey.containers };
@@ -131,6 +130,12 @@ function nextSteps(project: Project): readonly string[] {
         `client file and name it in the suite:\n    faultline init compose ${shellWord(project.compose[0] ?? '.')}`,
     );
   }
+  if (project.client === undefined && composeInputs(project.compose).builds.length > 0) {
+    lines.push(
+      'This suite tests only a database. To test an application, delete it, and first draft a test file:\n' +
+        `    faultline init app --compose ${shellWord(project.compose.join())}`,
+    );
+  }
   return [
     ...lines,
     'Try its first run (this needs Docker and the passwords):',
@@ -149,7 +154,8 @@ function nearbyClient([first = '.']: readonly string[]): string | undefined {
 }
 
 /** Compose refuses a project whose `${NAME:?}` is unset. "1" also passes for a port, a count and a tag. */
-function withPlaceholders({ variables, envFiles }: ReturnType<typeof composeInputs>, { environment }: CliContext) {
+export function withPlaceholders(compose: readonly string[], { environment }: CliContext) {
+  const { variables, envFiles } = composeInputs(compose);
   const local = envFileValues(envFiles[0]?.path ?? '');
   const unset = variables.filter(({ name, hasDefault }) => !hasDefault && !environment[name] && !local.get(name));
   return { ...environment, ...Object.fromEntries(unset.map(({ name }) => [name, '1'])) };

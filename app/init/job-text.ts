@@ -1,5 +1,7 @@
+import { stringify } from 'yaml';
 import { columns } from '../shared/columns.js';
 import { shellWord } from '../shared/text.js';
+import type { ApplicationNeeds } from './app-job.js';
 import type { Secret } from './secrets.js';
 
 /*
@@ -9,10 +11,13 @@ import type { Secret } from './secrets.js';
 
 const PREPARE = /^ *# Build or install your system here.*\n/m;
 const IMAGES = '# faultline pulls or builds the images that are missing. For private ones, add `docker login` here.';
+const AFTER_FAILED_BUILD = 'the test tries again, and records why it cannot start';
 const NEW_PASSWORDS = "The copy starts with empty volumes, so it needs none of production's passwords.";
 
 const block = (indent: number, lines: readonly string[]): string =>
   lines.map((line) => (line === '' ? '\n' : `${' '.repeat(indent)}${line}\n`)).join('');
+
+const scalar = (command: string): string => stringify(command, { lineWidth: 0 }).trimEnd();
 
 /** GitHub reserves the prefix GITHUB_, and stores names in capitals. */
 const githubName = ({ name }: Secret): string => name.toUpperCase().replace(/^GITHUB_/, 'PROJECT_$&');
@@ -24,7 +29,12 @@ function mapping(secret: Secret): string {
 }
 
 /** `isOnlyCompose` drops the step that only local nodes need. */
-export function githubJob(template: string, secrets: readonly Secret[], isOnlyCompose: boolean): string {
+export function githubJob(
+  template: string,
+  secrets: readonly Secret[],
+  { installs, builds }: ApplicationNeeds,
+  isOnlyCompose: boolean,
+): string {
   const files = secrets.filter(({ file }) => file !== undefined);
   const variables = secrets.filter(({ file }) => file === undefined);
   const write = [
@@ -39,6 +49,20 @@ export function githubJob(template: string, secrets: readonly Secret[], isOnlyCo
     '    }',
     ...files.map(({ name, file = '' }) => `    write ${name} ${shellWord(file)}`),
   ];
+  const build = [
+    '',
+    '- name: Build the images',
+    `  continue-on-error: true # ${AFTER_FAILED_BUILD}`,
+    ...(variables.length === 0 ? [] : ['  env:', ...variables.map((secret) => `    ${mapping(secret)}`)]),
+    '  run: |',
+    ...builds.map((command) => `    ${command}`),
+  ];
+  const prepare = [
+    ...installs.map((command) => `- run: ${scalar(command)}`),
+    IMAGES,
+    ...(files.length === 0 ? [] : write),
+    ...(builds.length === 0 ? [] : build),
+  ];
   const test = (command: string): string =>
     block(8, [
       ...variables.map((secret) => `  ${mapping(secret)}`),
@@ -52,7 +76,7 @@ export function githubJob(template: string, secrets: readonly Secret[], isOnlyCo
   return template
     .replace('has a Docker engine, for a suite with `cluster: docker`', 'has a Docker engine and Compose')
     .replace(/^ *# Each local node gets.*?\n\n/ms, (step) => (isOnlyCompose ? '' : step))
-    .replace(PREPARE, () => block(6, [IMAGES, ...(files.length === 0 ? [] : write)]))
+    .replace(PREPARE, () => block(6, prepare))
     .replace(/^ *run: >-\n(.*?\n\n)/ms, (step, command: string) => (variables.length === 0 ? step : test(command)));
 }
 
@@ -69,7 +93,11 @@ export function githubSecrets(secrets: readonly Secret[]): string {
 }
 
 /** GitLab puts a project's variables into the environment of every job, so only files need a line. */
-export function gitlabJob(template: string, secrets: readonly Secret[]): string {
+export function gitlabJob(
+  template: string,
+  secrets: readonly Secret[],
+  { installs, builds }: ApplicationNeeds,
+): string {
   const names = secrets.map(({ name, file }) => `#   ${name}${file === undefined ? '' : ' (of type File)'}`);
   const head = [
     '# The job needs a privileged runner that shares /certs/client: see node_modules/faultline/docs/use/ci.md.',
@@ -88,7 +116,9 @@ export function gitlabJob(template: string, secrets: readonly Secret[]): string 
         ? []
         : ['- |', `  if [ -n "$${name}" ]; then install -D -m 644 "$${name}" ${shellWord(`./${file}`)}; fi`],
     ),
+    ...installs.map((command) => `- ${scalar(command)}`),
     IMAGES,
+    ...builds.map((command) => `- ${scalar(`${command} || true`)} # ${AFTER_FAILED_BUILD}`),
   ];
   return template
     .replace(/^# A suite with `cluster: docker`.*\n#.*\n/m, () => block(0, head))

@@ -9,6 +9,7 @@ import { defaultComposeFile } from '../registry/built-ins.js';
 import { DEFAULT_CONFIG_FILE } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { andList, shellWord } from '../shared/text.js';
+import { applicationNeeds } from './app-job.js';
 import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './job-text.js';
 import { gitState } from './project.js';
 import { jobInputs } from './secrets.js';
@@ -65,8 +66,10 @@ export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFil
   const projects = entries.flatMap((options) => (options.compose === undefined ? [] : [options.compose]));
   if (projects.length === 0) return { to, text, about, next };
 
-  const { secrets, toCommit, builds, warnings } = jobInputs(projects, gitState);
-  const scripts = entries.flatMap(({ client, plugin }) => [client ?? [], plugin ?? []].flat());
+  const { toCommit, builds, warnings, ...inputs } = jobInputs(projects, gitState);
+  const application = applicationNeeds(entries);
+  const secrets = [...new Map([...application.secrets, ...inputs.secrets].map((one) => [one.name, one])).values()];
+  const scripts = entries.flatMap(({ client, app, plugin }) => [client ?? [], app ?? [], plugin ?? []].flat());
   const packed = readdirSync('.').filter((name) => /^faultline.*\.tgz$/.test(name));
   const present = [...scripts, DEFAULT_CONFIG_FILE, 'package.json', 'package-lock.json', ...packed].filter(existsSync);
   const files = new Set([to, ...compose.files, SUITE_FILE, ...toCommit, ...present, '.gitignore']);
@@ -76,12 +79,13 @@ export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFil
     `${compose.commit}\n    git add ${force}${[...files].map(shellWord).join(' ')}`,
     compose.start,
   ];
+  const when = application.builds.length === 0 ? 'only if the database needs that' : 'before the runs';
   return {
     to,
-    text: compose.job(text, secrets, projects.length === entries.length),
+    text: compose.job(text, secrets, application, projects.length === entries.length),
     about: [
       about,
-      ...(builds.length === 0 ? [] : [`It builds ${andList(builds)} only if the database needs that.`]),
+      ...(builds.length === 0 ? [] : [`It builds ${andList(builds)} ${when}.`]),
       ...(secrets.length === 0 ? ['The project needs no secrets.'] : []),
     ].join(' '),
     next: [...steps.map((step, i) => `${i + 1}. ${step}`), ...warnings.map((each) => `warning: ${each}`)].join('\n'),

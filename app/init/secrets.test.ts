@@ -72,11 +72,12 @@ describe('the job for a compose project', () => {
     { name: 'db_user', isPassword: false, services: ['db'] },
     { name: 'FILE_A', file: 'my env/a: #b', isPassword: true, services: [] },
   ];
+  const NO_APP = { installs: [], builds: [], secrets: [] };
   const steps = (text: string) =>
     (parse(text) as { jobs: { nightly: { steps: { name?: string; run?: string }[] } } }).jobs.nightly.steps;
 
   it('maps the secrets on GitHub, under names that it allows', () => {
-    const named = steps(githubJob(template('github'), secrets, true)).filter(({ name, run }) => name && run);
+    const named = steps(githubJob(template('github'), secrets, NO_APP, true)).filter(({ name, run }) => name && run);
     expect(named).toMatchObject([
       {
         env: { FILE_A: '${{ secrets.FILE_A }}' },
@@ -89,11 +90,11 @@ describe('the job for a compose project', () => {
   });
 
   it('keeps the namespaces for other entries', () => {
-    expect(steps(githubJob(template('github'), [], false))).toEqual(steps(template('github')));
+    expect(steps(githubJob(template('github'), [], NO_APP, false))).toEqual(steps(template('github')));
   });
 
   it('has an engine, Compose and the files on GitLab', () => {
-    const text = gitlabJob(template('gitlab'), secrets);
+    const text = gitlabJob(template('gitlab'), secrets, NO_APP);
     expect(parse(text)).toMatchObject({
       faultline: { image: 'node:22-trixie', services: [expect.any(String)], variables: { DOCKER_TLS_VERIFY: '1' } },
     });

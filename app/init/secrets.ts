@@ -28,7 +28,7 @@ export interface JobInputs {
 }
 
 /** The runner has its own, and replacing them would break the job. */
-const OF_THE_MACHINE = /^(HOME|PWD|PATH|USER|LOGNAME|SHELL|HOSTNAME|TMPDIR|CI|DOCKER_HOST)$/;
+export const OF_THE_MACHINE = /^(HOME|PWD|PATH|USER|LOGNAME|SHELL|HOSTNAME|TMPDIR|CI|DOCKER_HOST)$/;
 /** Compose itself reads this from `.env`, and starts other services without it. */
 const PROFILES = { name: 'COMPOSE_PROFILES', hasDefault: true, isSecret: false, services: [] };
 /** The size of GitHub's largest secret. */

@@ -14,6 +14,7 @@ import type { CliContext } from '../shared/context.js';
 import { loadOptions } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { shellWord } from '../shared/text.js';
+import { applicationSuite } from './app-suite.js';
 import { composeSuite } from './compose-suite.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
 import { examiner } from '../doctor/examiner.js';
@@ -29,6 +30,8 @@ const ADAPTER_OPTIONS = {
 export const INIT_OPTIONS = {
   compose: { ...TEST_OPTIONS.compose, defaultText: 'the compose file in this folder, unless there is an adapter' },
   service: TEST_OPTIONS.service,
+  app: { ...TEST_OPTIONS.app, defaultText: 'the files *.faultline.* beside the compose file, if there are any' },
+  at: { ...TEST_OPTIONS.at, help: 'the address of a development server (only for init app)' },
   client: { ...TEST_OPTIONS.client, defaultText: 'client.mjs, if there is one' },
   ...ADAPTER_OPTIONS,
 };
@@ -65,8 +68,10 @@ const BUNDLED =
 
 /** A suite for the system in the working directory, and a message that says what it tests. */
 export async function starterSuite(flags: Readonly<Record<string, unknown>>, context: CliContext): Promise<NewFile> {
+  if (flags['at'] !== undefined)
+    throw usageError('init: a suite starts what it tests, so it takes no --at', 'Use --compose FILE instead.');
   const configured = loadOptions(TEST_OPTIONS, { flags, environment: context.environment });
-  const asksForCompose = (configured.compose ?? flags['service'] ?? flags['client']) !== undefined;
+  const asksForCompose = (configured.compose ?? configured.app ?? flags['service'] ?? flags['client']) !== undefined;
   const adapter = asksForCompose ? { plugin: portable(configured.plugin) } : await chooseAdapter(configured);
   const options = { ...configured, ...adapter };
   await usePlugins(options.plugin ?? []);
@@ -74,11 +79,11 @@ export async function starterSuite(flags: Readonly<Record<string, unknown>>, con
   const conflict = OWN_NODES.find((key) => options[key] !== undefined);
   if (asksForCompose && conflict !== undefined)
     throw usageError(
-      `init: --${conflict} cannot be combined with --compose, --service or --client`,
+      `init: --${conflict} cannot be combined with --compose, --service, --client or --app`,
       `Remove --${conflict} to test a compose project, or the others to test an adapter.`,
     );
-  if (options.compose !== undefined) return composeSuite(options, options.compose, context);
-  if (nearby !== undefined && conflict === undefined) return composeSuite(options, [nearby], context);
+  const compose = options.compose ?? (nearby === undefined || conflict !== undefined ? undefined : [nearby]);
+  if (compose !== undefined) return applicationSuite(options, compose) ?? composeSuite(options, compose, context);
   if (asksForCompose) throw usageError('there is no compose file in this folder', 'Add --compose FILE.');
   return adapterSuite(options, nearby, context);
 }

@@ -54,6 +54,7 @@ export {
   type Judgement,
 } from '../../checkers/index.js';
 export {
+  composeFiles,
   composeInputs,
   connectEngine,
   defaultComposeFile,

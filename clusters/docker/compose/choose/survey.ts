@@ -2,9 +2,10 @@ import { FaultlineError, type DatabaseHints, type Deployment } from '../../../..
 import type { Environment } from '../../engine/address.js';
 import { connectEngine } from '../../engine/connect.js';
 import { inspectImage } from '../read/images.js';
-import { imageOf, replicasOf, type ImageFacts } from '../read/project.js';
+import { imageOf, replicasOf, type ImageFacts, type Project } from '../read/project.js';
 import { findCompose, resolveProject } from '../read/resolve.js';
 import { classifyProject } from './kinds.js';
+import { layoutOf } from './layout.js';
 import { chooseNodes } from './nodes.js';
 
 export interface Survey {
@@ -13,6 +14,8 @@ export interface Survey {
   /** The number of containers that are nodes. */
   readonly containers: number;
   readonly port?: number | undefined;
+  /** For an application: whether other services may answer its requests instead. */
+  readonly isInDoubt?: boolean;
   readonly database?: string | undefined;
   readonly lines: readonly string[];
 }
@@ -34,6 +37,7 @@ export async function surveyCompose(
   }
   const services = classifyProject({ ...project, images }, databases);
   try {
+    if (choice.isApplication === true) return surveyApplication({ ...project, images }, { ...choice, databases });
     const { nodes, lines } = chooseNodes(services, { ...choice, databases });
     const serving = nodes.filter(({ hasClients }) => hasClients).map(({ service }) => service);
     const first = services.find(({ name }) => name === serving[0]);
@@ -51,4 +55,16 @@ export async function surveyCompose(
     if (!(error instanceof FaultlineError) || isMisspelled) throw error;
     return { nodes: names, containers: names.length, lines: [`warning: ${error.message}. ${error.hint}`] };
   }
+}
+
+function surveyApplication(project: Project, choice: Deployment): Survey {
+  const { nodes, lines, guess } = layoutOf(project, choice);
+  const serving = nodes.filter(({ hasClients }) => hasClients);
+  return {
+    nodes: [...new Set(serving.map(({ service }) => service))],
+    containers: nodes.length,
+    port: serving[0]?.port,
+    isInDoubt: guess?.fronts !== undefined,
+    lines,
+  };
 }

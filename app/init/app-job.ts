@@ -1,0 +1,57 @@
+/** What a nightly job needs for the tests of an application. */
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { composeFiles, composeInputs } from '../registry/built-ins.js';
+import { foldersUp, isInside } from '../shared/paths.js';
+import { shellWord } from '../shared/text.js';
+import { OF_THE_MACHINE, type Secret } from './secrets.js';
+
+/** `process.env.NAME`, unless it has a default or is only compared. */
+const VARIABLE = /process\.env(?:\.|\[['"])(\w+)\b(?!(?:['"]\])?\s*(?:\?|\|\||[=!]=))/g;
+const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm;
+const PACKAGE_IMPORT = /(?:\bfrom |\bimport[ (]|\brequire\()['"](?!\.|node:|faultline['"/])/;
+
+export interface ApplicationNeeds {
+  /** The commands that install the packages of the test files, beyond those at the top of the repository. */
+  readonly installs: readonly string[];
+  /** The commands that build the images. */
+  readonly builds: readonly string[];
+  /** The variables that the test files read. */
+  readonly secrets: readonly Secret[];
+}
+
+/** `entries` are the options of a suite's entries. Those without `app` need nothing. */
+export function applicationNeeds(
+  entries: readonly { readonly app?: string | undefined; readonly compose?: readonly string[] | undefined }[],
+): ApplicationNeeds {
+  const apps = [...new Set(entries.flatMap(({ app }) => app ?? []))].filter(existsSync);
+  const projects = entries.flatMap(({ app, compose }) => (app === undefined || compose === undefined ? [] : [compose]));
+  return {
+    installs: [...new Set(apps.flatMap(installCommand))],
+    builds: [...new Set(projects.flatMap(buildCommand))],
+    secrets: apps.flatMap(secretsOf),
+  };
+}
+
+const codeOf = (app: string): string => readFileSync(app, 'utf8').replace(COMMENT_LINE, '');
+
+function installCommand(app: string): readonly string[] {
+  const folder = foldersUp(dirname(resolve(app))).find((one) => existsSync(join(one, 'package.json')));
+  const isBelow = folder !== undefined && folder !== process.cwd() && isInside('.', folder);
+  if (!isBelow || !PACKAGE_IMPORT.test(codeOf(app))) return [];
+  const verb = existsSync(join(folder, 'package-lock.json')) ? 'ci' : 'install';
+  return [`npm ${verb} --prefix ${shellWord(relative('.', folder))}`];
+}
+
+function buildCommand(compose: readonly string[]): readonly string[] {
+  if (composeInputs(compose).builds.length === 0) return [];
+  const files = composeFiles(compose).map((path) => `-f ${shellWord(relative('.', path))}`);
+  return [`docker compose ${files.join(' ')} build`];
+}
+
+function secretsOf(app: string): readonly Secret[] {
+  const names = [...codeOf(app).matchAll(VARIABLE)].map(([, name = '']) => name);
+  return names
+    .filter((name) => !OF_THE_MACHINE.test(name))
+    .map((name) => ({ name, isPassword: true, services: [app] }));
+}
