@@ -20,10 +20,11 @@ import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { portablePath } from '../shared/paths.js';
 import { lookUp } from '../shared/suggest.js';
+import { orList } from '../shared/text.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { withPorts } from './addresses.js';
-import { useApplication } from './applications.js';
+import { TO_TEST_APPLICATION, useApplication } from './applications.js';
 import type { LoadedFile } from './client-file/load.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
@@ -89,7 +90,8 @@ class TargetResolver {
       file?.system === undefined
         ? await this.#findDatabase(cluster, deployment, options)
         : await this.#findTiers(cluster, forClientFile(deployment), file, options);
-    const { unstartedUsers = [] } = layout;
+    // With --app, the application has started, even if its pages or its proxy have not.
+    const unstartedUsers = options.app === undefined ? (layout.unstartedUsers ?? []) : [];
     const found: StoredDeployed = {
       name: folderName(cluster === 'at' ? (database?.name ?? nameOfFile(options)) : layout.name) || cluster,
       deployment: storedDeployment(deployment, ports),
@@ -106,16 +108,21 @@ class TargetResolver {
 
   async #loadClientFile({ client, workload }: TargetOptions, cluster?: DeploymentKey): Promise<UserFile | undefined> {
     const file = await useClient(client);
-    for (const warning of warningsAbout(client, workload, cluster !== 'at')) {
-      if (!this.#warned.has(warning)) notice(this.context, warning);
-      this.#warned.add(warning);
-    }
+    for (const warning of warningsAbout(client, workload, cluster !== 'at')) this.#warn(warning);
     return file;
+  }
+
+  #warn(warning: string): void {
+    if (!this.#warned.has(warning)) notice(this.context, warning);
+    this.#warned.add(warning);
   }
 
   async #findDatabase(cluster: DeploymentKey, deployment: Deployment, options: TargetOptions): Promise<Findings> {
     const preferred = { ...deployment, ...defined({ database: knownDatabase(options.client)?.names[0] }) };
     const proposed = await this.#propose(cluster, preferred, options);
+    const { unstartedUsers = [] } = proposed;
+    if (options.client === undefined && unstartedUsers.length > 0)
+      this.#warn(`Only the database is tested, and not ${orList(unstartedUsers)}. ${TO_TEST_APPLICATION}`);
     const { context, firstCopy } = this;
     const check: Check = async (target) => {
       const database = await recognize(target, knownDatabase(preferred.database), { options, firstCopy }, context);

@@ -14,7 +14,8 @@ export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 
 
 /** Says that a verdict does not cover a project's application, if that was not started. */
 export function unstartedText({ unstartedUsers }: Pick<StoredResults, 'unstartedUsers'>): string | undefined {
-  return unstartedUsers && `application not started or tested: ${andList(unstartedUsers, MAX_SERVICES)}`;
+  if (unstartedUsers === undefined) return undefined;
+  return `application not started or tested: ${andList(unstartedUsers, MAX_SERVICES)} (see faultline init app)`;
 }
 
 /** The warnings about a run, apart from its findings. */

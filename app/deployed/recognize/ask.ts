@@ -12,9 +12,10 @@ import { heeding, within } from '../../../src/time/within.js';
 import { isBuiltInDatabase, knownDatabases, protocolOf } from '../../registry/built-ins.js';
 import { andList, orList } from '../../shared/text.js';
 import type { StoredDeployed } from '../../store/deployed.js';
+import { TO_TEST_APPLICATION } from '../applications.js';
 import { keepTrying, refuseExited, waitFor, whileForming } from './complete.js';
 import { confirmFront } from './fronts.js';
-import { identify, isServing } from './handshakes.js';
+import { identify, isServing, speaksHttp } from './handshakes.js';
 import { secretHider } from '../secrets.js';
 import { splitIntoClusters } from './split.js';
 
@@ -63,7 +64,7 @@ async function confirmTiers(inspection: Inspection): Promise<void> {
   if (guess?.fronts === undefined) return;
   const attempt = async ([node]: readonly Node[], limit: AbortSignal): Promise<void> => {
     const answer = await answerOf(node as Node, { ...inspection, signal: limit });
-    if (typeof answer === 'string') throw refusalOf(node as Node, answer, inspection);
+    if (typeof answer === 'string') throw await refusalOf(node as Node, answer, inspection);
   };
   await confirmFront(cluster, guess, attempt, { clock: realClock(), signal });
 }
@@ -92,7 +93,7 @@ async function databaseOf(inspection: Inspection): Promise<KnownDatabase> {
   const answers: Answer[] = [];
   for (const node of asked) answers.push(await answerOf(node, inspection));
   const database = likely === undefined ? bestAnswer(answers, guess) : answers[0];
-  if (typeof database !== 'object') throw refusalOf(asked[0] as Node, database ?? '', inspection);
+  if (typeof database !== 'object') throw await refusalOf(asked[0] as Node, database ?? '', inspection);
   const strangers = asked.filter((_, i) => answers[i] !== database);
   if (strangers.length === 0) return database;
   const why = `does not answer like ${database.names[0]}`;
@@ -173,9 +174,12 @@ function withoutClient({ guess, named }: Inspection): string | undefined {
   return isKnown || named !== undefined ? undefined : guess?.database;
 }
 
-function refusalOf(node: Node, answer: string, inspection: Inspection): Error {
+async function refusalOf(node: Node, answer: string, inspection: Inspection): Promise<Error> {
   const name = withoutClient(inspection);
-  const help = name === undefined ? HELP : needsClientFile(name);
+  const mayBeApplication = name === undefined && inspection.named === undefined;
+  const isWeb = mayBeApplication && (await speaksHttp(node.endpoint('client'), inspection.signal));
+  const usual = isWeb ? `It answers HTTP. ${TO_TEST_APPLICATION}\n  If you meant a database: ${HELP}` : HELP;
+  const help = name === undefined ? usual : needsClientFile(name);
   const other = inspection.guess === undefined ? '' : '\n  To test another service, name it with --service.';
   return usageError(`${labelOf(node)} ${answer}`, help + other);
 }

@@ -9,6 +9,7 @@ import { heeding, within } from '../../../src/time/within.js';
 const HANDSHAKE_MS = 2500;
 /** How long a handshake has the server to itself. Most servers ignore a foreign one until it times out. */
 const HEAD_START_MS = 250;
+const HTTP_REQUEST = 'GET / HTTP/1.0\r\n\r\n';
 /** How a proxy says that the server behind it does not answer. */
 const GATEWAY_ERROR = /^HTTP\S+ 50[234]/;
 
@@ -58,9 +59,14 @@ async function speaksTls(endpoint: Endpoint, signal: AbortSignal): Promise<boole
  * front of it reports an error or hangs up on everyone.
  */
 export async function isServing(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
-  const reaction = await reactionTo('GET / HTTP/1.0\r\n\r\n', endpoint, within(HANDSHAKE_MS, signal));
+  const reaction = await reactionTo(HTTP_REQUEST, endpoint, within(HANDSHAKE_MS, signal));
   if (reaction !== '') return reaction !== undefined && !GATEWAY_ERROR.test(reaction);
   return (await reactionTo('', endpoint, within(2 * HEAD_START_MS, signal))) === undefined;
+}
+
+export async function speaksHttp(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
+  const reaction = await reactionTo(HTTP_REQUEST, endpoint, within(HANDSHAKE_MS, signal));
+  return reaction?.startsWith('HTTP/') === true;
 }
 
 /** Returns the first bytes of the answer, an empty string if the server hangs up, or undefined if it stays silent. */

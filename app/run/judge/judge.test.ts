@@ -77,7 +77,7 @@ describe('the headline of a valid run', () => {
     const deployed = { name: 'shop', deployment: {}, instances: [], spared: [], unstartedUsers: ['api', 'worker'] };
     const results = await judged(1, { progress: false, deployed });
     expect(answerOf(results).extent).toEqual([
-      'application not started or tested: api and worker',
+      'application not started or tested: api and worker (see faultline init app)',
       '2 operations ok',
       '1 write acknowledged',
     ]);
