@@ -1,7 +1,9 @@
 import { readdirSync, rmSync } from 'node:fs';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
+import { applicationOf } from '../deployed/applications.js';
 import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
+import { applicationFaults } from '../doctor/application-faults.js';
 import { examineDeployment } from '../doctor/examine-deployment.js';
 import { newFolder } from '../doctor/examine-system.js';
 import { isFailure, ok, type DoctorFinding } from '../doctor/finding.js';
@@ -18,7 +20,7 @@ import { pluginsInUse } from '../registry/registered.js';
 import { textWidth } from '../shared/answer.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';
-import { hang, hangCommand, plural } from '../shared/text.js';
+import { andList, hang, hangCommand, plural } from '../shared/text.js';
 import { showWaits } from '../shared/waiting.js';
 import type { StoredPlan } from '../store/schema.js';
 import { doctorText, findingText, isReady, missingLines } from './doctor-text.js';
@@ -45,7 +47,7 @@ class Output {
   }
 }
 
-/** `faultline doctor --compose` or `--at`: shows the nodes and the possible faults, and tries the client. */
+/** `faultline doctor --compose` or `--at`: shows the nodes and the possible faults, and tries the client or `--app`. */
 export async function checkDeployment(
   { json = false, verbose = false, ...asked }: TargetOptions,
   context: CliContext,
@@ -58,6 +60,18 @@ export async function checkDeployment(
   if (!isReady(host)) {
     context.err(doctorText([host], system, width, verbose));
     return EXIT.crash;
+  }
+
+  const next = hangCommand('Next:   ', runCommand({ ...asked, plugin: pluginsInUse() }), width);
+  if (asked.app !== undefined) {
+    showApplicationFaults(options, host, output);
+    if (asked.at !== undefined) notice(context, 'The trial writes data to the server, and that data stays behind.');
+    const findings = await tryClient(plansFor(options), verbose, output, context);
+    const tests = applicationOf(asked)?.file.tests.map(({ name }) => name) ?? [];
+    const hasFailed = findings.some(isFailure);
+    if (hasFailed) output.text('Not ready.');
+    else output.text(...hang('Ready:  ', `${andList(tests)} passed with one client and no faults.`, width), ...next);
+    return hasFailed ? EXIT.invalid : EXIT.valid;
   }
 
   const hasFaults = asked.at === undefined;
@@ -82,16 +96,31 @@ export async function checkDeployment(
     ...hang('Groups: ', groupsRemark(findings), width),
     ...hang('Races:  ', races?.detail ?? '', width),
     ...hang('Ready:  ', `the client passed ${plural(findings.length, 'check')} for ${workloads}.`, width),
-    ...hangCommand('Next:   ', runCommand({ ...asked, plugin: pluginsInUse() }), width),
+    ...next,
   );
   return EXIT.valid;
 }
 
-/** Lists the nemeses of a default run. */
-function faultsOf(options: TargetOptions, host: HostReport): DoctorFinding {
+function showApplicationFaults(options: TargetOptions, host: HostReport, output: Output): void {
+  const findings =
+    options.at === undefined
+      ? applicationFaults(planRun(options, 1, 0, host), tableOf(options, host))
+      : [ok('faults', 'none. --at finds the races of concurrent requests, and --compose adds faults.')];
+  for (const finding of findings) {
+    output.json(finding);
+    output.text(...hang(finding.status === 'ok' ? 'Faults: ' : '        No ', finding.detail, output.width));
+  }
+}
+
+function tableOf(options: TargetOptions, host: HostReport): FaultTable {
   const target = targetOf(options);
   const { survivesPower } = configure(target.system, options);
-  const table = new FaultTable(target, { cluster: target.provider.name, nodes: options.nodes, survivesPower }, host);
+  return new FaultTable(target, { cluster: target.provider.name, nodes: options.nodes, survivesPower }, host);
+}
+
+/** Lists the nemeses of a default run. */
+function faultsOf(options: TargetOptions, host: HostReport): DoctorFinding {
+  const table = tableOf(options, host);
   return ok('faults', (defaultNemeses(table).join(', ') || 'none') + powerRemark(table));
 }
 
@@ -127,7 +156,7 @@ async function tryClient(
       if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, false);
       output.json(finding);
       const beginsWorkload = finding.workload !== findings.at(-1)?.workload;
-      if (verbose && beginsWorkload) output.text(`Workload ${finding.workload}`);
+      if (verbose && beginsWorkload && plans[0]?.app === undefined) output.text(`Workload ${finding.workload}`);
       if (verbose || isFailure(finding)) output.text(findingText(finding, output.width));
       findings.push(finding);
     }

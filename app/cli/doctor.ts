@@ -46,6 +46,8 @@ const OPTIONS = {
   at: { ...TEST_OPTIONS.at, help: 'try the client at these host:port addresses, separated by commas' },
   service: { ...TEST_OPTIONS.service, help: TEST_OPTIONS.service.help.replace(' or --attach', '') },
   client: TEST_OPTIONS.client,
+  app: { ...TEST_OPTIONS.app, help: "try this file's tests with one client and no faults; needs --compose or --at" },
+  tests: { ...TEST_OPTIONS.tests, help: 'the tests of --app to try, separated by commas' },
   workload: {
     flag: '--workload <names>',
     help: 'workloads to check the client with; needs --system, --compose or --at',
@@ -79,8 +81,8 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
 
 /** Checks a deployment, an adapter or the host, depending on the options. Returns the exit code. */
 function runDoctor(options: DoctorOptions, context: CliContext): Promise<number> {
-  const { compose, at, service, client, system, cluster } = options;
-  const namesDeployment = compose !== undefined || at !== undefined || service !== undefined;
+  const { compose, at, service, client, app, tests, system, cluster } = options;
+  const namesDeployment = (compose ?? at ?? service ?? app ?? tests) !== undefined;
   const hasOnlyClient = client !== undefined && system === undefined;
   if (namesDeployment || hasOnlyClient) return checkDeployment({ ...options, cluster: cluster?.join() }, context);
   if (system !== undefined) return examineAdapter({ ...options, system }, context);

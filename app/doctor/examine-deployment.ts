@@ -28,14 +28,30 @@ export async function* examineDeployment(
   for (const [index, plan] of plans.entries()) {
     const parts = partsOf(plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
-    const findings = await examineRun(run, parts.workload, signal);
+    const examine = plan.app === undefined ? examineRun : tryApplication;
+    const findings = await examine(run, signal, parts.workload);
     signal.throwIfAborted();
     yield* findings.map((finding) => ({ workload: plan.workload, ...finding }));
     if (findings.some(isFailure)) return;
   }
 }
 
-async function examineRun(run: Run, workload: Workload, signal: AbortSignal): Promise<readonly DoctorFinding[]> {
+/** The setup of an application's client is the trial of its tests. */
+async function tryApplication(run: Run, signal: AbortSignal): Promise<readonly DoctorFinding[]> {
+  let check = 'starts';
+  try {
+    await startNodes(run, signal);
+    check = 'trial';
+    await setUp(run, signal);
+    return [ok(check, 'every test passed with one client and no faults')];
+  } catch (error) {
+    return [failure(check, messageOf(error), hintOf(error))];
+  } finally {
+    await tearDownClient(run.system.client, run);
+  }
+}
+
+async function examineRun(run: Run, signal: AbortSignal, workload: Workload): Promise<readonly DoctorFinding[]> {
   const findings: DoctorFinding[] = [];
   const perform = async (check: string, work: () => Promise<DoctorFinding>): Promise<void> => {
     findings.push(await work().catch((error: unknown) => failure(check, messageOf(error), hintOf(error))));
