@@ -109,7 +109,8 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
   // Every run must find a known bug, which not every schedule and workload can. An entry that names its
   // finding is planned like a single run instead.
   const { schedule = [INDEPENDENT], workload = system.workloads.slice(0, 1) } = options;
-  const steady = isReal && expected !== 'valid' ? { schedule, workload } : {};
+  // An application gets the same faults in every run anyway.
+  const steady = isReal && expected !== 'valid' && options.app === undefined ? { schedule, workload } : {};
   const planner = (seed: number, number: number) => (_: number, turn?: number) =>
     finding === undefined
       ? nth({ ...options, ...steady, runs: seeds.length * runs, turn }, seed, number, host)
@@ -120,8 +121,8 @@ export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
   const each = searches
     ? seeds.map((seed) => (number: number) => inChunk(chunkSeed(seed, number), number % CHUNK_RUNS))
     : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => planner(seed + run, start * runs + run)));
-  const usesPortfolio =
-    isReal && (options.schedule?.includes('portfolio') ?? true) && each[0]?.(0).schedule !== undefined;
+  const asksForPortfolio = options.schedule?.includes('portfolio') ?? options.app === undefined;
+  const usesPortfolio = isReal && asksForPortfolio && each[0]?.(0).schedule !== undefined;
   const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds;
   // Outside a suite, each run is named after its folder, which tells the workload.
   const names = entry === undefined ? each.slice(0, workloadPeriod(options)).map((plan) => plan(0).suite) : [name];

@@ -118,7 +118,8 @@ function layerOf(
     const key = optionKey(spec);
     const value = key === 'name' ? undefined : values[key];
     if (value === undefined) return undefined;
-    const isPath = key === 'compose' || (key === 'client' && knownDatabase(optionText(value)) === undefined);
+    const isClientFile = key === 'client' && knownDatabase(optionText(value)) === undefined;
+    const isPath = key === 'compose' || key === 'app' || isClientFile;
     return { value: isPath ? list(optionText(value)).map(locate) : value, source: place(source, [...path, key]) };
   };
 }

@@ -14,6 +14,9 @@ import { targetOf } from '../../run/plan/target.js';
 import { workloadsOf } from '../../run/plan/workloads.js';
 import { askedPromise } from '../../registry/promised.js';
 import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
+import { applicationOf } from '../../deployed/applications.js';
+import { isNamed } from '../../shared/findings.js';
+import { andList } from '../../shared/text.js';
 import { systems } from '../../registry/built-ins.js';
 
 /** A suite whose runs have all been planned. */
@@ -260,6 +263,15 @@ function badFinding({ entry, options, at }: Draft): readonly Mistake[] {
   const mistake = (what: string, hint: string): readonly Mistake[] => [{ message: `${at('finding')}: ${what}`, hint }];
   if (entry.finding === undefined) return [];
   if (entry.expect !== 'invalid') return mistake('needs expect: invalid', 'Add that, or remove this key.');
+  const tests = applicationOf(options)?.file.tests;
+  if (tests?.some(({ name }) => isNamed({ kind: name }, entry.finding ?? '')) === false)
+    return mistake(
+      `the entry has no test "${entry.finding}"`,
+      `Name the test that must fail. Its tests are ${andList(
+        tests.map(({ name }) => name),
+        10,
+      )}.`,
+    );
   if (isSearch(options)) return mistake('does not apply to a search', 'List seeds that find it, or remove this key.');
   const takeTurns = [options.workload, options.schedule].some(
     (names = []) => names.length > 1 || names.includes('all') || names.includes('portfolio'),
