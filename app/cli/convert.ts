@@ -1,4 +1,5 @@
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
 import { placeOfSet } from '../../src/history/unordered.js';
@@ -20,6 +21,7 @@ import {
   warnOfTornLine,
 } from '../check/history-input.js';
 import { historiesAt, type HistoryFile } from '../check/history-path.js';
+import { FILES } from '../store/run-folder.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 
@@ -81,6 +83,8 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
   const events =
     out === undefined ? await toStream(batches, lineOf, context) : await toFile(batches, lineOf, out, context);
 
+  // The history of a run names the version of its format, which is no field of an event.
+  if (basename(file.path) === FILES.history) dropped.delete('format');
   if (dropped.size > 0) notice(context, `faultline: fields that were dropped: ${andList([...dropped])}`);
   if (hasSets) notice(context, 'faultline: sets became sorted lists, whose order no client saw');
   const torn = history.torn();

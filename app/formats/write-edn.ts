@@ -23,6 +23,7 @@ export function ednLine(op: Op): string {
     op.node === undefined ? '' : `, :node ${ednOf(op.node)}`,
     op.final === undefined ? '' : ', :final? true',
     op.error === undefined ? '' : `, :error ${keyword(op.error.code)}`,
+    op.requests === undefined ? '' : `, :requests ${ednOf(op.requests)}`,
   ].join('');
   return (
     `{:type :${op.type}, :f ${f}, :value ${value}, :process ${process}, :time ${op.time}, ` +
