@@ -51,6 +51,11 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
       const folder = RunFolder.open(path);
       const stored = folder.fullPlan();
       const results = folder.results();
+      if (stored.app !== undefined)
+        throw usageError(
+          `${path}: a run with --app cannot be shrunk, because it already shows the smallest round that failed`,
+          'To narrow a failure down, repeat the test with --tests NAME. Add --nemesis none to see if it needs faults.',
+        );
       if (stored.deployed !== undefined && stored.deployed.deployment.compose === undefined)
         throw usageError(
           `${path}: a run with --${stored.cluster} cannot be shrunk, because that would test your system many times`,
