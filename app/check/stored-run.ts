@@ -6,7 +6,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { readHistory } from '../formats/journal.js';
-import { useApplication, workloadIn } from '../deployed/applications.js';
+import { workloadIn } from '../deployed/applications.js';
 import { summaryText } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { nextSteps, reportRun } from '../run/report.js';
@@ -27,7 +27,8 @@ import { beforePage, writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
 import { earlierRun, type EarlierRun } from './earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
-import { showCount } from '../shared/text.js';
+import { hasTestFileChanged, withProjectFound, withTestsOfRun } from './stored-tests.js';
+import { printable, showCount } from '../shared/text.js';
 import { namedResults } from '../report/named-results.js';
 
 /** The options of `check` that a stored run uses or rejects. */
@@ -51,7 +52,8 @@ export async function checkRun(
 ): Promise<number> {
   const folder = RunFolder.open(path);
   assertOfRuns(options, path);
-  const plan = await planToJudge(folder, options.level, context);
+  const stored = folder.fullPlan();
+  await useStoredPlugins(stored, context);
   const file = folder.path(FILES.history);
   const timer = new ReadTimer(limits.deadline);
   const read = await readHistory(file, file, timer).catch(ifLate);
@@ -59,6 +61,12 @@ export async function checkRun(
   warnOfTornLine(read?.torn, context);
 
   const earlier = earlierRun(folder, context);
+  const found = withProjectFound(stored, folder, earlier, context);
+  const played = await withTestsOfRun(found, ops, earlier);
+  const workload = workloadIn(played);
+  const plan = options.level === undefined ? played : withPromise(played, options.level, workload);
+  if (hasTestFileChanged(stored, found, earlier))
+    notice(context, printable(`${found.app} has changed since the run. The history is judged by its present rules.`));
   const interrupted = wasInterrupted(read?.ops, earlier, context);
   const facts = factsOf(folder, earlier, interrupted);
   const deadline = beforePage(options.explain, limits.deadline);
@@ -100,15 +108,6 @@ function assertOfRuns({ init, format, keyed, order }: CheckOptions, path: string
   if (format !== undefined) throw refusal('--format');
   if (keyed === true) throw refusal('--keyed');
   if (order !== undefined) throw refusal('--order');
-}
-
-/** Reads the run's plan and loads its plug-ins. */
-async function planToJudge(folder: RunFolder, promise: string | undefined, context: CliContext): Promise<StoredPlan> {
-  const plan = folder.fullPlan();
-  await useStoredPlugins(plan, context);
-  await useApplication(plan);
-  const workload = workloadIn(plan);
-  return promise === undefined ? plan : withPromise(plan, promise, workload);
 }
 
 /** The plan with the promise that `--promise` asks for in place of its own. */

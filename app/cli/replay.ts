@@ -14,16 +14,19 @@ import { courseOf } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { noteUnkept } from '../run/keep-running.js';
 import { faultsOf } from '../run/record/script.js';
-import { runAndStore, type StoreOptions } from '../run/run.js';
+import { runAndStore, type HeldRun, type StoreOptions } from '../run/run.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
+import { printable } from '../shared/text.js';
 import { version } from '../shared/version.js';
 import { adminNames } from '../store/fault-names.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { earlierRun } from '../check/earlier-run.js';
+import { hasRecurred, recurrenceText } from '../check/recurrence.js';
+import { hasTestFileChanged, withProjectFound } from '../check/stored-tests.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -55,7 +58,8 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
-      const plan = { ...folder.fullPlan(), ...defined({ keepRunning: options.keepRunning }) };
+      const stored = { ...folder.fullPlan(), ...defined({ keepRunning: options.keepRunning }) };
+      const plan = stored.app === undefined ? stored : withTestFile(stored, folder, context);
       await useStoredPlugins(plan, context);
       const layout = await reopenTarget(plan, context);
       const attach = plan.deployed?.deployment.attach;
@@ -69,6 +73,17 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
 }
 
 type ReplayOptions = OptionValues<typeof OPTIONS>;
+
+function withTestFile(stored: StoredPlan, folder: RunFolder, context: CliContext): StoredPlan {
+  const earlier = earlierRun(folder, context);
+  const plan = withProjectFound(stored, folder, earlier, context);
+  const consequence =
+    'The replay plays its present tests, but with the faults and settings of the run. ' +
+    'For a new settleMs or neverKill, use faultline test.';
+  if (hasTestFileChanged(stored, plan, earlier))
+    notice(context, printable(`${plan.app} has changed since the run. ${consequence}`));
+  return plan;
+}
 
 /** Runs the plan again and compares the two histories. */
 async function replayVirtual(
@@ -117,7 +132,8 @@ async function replayLive(
   const before = earlierRun(folder, context).results;
   // A violation may have ended the load before its first fault.
   const isCutShort = before !== undefined && hasEndedEarly(before);
-  if (faults.length === 0 && !isCutShort)
+  // An application's races need no faults.
+  if (faults.length === 0 && !isCutShort && plan.app === undefined)
     throw usageError(
       `${folder.dir}: this run has no faults to replay`,
       'Use faultline test --seed to repeat its plan.',
@@ -126,17 +142,21 @@ async function replayLive(
   // Rounds are played again, because the leader will not be the same node at the same time.
   const script = plan.rounds === undefined ? { script: { ...plan.script, faults } } : {};
   const scripted = { ...plan, command: '', ...script, origin: folder.dir };
-  const recurs = ({ verdict, kind }: StoredResults): boolean =>
-    before?.verdict === 'invalid' && verdict === 'invalid' && kind === before.kind;
-  const codes: number[] = [];
-  for (let time = 1; time <= times && !context.signal.aborted; time++) {
-    if (times > 1) context.err(`\nreplay ${time} of ${times}\n`);
-    const again = await repeat(scripted, folder, options, context, (results) => time === times || recurs(results));
-    codes.push(exitCodeOf(again.results));
-    if (again.hold !== undefined) return again.hold().then(() => worstExitCode(codes));
-    if (recurs(again.results)) break;
+  const replays: StoredResults[] = [];
+  const isLast = (all: readonly StoredResults[]): boolean => all.length === times || hasRecurred(before ?? {}, all);
+  let hold: HeldRun['hold'];
+  while (!isLast(replays) && hold === undefined && !context.signal.aborted) {
+    if (times > 1) context.err(`\nreplay ${replays.length + 1} of ${times}\n`);
+    const again = await repeat(scripted, folder, options, context, (results) => isLast([...replays, results]));
+    replays.push(again.results);
+    hold = again.hold;
   }
-  return context.signal.aborted ? EXIT.interrupted : worstExitCode(codes);
+  const code = worstExitCode(replays.map((results) => exitCodeOf(results)));
+  if (context.signal.aborted && hold === undefined) return EXIT.interrupted;
+  const recurrence = recurrenceText(before ?? {}, replays);
+  if (recurrence !== undefined) notice(context, `\n${recurrence}`);
+  await hold?.();
+  return code;
 }
 
 async function repeat(

@@ -8,9 +8,13 @@ export function keyOf(test: Test, serial: number | string): string {
   return `${test.name}-${serial}`;
 }
 
+export function testNameOf(key: Key | undefined): string {
+  return String(key).replace(/-[^-]*$/, '');
+}
+
 /** Undefined if the file has no such test any more. */
 export function testOf(key: Key | undefined, { tests }: Pick<AppFile, 'tests'>): Test | undefined {
-  const name = String(key).replace(/-[^-]*$/, '');
+  const name = testNameOf(key);
   return tests.find((test) => test.name === name);
 }
 

@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import type { TestResult } from '../store/app-tests.js';
+import { hasRecurred, recurrenceText } from './recurrence.js';
+
+function outcome(verdicts: Record<string, TestResult['verdict']>, kind: 'safety' | 'liveness' = 'safety') {
+  const counts = { text: '', rounds: 1, calmRounds: 1, failedRounds: 0 };
+  const tests = Object.entries(verdicts).map(([name, verdict]) => ({ name, verdict, ...counts }));
+  return { verdict: 'invalid', kind, tests } as const;
+}
+
+it('does not take the failure of another test for the same one', () => {
+  const before = outcome({ stock: 'invalid', charges: 'valid' });
+  const replay = outcome({ stock: 'valid', charges: 'invalid' });
+  expect(hasRecurred(before, [replay])).toBe(false);
+  expect(recurrenceText(before, [replay])).toMatch(/^Did not fail in this replay: stock\. Failed only .*: charges\./);
+});
+
+it('waits until each test has failed in some replay', () => {
+  const before = outcome({ stock: 'invalid', charges: 'invalid' });
+  const replays = [outcome({ stock: 'invalid', charges: 'valid' }), outcome({ stock: 'valid', charges: 'invalid' })];
+  expect(hasRecurred(before, replays.slice(0, 1))).toBe(false);
+  expect(hasRecurred(before, replays)).toBe(true);
+  expect(recurrenceText(before, replays)).toBe('Failed again: stock and charges.');
+});
+
+it('does not let a test pass that proved nothing or is gone', () => {
+  const before = outcome({ stock: 'invalid', charges: 'invalid' });
+  expect(recurrenceText(before, [outcome({ stock: 'unknown' })])).toBe('Not tested enough to tell: stock and charges.');
+});
+
+it('compares the kind of violation if no test had failed', () => {
+  const stuck = outcome({}, 'liveness');
+  expect(hasRecurred(stuck, [outcome({})])).toBe(false);
+  expect(hasRecurred(stuck, [stuck])).toBe(true);
+  expect(recurrenceText(stuck, [stuck])).toBeUndefined();
+});

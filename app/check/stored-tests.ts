@@ -1,0 +1,79 @@
+/** Finds the test file of a stored run with `--app`, and compares it with what the run played. */
+import { existsSync } from 'node:fs';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { isClientOp, type Op } from '../../src/history/op.js';
+import { usageError } from '../../src/options/option-spec.js';
+import { READ, SETUP } from '../deployed/application/file.js';
+import { testNameOf, testOf } from '../deployed/application/round.js';
+import { useApplication } from '../deployed/applications.js';
+import { publicCopies } from '../registry/built-ins.js';
+import { digestOf, valuesOf } from '../run/sources/sources.js';
+import { notice, type CliContext } from '../shared/context.js';
+import { defined } from '../shared/defined.js';
+import { foldersUp, portablePath } from '../shared/paths.js';
+import { andList, printable } from '../shared/text.js';
+import type { RunFolder } from '../store/run-folder.js';
+import type { StoredPlan } from '../store/schema.js';
+import type { EarlierRun } from './earlier-run.js';
+
+const RESTORE = 'Restore the file as it was, or start a new run with faultline test.';
+
+/**
+ * Returns the plan with paths that lead to its project from here. They may start in the working directory, in that of
+ * the run, or in a folder above the run, if the project has been moved. Throws a usage error if the file is gone.
+ */
+export function withProjectFound(plan: StoredPlan, folder: RunFolder, { run }: EarlierRun, context: CliContext) {
+  const { app, deployed } = plan;
+  if (app === undefined || deployed === undefined) return plan;
+  const { compose } = deployed.deployment;
+  const paths = [app, ...(compose ?? [])];
+  const starts = ['.', run.sources?.folder ?? '.', ...foldersUp(resolve(folder.dir))];
+  const startOf = (all: readonly string[]) => starts.find((one) => all.every((path) => existsSync(resolve(one, path))));
+  const start = startOf(paths) ?? startOf([app]);
+  if (start === undefined)
+    throw usageError(
+      `this run needs its test file ${app}, which was not found`,
+      isAbsolute(app) ? RESTORE : 'Restore the file, or run the command in the folder where that path begins.',
+    );
+  if (start === '.') return plan;
+  const moved = (path: string): string => portablePath(resolve(start, path));
+  notice(context, printable(`Using ${moved(app)} for the run's test file.`));
+  const deployment = { ...deployed.deployment, ...defined({ compose: compose?.map(moved) }) };
+  return { ...plan, app: moved(app), deployed: { ...deployed, deployment } };
+}
+
+/**
+ * Loads the tests that the run has played, and returns the plan without those that were added to the file later.
+ * Throws a usage error if the file lacks a test or an action of the history.
+ */
+export async function withTestsOfRun(plan: StoredPlan, ops: readonly Op[], { results }: EarlierRun) {
+  const application = await useApplication(plan);
+  if (application === undefined) return plan;
+  const { file } = application;
+  const calls = ops.filter((op) => isClientOp(op) && op.type === 'invoke');
+  const tests = results?.tests?.map(({ name }) => name);
+  const needed = tests ?? [...new Set(calls.map(({ key }) => testNameOf(key)))];
+  const lostTests = needed.filter((name) => !file.tests.some((test) => test.name === name));
+  if (lostTests.length > 0)
+    throw usageError(`${file.path} no longer has these tests of the run: ${andList(lostTests, 6)}`, RESTORE);
+  const lost = calls.find(({ f, key }) => f !== SETUP && f !== READ && testOf(key, file)?.actions[f] === undefined);
+  if (lost !== undefined)
+    throw usageError(`${file.path}: ${testNameOf(lost.key)} no longer has the run's action ${lost.f}`, RESTORE);
+  const narrowed = { ...plan, ...defined({ tests }) };
+  await useApplication(narrowed);
+  return narrowed;
+}
+
+/** Whether the test file, as `withProjectFound` has found it, differs from the one that the run recorded. */
+export function hasTestFileChanged(stored: StoredPlan, { app }: StoredPlan, { run: { sources } }: EarlierRun): boolean {
+  if (app === undefined || sources === undefined) return false;
+  const pathOf = (path = ''): string => resolve(sources.folder, path);
+  const place = sources.files.findIndex(({ path }) => pathOf(path) === pathOf(stored.app));
+  if (place < 0) return false;
+  // The digest leaves out passwords, some of which only the other files and the variables give away.
+  const moved = (path: string): string => resolve(app, relative(pathOf(stored.app), pathOf(path)));
+  const files = sources.files.map(({ path, kind }) => ({ kind, path: moved(path) }));
+  const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
+  const now = publicCopies(files, sources.used, environment).files[place];
+  return now !== undefined && digestOf(now) !== sources.files[place]?.digest;
+}
