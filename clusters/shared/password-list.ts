@@ -19,6 +19,12 @@ const SYNTAX = /[&;,]\w+=.*|\\n.*|["'`;,\\&][\]"'`;,)}\\&]*$/;
 const POSITION = String.raw`(?:\b(?:auth|login)\((?:[^,()]{1,80},\s*)?["']|<\w{0,20}[Pp]assword>|pass, *<<")`;
 const BY_POSITION = new RegExp(String.raw`${POSITION}([^"'<\n]+)(?=["']\s*[)>]|</)`, 'g');
 const AT_POSITION = new RegExp(`${POSITION}$`);
+/** The credentials in the header `authorization`: a literal after its scheme, or else the variable that holds them. */
+const AUTHORIZATION = new RegExp(
+  String.raw`\bauthorization["']?\]? ?[:=,] ?` +
+    String.raw`(?:["'](?:\w+ )?([^\s"'$]{8,})["']|(?:["']\w* ?(?:\$\{|["'] ?\+ ?))?(\w+))`,
+  'gi',
+);
 /** A key that a script writes to its file. */
 const ECHOED = /\b(?:echo|printf)(?: -n| ["']?%s["']?)? ["']?([^\s"']+)["']? ?> ?\S*(?:key|cookie|pass|secret)/gi;
 
@@ -98,6 +104,8 @@ export class PasswordList {
     ];
     for (const text of defaults.map((pattern) => code.replace(pattern, ' = ')))
       this.addText(text, (found) => isQuoted(found, code) || code.includes(`:${found}@`));
+    for (const [, literal, variable] of code.matchAll(AUTHORIZATION))
+      this.#candidates.add(literal ?? `\${${variable}}`);
     for (const found of secretsIn(code)) if (/^\w+$/.test(found)) this.#candidates.add(`\${${found}}`);
   }
 
