@@ -3,15 +3,18 @@ import { groupBy } from '../../src/history/group-by.js';
 import { STAND_IN } from '../registry/built-ins.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { answerOf } from '../report/answer.js';
+import { testLines } from '../report/console/app-tests.js';
 import { code, fenced, inline } from '../report/markdown.js';
 import type { Fact } from '../report/setup.js';
 import type { JudgedRun } from '../run/report-pages.js';
 import { VERDICT_LOOKS } from '../shared/answer.js';
 import { FEW_EDGES, isInWords, proofLines } from '../shared/findings.js';
 import { clip, inert, plural, shellWord } from '../shared/text.js';
-import type { StoredPlan } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 import type { Excerpt } from './excerpt.js';
 import type { BundledProject } from './project.js';
+
+const WIDTH = 110;
 
 interface IssueParts extends JudgedRun {
   readonly facts: readonly Fact[];
@@ -24,7 +27,6 @@ interface IssueParts extends JudgedRun {
 export function issueText(parts: IssueParts): string {
   const { plan, run, results, project, excerpt, caveats } = parts;
   const { verdict, sentence, extent, cause, calls } = answerOf(results);
-  const [lead] = decisiveFindings(results);
   const hasStandIn = [...project.entries.map(({ bytes }) => bytes), project.variables.join(), plan.command].some(
     (text) => text.includes(STAND_IN),
   );
@@ -33,10 +35,7 @@ export function issueText(parts: IssueParts): string {
     `# ${VERDICT_LOOKS[verdict].word}: ${prose(sentence)}`,
     `Result of faultline ${prose(run.version)}: ${prose(extent.join(' · '))}.`,
     cause !== undefined && `Cause: ${prose(cause)}`,
-    lead &&
-      (isInWords(lead)
-        ? fenced(proofLines(lead, 110, FEW_EDGES).join('\n'))
-        : `Finding: ${prose(clip(lead.message, 600))}`),
+    ...findingBlocks(results),
     calls !== undefined && prose(calls),
     '## Setup',
     ...setupBlocks(parts),
@@ -52,6 +51,16 @@ export function issueText(parts: IssueParts): string {
   return `${blocks.flatMap((block) => (block ? block.trimEnd() : [])).join('\n\n')}\n`;
 }
 
+/** The tests of an application, and the leading finding unless it is one of them. */
+function findingBlocks(results: StoredResults): string[] {
+  const { tests = [] } = results;
+  const [lead] = decisiveFindings(results);
+  const blocks = tests.length === 0 ? [] : [fenced(testLines(results, { columns: WIDTH, color: false }).join('\n'))];
+  if (lead === undefined || tests.some(({ verdict }) => verdict === 'invalid')) return blocks;
+  if (!isInWords(lead)) return [...blocks, `Finding: ${prose(clip(lead.message, 600))}`];
+  return [...blocks, fenced(proofLines(lead, WIDTH, FEW_EDGES).join('\n'))];
+}
+
 /** Issue trackers turn mentions, numbers and addresses into links even if they are escaped. */
 function prose(text: string): string {
   return text
@@ -62,7 +71,8 @@ function prose(text: string): string {
 
 function setupBlocks({ plan, run, results, facts }: IssueParts): string[] {
   const { workload, concurrency, nodes, system, cluster, bugs, deployed } = plan;
-  const test = `the workload ${workload} with ${plural(concurrency, 'client')} on ${plural(nodes, 'node')}`;
+  const load = plan.app === undefined ? `the workload ${workload}` : `the file ${plan.app}`;
+  const test = `${load} with ${plural(concurrency, 'client')} on ${plural(nodes, 'node')}`;
   const all: Fact[] = [
     ...facts,
     ['Test', `${test} (${system}, ${cluster})`],
@@ -95,10 +105,12 @@ function commandsOf({ plan, results, project: { start, variables, needsInstall }
   ];
 }
 
-function needsOf({ deployed, access, world, command }: StoredPlan): string {
+function needsOf({ deployed, access, world, command, app }: StoredPlan): string {
   if (deployed?.deployment.compose) return 'This needs Docker Compose and the images, which are not in the archive.';
   if (deployed === undefined && access === undefined)
     return world === undefined ? "The system's programs must be installed." : 'The same version repeats it exactly.';
+  if (app !== undefined && deployed?.deployment.at)
+    return 'The application is not in the archive. Start it, and name its address with `--at`.';
   const where = deployed?.deployment.at ? 'in the command' : `in ${code(command)}`;
   return `The servers and their credentials are not in the archive. Set up similar ones, and name them ${where}.`;
 }

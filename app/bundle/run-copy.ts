@@ -51,11 +51,12 @@ export async function copyRun(from: RunFolder, to: string, project: BundledProje
 
 function movedPlan(plan: StoredPlan, { moved, start, scrub }: BundledProject): object {
   const { deployed, client, plugins } = plan;
+  const app = plan.app && moved(plan.app);
   const compose = deployed?.deployment.compose?.map(moved);
   const file = client?.includes('.') === true ? moved(client) : client;
-  const paths = Object.entries({ plugin: plugins?.map(moved), compose: compose?.join(), client: file });
+  const paths = Object.entries({ plugin: plugins?.map(moved), compose: compose?.join(), client: file, app });
   const flags = paths.flatMap(([flag, value = []]) => [value].flat().map((it) => ` --${flag} ${shellWord(it)}`));
-  const rest = plan.command.replace(/ --(plugin|compose|client) ('[^']*'|\\.|[^\s'])+/g, '');
+  const rest = plan.command.replace(/ --(plugin|compose|client|app) ('[^']*'|\\.|[^\s'])+/g, '');
   const options = Object.entries(plan.systemOptions).map(
     ([name, value]) => [name, scrub(`${name}=${String(value)}`) === `${name}=${STAND_IN}` ? STAND_IN : value] as const,
   );
@@ -63,6 +64,7 @@ function movedPlan(plan: StoredPlan, { moved, start, scrub }: BundledProject): o
     ...plan,
     origin: undefined,
     client: file,
+    app,
     plugins: plugins?.map(moved),
     deployed: deployed && { ...deployed, deployment: { ...deployed.deployment, ...defined({ compose }) } },
     systemOptions: Object.fromEntries(options),

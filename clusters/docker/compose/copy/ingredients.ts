@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Deployment } from '../../../../src/index.js';
 import { isSecretName } from '../../../shared/secret-names.js';
+import { filesOfBuild, type Build } from '../read/build-context.js';
 import { textOf } from '../read/env-file.js';
 import { Mounts } from './mounts.js';
 import { unescaped, type Project, type Service } from '../read/project.js';
@@ -12,6 +13,8 @@ import { inputsOf, valuesOf, type Inputs } from '../read/variables.js';
 const MAX_FILES = 100;
 /** A folder with such an entry holds a database's data or faultline's results, however it is mounted. */
 const DATA = /^(PG_VERSION|WiredTiger|ibdata1|appendonlydir|.*\.(aof|rdb|wal)|(index|history)\.ndjson)$/;
+/** Hidden files and folders often hold credentials, and an archive is probably an earlier bundle. */
+const PRIVATE = /(^|\/)\.(?!\.\/|dockerignore$)|\.zip$/;
 /** In an env file, a line with only a name also takes its value from the environment. */
 const VARIABLE_OR_BARE_NAME = /(?<=\$\{?)\w+|^\w+$/gm;
 
@@ -19,14 +22,15 @@ const VARIABLE_OR_BARE_NAME = /(?<=\$\{?)\w+|^\w+$/gm;
 export async function ingredientsOf(deployment: Deployment, signal: AbortSignal) {
   const { project, needs, layout } = await loadProject({ ...deployment, pull: 'never' }, signal);
   const nodes = layout.nodes.map(({ service }) => service);
-  return ingredientsIn(deployment.compose ?? [], project, [...needs.keys()], nodes);
+  return ingredientsIn(deployment, project, [...needs.keys()], nodes);
 }
 
-export function ingredientsIn(named: readonly string[], project: Project, started: string[], nodes: string[]) {
+export function ingredientsIn(deployment: Deployment, project: Project, started: string[], nodes: string[]) {
+  const { compose: named = [], isApplication = false } = deployment;
   const inputs = inputsOf(named, valuesOf(inputsOf(named), process.env));
   const envFiles = [...inputs.envFiles.map(({ path }) => path), ...inputs.files.map((path) => join(path, '../.env'))];
   const data = dataFolders(project, (name) => nodes.includes(name) || !started.includes(name));
-  const list = new FileList(project, inputs.files, envFiles, data);
+  const list = new FileList(project, inputs.files, envFiles, data, isApplication);
   for (const name of started) list.addService(name);
   const passed = started.flatMap((name) => Object.keys(project.file.services[name]?.environment ?? {}));
   return { files: list.files, used: usedVariables(inputs, envFiles), passed, lacking: list.lacking };
@@ -62,6 +66,7 @@ class FileList {
     private readonly composeFiles: readonly string[],
     envFiles: readonly string[],
     private readonly data: readonly string[],
+    private readonly isApplication: boolean,
   ) {
     this.files = [
       ...composeFiles.map((path) => ({ path, kind: 'compose' as const })),
@@ -87,9 +92,20 @@ class FileList {
     this.#add(resolve(context, dockerfile), `the Dockerfile of ${name}`);
     // A context that contains the project is usually the source of a whole application.
     const containsProject = !relative(context, this.project.directory).startsWith('..');
-    if (containsProject)
+    if (containsProject && this.isApplication) this.#addSources(name, build as Build);
+    else if (containsProject)
       this.lacking.push(`any files that the Dockerfile of ${name} copies: its context is the whole project`);
     else this.#add(context, `the build context of ${name}`);
+  }
+
+  /** An application's finding is about its own code, without which its image cannot be built. */
+  #addSources(name: string, build: Build): void {
+    const { directory } = this.project;
+    const isPublic = (path: string): boolean =>
+      !PRIVATE.test(relative(directory, path)) && lstatSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    const paths = filesOfBuild(build, directory).filter(isPublic);
+    if (paths.length <= MAX_FILES) this.files.push(...paths.map((path) => ({ path, kind: 'other' as const })));
+    else this.lacking.push(`the sources of ${name}: they are more than ${MAX_FILES} files`);
   }
 
   /** Adds a file, or those in a folder. `isSecret` gets their paths below `source`. */

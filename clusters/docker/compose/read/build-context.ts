@@ -14,7 +14,7 @@ export interface Change {
   readonly atMs: number;
 }
 
-interface Build {
+export interface Build {
   readonly context?: string;
   readonly dockerfile?: string;
   readonly additional_contexts?: Readonly<Record<string, string>>;
@@ -27,22 +27,26 @@ const NO_SOURCES_BESIDE = /^((index|history)\.ndjson|PG_VERSION|ibdata1|WiredTig
 
 /** The latest change to a file that a build can use. Undefined if its context is not on this machine. */
 export function latestChange(build: Build, directory: string): Change | undefined {
+  let latest: Change | undefined;
+  for (const path of filesOfBuild(build, directory)) {
+    const atMs = changedAt(path);
+    if (atMs > (latest?.atMs ?? 0)) latest = { path, atMs };
+  }
+  return latest;
+}
+
+/** The Dockerfile, and the sources that it can copy. */
+export function filesOfBuild(build: Build, directory: string): string[] {
   const { context = '.', dockerfile = 'Dockerfile', additional_contexts = {} } = build;
   const root = resolve(directory, unescaped(context));
   const recipe = resolve(root, unescaped(dockerfile));
   const ownRules = `${recipe}.dockerignore`;
   const others = Object.values(additional_contexts).map((other) => resolve(directory, unescaped(other)));
-  const files = [
+  return [
     recipe,
     ...sourcesIn(root, existsSync(ownRules) ? ownRules : join(root, '.dockerignore')),
     ...others.flatMap((other) => sourcesIn(other, join(other, '.dockerignore'))),
   ];
-  let latest: Change | undefined;
-  for (const path of files) {
-    const atMs = changedAt(path);
-    if (atMs > (latest?.atMs ?? 0)) latest = { path, atMs };
-  }
-  return latest;
 }
 
 /** A file that is moved into place keeps the time of its contents, but not that of its status. */

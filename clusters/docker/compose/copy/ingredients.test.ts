@@ -1,0 +1,32 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import type { Project } from '../read/project.js';
+import { ingredientsIn } from './ingredients.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const SOURCES = ['.dockerignore', 'Dockerfile', 'compose.yaml', 'src/api.js'];
+const OTHERS = ['.env.production', '.aws/config', 'notes.txt', 'shop-1.zip', 'results/index.ndjson'];
+for (const name of [...SOURCES, ...OTHERS]) {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), name === '.dockerignore' ? 'notes.txt' : '');
+}
+
+function ingredients(isApplication: boolean) {
+  const file = { services: { api: { build: { context: directory } } } };
+  const project = { name: 'shop', directory, file, images: {}, paths: {} } as unknown as Project;
+  const deployment = { compose: [join(directory, 'compose.yaml')], ...(isApplication && { isApplication }) };
+  const { files, lacking } = ingredientsIn(deployment, project, ['api'], ['api']);
+  return { names: [...new Set(files.map(({ path }) => relative(directory, path)))].sort(), lacking };
+}
+
+it("takes an application's sources, but no hidden or ignored file", () => {
+  expect(ingredients(true)).toEqual({ names: SOURCES, lacking: [] });
+});
+
+it('leaves them out if only a database is tested', () => {
+  expect(ingredients(false).names).toEqual(['Dockerfile', 'compose.yaml']);
+});
