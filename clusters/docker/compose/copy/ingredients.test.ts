@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -9,11 +9,12 @@ const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const SOURCES = ['.dockerignore', 'Dockerfile', 'compose.yaml', 'src/api.js'];
-const OTHERS = ['.env.production', '.aws/config', 'notes.txt', 'shop-1.zip', 'results/index.ndjson'];
+const OTHERS = ['.env.production', '.aws/config', 'notes.txt', 'shop-1.zip', 'results/shop/1/plan.json'];
 for (const name of [...SOURCES, ...OTHERS]) {
   mkdirSync(dirname(join(directory, name)), { recursive: true });
   writeFileSync(join(directory, name), name === '.dockerignore' ? 'notes.txt' : '');
 }
+symlinkSync('shop/1', join(directory, 'results/latest'));
 
 function ingredients(isApplication: boolean) {
   const file = { services: { api: { build: { context: directory } } } };

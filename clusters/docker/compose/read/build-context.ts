@@ -1,5 +1,5 @@
 /** Finds out when the sources of an image were last changed. */
-import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, type Dirent } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import ignoreModule from '@balena/dockerignore';
 import { textOf } from './env-file.js';
@@ -67,7 +67,7 @@ function sourcesIn(root: string, rulesFile: string): string[] {
   // The loop also visits the folders that it adds.
   for (const folder of folders) {
     const entries = entriesOf(join(root, folder));
-    if (folder !== '' && entries.some(({ name }) => NO_SOURCES_BESIDE.test(name))) continue;
+    if (folder !== '' && entries.some(marksData)) continue;
     for (const entry of entries.filter(({ name }) => !NO_SOURCE.test(name))) {
       const path = posix.join(folder, entry.name);
       const isIgnored = rules.ignores(path);
@@ -76,6 +76,11 @@ function sourcesIn(root: string, rulesFile: string): string[] {
     }
   }
   return files;
+}
+
+/** During its first run, a folder of results has no index yet, but already the link `latest`. */
+function marksData(entry: Dirent): boolean {
+  return NO_SOURCES_BESIDE.test(entry.name) || (entry.name === 'latest' && entry.isSymbolicLink());
 }
 
 function entriesOf(folder: string) {
