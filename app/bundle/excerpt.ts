@@ -82,8 +82,8 @@ export async function excerptOf(
   const brief = show([
     ...faults.slice(0, MAX_QUOTED),
     ...differentCalls.slice(0, MAX_QUOTED),
-    ...calls.slice(-MAX_QUOTED),
-    ...doubts.slice(-MAX_QUOTED),
+    // The issue shows the calls of an application as its requests.
+    ...(plan.app === undefined ? [...calls.slice(-MAX_QUOTED), ...doubts.slice(-MAX_QUOTED)] : []),
     ...tellingLines(logged),
   ]);
   return {
