@@ -87,6 +87,12 @@ describe('options and suites', () => {
     expect(plansIn(out)).toMatchObject(Array(2).fill({ app: '../project/shop.mjs', tests: ['charges'] }));
   });
 
+  it('shows the tests of a plan without judging made-up answers', async () => {
+    const { code, text } = await faultline(project, `test --at ${buggy} --app shop.mjs --dry-run`);
+    expect(text).toContain('stock: rounds of about 16 calls (buy)');
+    expect(code).toBe(EXIT.valid);
+  });
+
   it('runs a suite whose paths start at its own folder', async () => {
     write('project/ci/suite.yaml', suiteWith('stock'));
     const { code, text } = await faultline(folder, 'test --suite project/ci/suite.yaml --results suite-results');
@@ -179,6 +185,7 @@ it('bundles the failed round and the test file without secrets, so that the run 
   const { out } = await faultline(folder, `bundle ${stored} --out report.zip`);
   expect(out).toMatch(/┌ buy +POST \/products\/\S+\/buy → 200/);
   expect(out).toMatch(/✓ charges/);
+  expect(out).not.toContain('on key');
   for (const [name, bytes] of unzip(readFileSync(join(folder, 'report.zip')))) {
     expect(SECRETS.exec(String(bytes))?.[0], name).toBeUndefined();
     expect(String(bytes).includes(folder), name).toBe(false);

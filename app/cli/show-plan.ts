@@ -1,10 +1,11 @@
 import type { Capability } from '../../src/control/capability.js';
 import type { Cluster } from '../../src/control/cluster.js';
 import type { HostReport } from '../../src/control/host-report.js';
-import { any, clients, simulate, timeLimit } from '../../src/generator/index.js';
+import { any, clients, simulate, sleep, timeLimit } from '../../src/generator/index.js';
 import { isAdminEvent } from '../../src/history/admin.js';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { applicationOf } from '../deployed/applications.js';
 import { replacedParts } from '../registry/registered.js';
 import { deploymentLines, faultLengthText, probeLines, shortLoadText } from '../run/report.js';
 import { partsOf } from '../run/plan/target.js';
@@ -15,7 +16,7 @@ import { buildRun, clusterNeeds } from '../run/record/provision.js';
 import { isRace } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
 import { RACES_MS } from '../store/timing.js';
-import { formatDuration, hang, hangCommand, showTime, wrapMessage } from '../shared/text.js';
+import { formatDuration, hang, hangCommand, printable, showTime, wrapMessage } from '../shared/text.js';
 import { roundsLines } from './show-rounds.js';
 
 /** Maximum number of client operations to show. */
@@ -36,7 +37,7 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
     ...faultsLines(plan, ops, width),
     ...adminLines(plan),
     '',
-    ...callsLines(plan, ops, width),
+    ...(plan.app === undefined ? callsLines(plan, ops, width) : testsLines(plan)),
     '',
   ].join('\n');
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
@@ -91,11 +92,19 @@ function callsLines(plan: StoredPlan, ops: readonly Op[], width: number): readon
   ];
 }
 
-/** The simulated history of the load phase. */
+function testsLines(plan: StoredPlan): readonly string[] {
+  const tests = applicationOf(plan)?.file.tests ?? [];
+  const lines = tests.map(({ name, actions, calls }) => {
+    return `  ${name}: rounds of about ${calls} calls (${Object.keys(actions).join(', ')})`;
+  });
+  return ['Tests (the answers of the application decide what is called next):', ...lines.map(printable)];
+}
+
+/** The simulated history of the load phase. An application's rules cannot judge made-up answers, so it has no calls. */
 function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
   const parts = partsOf(plan);
   const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
-  const work = clientSchedule(plan, parts, run);
+  const work = plan.app === undefined ? clientSchedule(plan, parts, run) : sleep(plan.timeMs);
   const independent = parts.nemeses.filter((nemesis) => plan.rounds === undefined || nemesis.drawFault === undefined);
   const isCalm = (timeNs: number): boolean => timeNs < (plan.calmMs ?? 0) * NS_PER_MS;
   const faults = independent.map((nemesis) =>
