@@ -48,8 +48,9 @@ function warningLines(plan: StoredPlan): readonly string[] {
   return shortLoad === undefined ? [] : [`Warning: ${shortLoad}.`, ''];
 }
 
-function earlyEndLines({ stopsEarly, calmMs, burst }: StoredPlan): readonly string[] {
-  if (stopsEarly !== true)
+function earlyEndLines({ stopsEarly, calmMs, burst, app }: StoredPlan): readonly string[] {
+  // An application's violation ends only its own test.
+  if (stopsEarly !== true || app !== undefined)
     return calmMs === undefined ? [] : [`The first ${formatDuration(calmMs)} have no faults.`, ''];
   const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
   const rate = burst === undefined ? '' : ` It begins at ${burst.rate} operations a second.`;
