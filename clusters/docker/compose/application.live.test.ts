@@ -92,6 +92,11 @@ describe.skipIf(obstacle !== undefined)('the copy of an application', { timeout:
   it('runs the changed code under a tag of its own, and refuses code that does not build', async () => {
     const project = await builtProject();
     const before = await project.idOfUsersImage();
+    // The build finds all of this in its cache.
+    project.answerWith('old');
+    await project.load({ pull: 'missing' });
+    expect((await project.load({ pull: 'never' })).warnings).toEqual([]);
+
     project.answerWith('new');
     await project.load({ pull: 'missing' });
     expect(await project.idOfUsersImage()).toBe(before);

@@ -19,6 +19,9 @@ interface ImageOptions extends Audience {
 
 const FETCH_MS = 30 * 60_000;
 
+/** When this process last began to make each image. Some engines keep no trace of a build that was wholly cached. */
+const madeAtMs = new Map<string, number>();
+
 /**
  * Learns about the images of a project, and pulls or builds the missing ones. An application's image that is older than
  * its sources is built again under another name, so none of the user's tags moves.
@@ -78,7 +81,8 @@ export class ProjectImages {
     const images = names.length === 1 ? `image of ${first[0]} is` : `images of ${andList(names)} are`;
     return [
       `the ${images} older than ${first[1]}, so this run may test old code. ` +
-        `With --pull never, nothing is built: run \`docker compose build ${builders.join(' ')}\`.`,
+        `With --pull never, nothing is built: run \`docker compose build ${builders.join(' ')}\`. ` +
+        'If the warning stays, add --no-cache, or list that file in .dockerignore.',
     ];
   }
 
@@ -149,8 +153,10 @@ export class ProjectImages {
     };
     const input = JSON.stringify({ services: { [name]: service }, secrets: project.file.secrets });
     const where = ['-f', '-', '--project-directory', project.directory, '-p', project.name];
+    const startMs = Date.now();
     try {
       await this.compose([...where, build === undefined ? 'pull' : 'build'], { input, signal, timeoutMs: FETCH_MS });
+      madeAtMs.set(image, startMs);
       return undefined;
     } catch (error) {
       signal?.throwIfAborted();
@@ -185,7 +191,7 @@ function ownTagFor(image: string, directory: string): string {
   return `faultline-rebuilt:${hash.slice(0, 16)}`;
 }
 
-/** A build that finds everything in its cache makes no new image, and only tags the old one again. */
+/** A build that finds everything in its cache makes no new image, and at most tags the old one again. */
 function builtAtMsOf({ Created, Metadata }: { Created?: string; Metadata?: { LastTagTime?: string } }): number {
   return Math.max(...[Created, Metadata?.LastTagTime].map((time = '') => Date.parse(time) || 0));
 }
@@ -201,6 +207,6 @@ export async function inspectImage(docker: Docker, image: string): Promise<Image
     startMs: startMsOf({ Config: config }),
     env: environmentOf(info),
     workingDir: config.WorkingDir,
-    builtAtMs: builtAtMsOf(info),
+    builtAtMs: Math.max(builtAtMsOf(info), madeAtMs.get(image) ?? 0),
   };
 }
