@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../../app/registry/built-ins.js';
-import type { Deployment } from '../../../../../src/index.js';
+import type { Deployment, FaultlineError } from '../../../../../src/index.js';
 import { projectOf } from '../../../testing/compose-project.js';
 import { limitsOf } from '../../copy/draft.js';
 import type { ImageFacts, Project } from '../../read/project.js';
@@ -38,7 +38,8 @@ async function summaryOf(...args: Parameters<typeof choose>): Promise<string> {
     [label, hasClients ? `:${port}` : '', isStateless ? '' : '*', whyNotStopped ? '!' : ''].join(''),
   );
   const jobs = [...needs].flatMap(([name, { setup }]) => (setup === 'job' ? name : []));
-  const fronts = layout.guess?.fronts?.map(({ services, isOutsider }) => `${services}${isOutsider ? '?' : ''}`) ?? [];
+  const fronts =
+    layout.guess?.fronts?.map(({ services, isOutsider }) => services.join() + (isOutsider ? '?' : '')) ?? [];
   const labeled = (label: string, names: string[]): string => (names.length > 0 ? `; ${label} ${names.join(' ')}` : '');
   return `${nodes.join(' ')}${labeled('jobs', jobs)}${labeled('tries', fronts)}`;
 }
@@ -217,7 +218,7 @@ describe('the services of an application', () => {
     [DJANGO, { leaveOut: ['cache'] }, /the test file names "cache" in leaveOut/],
     [`${API}\ndb: { image: postgres, network_mode: host }`, {}, /add to the test file/],
   ])('refuses without a word about client files (%#)', async (yaml, choice, expected) => {
-    const text = await choose(yaml, choice).then(String, (error) => `${error.message} ${error.hint}`);
+    const text = await choose(yaml, choice).then(String, (error: FaultlineError) => `${error.message} ${error.hint}`);
     expect(text).toMatch(expected);
     expect(text).not.toMatch(/client/);
   });

@@ -90,13 +90,13 @@ function onlyLooksLikeJob(service: Classified): boolean {
 export function partsOf(all: Group, asked: Group): Parts {
   const plain = new Map(all.map((service) => [service, asked.includes(service) ? undefined : plainPartOf(service)]));
   const rest = all.filter((service) => plain.get(service) === undefined);
-  const own = ownAmong(rest, asked);
+  const ownCode = ownAmong(rest, asked);
   const partOf = (service: Classified): Part => {
     if (asked.includes(service)) return isProxy(service) ? 'proxy' : 'server';
-    if (isFrontend(service, own, all)) return 'frontend';
-    if (isWorker(service, own)) return 'worker';
-    if (isProxy(service)) return relaysToDatabase(service, own, all) ? 'dependency' : 'proxy';
-    return own.includes(service) ? 'server' : 'unknown';
+    if (isFrontend(service, ownCode, all)) return 'frontend';
+    if (isWorker(service, ownCode)) return 'worker';
+    if (isProxy(service)) return relaysToDatabase(service, ownCode, all) ? 'dependency' : 'proxy';
+    return ownCode.includes(service) ? 'server' : 'unknown';
   };
   return new Map(all.map((service) => [service, plain.get(service) ?? partOf(service)]));
 }
@@ -131,31 +131,31 @@ function isProxy(service: Classified): boolean {
   return WEB_PROXY.test(`${name} ${imageName(service)} ${main?.program}`) || PROXY_NAME.test(stemOf(service));
 }
 
-function relaysToDatabase(proxy: Classified, own: Group, all: Group): boolean {
+function relaysToDatabase(proxy: Classified, ownCode: Group, all: Group): boolean {
   const usesDatabase = all.some((other) => other.database !== undefined && uses(proxy, other));
-  const isUsed = own.some((other) => uses(other, proxy));
-  return usesDatabase && isUsed && !own.some((other) => uses(proxy, other));
+  const isUsed = ownCode.some((other) => uses(other, proxy));
+  return usesDatabase && isUsed && !ownCode.some((other) => uses(proxy, other));
 }
 
 /** Pages that are rendered from a database come from a server. */
-function isFrontend(service: Classified, own: Group, all: Group): boolean {
+function isFrontend(service: Classified, ownCode: Group, all: Group): boolean {
   const dependencies = all.filter(({ name }) => service.dependsOn?.includes(name));
   if (dependencies.some(({ database }) => database !== undefined)) return false;
   if (FRONTEND_NAME.test(service.name)) return !stemOf(service).endsWith('api');
-  const callsServer = dependencies.some((other) => own.includes(other) && isNamedServer(other));
-  return stemOf(service) === 'web' && own.includes(service) && callsServer;
+  const callsServer = dependencies.some((other) => ownCode.includes(other) && isNamedServer(other));
+  return stemOf(service) === 'web' && ownCode.includes(service) && callsServer;
 }
 
-function isWorker(service: Classified, own: Group): boolean {
+function isWorker(service: Classified, ownCode: Group): boolean {
   if (speaksFastCgi(service)) return true;
   if (isNamedServer(service)) return false;
   // A queue of another maker is a broker.
-  if (isMarkedAsWorker(service)) return own.includes(service) || stemOf(service) !== 'queue';
-  if (!own.includes(service) || declaresPort(service)) return false;
+  if (isMarkedAsWorker(service)) return ownCode.includes(service) || stemOf(service) !== 'queue';
+  if (!ownCode.includes(service) || declaresPort(service)) return false;
   // It has the ports of its image whether or not it opens them.
   const isServerOfImage = (other: Classified): boolean =>
     other.image === service.image && stemOf(other) !== stemOf(service) && (declaresPort(other) || isNamedServer(other));
-  return own.some(isServerOfImage);
+  return ownCode.some(isServerOfImage);
 }
 
 function speaksFastCgi({ name, image, main, published, exposed }: Classified): boolean {
