@@ -66,7 +66,7 @@ function validExtent(results: StoredResults): readonly string[] {
   const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
   return [
     ...remarksOf(results),
-    ...(failover === undefined ? [] : [failover]),
+    ...(failover === undefined || results.tests !== undefined ? [] : [failover]),
     ...(results.reachEvidence ?? []),
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...writesOf(results),

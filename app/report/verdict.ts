@@ -5,7 +5,8 @@ import { NodeNames } from '../store/node-names.js';
 const MAX_SERVICES = 4;
 
 /** The verdict in a few words, distinguishable without color. */
-export function verdictWords({ verdict, kind }: Pick<StoredResults, 'verdict' | 'kind'>): string {
+export function verdictWords({ verdict, kind, tests }: Pick<StoredResults, 'verdict' | 'kind' | 'tests'>): string {
+  if (tests?.some((test) => test.verdict === 'invalid') === true) return 'INVALID: a test failed';
   if (verdict === 'valid') return 'VALID: no violation found';
   if (verdict === 'unknown')
     return kind === 'coverage' ? 'UNKNOWN: the test showed too little' : 'UNKNOWN: not decided';

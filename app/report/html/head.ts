@@ -16,6 +16,8 @@ const ADVICE: Readonly<Partial<Record<Answer['verdict'], string>>> = {
   unknown: 'See which checker could not decide and why, then run the test again.',
 };
 
+const TO_TIMELINE = link('#timeline', 'Timeline and logs');
+
 /** The top of the report: the verdict, what happened, and what to do next. `lead` is the finding that it is about. */
 export function answerBlock(
   results: StoredResults,
@@ -24,14 +26,18 @@ export function answerBlock(
   pages: PagesBeside,
 ): Markup {
   const { verdict, sentence, extent, cause, advice = ADVICE[verdict] } = answerOf(results);
+  const failed = results.tests?.filter((test) => test.verdict === 'invalid') ?? [];
+  // The text of a failed test follows right below.
+  const headline = failed.length === 1 ? `The test ${failed[0]?.name} failed.` : sentence;
   const { mark, word } = VERDICT_LOOKS[verdict];
   const badge = html`<span class="badge"><span aria-hidden="true">${mark} </span>${word}</span>`;
   const troubles = troublesOf(results).length;
-  return html`<div class="answer ${results.verdict}"><h1>${badge} ${sentence}</h1>
+  return html`<div class="answer ${results.verdict}"><h1>${badge} ${headline}</h1>
     <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
     </p>${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
     ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${runnable(advice)}</p>`}
-    <div class="steps" role="group" aria-label="Next steps">${nextSteps(verdict, lead, pages)}
+    <div class="steps" role="group" aria-label="Next steps">
+      ${failed.length > 0 ? TO_TIMELINE : nextSteps(verdict, lead, pages)}
       <button type="button" id="copy-command" title="${command}" hidden>Copy command to repeat</button></div>
     <p id="copied" role="status"></p><pre id="command" hidden>${command}</pre></div>`;
 }
@@ -54,10 +60,9 @@ export function setupLine(facts: readonly Fact[]): Markup | false {
 /** The most useful step comes first. */
 function nextSteps(verdict: Answer['verdict'], lead: ReportFinding | undefined, { messages }: PagesBeside): Markup {
   const toMessages = messages !== undefined && link(messages, 'Messages');
-  const toTimeline = link('#timeline', 'Timeline and logs');
-  if (verdict === 'valid') return toTimeline;
-  if (verdict === 'unknown') return html`${toTimeline}${link('#checkers', 'What was checked')}`;
-  if (verdict === 'stuck') return html`${toTimeline}${link('#nodes', 'State of the nodes')}${toMessages}`;
+  if (verdict === 'valid') return TO_TIMELINE;
+  if (verdict === 'unknown') return html`${TO_TIMELINE}${link('#checkers', 'What was checked')}`;
+  if (verdict === 'stuck') return html`${TO_TIMELINE}${link('#nodes', 'State of the nodes')}${toMessages}`;
   return html`${lead?.explanation !== undefined && link(lead.explanation, 'Why this is wrong')}
     ${(lead && jumpButton(lead)) ?? link('#findings', 'Read the finding')}${toMessages}`;
 }

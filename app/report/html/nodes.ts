@@ -34,6 +34,13 @@ export function nodesSection(results: StoredResults): Markup {
   );
 }
 
+/** The services of an application have no status, so only their exits are shown. */
+export function servicesSection(results: StoredResults): Markup {
+  const exits = unexpectedExitsOf(results);
+  const list = html`<h3>Unexpected exits</h3><ul>${listItems(exits)}</ul>`;
+  return section('nodes', 'Services', exits.length === 0 ? html`<p>No unexpected exits.</p>` : list);
+}
+
 /** Which of the events that the nodes count happened, and which never did. */
 export function exercisedSection({ exercised = {} }: StoredResults): Markup | undefined {
   const counted = Object.entries(exercised);

@@ -49,9 +49,11 @@ export function checkerMark(valid: StoredChecker['valid']): Markup {
 /** What a run tested, in one sentence. */
 export function planSentence(plan: StoredPlan, bugs: readonly string[] = plan.bugs): Markup {
   if (plan.unstarted === true) return html`${plan.system} (${plan.cluster}) did not start, seed ${plan.seed}.`;
+  const faults = faultNames(plan).join(', ') || 'none';
+  if (plan.app !== undefined) return html`${plan.app} against ${plan.system}, faults: ${faults}, seed ${plan.seed}.`;
   const withBugs = bugs.length > 0 && `, bugs switched on: ${bugs.join(', ')}`;
   return html`${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}),
-    faults: ${faultNames(plan).join(', ') || 'none'}, seed ${plan.seed}${withBugs}.`;
+    faults: ${faults}, seed ${plan.seed}${withBugs}.`;
 }
 
 /** A table that scrolls sideways where it must; columns from `numbersFrom` on hold numbers. */

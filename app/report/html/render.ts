@@ -7,15 +7,17 @@ import { earlyEndText } from '../rounds.js';
 import { setupFacts } from '../setup.js';
 import { troublesOf, verdictWords } from '../verdict.js';
 import { decisiveFindings } from '../../analysis/results.js';
+import { APP_WORKLOAD } from '../../store/app-tests.js';
+import { testsBlock } from './app-tests.js';
 import { checkersSection, findingsSection } from './anomalies.js';
 import { faultsSection } from './faults.js';
-import { findingsOf } from './finding.js';
+import { findingsOf, type Findings, type ReportFinding } from './finding.js';
 import { answerBlock, originLine, setupLine } from './head.js';
 import { levelsSection } from './levels.js';
-import { exercisedSection, nodesSection } from './nodes.js';
+import { exercisedSection, nodesSection, servicesSection } from './nodes.js';
 import { progressFigure } from './progress.js';
 import { proofFigure } from './proof.js';
-import { roundsPointer, roundsSection, symptomOf } from './rounds.js';
+import { roundsPointer, roundsSection, scheduleSection, symptomOf } from './rounds.js';
 import { otherKinds } from './story.js';
 import { html, Markup } from './escape.js';
 import { figuresLine, figuresSection, latenciesSection, filesSection, planSection } from './tables.js';
@@ -62,34 +64,38 @@ export function renderHtml(input: ReportInput, history = AnalyzedHistory.forRepo
   const troubles = listItems(troublesOf(results));
   const circumstances = { spans, nodes: data.nodes, log: lines, byKey: history.byKey };
   const findings = findingsOf(results, history, operations, explanation);
-  const decisive = decisiveFindings(results);
+  const { tests, rounds } = results;
+  const [ofTests, besidesTests] = splitFindings(results, findings);
+  const decisive = decisiveFindings(besidesTests);
   const [simplest] = decisive;
   const lead = simplest && findings.get(simplest);
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const symptom = symptomOf(lead, ops, results.kind === 'safety');
+  const setupComesFirst = plan.deployed !== undefined && tests === undefined;
   const levels = levelsSection(results);
   const tiers = tiersSection(results, plan, spans);
   const groups = groupsSection(results, spans);
   const setup = setupLine(setupFacts(plan, run, results, logs));
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
-    ${originLine(plan, run)}${plan.deployed && setup}
+    ${originLine(plan, run)}${setupComesFirst && setup}
     ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
+    ${tests && testsBlock(tests, ofTests, circumstances)}
     ${results.verdict === 'valid' && figuresLine(results)}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
-    ${results.calls !== undefined && html`<p id="calls">${results.calls}</p>`}
+    ${results.calls !== undefined && ofTests.length === 0 && html`<p id="calls">${results.calls}</p>`}
     ${otherKinds(decisive, (example) => `example-${findings.get(example)?.number}`)}
-    ${roundsPointer(results.rounds, symptom, circumstances)}
-    ${aboutRun(input)}${plan.deployed === undefined && setup}
+    ${tests === undefined && roundsPointer(rounds, symptom, circumstances)}
+    ${aboutRun(input)}${!setupComesFirst && setup}
     ${contents({ lead, levels, tiers, groups }, results)}</header><main>
     ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
-    ${findingsSection(results, findings, lead, circumstances)}
+    ${findingsSection(besidesTests, findings, lead, circumstances)}
     ${levels}${tiers}${groups}
-    ${results.rounds && roundsSection(results.rounds, symptom, circumstances)}
+    ${rounds && (tests ? scheduleSection(rounds) : roundsSection(rounds, symptom, circumstances))}
     ${checkersSection(results, findings)}${figuresSection(results)}
-    ${timelineSection(data, undated, spans)}
+    ${timelineSection(data, undated, spans, tests === undefined)}
     ${latenciesSection(operations, results)}
     ${faultsSection(results, history.powerCuts, spans.names)}
-    ${nodesSection(results)}
+    ${tests ? servicesSection(results) : nodesSection(results)}
     ${exercisedSection(results)}
     ${planSection(plan, run, results)}
     ${filesSection({ explanation, messages }, data.clocks.length > 0)}
@@ -97,6 +103,13 @@ export function renderHtml(input: ReportInput, history = AnalyzedHistory.forRepo
     <script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
   const title = `${verdictWords(results)} – ${run.entry ?? plan.workload}, seed ${plan.seed}`;
   return standalonePage({ title, body, script: 'report.js', styles: ['report.css'] });
+}
+
+/** The findings of an application's tests, which are shown with the tests, and the results without them. */
+function splitFindings(results: StoredResults, findings: Findings): readonly [readonly ReportFinding[], StoredResults] {
+  const ofTests = results.tests && results.checkers.find(({ name }) => name === APP_WORKLOAD);
+  const checkers = results.checkers.filter((checker) => checker !== ofTests);
+  return [(ofTests?.anomalies ?? []).flatMap((anomaly) => findings.get(anomaly) ?? []), { ...results, checkers }];
 }
 
 function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
@@ -108,19 +121,19 @@ function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
 
 function contents(
   parts: Record<'lead' | 'levels' | 'tiers' | 'groups', object | undefined>,
-  { rounds }: StoredResults,
+  { rounds, tests }: StoredResults,
 ): Markup {
   const links = [
     ...(parts.lead ? [['findings', 'Findings'] as const] : []),
     ...(parts.levels ? [['levels', 'Isolation levels'] as const] : []),
     ...(parts.tiers ? [['tiers', 'Tiers'] as const] : []),
     ...(parts.groups ? [['groups', 'Groups'] as const] : []),
-    ...(rounds === undefined ? [] : [['rounds', 'Rounds'] as const]),
+    ...(rounds === undefined ? [] : [['rounds', tests ? 'Schedule' : 'Rounds'] as const]),
     ['checkers', 'Checkers'],
     ['timeline', 'Timeline'],
     ['latencies', 'Latencies'],
     ['faults', 'Faults'],
-    ['nodes', 'Nodes'],
+    ['nodes', tests ? 'Services' : 'Nodes'],
     ['plan', 'Plan'],
     ['files', 'Files'],
   ] as const;

@@ -56,6 +56,19 @@ export function roundsSection(
   return section('rounds', 'Rounds', html`<p>${rounds.summary} ${unreachedText(rounds, true)}</p>`, table);
 }
 
+/** The same for an application. There, a round is something else: a few calls of one test. */
+export function scheduleSection({ list, unreached = [] }: PlayedRounds): Markup {
+  const rows = list.map(({ fromMs, text }) => [html`<span class="n">${showTime(fromMs * NS_PER_MS, 1)}</span>`, text]);
+  const left = unreached.length > 0 && html`<p>Faults not tested in this run: ${unreached.join(', ')}.</p>`;
+  const table = rows.length > 0 && tableOf('Schedule', ['start', 'what happened'], rows);
+  return section(
+    'rounds',
+    'Schedule of the faults',
+    table || html`<p>The load ended before the first fault.</p>`,
+    left,
+  );
+}
+
 /**
  * Points from the top of the report to the round that preceded the symptom, or else to all rounds. A steered election
  * is shown in full, also in a run without rounds, such as a shrunk one.

@@ -24,6 +24,10 @@ const MAX_FIGURES = 240;
 export function planSection(plan: StoredPlan, run: StoredRun, results: StoredResults): Markup {
   const rate = plan.rate === 0 ? 'as fast as possible' : `${plan.rate} operations per second`;
   const boundMs = results.livenessBoundMs ?? plan.livenessBoundMs;
+  const ofSystem = [
+    ['system options', JSON.stringify(plan.systemOptions)],
+    ['bugs enabled', plan.bugs.join(', ') || 'none'],
+  ] as const;
   const facts: readonly (readonly [string, string])[] = [
     ['seed', String(plan.seed)],
     [
@@ -31,9 +35,8 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
       `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}` +
         (plan.links === undefined ? '' : `, with ${plan.links}`),
     ],
-    ['system options', JSON.stringify(plan.systemOptions)],
-    ['bugs enabled', plan.bugs.join(', ') || 'none'],
-    ['workload', `${plan.workload}, ${plural(plan.concurrency, 'client')}, ${rate}`],
+    ...(plan.app === undefined ? ofSystem : []),
+    ['workload', `${plan.app ?? plan.workload}, ${plural(plan.concurrency, 'client')}, ${rate}`],
     ['faults', faultNames(plan).join(', ') || 'none'],
     ['load phase', `${(results.rounds?.loadMs ?? plan.timeMs) / 1000} s`],
     ['limits', `call timeout ${plan.callTimeoutMs} ms, recovery within ${boundMs} ms after healing`],

@@ -3,7 +3,7 @@ import { lastOutput } from '../../../src/log-tail.js';
 import { plural } from '../../shared/text.js';
 import { OUTCOME_LABELS, OUTCOMES, type RunData, type ClockLine } from '../browser/viewer/format.js';
 import type { Spans } from '../../analysis/spans.js';
-import { html, type Markup } from './escape.js';
+import { html, type Markup, type Part } from './escape.js';
 import type { OutcomeName } from './operations.js';
 import { MAX_GROUP_TRACKS } from './tracks.js';
 
@@ -20,14 +20,20 @@ const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class
   <span><i class="line unknown dotted"></i>unknown</span>`;
 
 /** The containers for the charts and the event list, which the viewer (app/report/browser) fills. */
-export function timelineSection(data: RunData, undated: PlacedLines['undated'], { names, groups }: Spans): Markup {
+export function timelineSection(
+  data: RunData,
+  undated: PlacedLines['undated'],
+  { names, groups }: Spans,
+  mayHaveLeader: boolean,
+): Markup {
+  const leaders = mayHaveLeader && 'leaders, ';
   const fewerGroups =
     groups.length > MAX_GROUP_TRACKS && ` Of ${groups.length} groups, those with the most leaders have a row.`;
-  return html`<section id="timeline"><h2>The run over time</h2>${controls(data)}
+  return html`<section id="timeline"><h2>The run over time</h2>${controls(data, mayHaveLeader)}
     <div class="stage" id="stage">
       <canvas id="overview" role="img" aria-label="The whole run, with a frame around the visible range"></canvas>
       <canvas id="timeline-canvas" tabindex="0" role="application"
-        aria-label="Timeline of ${data.invoke.length} operations, with phases, leaders, faults and nodes above"
+        aria-label="Timeline of ${data.invoke.length} operations, with phases, ${leaders}faults and nodes above"
         aria-describedby="timeline-keys"></canvas>
       ${chart('latency', 'Latency', LATENCY_KEY)}
       ${chart('availability', 'Share of operations that were ok, by start time')}
@@ -39,13 +45,13 @@ export function timelineSection(data: RunData, undated: PlacedLines['undated'], 
       n / p next and previous operation, a / A next and previous finding, f fold or unfold its proof, Esc clear.
       The page's address keeps the view, so you can share it.
       A + after a process means that later processes share its row.${fewerGroups}</p>
-    <p id="said" role="status"></p>${eventList(data)}
+    <p id="said" role="status"></p>${eventList(data, leaders)}
     ${undated.map(({ source, lines }) => undatedLog(names.source(source), lines))}
     <noscript><p>The charts and the list of events need JavaScript; the rest of the page works without it.</p>
     </noscript></section>`;
 }
 
-function controls(data: RunData): Markup {
+function controls(data: RunData, mayHaveLeader: boolean): Markup {
   const names = (ids: readonly number[]): readonly string[] =>
     [...new Set(ids)]
       .flatMap((id) => data.strings[id] ?? [])
@@ -68,7 +74,8 @@ function controls(data: RunData): Markup {
       ${data.findings.length > 0 && html`<button type="button" id="next-finding">Next finding</button>`}</span></div>
     <p class="meta" id="matched" role="status"></p>
     <div class="key">${OUTCOMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}
-      <span><b class="bad">▼</b> part of a finding</span><span><i class="leads"></i>leader</span></div>`;
+      <span><b class="bad">▼</b> part of a finding</span>
+      ${mayHaveLeader && html`<span><i class="leads"></i>leader</span>`}</div>`;
 }
 
 const OUTCOME_KEYS: Readonly<Record<OutcomeName, string>> = {
@@ -83,12 +90,12 @@ function chart(name: string, title: string, key?: Markup): Markup {
     <canvas id="${name}-canvas" role="img" aria-label="${title}, over time"></canvas>`;
 }
 
-function eventList({ log }: RunData): Markup {
+function eventList({ log }: RunData, leaders: Part): Markup {
   const omitted = Object.entries(log.omitted).map(([source, lines]) => `${lines} from ${source}`);
   const note = html`<p class="note">Log lines omitted here (see the log files): ${omitted.join(', ')}.</p>`;
   return html`<div class="chart-head"><h3 id="events-head">Events and logs, in time order</h3>
     <label><input type="checkbox" id="show-operations" checked> operations</label>
-    <label><input type="checkbox" id="show-faults" checked> faults, leaders, phases</label>
+    <label><input type="checkbox" id="show-faults" checked> faults, ${leaders}phases</label>
     <label><input type="checkbox" id="show-logs" checked> logs</label>
     <span class="meta" id="events-count"></span></div>
     <div id="events" tabindex="0" role="group" aria-labelledby="events-head"><div id="events-space"></div></div>

@@ -1,0 +1,45 @@
+import { describe, expect, it } from 'vitest';
+import { failedAppRun } from '../testing/app-run.js';
+import { renderHtml, type ReportInput } from './render.js';
+
+const bodyOf = (input: ReportInput): string => /<header>.*<\/footer>/s.exec(renderHtml(input))?.[0] ?? '';
+
+describe('the report of an application', () => {
+  const body = bodyOf(failedAppRun());
+
+  it('begins with the test that failed, tells its finding once, and gives the others a line', () => {
+    expect(body).toContain('The test stock failed.</h1>');
+    expect(body.match(/read returned -1/g)).toHaveLength(1);
+    expect(body).toMatch(/ran at the same time.*data-anomaly="0".*Lock it.*90 answers in 9 rounds.*<\/header>/s);
+    expect(body).not.toMatch(/leader|election/i);
+  });
+
+  it('draws overlapping calls side by side, and marks the repeat and the wrong answer', () => {
+    const lanes = body.match(/<li class="lane (ok|wrong).*?<\/li>/g) ?? [];
+    const [first, second, read] = lanes.map((lane) => {
+      const [, x, width] = /class="call" x="([\d.]+)%" width="([\d.]+)%"/.exec(lane) ?? [];
+      return { from: Number(x), to: Number(x) + Number(width) };
+    });
+    expect(second?.from).toBeLessThan(first?.to ?? 0);
+    expect(second?.to).toBeLessThan(read?.from ?? 0);
+    expect(lanes.map((lane) => lane.match(/concurrent|503|repeated|wrong answer/g))).toEqual([
+      ['concurrent'],
+      ['concurrent', '503', 'repeated'],
+      ['wrong answer'],
+    ]);
+  });
+
+  it('keeps the findings of other checkers', () => {
+    const parts = failedAppRun();
+    const anomalies = [{ kind: 'stuck', message: 'api never answered again', ops: [] }];
+    const stuck = { name: 'liveness', judges: 'liveness', valid: false, summary: '', anomalies } as const;
+    const results = { ...parts.results, checkers: [...parts.results.checkers, stuck] };
+    expect(bodyOf({ ...parts, results })).toContain('api never answered again');
+  });
+
+  it("keeps the user's text as text", () => {
+    const hostile = bodyOf(failedAppRun('<img src=x>'));
+    expect(hostile).toContain('POST /buy&#60;img');
+    expect(hostile).not.toContain('<img');
+  });
+});

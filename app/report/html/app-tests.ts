@@ -1,0 +1,95 @@
+/** The tests of an application in the report: a line for each, and the smallest round of those that failed. */
+import type { Operation } from '../../../src/history/op.js';
+import { VERDICT_LOOKS } from '../../shared/answer.js';
+import { plural, showCount } from '../../shared/text.js';
+import type { TestResult } from '../../store/app-tests.js';
+import { stepRows, type StepRow } from '../app-steps.js';
+import { faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
+import { html, type Markup, type Part } from './escape.js';
+import type { ReportFinding } from './finding.js';
+import { foldTime, type FoldedTime } from './folded-time.js';
+import { bar, lane } from './lanes.js';
+import { faultsDuring, type Circumstances } from './meanwhile.js';
+import { outcomeOf } from './operations.js';
+import { folded, jumpButton, link } from './parts.js';
+
+type RequestRow = Extract<StepRow, { step: unknown }>;
+
+const WORST_FIRST: readonly TestResult['verdict'][] = ['invalid', 'unknown', 'valid'];
+/** Enough for a whole round of the usual size. */
+const MAX_REQUESTS = 20;
+const MAX_FAULTS = 3;
+const MARKED_REMARKS = new Map([
+  ['wrong', html`<b class="wrong-mark">✗ wrong answer</b>`],
+  ['repeated', html`<b class="remark">↻ repeated</b>`],
+]);
+
+/** `findings` are those of the failed tests. Without them and `circumstances`, the rounds are not drawn. */
+export function testsBlock(
+  tests: readonly TestResult[],
+  findings: readonly ReportFinding[] = [],
+  circumstances?: Circumstances,
+): Markup {
+  const sorted = WORST_FIRST.flatMap((verdict) => tests.filter((test) => test.verdict === verdict));
+  const items = sorted.map((test, position) => {
+    const finding = findings.find(({ anomaly }) => anomaly.kind === test.name);
+    return testItem(test, position, finding && circumstances && smallestRound(test, finding, circumstances));
+  });
+  const links = sorted.map(({ name, verdict }, i) => link(`#test-${i}`, `${VERDICT_LOOKS[verdict].mark} ${name}`));
+  return html`${findings.length > 1 && html`<nav aria-label="Go to a test">${links}</nav>`}
+    <ul id="tests" aria-label="Tests">${items}</ul>`;
+}
+
+function testItem({ name, verdict, text, cause, advice, warning }: TestResult, position: number, round: Part): Markup {
+  const { mark, word } = VERDICT_LOOKS[verdict];
+  const note = (label: string, words?: string): Part => words !== undefined && html`<p><b>${label}:</b> ${words}</p>`;
+  return html`<li class="test ${verdict}" id="test-${position}">
+    <p class="outcome"><b><span role="img" aria-label="${word}">${mark}</span> ${name}</b> <span>${text}</span></p>
+    ${cause !== undefined && html`<p>${cause}</p>`}${round}${note('Next', advice)}${note('Warning', warning)}</li>`;
+}
+
+function smallestRound(test: TestResult, finding: ReportFinding, circumstances: Circumstances): Markup {
+  const { steps = [], failedRounds, rounds } = test;
+  const { names } = circumstances.spans;
+  const draw = (rows: readonly StepRow[]): Markup => roundFigure(rows, finding.operations, circumstances);
+  const rows = stepRows(steps, names, MAX_REQUESTS);
+  const isAbridged = rows.some((row) => 'omitted' in row);
+  return html`${draw(rows)}
+    ${isAbridged && folded(`All ${steps.length} requests of this round`, draw(stepRows(steps, names, Infinity)))}
+    <p class="meta">${jumpButton(finding)} ${showCount(failedRounds)} of ${plural(rounds, 'round')} of this test
+      failed.${failedRounds > 1 && ' This is the smallest.'}</p>`;
+}
+
+/** A lane for each call, with all its requests, and below them the faults that were in force during a call. */
+function roundFigure(rows: readonly StepRow[], round: readonly Operation[], circumstances: Circumstances): Markup {
+  const requestsOf = (event: number): readonly RequestRow[] =>
+    rows.filter((row): row is RequestRow => 'step' in row && row.step.event === event);
+  const calls = round.filter(({ invoke }) => requestsOf(invoke.index).length > 0);
+  const time = foldTime(calls);
+  const lanes = rows.map((row) => {
+    if ('omitted' in row) return lane('cause', `… ${plural(row.omitted, 'more request')}`);
+    const requests = requestsOf(row.step.event);
+    const call = calls.find(({ invoke }) => invoke.index === row.step.event);
+    return row === requests[0] && call && callLane(row, requests, call, time);
+  });
+  const inForce = faultsDuring(calls, undefined, circumstances).filter(({ from, to }) =>
+    calls.some(({ invoke, completion }) => invoke.time <= to && from <= (completion?.time ?? Infinity)),
+  );
+  const faults = faultRows(inForce, time, MAX_FAULTS, circumstances.spans.names);
+  return html`<figure class="lanes round"><ol aria-label="The calls of the round">${lanes}${faults.rows}</ol>
+    ${foldAxis(time)}<figcaption>Time runs to the right, not to scale. ${inForce.length > 0 && MAYBE_UNRELATED}
+      ${faults.more > 0 && `The timeline has ${plural(faults.more, 'more fault')}.`}</figcaption></figure>`;
+}
+
+function callLane(first: RequestRow, requests: readonly RequestRow[], call: Operation, time: FoldedTime): Markup {
+  const { step, overlaps } = first;
+  const look = step.isWrong === true ? 'wrong' : outcomeOf(call);
+  const together = overlaps && html`<b class="remark">concurrent</b>`;
+  const label = html`<div><b>${step.call}</b> ${together}</div><div>${requests.map(requestLine)}</div>`;
+  return lane(overlaps ? `${look} overlaps` : look, label, foldBands(time), bar('call', time.stretchOf(call)));
+}
+
+function requestLine({ step, remarks }: RequestRow): Markup {
+  const marks = remarks.map((remark) => html` ${MARKED_REMARKS.get(remark) ?? html`<small>${remark}</small>`}`);
+  return html`<div><code>${step.request} → <b>${step.answer}</b></code>${marks}</div>`;
+}

@@ -1,0 +1,38 @@
+import type { Op } from '../../../src/history/op.js';
+import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
+import { syntheticRun, type StoredParts } from './synthetic-run.js';
+
+const ROUNDS = { rounds: 9, calmRounds: 9, failedRounds: 0 };
+export const PASSED: TestResult = { ...ROUNDS, name: 'orders', verdict: 'valid', text: '90 answers in 9 rounds' };
+
+/** Two calls overlap, one of them is repeated, and the read after them is wrong. */
+const EVENTS = [
+  [0, 'invoke', 'buy'],
+  [1, 'invoke', 'buy'],
+  [0, 'ok', 'buy'],
+  [1, 'ok', 'buy'],
+  [0, 'invoke', 'read'],
+  [0, 'ok', 'read'],
+] as const;
+
+/** A run of an application in which the test `stock` failed and `orders` passed. `extra` is added to users' texts. */
+export function failedAppRun(extra = ''): StoredParts {
+  const { plan, run, results } = syntheticRun({ seed: 1, operations: 10 });
+  const ops = EVENTS.map(([process, type, f], index): Op => ({ index, time: index, process, type, f, value: null }));
+  const buy = { call: 'buy', group: 0, request: `POST /buy${extra}`, answer: '200' };
+  const steps: readonly TestStep[] = [
+    { ...buy, event: 0, startNs: 0, endNs: 2 },
+    { ...buy, event: 1, startNs: 1, endNs: 3, answer: '503' },
+    { ...buy, event: 1, startNs: 1, endNs: 3, isRepeat: true },
+    { call: 'read', group: 1, event: 4, startNs: 4, request: 'GET /stock', answer: `200 -1${extra}`, isWrong: true },
+  ];
+  const name = `stock${extra}`;
+  const text = `read returned -1${extra}`;
+  const notes = { cause: `Two calls of buy ran at the same time.${extra}`, advice: `Lock it.${extra}` };
+  const failed: TestResult = { ...ROUNDS, ...notes, name, verdict: 'invalid', text, failedRounds: 2, steps };
+  const headline = `${name}: ${text}`;
+  const anomalies = [{ kind: name, message: headline, ops: ops.map(({ index }) => index), culprit: 4 }];
+  const checkers = [{ name: APP_WORKLOAD, judges: 'safety', valid: false, summary: 'failed', anomalies }] as const;
+  const verdict = { verdict: 'invalid', kind: 'safety', headline, checkers, tests: [PASSED, failed] } as const;
+  return { plan: { ...plan, app: 'shop.mjs' }, run, ops, results: { ...results, ...verdict, faults: [] } };
+}
