@@ -6,6 +6,7 @@ import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun, type RunTexts } from '../report/batch.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { FEW_EDGES, isNamed, proofLines } from '../shared/findings.js';
+import { reportedTests } from '../report/ci/app-tests.js';
 import { foundText } from '../report/console/summary.js';
 import { unstartedText } from '../report/verdict.js';
 import { exitCodeOf } from '../run/judge/judge.js';
@@ -79,6 +80,7 @@ export interface ItemResult extends Pick<
   | 'cause'
   | 'advice'
   | 'named'
+  | 'tests'
   | 'seed'
   | 'dir'
   | 'logsOnly'
@@ -183,13 +185,13 @@ export function shardOf(items: readonly BatchItem[], shard: Shard | undefined): 
 export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
   const code = exitCodeOf(results);
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
-  const evidence = verdict === 'valid' ? results.failoverEvidence : undefined;
+  const evidence = verdict === 'valid' && results.tests === undefined ? results.failoverEvidence : undefined;
   const caveat = verdict === 'valid' ? unstartedText(results) : undefined;
   const shown = namedResults(results);
   return {
     verdict,
     ...textsOf(results),
-    ...defined({ found: foundText(results), evidence, caveat }),
+    ...defined({ found: foundText(results), evidence, caveat, tests: reportedTests(results) }),
     ...(shown !== results && { named: textsOf(shown) }),
     seed,
     dir: shortPath(folder.dir),

@@ -1,3 +1,4 @@
+import type { ReportedTest } from '../store/batch-record.js';
 import type { FlakyEntry } from '../store/flaky.js';
 import type { StoredResults } from '../store/schema.js';
 import type { Tally } from '../store/searches.js';
@@ -27,6 +28,8 @@ export interface ReportedRun {
   readonly advice?: string;
   /** These texts with the user's names for the nodes, if it has any. People get them, and scripts the others. */
   readonly named?: RunTexts;
+  /** The tests of an application. */
+  readonly tests?: readonly ReportedTest[];
   readonly seed: number;
   readonly durationMs: number;
   /** The folder of the run, or of a search's first failing run. Absent if nothing was stored. */

@@ -16,6 +16,15 @@ const textsSchema = z.object({
   advice: z.string().exactOptional(),
 });
 
+/** A test of an application. Its texts use the user's names for the nodes, and `proof` is its smallest failed round. */
+const testSchema = z.object({
+  name: z.string(),
+  verdict: z.enum(['valid', 'invalid', 'stuck', 'unknown']),
+  ...textsSchema.shape,
+  warning: z.string().exactOptional(),
+});
+export type ReportedTest = z.infer<typeof testSchema>;
+
 const recordedRunSchema = z.object({
   name: z.string(),
   entry: z.string().exactOptional(),
@@ -27,6 +36,7 @@ const recordedRunSchema = z.object({
   named: textsSchema.exactOptional(),
   found: z.string().exactOptional(),
   caveat: z.string().exactOptional(),
+  tests: z.array(testSchema).readonly().exactOptional(),
   seed: z.number(),
   durationMs: z.number(),
   /** Relative to the results folder. */

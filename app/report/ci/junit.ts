@@ -1,24 +1,25 @@
 import { defined } from '../../shared/defined.js';
 import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type BatchProblem, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { casesOf } from './app-tests.js';
 import { commandText, findingOf, findingText } from './finding.js';
 
 const FORBIDDEN_IN_XML = /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu;
 
 /**
- * The verdicts as JUnit XML: a test suite for the batch, a test case for each run. Invalid is a failure, a crash an
- * error, and so is an incomplete batch. Unknown runs and those that were left out are skipped. GitLab shows neither
- * properties nor the `message` attribute, so the text of an element says everything.
+ * The verdicts as JUnit XML: a test suite for the batch, a test case for each run or each test of an application.
+ * Invalid is a failure, a crash an error, and so is an incomplete batch. Unknown runs and those that were left out are
+ * skipped. GitLab shows neither properties nor the `message` attribute, so the text of an element says everything.
  */
 export function junitXml(batch: ReportedBatch): string {
-  const { name, runs, leftOut, leftOutWhy, started, durationMs, revision, problems = [] } = batch;
-  const count = (...outcomes: readonly ReportedRun['outcome'][]): number =>
-    runs.filter(({ outcome }) => outcomes.includes(outcome)).length;
+  const { name, leftOut, leftOutWhy, started, durationMs, revision, problems = [] } = batch;
+  const runs = batch.runs.flatMap(casesOf);
+  const count = (element: string): number => runs.filter((run) => elementOf(run) === element).length;
   const totals = {
     tests: runs.length + leftOut.length + problems.length,
-    failures: count('failed'),
-    errors: count('crashed') + problems.length,
-    skipped: count('unknown', 'interrupted') + leftOut.length,
+    failures: count('failure'),
+    errors: count('error') + problems.length,
+    skipped: count('skipped') + leftOut.length,
     time: seconds(durationMs),
   };
   const repeat = batch.shards === undefined ? { seed: batch.seed, command: commandText(batch) } : {};
@@ -51,13 +52,18 @@ function caseWithoutRun(classname: string, element: string, { name, message }: B
 
 const ELEMENTS = { passed: undefined, failed: 'failure', crashed: 'error', unknown: 'skipped', interrupted: 'skipped' };
 
+/** An application that was tested too little fails: beside its tests that passed, a skipped one would go unnoticed. */
+function elementOf({ outcome, tests }: ReportedRun): string | undefined {
+  return outcome === 'unknown' && tests !== undefined ? 'failure' : ELEMENTS[outcome];
+}
+
 function testCase(run: ReportedRun, batch: ReportedBatch): readonly string[] {
   const { name, verdict, seed, since, dir } = run;
   const finding = findingOf(run, batch);
   const history = flakinessOf(run, batch);
   const report = dir === undefined || run.logsOnly === true ? undefined : `${dir}/report.html`;
   const optional = defined({ report, since, flaky: history && flakyWords(history) });
-  const element = ELEMENTS[run.outcome];
+  const element = elementOf(run);
   const cause = attributes({ message: finding.sentence, ...(element === 'skipped' ? {} : { type: verdict }) });
   return [
     `    <testcase${attributes({ classname: batch.name, name, time: seconds(run.durationMs) })}>`,

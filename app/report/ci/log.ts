@@ -1,5 +1,6 @@
 import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { clip, plural, printable, printableLines } from '../../shared/text.js';
+import { casesOf } from './app-tests.js';
 import { findingOf, findingText, leftOutText, nameList, verdictText, type Surroundings } from './finding.js';
 
 /** Folds the output of each run in a CI service's log. Both methods return whole lines. */
@@ -74,21 +75,25 @@ export interface Annotator {
   end(batch: ReportedBatch): string;
 }
 
-/** A failed or crashed run is an error, and one without a verdict a warning. */
+/** A failed or crashed run is an error, and one without a verdict a warning. So is each test of an application. */
 export function githubAnnotator(): Annotator {
   const seen: Record<Level, Annotation[]> = { error: [], warning: [] };
   const finish = (level: Level, first: readonly Annotation[]): string => {
     const shown = Math.min(seen[level].length, ANNOTATED_AT_ONCE);
     return annotationLines(level, [...first, ...seen[level].slice(shown)], MAX_ANNOTATIONS - shown);
   };
+  const annotate = (run: ReportedRun, batch: Surroundings): string => {
+    if (run.outcome === 'passed') return '';
+    const level = run.outcome === 'failed' || run.outcome === 'crashed' ? 'error' : 'warning';
+    const message = findingText(findingOf(run, batch), MAX_MESSAGE - 20);
+    const annotation = { title: `${run.name}: ${verdictText(run)}`, message };
+    seen[level].push(annotation);
+    return seen[level].length > ANNOTATED_AT_ONCE ? '' : annotationLines(level, [annotation]);
+  };
   return {
     run(run, batch) {
-      if (run.outcome === 'passed') return '';
-      const level = run.outcome === 'failed' || run.outcome === 'crashed' ? 'error' : 'warning';
-      const message = findingText(findingOf(run, batch), MAX_MESSAGE - 20);
-      const annotation = { title: `${run.name}: ${verdictText(run)}`, message };
-      seen[level].push(annotation);
-      return seen[level].length > ANNOTATED_AT_ONCE ? '' : annotationLines(level, [annotation]);
+      const annotations = casesOf(run).map((one) => annotate(one, batch));
+      return annotations.join('');
     },
     end(batch) {
       const problems = (batch.problems ?? []).map(({ name, message }) => ({ title: `${name}: incomplete`, message }));

@@ -3,6 +3,7 @@ import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { countsOf, historyLines, notPassed } from '../console/batch-summary.js';
 import { code, fenced, inline } from '../markdown.js';
 import { clip, printableLines, showCount, showMs } from '../../shared/text.js';
+import { casesOf, testTallies } from './app-tests.js';
 import { commandText, findingsOf, fitting, leftOutText, verdictText, type CiFinding } from './finding.js';
 
 const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
@@ -24,7 +25,8 @@ export function stepSummary(batch: ReportedBatch): string {
   const { name, shard, runs, revision, artifact, problems = [] } = batch;
   const leftOut = leftOutText(batch);
   const incomplete = problems.map((problem) => `❌ **${inline(problem.name)}**: ${prose(problem.message)}\n`);
-  const findings = findingsOf(notPassed(runs), batch).map(([run, found]) => finding(run, found));
+  const findings = findingsOf(notPassed(runs.flatMap(casesOf)), batch).map(([run, found]) => finding(run, found));
+  const tests = testTallies(runs).map(({ outcome, text }) => `- ${MARKS[outcome]} ${inline(text)}`);
   const history = historyLines(batch).map((line) => `- ✅ ${inline(line)}`);
   const flaky = batch.flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`);
   const rows = runs.map((run) => row(run, batch));
@@ -40,6 +42,7 @@ export function stepSummary(batch: ReportedBatch): string {
     `## ${inline(name)}${shard === undefined ? '' : `, shard ${shard}`}: ${countsOf(batch)}\n`,
     ...section([], incomplete),
     ...(leftOut === undefined ? [] : [`⚠️ ${clip(inline(leftOut), ROOM.list)}\n`]),
+    ...section([], tests),
     ...section([], findings, ROOM.findings),
     ...section(['### History\n'], history),
     ...section(['### Flaky\n', 'Different verdicts at the same revision:\n'], flaky),

@@ -1,8 +1,9 @@
 import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
-import { hangCommand, inert, plural, printable, showMs, wrap, wrapLines } from '../../shared/text.js';
+import { hang, hangCommand, inert, plural, printable, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { defined } from '../../shared/defined.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
+import { casesOf, testTallies } from '../ci/app-tests.js';
 import { findingsOf, leftOutText, verdictText, type CiFinding } from '../ci/finding.js';
 import { cutShortText, fixedText } from '../search-notes.js';
 import { table } from './table.js';
@@ -36,9 +37,10 @@ export function batchSummaryText(
   const width = Math.max(40, columns) - 1;
   const sections = [
     runTable(batch, paint),
-    ...findingsOf(notPassed(batch.runs), defined({ revision: batch.revision })).map(([run, finding]) =>
+    ...findingsOf(notPassed(batch.runs.flatMap(casesOf)), defined({ revision: batch.revision })).map(([run, finding]) =>
       findingLines(run, finding, width, paint),
     ),
+    testTallies(batch.runs).flatMap(({ outcome, text }) => hang(`${LOOKS[outcome].mark} `, printable(text), width)),
     historyLines(batch).flatMap((line) => wrap(printable(line), width)),
     flaky(batch, width, paint),
     wrap(leftOutText(batch) ?? '', width),

@@ -1,0 +1,84 @@
+/** The tests of an application in the report of a batch. Each is reported like a run of its own. */
+import { groupBy } from '../../../src/history/group-by.js';
+import { defined } from '../../shared/defined.js';
+import { plural } from '../../shared/text.js';
+import { APP_WORKLOAD, type TestResult } from '../../store/app-tests.js';
+import type { ReportedTest } from '../../store/batch-record.js';
+import type { StoredResults } from '../../store/schema.js';
+import { outcomeOf, type ReportedRun } from '../batch.js';
+import { testLines } from '../console/app-tests.js';
+import { namedResults } from '../named-results.js';
+
+/** What a batch keeps of a run's tests. A failed test takes the headline, so other checks that failed are added. */
+export function reportedTests(results: StoredResults): readonly ReportedTest[] | undefined {
+  const tests = results.tests?.map((test): ReportedTest => {
+    const { name, verdict, text, cause, advice, warning } = test;
+    const proof = verdict === 'invalid' ? roundText(test, results) : undefined;
+    return { name, verdict, headline: text, ...defined({ proof, cause, advice, warning }) };
+  });
+  if (tests?.some(({ verdict }) => verdict === 'invalid') !== true) return tests;
+  const others = namedResults(results).checkers.filter(({ name, valid }) => name !== APP_WORKLOAD && valid === false);
+  const checks = others.map(({ name, judges, summary }): ReportedTest => {
+    return { name: `${name} check`, verdict: judges === 'liveness' ? 'stuck' : 'invalid', headline: summary };
+  });
+  return [...tests, ...checks];
+}
+
+/** The round as the console shows it, without the line that names the test. */
+function roundText({ verdict, rounds, calmRounds, failedRounds, steps = [] }: TestResult, results: StoredResults) {
+  const onlyRound = { name: '', text: '', verdict, rounds, calmRounds, failedRounds, steps };
+  const [, ...lines] = testLines({ ...results, tests: [onlyRound] }, { columns: Infinity, color: false });
+  return lines.join('\n').trimStart();
+}
+
+/**
+ * Splits a run into its tests. The run itself follows if no test accounts for its verdict, as when it was stuck. A run
+ * that must find a known bug stays whole, because only the run has that expectation.
+ */
+export function casesOf(run: ReportedRun): readonly ReportedRun[] {
+  const { tests = [], verdict, expected } = run;
+  if (tests.length === 0 || expected !== 'valid') return [run];
+  const isAccountedFor = verdict === 'valid' || tests.some((test) => test.verdict === verdict);
+  const cases = [...tests.map((test) => caseOf(test, run)), ...(isAccountedFor ? [] : [run])];
+  return cases.map((one) => ({ ...one, durationMs: run.durationMs / cases.length }));
+}
+
+function caseOf(test: ReportedTest, run: ReportedRun): ReportedRun {
+  const { entry, since, dir, seed, command, durationMs, expected } = run;
+  const verdict = run.verdict === 'interrupted' && test.verdict !== 'invalid' ? run.verdict : test.verdict;
+  const history = verdict === 'valid' ? {} : defined({ entry, since });
+  return {
+    ...test,
+    ...{ seed, command, durationMs, expected, verdict, ...history, ...defined({ dir }) },
+    name: `${run.name}: ${test.name}`,
+    outcome: outcomeOf(verdict, expected),
+    tests: [test],
+  };
+}
+
+/** A test in all runs of its entry. */
+export interface TestTally {
+  readonly outcome: 'passed' | 'failed' | 'unknown';
+  /** "shop: stock failed in 2 of 10 runs" */
+  readonly text: string;
+}
+
+const WORDS = { failed: 'failed', unknown: 'proved too little', passed: 'passed' };
+
+/** How each test fared in the runs that ended with a verdict and were expected to pass. */
+export function testTallies(runs: readonly ReportedRun[]): readonly TestTally[] {
+  const all = runs
+    .filter(({ expected, verdict }) => expected === 'valid' && verdict !== 'interrupted')
+    .flatMap(({ entry, tests = [] }) => tests.map((test) => ({ entry, ...test })));
+  const byName = groupBy(all, ({ entry, name }) => (entry === undefined ? name : `${entry}: ${name}`));
+  return [...byName].map(([name, tests]) => {
+    const outcomes = groupBy(tests, ({ verdict }) => outcomeOf(verdict, 'valid'));
+    const outcome = (['failed', 'unknown'] as const).find((bad) => outcomes.has(bad)) ?? 'passed';
+    const share = tests.length === 1 ? '' : ` in ${outcomes.get(outcome)?.length} of ${plural(tests.length, 'run')}`;
+    const warning = tests.findLast((test) => test.warning !== undefined)?.warning;
+    return {
+      outcome,
+      text: `${name} ${WORDS[outcome]}${share}${warning === undefined ? '' : `. Warning: ${warning}`}`,
+    };
+  });
+}
