@@ -50,7 +50,7 @@ export function compareFigures(first: Results, second: Results): readonly Compar
     figure('ok during faults', share, ({ figures }) => figures?.okDuringFaults),
     figure('ok otherwise', share, ({ figures }) => figures?.okOtherwise),
     figure('recovery time', showMs, ({ figures }) => figures?.recoveryMs),
-    figure('leader changes', showCount, ({ leaderChanges }) => leaderChanges),
+    ...((first ?? second)?.tests ? [] : [figure('leader changes', showCount, ({ leaderChanges }) => leaderChanges)]),
     figure('events', showCount, ({ events }) => events),
     figure('duration', showMs, ({ durationMs }) => durationMs),
     figure('time to check', showMs, ({ checkMs }) => checkMs),
@@ -82,7 +82,7 @@ export function compareExercised(first: Results, second: Results): readonly Comp
   return compareCounts(({ exercised = {} }) => Object.entries(exercised), first, second);
 }
 
-/** Compares the result of each checker. */
+/** Compares the result of each test of an application, and of each checker. */
 export function compareCheckers({ results: first }: RunFiles, { results: second }: RunFiles): readonly ComparedRow[] {
   const words = (results: Results, name: string): string => {
     const checker = results?.checkers.find((one) => one.name === name);
@@ -92,7 +92,20 @@ export function compareCheckers({ results: first }: RunFiles, { results: second 
     return `${valid ? 'ok' : 'failed'}: ${summary}`;
   };
   const names = new Set([...(first?.checkers ?? []), ...(second?.checkers ?? [])].map(({ name }) => name));
-  return [...names].map((name) => row(name, words(first, name), words(second, name)));
+  return [
+    ...compareTests(first, second),
+    ...[...names].map((name) => row(name, words(first, name), words(second, name))),
+  ];
+}
+
+function compareTests(first: Results, second: Results): readonly ComparedRow[] {
+  const words = (results: Results, name: string): string => {
+    const test = results?.tests?.find((one) => one.name === name);
+    if (test === undefined) return NONE;
+    return { valid: 'passed', invalid: `failed: ${test.text}`, unknown: `unknown: ${test.text}` }[test.verdict];
+  };
+  const names = new Set([...(first?.tests ?? []), ...(second?.tests ?? [])].map(({ name }) => name));
+  return [...names].map((name) => row(`test ${name}`, words(first, name), words(second, name)));
 }
 
 function compareCounts(countsOf: CountsOf, first: Results, second: Results): readonly ComparedRow[] {

@@ -30,6 +30,10 @@ export class LiveRun {
     this.tracker = new RunTracker(this.#plan);
   }
 
+  get isApplication(): boolean {
+    return this.#plan?.app !== undefined;
+  }
+
   /** The expected length of the load phase, which each measured election corrects. Undefined without a plan. */
   get plannedMs(): number | undefined {
     if (this.#plan?.leastTimeMs === undefined) return this.#plan?.timeMs;

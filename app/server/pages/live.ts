@@ -34,7 +34,7 @@ export function liveView(place: RunPlace, live: LiveRun, progress: Progress): Ma
     [showCount(tally.ok), 'ok'],
     [showCount(tally.fail), 'failed'],
     [showCount(tally.info), 'unknown'],
-    ...(running ? [leaderFact(tally)] : []),
+    ...(running && !live.isApplication ? [leaderFact(tally)] : []),
   ]);
   const faults = [...tally.faults.values()].map(({ words }) => words);
   const when = (seconds: number): string => (seconds > 0 ? `${seconds.toFixed(1)} s` : 'at the start');

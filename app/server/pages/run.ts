@@ -1,5 +1,6 @@
 import { decisiveFindings } from '../../analysis/results.js';
 import { answerOf } from '../../report/answer.js';
+import { testsBlock } from '../../report/html/app-tests.js';
 import { html, type Markup } from '../../report/html/escape.js';
 import { checkerMark, factTiles, link, listItems, planSentence } from '../../report/html/parts.js';
 import { groupFindings } from '../../shared/findings.js';
@@ -93,7 +94,8 @@ function detailsOf(results: StoredResults): Markup {
   const figures = Object.values(FIGURES).map(
     ({ field, title, show }) => [show(results.figures?.[field] ?? null), title] as const,
   );
-  return html`${findings.length > 0 && html`<section><h2>Findings</h2>${findings}</section>`}
+  const tests = results.tests && html`<section><h2>Tests</h2>${testsBlock(results.tests)}</section>`;
+  return html`${tests ?? (findings.length > 0 && html`<section><h2>Findings</h2>${findings}</section>`)}
     <section><h2>Checkers</h2><ul class="plain">${listItems(checks)}</ul></section>
     ${factTiles([...figures, [showMs(results.durationMs), 'Wall time']])}`;
 }
