@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { batchRecordSchema } from '../../store/batch-record.js';
-import type { StoredResults } from '../../store/schema.js';
+import type { StoredChecker, StoredResults } from '../../store/schema.js';
 import { outcomeOf, type ReportedRun, type RunVerdict } from '../batch.js';
 import { batchSummaryText } from '../console/batch-summary.js';
 import { failedAppRun, PASSED } from '../testing/app-run.js';
@@ -48,7 +48,7 @@ describe('the tests of an application in a batch', () => {
   });
 
   it('do not hide that the run was also stuck', () => {
-    const stuck = { name: 'liveness', judges: 'liveness', valid: false, summary: 'stuck', anomalies: [] } as const;
+    const stuck: StoredChecker = { name: 'liveness', judges: 'liveness', valid: false, summary: '', anomalies: [] };
     const run = runOf('invalid', { checkers: [...results.checkers, stuck] });
     expect(casesIn(run)).toEqual(['shop: orders', 'shop: stock failure', 'shop: liveness check failure']);
   });

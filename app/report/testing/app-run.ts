@@ -1,5 +1,6 @@
 import type { Op } from '../../../src/history/op.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
+import type { StoredChecker } from '../../store/schema.js';
 import { syntheticRun, type StoredParts } from './synthetic-run.js';
 
 const ROUNDS = { rounds: 9, calmRounds: 9, failedRounds: 0 };
@@ -32,7 +33,8 @@ export function failedAppRun(extra = ''): StoredParts {
   const failed: TestResult = { ...ROUNDS, ...notes, name, verdict: 'invalid', text, failedRounds: 2, steps };
   const headline = `${name}: ${text}`;
   const anomalies = [{ kind: name, message: headline, ops: ops.map(({ index }) => index), culprit: 4 }];
-  const checkers = [{ name: APP_WORKLOAD, judges: 'safety', valid: false, summary: 'failed', anomalies }] as const;
-  const verdict = { verdict: 'invalid', kind: 'safety', headline, checkers, tests: [PASSED, failed] } as const;
+  const checkers: StoredChecker[] = [{ name: APP_WORKLOAD, judges: 'safety', valid: false, summary: '', anomalies }];
+  const tests = [PASSED, failed];
+  const verdict = { verdict: 'invalid', kind: 'safety', headline, checkers, tests } as const;
   return { plan: { ...plan, app: 'shop.mjs' }, run, ops, results: { ...results, ...verdict, faults: [] } };
 }
