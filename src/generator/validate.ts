@@ -1,4 +1,4 @@
-import { FaultlineError, messageOf } from '../errors.js';
+import { FaultlineError, isUsageError, messageOf } from '../errors.js';
 import type { Op } from '../history/op.js';
 import { withRest } from './ask.js';
 import { lift, type Source } from './source.js';
@@ -42,6 +42,7 @@ function guarded<T>(name: string, action: () => T): T {
     return action();
   } catch (error) {
     if (error instanceof FaultlineError && error.code === 'generator-invalid') throw error;
+    if (isUsageError(error)) throw error;
     throw new FaultlineError('generator-invalid', `the generator of ${name} threw: ${messageOf(error)}`, {
       cause: error,
     });

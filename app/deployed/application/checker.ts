@@ -11,7 +11,7 @@ import { andList, clip, formatDuration, plural, showCount } from '../../shared/t
 import { APP_WORKLOAD, type TestResult } from '../../store/app-tests.js';
 import { failureIn, sizeOfFailure, unsettledIn, type Failure } from './failure.js';
 import { READ, type AppFile, type Test } from './file.js';
-import { endOf, hasWorked, isAction, isAnswered, readsOf, statusOf, testOf } from './round.js';
+import { endOf, hasWorked, isAction, isAnswered, overlapping, readsOf, statusOf, testOf } from './round.js';
 import { holds } from './rules.js';
 import { stepsOf } from './steps.js';
 
@@ -142,11 +142,12 @@ function simplestOf(failures: readonly Failure[], { firstFault }: Course): Failu
 function gapIn(test: Test, rounds: readonly Round[], undecided: number, unsettled: number) {
   const calls = rounds.flat();
   const needed = [...Object.keys(test.actions), ...(test.read ? [READ] : [])];
-  const isServed = (call: Operation): boolean => (isAction(call) ? hasWorked(call) : isAnswered(call));
-  const idle = needed.filter((f) => !calls.some((call) => call.invoke.f === f && isServed(call)));
+  const idle = needed.find((f) => !calls.some((call) => call.invoke.f === f && isAnswered(call)));
   if (!calls.some((call) => isAction(call) && hasWorked(call)))
     return { text: 'no action succeeded', advice: 'Look at the errors of its calls in the report.' };
-  if (idle.includes(READ)) return { text: 'no read was answered', advice: 'Look at its errors in the report.' };
+  if (idle !== undefined) return { text: `${idle} was never answered`, advice: 'Look at its errors in the report.' };
+  if (!rounds.some((round) => overlapping(round).length < round.length))
+    return { text: 'no two calls ran at the same time', advice: 'Remove --concurrency, or raise --time.' };
   if (unsettled > 0)
     return {
       text: `the run ended while eventually did not hold yet in ${plural(unsettled, 'round')}`,

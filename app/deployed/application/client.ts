@@ -1,9 +1,7 @@
 /** Performs the operations of the rounds, by calling the functions of the test file. */
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
-import { isUsageError } from '../../../src/errors.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { Key } from '../../../src/history/op.js';
-import { Failed, messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { hashString } from '../../../src/random/random.js';
@@ -12,15 +10,17 @@ import { heeding } from '../../../src/time/within.js';
 import { closerOf, isEmitter, preventResending } from '../client-file/drivers.js';
 import { mistake } from '../client-file/mistake.js';
 import { secretHider } from '../secrets.js';
-import { Exchange, NO_RESPONSE, Unanswered, type CallSetting } from './exchange.js';
+import { Exchange, type CallSetting } from './exchange.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './http.js';
 import { Identity } from './identity.js';
+import { outcomeOf } from './outcome.js';
 import { testOf } from './round.js';
 
 /** With `retry`, the client gives up on this share of the calls, after at most this multiple of their usual length. */
 const GIVING_UP = { share: 0.25, latencies: 1.5 };
 const ID_WORD_LENGTH = 10;
+const SERIAL_DIGITS = 6;
 const UNAUTHORIZED = 401;
 
 /** What a round's calls are about. */
@@ -83,11 +83,12 @@ export class Session {
       signal,
       retries: false,
     });
-    return await this.#perform(exchange, identity, signal, async () => {
+    return await this.#perform(exchange, async () => {
       const headers = await this.file.login?.(exchange.api);
       if (typeof headers === 'string')
         throw mistake('login returned a string', 'Return headers, such as { authorization: `Bearer ${token}` }.');
-      if (isRecord(headers)) identity.add(Object.fromEntries(Object.entries(headers).filter(isHeader)));
+      // It may return the body of its response, which need not consist of headers.
+      if (isRecord(headers) && Object.values(headers).every(isHeaderValue)) identity.add(headers);
     });
   }
 
@@ -96,14 +97,16 @@ export class Session {
     const test = testOf(key, this.file);
     const subject = test && this.#subjectOf(test, key, f);
     if (test === undefined || subject === undefined) return { type: 'fail', error: { code: 'not-set-up' } };
-    const { id, identity } = subject;
+    const { id } = subject;
+    // The calls of a round run at the same time, so the cookies that one of them gets stay with it.
+    const identity = f === SETUP ? subject.identity : new Identity(subject.identity);
     const isAction = f !== SETUP && f !== READ;
     const retries = isAction && test.retry === true && !this.isOnTrial;
     const givesUpMs = retries ? this.#givesUpMs(test, key, value) : undefined;
     const exchange = new Exchange({ ...place, identity, retries, givesUpMs });
     const api = this.file.connect === undefined ? exchange.api : driver;
     const startNs = clock.now();
-    const outcome = await this.#perform(exchange, identity, signal, async () => {
+    const outcome = await this.#perform(exchange, async () => {
       if (f === READ) return test.read?.(api, id);
       if (isAction) return test.actions[f]?.(api, id, Number(value));
       const created = await test.setup?.(api, String(id));
@@ -119,15 +122,21 @@ export class Session {
     // A token may have expired.
     if (outcome.type !== 'ok' && last?.status === UNAUTHORIZED && !this.isOnTrial)
       await this.logIn(nodes[0] as Node, signal);
-    const isUnprepared = f === SETUP && outcome.type === 'ok' && (last?.status ?? 0) >= 400 && !last?.isExpected;
+    const isUnprepared = f === SETUP && outcome.type === 'ok' && (last?.status ?? 0) >= 300 && !last?.isExpected;
     return isUnprepared ? { ...outcome, type: 'fail', error: { code: `http-${last?.status}` } } : outcome;
+  }
+
+  #perform(exchange: Exchange, work: () => Promise<unknown>): Promise<Outcome> {
+    return outcomeOf(exchange, work, this.#hide);
   }
 
   /** Each attempt at a setup gets a new id. A round without a setup gets its own at its first call. */
   #subjectOf(test: Test, key: Key, f: string): Subject | undefined {
     if (f !== SETUP && (this.#subjects.has(key) || test.setup !== undefined)) return this.#subjects.get(key);
     const [word = 'test'] = /[a-z]+/.exec(test.name.toLowerCase()) ?? [];
-    const id = `${word.slice(0, ID_WORD_LENGTH)}-${hashString(this.run.id).toString(36)}-${++this.#ids}`;
+    // With a fixed width, no id is the start of another.
+    const serial = String(++this.#ids).padStart(SERIAL_DIGITS, '0');
+    const id = `${word.slice(0, ID_WORD_LENGTH)}-${hashString(this.run.id).toString(36)}-${serial}`;
     const subject = { id, identity: new Identity(this.#login) };
     if (f !== SETUP) this.#subjects.set(key, subject);
     return subject;
@@ -138,53 +147,10 @@ export class Session {
     if (random.float() >= GIVING_UP.share) return undefined;
     return Math.ceil(random.float() * GIVING_UP.latencies * (this.#latenciesMs.get(test) ?? 1));
   }
-
-  /** Runs a function of the file, and tells from its requests whether it took effect. */
-  async #perform(exchange: Exchange, identity: Identity, signal: AbortSignal, work: () => Promise<unknown>) {
-    const recorded = (outcome: Outcome): Outcome => {
-      const node = exchange.requests.at(-1)?.node;
-      return node === undefined ? outcome : { ...outcome, node, requests: [...exchange.requests] };
-    };
-    try {
-      const result = await heeding(signal, work());
-      await exchange.finish();
-      return recorded({ type: 'ok', value: asData(result, identity) });
-    } catch (error) {
-      if (isUsageError(error)) throw error;
-      return recorded(this.#outcomeOf(error, exchange, identity, signal));
-    }
-  }
-
-  #outcomeOf(error: unknown, exchange: Exchange, identity: Identity, signal: AbortSignal): Outcome {
-    if (error instanceof Failed) return { type: exchange.isInDoubt ? 'info' : 'fail', error: error.error };
-    const message = this.#hide(identity.hide(messageWithPlace(error)));
-    if (signal.aborted) return { type: 'info', error: { code: 'timeout', message } };
-    if (!(error instanceof Unanswered)) return { type: 'info', error: { code: 'exception', message } };
-    const { status, remark } = exchange.requests.at(-1) ?? {};
-    const code = status === undefined ? NO_RESPONSE : `http-${status}`;
-    const type = exchange.mayHaveChanged ? 'info' : 'fail';
-    return { type, error: { code, ...(remark !== undefined && { message: this.#hide(remark) }) } };
-  }
 }
 
 type Place = Pick<CallSetting, 'connections' | 'nodes' | 'clock' | 'signal'>;
 
-/** `login` may return the body of its response, whose other fields are no headers. */
-function isHeader([name, value]: readonly [string, unknown]): boolean {
-  return /^[\w-]+$/.test(name) && typeof value === 'string' && /^[ -~]*$/.test(value);
-}
-
-/** What the history stores of a result, which is also what rules and models get. */
-function asData(result: unknown, identity: Identity): unknown {
-  return JSON.parse(identity.hide(asJson(result)));
-}
-
-/** Sets and maps become lists and objects, and big integers become strings. */
-export function asJson(value: unknown): string {
-  const plain = (_: string, part: unknown): unknown => {
-    if (typeof part === 'bigint') return String(part);
-    if (part instanceof Map) return Object.fromEntries(part as Map<string, unknown>);
-    return part instanceof Set ? [...(part as Set<unknown>)] : part;
-  };
-  return JSON.stringify(value, plain) ?? 'null';
+function isHeaderValue(value: unknown): boolean {
+  return value === undefined || (typeof value === 'string' && /^[\s!-~]*$/.test(value));
 }

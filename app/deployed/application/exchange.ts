@@ -10,16 +10,16 @@ import type { Clock } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import { clip, formatDuration, showValue } from '../../shared/text.js';
 import { mistake, show } from '../client-file/mistake.js';
+import { hiddenText } from './hiding.js';
 import { encoded, type Connections, type Message } from './http.js';
-import { withoutPasswords, type Identity } from './identity.js';
+import { Identity } from './identity.js';
 
 const OPTIONS: readonly string[] = ['refusedBy', 'answeredBy', 'headers'] satisfies (keyof RequestOptions)[];
 /** Without credentials or over a rate limit, a request has no effect, and its response says nothing about the data. */
 const REFUSALS = [401, 429];
-/** The usual response to a repeat while the first request is still at work. */
-const IN_PROGRESS = 409;
 const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 const MAX_ATTEMPTS = 7;
+const MAX_OBSCURED_ATTEMPTS = 3;
 /** How long the first attempt waits for its response, and how long the pause after it is. Both double each time. */
 const FIRST_WAIT_MS = 700;
 const FIRST_PAUSE_MS = 20;
@@ -41,8 +41,11 @@ export interface CallSetting {
   readonly givesUpMs?: number | undefined;
 }
 
-/** `answered`: the test gets the response. `refused`: the request had no effect. `unknown`: it may have had one. */
-type Fate = 'answered' | 'refused' | 'unknown';
+/**
+ * `answered`: the test gets the response. `refused`: the request had no effect. `unknown`: it may have had one.
+ * `obscured`: a repeat got a 4xx, which may be due to an earlier attempt that has worked or is still at work.
+ */
+type Fate = 'answered' | 'refused' | 'unknown' | 'obscured';
 
 interface Attempt {
   readonly fate: Fate;
@@ -55,10 +58,12 @@ export class Unanswered extends Error {}
 
 export class Exchange {
   readonly requests: RecordedRequest[] = [];
-  /** Whether a request that is not a GET may have taken effect, and whether the fate of one is unknown. */
-  mayHaveChanged = false;
+  /** Whether a request other than a GET was answered, and whether the fate of any request is unknown. */
+  hasChanged = false;
   isInDoubt = false;
+  /** The requests whose end has not been awaited yet, and the first error of one. */
   readonly #sent: Promise<unknown>[] = [];
+  #error: Error | undefined;
 
   readonly api: AppApi = {
     get: (path, ...rest) => this.#bodyOf('GET', path, rest),
@@ -69,11 +74,16 @@ export class Exchange {
     send: (method, path, ...rest) => this.#followed(this.#send(method.toUpperCase(), path, rest)),
   };
 
-  constructor(private readonly setting: CallSetting) {}
+  constructor(readonly setting: CallSetting) {}
 
-  /** Waits for the requests that the test has not awaited. Rejects if one of them was not answered. */
-  async finish(): Promise<void> {
+  /** Waits for the requests that the test has not awaited. */
+  async settled(): Promise<void> {
     while (this.#sent.length > 0) await this.#sent.shift();
+  }
+
+  /** The outcome does not depend on whether the test has caught this error. */
+  throwIfUnanswered(): void {
+    if (this.#error !== undefined) throw this.#error;
   }
 
   #bodyOf(method: string, path: string, rest: readonly unknown[]): Promise<unknown> {
@@ -81,8 +91,7 @@ export class Exchange {
   }
 
   #followed<T>(request: Promise<T>): Promise<T> {
-    this.#sent.push(request);
-    request.catch(() => undefined);
+    this.#sent.push(request.catch((error: Error) => (this.#error ??= error)));
     return request;
   }
 
@@ -90,19 +99,20 @@ export class Exchange {
     const { clock, signal, retries } = this.setting;
     const { body, options } = argumentsOf(rest);
     const message = this.#messageOf(method, path, body, options);
-    const changes = !SAFE_METHODS.includes(method);
     let isInDoubt = false;
     for (let turn = 0; ; turn++) {
       const { fate, response } = await this.#attempt(message, options, turn, isInDoubt);
-      this.mayHaveChanged ||= changes && fate !== 'refused';
-      if (fate === 'answered' && response !== undefined) return response;
+      if (fate === 'answered' && response !== undefined) {
+        this.hasChanged ||= !SAFE_METHODS.includes(method);
+        return response;
+      }
       isInDoubt ||= fate === 'unknown';
-      if (retries && turn + 1 < MAX_ATTEMPTS) {
+      if (retries && turn + 1 < (fate === 'obscured' ? MAX_OBSCURED_ATTEMPTS : MAX_ATTEMPTS)) {
         const pauseMs = turn === 0 ? 0 : FIRST_PAUSE_MS * 2 ** turn;
         await clock.sleep(pauseMs, signal).catch(() => undefined);
         if (!signal.aborted) continue;
       }
-      this.isInDoubt ||= changes && isInDoubt;
+      this.isInDoubt ||= isInDoubt;
       throw new Unanswered(`${method} ${path} was not answered`);
     }
   }
@@ -112,7 +122,8 @@ export class Exchange {
       throw mistake(`${show(path)} is not a path`, "Leave out the host, as in api.get('/products').");
     const { content, type } = body === undefined ? {} : encoded(body);
     const key = SAFE_METHODS.includes(method) ? undefined : randomUUID();
-    const named = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
+    const identity = new Identity(this.setting.identity);
+    identity.add(headers);
     return {
       method,
       path: (path.startsWith('/') ? path : `/${path}`).replace(/[^!-~]+/g, encodeURIComponent),
@@ -120,8 +131,7 @@ export class Exchange {
       headers: {
         accept: 'application/json',
         ...defined({ 'content-type': type, 'idempotency-key': key }),
-        ...this.setting.identity.headers,
-        ...Object.fromEntries(named),
+        ...identity.headers,
       },
     };
   }
@@ -129,7 +139,7 @@ export class Exchange {
   async #attempt(message: Message, options: RequestOptions, turn: number, isInDoubt: boolean): Promise<Attempt> {
     const { nodes, identity } = this.setting;
     const node = nodes[turn % nodes.length] as Node;
-    const shown = (text: string): string => clip(withoutPasswords(identity.hide(text)), SHOWN_LENGTH);
+    const shown = (text: string): string => clip(hiddenText(text, identity.secrets), SHOWN_LENGTH);
     const sent: RecordedRequest = {
       method: message.method,
       path: shown(message.path),
@@ -188,8 +198,9 @@ function endpointOf(node: Node): ReturnType<Node['endpoint']> | undefined {
 function fateOf(status: number, { refusedBy, answeredBy }: RequestOptions, isInDoubt: boolean): Fate {
   if (names(refusedBy, status)) return 'refused';
   if (names(answeredBy, status)) return 'answered';
-  if (REFUSALS.includes(status) || (status === IN_PROGRESS && isInDoubt)) return 'refused';
-  return status >= 500 ? 'unknown' : 'answered';
+  if (REFUSALS.includes(status)) return 'refused';
+  if (status >= 500) return 'unknown';
+  return status >= 400 && isInDoubt ? 'obscured' : 'answered';
 }
 
 function names(statuses: RequestOptions['refusedBy'], status: number | undefined): boolean {

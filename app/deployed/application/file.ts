@@ -30,7 +30,7 @@ const SETTINGS = z
   .object({
     service: services,
     port: number.pipe(z.int().min(1).max(65535)),
-    headers: z.record(name, z.string()),
+    headers: z.record(name, z.unknown()),
     login: callable<(api: AppApi) => unknown>(),
     connect: callable<(address: Endpoint) => unknown>(),
     // A smaller number is probably meant as seconds.
@@ -134,6 +134,8 @@ function testsOf({ tests }: Exports): Exports {
 function testOf(testName: string, draft: unknown): Test {
   const wrong = (message: string, hint: string): Error => mistake(`${testName}: ${message}`, hint);
   const example = (field: string): string => `Write it like this: ${field}: ${FIELD_EXAMPLES[field]}`;
+  if (!/^[^,]+$/.test(testName))
+    throw mistake(`a test cannot be called ${show(testName)}`, 'Give it a name without commas.');
   if (!isRecord(draft))
     throw wrong(`a test cannot be ${show(draft)}`, 'Give each test a name: tests = { stock: { actions, ... } }');
   const fields = Object.keys(FIELD_EXAMPLES);

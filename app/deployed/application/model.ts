@@ -6,8 +6,8 @@ import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { SequentialModel } from '../../../src/plugin/model.js';
 import { checkOperations } from '../../registry/built-ins.js';
 import { mistake } from '../client-file/mistake.js';
-import { asJson } from './client.js';
-import { READ, type Test } from './file.js';
+import { READ, SETUP, type Test } from './file.js';
+import { asJson } from './outcome.js';
 import { endOf, hasSucceeded, isAction, isAnswered, upTo } from './round.js';
 
 const MEMORY_LIMIT_BYTES = 256 * 1024 ** 2;
@@ -50,10 +50,10 @@ export function misfitIn(
   return { call, expected: answers.filter((answer) => fits(withAnswer(answer)) === true) };
 }
 
-/** Whether the model has an opinion on the answer to any of these calls, if they are made in this order. */
-export function expectsAnything(test: Test, calls: readonly Operation[]): boolean {
-  const applied = calls.filter((call) => isAction(call) || isAnsweredRead(call));
-  return applied.some((_, i) => played(test, applied.slice(0, i + 1)).answer !== undefined);
+/** Whether the model has an opinion on the answer to a call, in a round whose calls came one at a time. */
+export function expectsAnswer(test: Test, call: Operation, round: readonly Operation[]): boolean {
+  const applied = upTo(call, round).filter((one) => one === call || (isAction(one) && hasSucceeded(one)));
+  return call.invoke.f !== SETUP && played(test, applied).answer !== undefined;
 }
 
 function isAnsweredRead(call: Operation): boolean {

@@ -40,9 +40,10 @@ export function statusOf(call: Operation): number | undefined {
   return requestsOf(call).at(-1)?.status;
 }
 
-/** Whether a call was answered, and not with a 4xx. */
+/** Whether a call was answered with a 2xx, or with a redirect that its test expects. Another may lead to a login. */
 export function hasSucceeded(call: Operation): boolean {
-  return isAnswered(call) && (statusOf(call) ?? 0) < 400;
+  const { status = 200, isExpected } = requestsOf(call).at(-1) ?? {};
+  return isAnswered(call) && status < (isExpected ? 400 : 300);
 }
 
 /** Whether a call has succeeded, or got a status that its test expects. */

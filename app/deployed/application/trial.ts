@@ -12,10 +12,10 @@ import type { Session } from './client.js';
 import { NO_RESPONSE } from './exchange.js';
 import { failureIn, unsettledIn } from './failure.js';
 import { READ, SETUP, type Test } from './file.js';
-import { expectsAnything } from './model.js';
-import { hasSucceeded, hasWorked, isAction, isAnswered, keyOf, statusOf } from './round.js';
+import { hasWorked, isAnswered, keyOf, statusOf } from './round.js';
 import { drawScript } from './script.js';
 import { withCalls } from './steps.js';
+import { hintAbout, HINTS, refuseBlindTest, refuseUnsuccessful } from './trial-mistakes.js';
 
 /** A development server may compile a route when it is first requested. */
 const CALL_MS = 30_000;
@@ -29,24 +29,11 @@ const MAX_ROUNDS = 10;
 const SETTLE_MS = 30_000;
 /** What a proxy answers until the application behind it is up. */
 const STARTING = [502, 503, 504];
-/** These refuse a correct request because of the data, so an action may well get nothing else. */
-const CONFLICTS = [402, 409, 410, 412];
 
 const ORDINARY = 'There was one client and no fault, so this is a mistake in the test or an ordinary bug.';
 const SHARED =
   'The test passes alone, but not between the calls of other rounds. Each round needs data of its own: use its id ' +
   'in every path, and reset nothing that other rounds use.';
-const ONLY_BODIES = 'A model is compared with what the function returns, which is usually the body and not the status.';
-const LOG_IN =
-  'The request needs credentials. Export headers, or a function login that returns headers, such as ' +
-  '{ authorization: `Bearer ${token}` }.';
-const HINTS: Readonly<Record<number, string>> = {
-  401: LOG_IN,
-  403: LOG_IN,
-  404: 'Check the path, and that setup creates what it names.',
-  405: 'Check the method and the path.',
-  429: 'Turn the rate limit off for this test.',
-};
 
 /** A call of the trial that was not answered. It may be, once the application has started. */
 class Setback extends Error {
@@ -127,15 +114,10 @@ class Trial {
     const lacking = (): readonly string[] =>
       needed.filter((f) => !rounds.flat().some((call) => call.invoke.f === f && hasWorked(call)));
     while (lacking().length > 0 && rounds.length < MAX_ROUNDS) rounds.push(await this.#round(client, test));
-    for (const f of lacking()) refuseUnsuccessful(test, f, rounds);
     // A wrong path also breaks the rules, and is the better explanation.
+    for (const f of lacking()) refuseUnsuccessful(test, f, rounds);
+    refuseBlindTest(test, rounds, this.session.file.connect !== undefined);
     for (const round of rounds) await this.#judge(client, test, round, ORDINARY);
-    const hasRules = (test.always ?? test.eventually) !== undefined;
-    if (!hasRules && !rounds.some((round) => expectsAnything(test, round)))
-      throw mistake(
-        `${test.name}: the model accepts every answer`,
-        'Name its methods like the actions and read, and let at least one return the correct answer.',
-      );
   }
 
   /** Plays each round in the middle of the one before. In the load, rounds that share data would be false alarms. */
@@ -179,10 +161,8 @@ class Trial {
   async #judge(client: Client, test: Test, played: readonly Operation[], hint: string): Promise<void> {
     const { file, run } = this.session;
     const failure = failureIn(test, played, CHECK_MS);
-    if (typeof failure === 'object') {
-      const more = failure.broken === 'model' && !hasSucceeded(failure.wrong) ? ` ${ONLY_BODIES}` : '';
-      throw mistake(withCalls(`${test.name}: ${failure.text}`, failure.calls), hint + more);
-    }
+    if (typeof failure === 'object')
+      throw mistake(withCalls(`${test.name}: ${failure.text}`, failure.calls), hint + hintAbout(test, failure));
     const settleMs = file.settleMs ?? SETTLE_MS;
     const limit = run.clock.within(settleMs, this.signal);
     let round = played;
@@ -222,17 +202,4 @@ function unanswered(message: string, calls: readonly Operation[], hint: string):
   const code = last.completion?.error?.code;
   if (status === undefined) return new Setback(error, code !== 'exception');
   return status >= 500 ? new Setback(error, STARTING.includes(status)) : error;
-}
-
-/** Throws for a function that has never worked, unless it is an action that conflicts with others that have. */
-function refuseUnsuccessful(test: Test, f: string, rounds: readonly (readonly Operation[])[]): void {
-  const round = rounds.findLast((calls) => calls.some(({ invoke }) => invoke.f === f)) ?? [];
-  const last = round.findLast(({ invoke }) => invoke.f === f);
-  if (last === undefined) return;
-  const status = statusOf(last) ?? 0;
-  const othersWork = rounds.flat().some((call) => isAction(call) && hasWorked(call));
-  if (f !== READ && othersWork && CONFLICTS.includes(status)) return;
-  const shown = round.filter((call) => call === last || call.invoke.f === SETUP);
-  const expected = `If that is the correct answer, add { answeredBy: ${status} } to the request.`;
-  throw mistake(withCalls(`${test.name}: ${f} never succeeded`, shown), [HINTS[status], expected].join(' ').trim());
 }
