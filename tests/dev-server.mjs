@@ -9,6 +9,9 @@ const products = new Map();
 const totals = new Map();
 const orders = new Map();
 const keys = new Set();
+/** How long a race stays open. Even on a busy machine, calls that leave together arrive within this time. */
+const RACE_MS = 25;
+let arrivingOrders = 0;
 
 const routes = {
   'POST login': () => [200, { token: TOKEN }],
@@ -19,8 +22,9 @@ const routes = {
   'GET products': (id) => (products.has(id) ? [200, products.get(id)] : [404, { error: 'no such product' }]),
   'POST products': async (id) => {
     const product = products.get(id);
+    if (product === undefined) return [404, { error: 'no such product' }];
     if (product.stock <= 0) return [409, { error: 'sold out' }];
-    if (bugs.includes('oversell')) await sleep(2);
+    if (bugs.includes('oversell')) await sleep(RACE_MS);
     product.stock--;
     product.sold++;
     return [200, { ok: true }];
@@ -33,14 +37,15 @@ const routes = {
     return [201];
   },
   'GET orders': (id) => [200, orders.get(id) ?? []],
-  'POST orders': (id, { n }) => {
+  'POST orders': async (id, { n }) => {
     const order = { n, shipped: false };
-    const earlier = orders.get(id) ?? [];
-    orders.set(id, [...earlier, order]);
-    const isLost = bugs.includes('lose-job') && earlier.some(({ isNew }) => isNew);
-    order.isNew = true;
-    setTimeout(() => (order.shipped = !isLost), 20);
-    return sleep(2).then(() => [201, void delete order.isNew]);
+    orders.set(id, [...(orders.get(id) ?? []), order]);
+    if (arrivingOrders === 0) setTimeout(() => (order.shipped = true), 20);
+    if (!bugs.includes('lose-job')) return [201];
+    arrivingOrders++;
+    await sleep(RACE_MS);
+    arrivingOrders--;
+    return [201];
   },
 };
 
