@@ -126,6 +126,12 @@ describe('a test file', () => {
     expect(code).toBe(2);
   });
 
+  it('proves too little with one client', async () => {
+    const { code, text } = await tested(stockWith(), { at: buggy, more: ['--concurrency', '1'] });
+    expect(text).toContain('no two calls ran at the same time');
+    expect(code).toBe(2);
+  });
+
   it('logs in, and neither its token nor a password is printed or stored', async () => {
     const { code, text, results } = await tested(`
       export async function login(api) {
@@ -214,9 +220,14 @@ describe('a mistake ends with exit code 254 and its cause', () => {
       stockWith("setup: (api) => api.put('/product')"),
       /setup failed setup: PUT \/product → 404/,
     ],
+    ['a redirect', stockWith("actions: { buy: (api) => api.post('/moved') }"), /→ 307.*Redirects are not followed/],
+    ['a page', stockWith("read: (api) => api.get('/page')"), 'read returns an HTML page'],
+    ['no await', stockWith("read: (api, id) => api.get('/products/' + id).sold"), 'read never returns anything'],
+    ['no request', stockWith('actions: { buy() {} }'), 'its actions send no request'],
+    ['a missing token', `${ALL} export const headers = { authorization: 'Bearer undefined' };`, 'ends in undefined'],
     ['a URL', stockWith("read: (api) => api.get('http://localhost/me')"), 'is not a path'],
     ['an unknown option', stockWith("read: (api) => api.get('/me', {}, { refused: 1 })"), 'no option refused'],
-    ['no login', stockWith("read: (api) => api.get('/me')"), /GET \/me → 401.*Export headers or login/],
+    ['no login', stockWith("read: (api) => api.get('/me')"), /GET \/me → 401.*needs credentials/],
     [
       'a login that fails',
       `${ALL} export const login = (api) => api.post('/signin');`,
@@ -240,7 +251,7 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     ['a rule that one client breaks', stockWith('always: ({ sold }) => sold === 0'), /breaks always.*one client/],
     ['a rule that throws', stockWith('always: ({ orders }) => orders.length'), 'always threw for {"stock":'],
     ['an async rule', stockWith('always: async () => true'), 'always returned a promise'],
-    ['a rule without return', stockWith('always: ({ sold }) => { sold <= 1; }'), /stock: .*always/],
+    ['a rule without return', stockWith('always: ({ sold }) => { sold <= 1; }'), /it needs a return/],
     [
       'a state that never comes',
       `${stockWith('eventually: ({ sold }) => sold === 7')} export const settleMs = 500;`,
@@ -255,11 +266,21 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     ['an async model', chargesWith('model: class { async read() { return 0; } }'), 'the model returned a promise'],
     ['a model without return', chargesWith('model: class { charge() {} read() {} }'), 'the model accepts every answer'],
     [
+      'a typo in a model',
+      chargesWith('model: class { charge() { return null; } raed() { return 0; } }'),
+      'the model accepts every answer of read',
+    ],
+    [
       'a setup that resets other rounds',
       chargesWith("setup: (api) => api.post('/reset')"),
       'Each round needs data of its own',
     ],
   ])('in what is checked: %s', (_, source, cause) => expectMistake(source, cause));
+
+  it('in a rule that throws only during the load', () => {
+    const source = stockWith('always: (product) => product.sold <= 1 || product.refunds.length > 0');
+    return expectMistake(source, 'always threw for {"stock":-', { at: buggy, time: UNTIL_FOUND });
+  });
 
   it('in --tests', () => expectMistake(ALL, 'Did you mean stock?', { more: ['--tests', 'stok'] }));
 
@@ -268,6 +289,6 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     await once(listener, 'listening');
     const { port } = listener.address() as AddressInfo;
     await once(listener.close(), 'close');
-    await expectMistake(ALL, /no connection.*Check that the server is running/, { at: `127.0.0.1:${port}` });
+    await expectMistake(ALL, /cannot connect.*that the server is running/, { at: `127.0.0.1:${port}` });
   });
 });

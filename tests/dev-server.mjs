@@ -17,6 +17,8 @@ const routes = {
   'POST login': () => [200, { token: TOKEN }],
   'GET me': (id, body, { authorization }) => (authorization === `Bearer ${TOKEN}` ? [200, { token: TOKEN }] : [401]),
   'GET broken': () => [500, { error: 'boom' }],
+  'POST moved': () => [307],
+  'GET page': () => [200, '<!doctype html><title>Shop</title>'],
   'POST reset': () => [200, totals.clear()],
   'PUT products': (id, { stock }) => [200, products.set(id, { stock, sold: 0 }).get(id)],
   'GET products': (id) => (products.has(id) ? [200, products.get(id)] : [404, { error: 'no such product' }]),
