@@ -28,7 +28,9 @@ async function judged(test: Partial<AppTest>, calls: readonly Call[]): Promise<T
   const nothing = (): undefined => undefined;
   const file = readAppFile('app.mjs', { tests: { test: { actions: { add: nothing }, read: nothing, ...test } } });
   const final = { process: 'runner', type: 'info', f: 'phase', value: 'final', time: FINAL_S * NS_PER_S } as const;
-  const ops = [...calls.flatMap(eventsOf), final].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }));
+  const ops = [...calls.flatMap(eventsOf), final]
+    .sort((a, b) => a.time - b.time)
+    .map((op, index) => ({ ...op, index }));
   const context = { livenessBoundMs: SETTLE_S * 1000 } as CheckContext;
   const { details } = await checkerOf(file).check(History.from(ops), context);
   return (details?.['tests'] as TestResult[])[0];

@@ -77,7 +77,9 @@ describe('with retry', () => {
 
 it('hides secrets, but keeps different ones apart and leaves other data alone', async () => {
   const body = { echo: `it was ${TOKEN}`, accessToken: 'another-long-token', token: '17', password: 'hunter2' };
-  const { outcome } = await called([[200, body]], (api) => api.post('/a?api_key=a-third-long-token', { pwd: 'hunter2' }));
+  const { outcome } = await called([[200, body]], (api) =>
+    api.post('/a?api_key=a-third-long-token', { pwd: 'hunter2' }),
+  );
   expect(JSON.stringify(outcome)).not.toMatch(/long|hunter2/);
   const value = (outcome.type === 'ok' ? outcome.value : {}) as typeof body;
   expect(value.token).toBe('17');

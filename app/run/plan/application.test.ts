@@ -6,12 +6,21 @@ import type { StoredDeployed } from '../../store/deployed.js';
 import { planRun } from './plan.js';
 
 const { file } = scratchFolder();
-const app = file('app.mjs', 'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };');
+const app = file(
+  'app.mjs',
+  'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };',
+);
 await useApplication({ app });
 
 type Instances = StoredDeployed['instances'];
 
-const instance = (service: string, more = {}) => ({ service, label: service, tier: service, hasClients: false, ...more });
+const instance = (service: string, more = {}) => ({
+  service,
+  label: service,
+  tier: service,
+  hasClients: false,
+  ...more,
+});
 const SHOP: Instances = [
   instance('api', { hasClients: true, isStateless: true }),
   instance('db'),

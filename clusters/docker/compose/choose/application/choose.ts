@@ -131,7 +131,10 @@ function whyNeverKilled(
   if (neverKill.includes(service.name)) return 'it is in neverKill';
   const { dataOnTmpfs } = tmpfsUseOf(service);
   if (dataOnTmpfs !== undefined) return `its data is on the tmpfs ${dataOnTmpfs}`;
-  if (serving.includes(service)) return undefined;
+  if (serving.includes(service)) {
+    const hasStore = keepsFiles(service) || all.some((other) => application.is(other, 'dependency', 'unknown'));
+    return hasStore ? undefined : 'it has no database and no data folder, so its data may be in memory';
+  }
   if (application.is(service, 'dependency', 'unknown'))
     return whyDataIsAtRisk(service, mentions.textOf(service.name), all);
   return mayBeStandIn(service, application) ? 'it uses no database, so its data may be in memory' : undefined;
