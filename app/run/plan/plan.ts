@@ -20,7 +20,7 @@ import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { finalReadsMs, planLoad, withEnoughKeys, type Load } from './load.js';
 import { withNumberedNodes } from './named-nodes.js';
-import { chooseNames } from './names.js';
+import { chooseNames, meansAll } from './names.js';
 import { askedFaults, nemesisNames } from './nemeses.js';
 import { plannedPatterns, plannedTerms } from './node-checks.js';
 import { pinnedBy } from './pinned.js';
@@ -212,7 +212,11 @@ function independentPlan(draft: Draft, scheduled: PlannedSchedule): StoredPlan {
   const repeated = repeatOptions(draft);
   // A length in the command would count as the user's word, and any cut that long would then earn VALID.
   const faultLength = options.deployed?.database === undefined ? repeated.faultLength : options.faultLength;
-  return { ...plan, ...scheduled, command: runCommand({ ...repeated, schedule: scheduled.schedule, faultLength }) };
+  // The verdict requires an effect of each nemesis that the command names.
+  const hasOptional = plan.nodes === 1 && plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
+  const nemesis = hasOptional && meansAll(options.nemesis) ? undefined : repeated.nemesis;
+  const command = runCommand({ ...repeated, schedule: scheduled.schedule, faultLength, nemesis });
+  return { ...plan, ...scheduled, command };
 }
 
 /** Draws the unspecified options of a simulated run from its seed. The repeat command must omit the same options. */

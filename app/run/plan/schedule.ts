@@ -87,7 +87,8 @@ export type PlannedSchedule = Length &
 export function planSchedule(plan: StoredPlan, options: Options, setting: Setting): PlannedSchedule {
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const named = meansAll(options.nemesis) ? {} : { namesNemeses: true };
-  const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses, ...named };
+  // Without rounds, only a single node has a nemesis that the verdict does not require.
+  const unchanged = { timeMs: plan.timeMs, nemeses: plan.nemeses, ...(plan.nodes === 1 && named) };
 
   const choice = chooseSchedule(plan, options, setting, random);
   if (choice === undefined) return unchanged;

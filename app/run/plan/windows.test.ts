@@ -99,6 +99,7 @@ describe('a single node', () => {
   it('gets abandoned writes although it has no rounds, and its verdict does not require them', () => {
     const plan = planOf(single());
     expect(plan.rounds).toBeUndefined();
+    expect(plan.command).not.toContain('--nemesis');
     expect(optionalNemeses(plan, NO_HISTORY)).toEqual(['abandon']);
   });
 
