@@ -224,7 +224,11 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     ['a page', stockWith("read: (api) => api.get('/page')"), 'read returns an HTML page'],
     ['no await', stockWith("read: (api, id) => api.get('/products/' + id).sold"), 'read never returns anything'],
     ['no request', stockWith('actions: { buy() {} }'), 'its actions send no request'],
-    ['a missing token', `${ALL} export const headers = { authorization: 'Bearer undefined' };`, 'ends in undefined'],
+    [
+      'a missing token',
+      `${ALL} export const headers = { authorization: 'Bearer ' + process.env.NO_SUCH };`,
+      'ends in undefined',
+    ],
     ['a URL', stockWith("read: (api) => api.get('http://localhost/me')"), 'is not a path'],
     ['an unknown option', stockWith("read: (api) => api.get('/me', {}, { refused: 1 })"), 'no option refused'],
     ['no login', stockWith("read: (api) => api.get('/me')"), /GET \/me → 401.*needs credentials/],

@@ -1,6 +1,6 @@
 import { asWritten } from '../../src/history/scope.js';
 import { hang, plural, showMs } from '../shared/text.js';
-import type { Step, When } from '../store/rounds.js';
+import { PROBE, type Step, type When } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** Describes the rounds of a plan in words. */
@@ -8,8 +8,9 @@ export function roundsLines(
   { rounds = [], shardRounds = [], playsOnce }: StoredPlan,
   width: number,
 ): readonly string[] {
+  const probes = rounds[0]?.sequence === PROBE ? '; the first measures how long an election takes' : '';
   return [
-    `Rounds (played ${playsOnce ? 'once' : 'until the load ends'}; the first measures how long an election takes):`,
+    `Rounds (played ${playsOnce ? 'once' : 'until the load ends'}${probes}):`,
     ...rounds.flatMap(({ sequence, steps, between, patient, optional }, i) => [
       `  round ${i + 1}: ${sequence}`,
       ...steps.flatMap((step, k) => hang(`    ${k + 1}. `, stepText(step), width)),

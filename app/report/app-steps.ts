@@ -4,7 +4,7 @@ import { showSpan } from '../analysis/round-words.js';
 import type { TestStep } from '../store/app-tests.js';
 import type { NodeNames } from '../store/node-names.js';
 
-const MAX_STEPS = 9;
+const MAX_STEPS = 12;
 /** A call was probably held up if it took this long, and this multiple of the quickest in its round. */
 const SLOW = { ms: 90, multiple: 5 };
 

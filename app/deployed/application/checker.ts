@@ -16,6 +16,7 @@ import { holds } from './rules.js';
 import { stepsOf } from './steps.js';
 
 const ROUND_CHECK_MS = 2000;
+const FEW_ROUNDS = 40;
 /** The runner's last read may come slightly before the bound is over. */
 const WAITED_SHARE = 0.95;
 /** An application that has settled a round in this last share of the bound is still working off a backlog. */
@@ -109,7 +110,10 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
   const gap = gapIn(test, rounds, undecided, unsettled.length);
   const passed = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(rounds.length, 'round')}`;
-  return { result: { ...common, ...(gap ? { verdict: 'unknown', ...gap } : { verdict: 'valid', text: passed }) } };
+  const thin = rounds.length < FEW_ROUNDS && { advice: 'So few rounds easily miss a race: raise --time.' };
+  return {
+    result: { ...common, ...(gap ? { verdict: 'unknown', ...gap } : { verdict: 'valid', text: passed, ...thin }) },
+  };
 }
 
 /** Keeps the unsettled rounds that have had their time. */

@@ -2,11 +2,12 @@
 import { answeredBy, type Operation } from '../../../src/history/op.js';
 import type { RecordedRequest } from '../../../src/history/requests.js';
 import { defined } from '../../shared/defined.js';
-import { showValue } from '../../shared/text.js';
+import { clip, showValue } from '../../shared/text.js';
 import type { TestStep } from '../../store/app-tests.js';
 import { isAction, isAnswered, overlapping, requestsOf } from './round.js';
 
-const VALUE_LENGTH = 160;
+/** The finding's own text has the wrong answer at greater length. */
+const VALUE_LENGTH = 80;
 /** A message about a mistake shows the first call and this many of the last. */
 const LAST_IN_MESSAGE = 8;
 
@@ -37,7 +38,7 @@ function exchangesOf(call: Operation): readonly Pick<TestStep, 'request' | 'answ
     return [{ request, answer: endingOf(call), ...defined({ node: answeredBy(call) }) }];
   }
   return requests.map((one) => ({
-    request: [one.method, one.path, one.body].filter(Boolean).join(' '),
+    request: [one.method, one.path, clip(one.body ?? '', VALUE_LENGTH)].filter(Boolean).join(' '),
     answer: one === requests.at(-1) ? lastAnswer(one, call) : answerOf(one),
     node: one.node,
     ...defined({ isRepeat: one.isRepeat }),
@@ -55,7 +56,9 @@ function lastAnswer(request: RecordedRequest, call: Operation): string {
   const wasCutShort = (request.status ?? request.remark) === undefined;
   if (type === 'info') return `${wasCutShort ? error?.message : answerOf(request)} (outcome unknown)`;
   const showsValue = isAnswered(call) && value !== null;
-  return showsValue ? `${request.status} ${showValue(value, VALUE_LENGTH)}` : answerOf(request);
+  if (!showsValue) return answerOf(request);
+  const isCombined = requestsOf(call).filter(({ isRepeat }) => !isRepeat).length > 1;
+  return `${request.status}${isCombined ? `, and ${call.invoke.f} returned` : ''} ${showValue(value, VALUE_LENGTH)}`;
 }
 
 function endingOf({ completion }: Operation): string {

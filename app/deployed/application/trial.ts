@@ -31,6 +31,7 @@ const SETTLE_MS = 30_000;
 const STARTING = [502, 503, 504];
 
 const ORDINARY = 'There was one client and no fault, so this is a mistake in the test or an ordinary bug.';
+const LOGIN_FAILED = 'Check its path and its credentials. If that status is harmless, name it in answeredBy.';
 const SHARED =
   'The test passes alone, but not between the calls of other rounds. Each round needs data of its own: use its id ' +
   'in every path, and reset nothing that other rounds use.';
@@ -103,7 +104,7 @@ class Trial {
 
   async #logIn(node: Node): Promise<void> {
     const login = await this.#record({ f: 'login', value: null }, () => this.session.logIn(node, this.#deadline));
-    if (!hasWorked(login)) throw unanswered('login failed', [login], 'Check its path and its credentials.');
+    if (!hasWorked(login)) throw unanswered('login failed', [login], LOGIN_FAILED);
   }
 
   /** Plays rounds until each function of the test has worked once. */

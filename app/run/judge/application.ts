@@ -61,9 +61,9 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const [fromNs, toNs] = [steps[0]?.startNs ?? 0, lastEndOf(isLate ? before : steps)];
   const during = faults.filter(({ from, to }) => from <= toNs && to >= fromNs);
   const afterward = isLate ? faults.filter(({ from }) => from > toNs) : [];
-  const wasCalm = !faults.some(({ from }) => from <= wrong.startNs);
+  const wasCalm = !faults.some(({ from }) => from <= lastEndOf(steps));
 
-  const sentences = [...(during.length === 0 ? collisions(steps) : []), ...repeats(steps)];
+  const sentences = [...collisions(steps), ...repeats(steps)];
   if (wasCalm) sentences.push('No fault had been injected.');
   else if (during.length === 0) sentences.push('No fault was in force during the round.');
   else sentences.push(`During the round, ${faultClauses(during, steps, names).join(', and ')}.`);

@@ -80,6 +80,7 @@ function roundsOf(tiers: readonly Tier[], random: Random): readonly Round[] {
     held(SHORT_HOLDS_MS, 3000),
     ...stores.map((tier) => round('tour', stop('kill/one', tier, 500))),
     ...workers.map((tier) => longPause(tier)),
+    ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
     ...stores.map((tier) => round('tour', stop('pause/one', tier, 2000))),
     // Without other services, there is nothing to jam.
     ...(tiers.length === 0 ? [round('tour', stop('kill/one', front, 500))] : []),

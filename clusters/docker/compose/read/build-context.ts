@@ -21,7 +21,7 @@ export interface Build {
 }
 
 /** What changes from run to run although the code does not. A lock file shows a change in `node_modules`. */
-const NO_SOURCE = /^(\.git|node_modules|__pycache__|(docker-)?compose.*\.ya?ml|.*\.faultline\.\w+|.*\.log)$/;
+const NO_SOURCE = /^(\.git|node_modules|__pycache__|(docker-)?compose.*\.ya?ml|(.*\.)?faultline\.[\w.]+|.*\.log)$/;
 /** The files by which a folder of faultline's results or of a mounted database is known. */
 const NO_SOURCES_BESIDE = /^((index|history)\.ndjson|PG_VERSION|ibdata1|WiredTiger|appendonlydir)$/;
 
