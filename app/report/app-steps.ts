@@ -5,6 +5,8 @@ import type { TestStep } from '../store/app-tests.js';
 import type { NodeNames } from '../store/node-names.js';
 
 const MAX_STEPS = 12;
+/** What came right before the wrong answer is always shown. */
+const LAST_STEPS = 6;
 /** A call was probably held up if it took this long, and this multiple of the quickest in its round. */
 const SLOW = { ms: 90, multiple: 5 };
 
@@ -21,7 +23,8 @@ export type StepRow =
 /** A round that is longer than `limit` keeps its unusual requests and its last ones. */
 export function stepRows(steps: readonly TestStep[], names: NodeNames, limit = MAX_STEPS): readonly StepRow[] {
   const slowMs = Math.max(SLOW.ms, SLOW.multiple * Math.min(...steps.map(msOf)));
-  const kept = new Set(steps.toSorted((a, b) => weightOf(a, slowMs) - weightOf(b, slowMs)).slice(-limit));
+  const weight = (step: TestStep): number => (steps.slice(-LAST_STEPS).includes(step) ? 3 : weightOf(step, slowMs));
+  const kept = new Set(steps.toSorted((a, b) => weight(a) - weight(b)).slice(-limit));
   const hasReplicas = new Set(steps.map(({ node }) => node)).size > 1;
   const rows: StepRow[] = [];
   for (const step of steps) {

@@ -4,9 +4,10 @@ import { defined } from '../../shared/defined.js';
 import { plural } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult } from '../../store/app-tests.js';
 import type { ReportedTest } from '../../store/batch-record.js';
+import { NodeNames } from '../../store/node-names.js';
 import type { StoredResults } from '../../store/schema.js';
 import { outcomeOf, type ReportedRun } from '../batch.js';
-import { testLines } from '../console/app-tests.js';
+import { roundLines } from '../console/app-tests.js';
 import { namedResults } from '../named-results.js';
 
 /** What a batch keeps of a run's tests. A failed test takes the headline, so other checks that failed are added. */
@@ -24,11 +25,8 @@ export function reportedTests(results: StoredResults): readonly ReportedTest[] |
   return [...tests, ...checks];
 }
 
-/** The round as the console shows it, without the line that names the test. */
-function roundText({ verdict, rounds, calmRounds, failedRounds, steps = [] }: TestResult, results: StoredResults) {
-  const onlyRound = { name: '', text: '', verdict, rounds, calmRounds, failedRounds, steps };
-  const [, ...lines] = testLines({ ...results, tests: [onlyRound] }, { columns: Infinity, color: false });
-  return lines.join('\n').trimStart();
+function roundText(test: TestResult, results: StoredResults): string {
+  return roundLines(test, new NodeNames(results), { columns: Infinity, color: false }).join('\n').trimStart();
 }
 
 /**

@@ -37,7 +37,12 @@ function headLines({ name, verdict, text }: TestResult, nameWidth: number, { col
   return [first.replace(head, () => painter(color)(style, head)), ...rest];
 }
 
-function roundLines({ steps = [], failedRounds, rounds }: TestResult, names: NodeNames, layout: Layout): string[] {
+/** The smallest round of a test that has failed. */
+export function roundLines(
+  { steps = [], failedRounds, rounds }: TestResult,
+  names: NodeNames,
+  layout: Layout,
+): string[] {
   const paint = painter(layout.color);
   const rows = stepRows(steps, names);
   const callWidth = Math.min(MAX_CALL, Math.max(...steps.map(({ call }) => call.length)));
@@ -64,8 +69,10 @@ function bracketOf(rows: readonly StepRow[], i: number): string {
   };
   const group = stepAt(i)?.group;
   if (group === undefined) return ' ';
-  if (stepAt(i - 1)?.group !== group) return '┌';
-  return stepAt(i + 1)?.group === group ? '│' : '└';
+  const goesOn = stepAt(i + 1)?.group === group;
+  if (stepAt(i - 1)?.group === group) return goesOn ? '│' : '└';
+  // The other calls of its group may be omitted.
+  return goesOn ? '┌' : '│';
 }
 
 function noteLines({ cause, advice, warning }: TestResult, { columns }: Layout): readonly string[] {
