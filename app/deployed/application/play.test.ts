@@ -14,7 +14,14 @@ const [TEST] = readAppFile('app.mjs', { tests: { test: DRAFT } }).tests as [Test
 const add = (value: number) => ({ f: 'add', value });
 
 function played(script: Script, model: (call: SimulatedCall) => SimulatedOutcome) {
-  const turn = { test: TEST, key: 'test-1', script, usualNs: 10 * NS_PER_MS, random: Random.fromSeed(1) };
+  const turn = {
+    test: TEST,
+    key: 'test-1',
+    script,
+    recentNs: NS_PER_MS,
+    quickestNs: NS_PER_MS,
+    random: Random.fromSeed(1),
+  };
   return History.from(simulate(play(turn, NS_PER_MS), { threads: CLIENTS, seed: 1, model }).ops).operations;
 }
 
@@ -32,6 +39,12 @@ describe('a round', () => {
     expect(delaysMs[0]).toBe(100);
     expect(delaysMs.at(-1)).toBeGreaterThan(2000);
     expect(overlapping(calls).at(-1)).toMatchObject([{ invoke: { f: 'read' } }]);
+  });
+
+  it('keeps its last client back if every call hangs', () => {
+    const calls = played([[add(1)]], ({ f }) => ({ type: 'ok', latencyMs: f === 'add' ? 5000 : 1 }));
+    const [, first, , , fourth] = calls.map(({ invoke }) => invoke.time / NS_PER_MS);
+    expect((fourth ?? 0) - (first ?? 0)).toBeGreaterThan(1000);
   });
 
   it('makes no action after its setup has failed', () => {

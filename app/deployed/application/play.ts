@@ -5,17 +5,20 @@ import type { Random } from '../../../src/random/random.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { NO_RESPONSE } from './exchange.js';
 import { READ, SETUP, type Test } from './file.js';
-import type { PlannedCall, Script } from './script.js';
+import { CLIENTS, type PlannedCall, type Script } from './script.js';
 
-/** The calls of a volley may leave up to this many milliseconds apart, because some races need a head start. */
-const SPREADS_MS = [0, 0, 0, 2, 6];
-/** A call hangs once it has taken this long, and this multiple of the usual time. */
+/** Some races need a head start, so the calls of a volley may leave apart, by up to this share of a call's length. */
+const SPREADS = [0, 0, 0.3, 1];
+const MAX_SPREAD_NS = 200 * NS_PER_MS;
+/** A call hangs once it has taken this long, and this multiple of the time without faults. */
 const HANGING = { ms: 100, multiple: 5 };
 /**
  * While a call hangs, the round goes on without it, in ever longer intervals and with spare actions if need be. So
  * other clients arrive both before and after a lock of that call has expired.
  */
 const MEANWHILE = { growth: 1.6, spareActions: 10 };
+/** If a whole database hangs, so does each call. The round's last client is then kept back for one of these times. */
+const LAST_CLIENT_MS = [1200, 1200, 3200];
 /** The pause after a call that found its service down. */
 const DOWN_NS = 100 * NS_PER_MS;
 /** A round with this many unknown outcomes ends, because nearly any answer would fit it. */
@@ -26,8 +29,9 @@ export interface Turn {
   readonly test: Test;
   readonly key: string;
   readonly script: Script;
-  /** How long a call of this test usually takes. */
-  readonly usualNs: number;
+  /** How long a call of this test has taken lately, and in its quickest round. */
+  readonly recentNs: number;
+  readonly quickestNs: number;
   readonly random: Random;
 }
 
@@ -48,19 +52,24 @@ interface Progress {
   readonly isUnprepared: boolean;
 }
 
+type Patience = Readonly<Record<'hangingNs' | 'lastClientNs', number>>;
+
 const START: Progress = { open: [], ended: 0, unknown: 0, lastLeftNs: 0, restsUntilNs: 0, isUnprepared: false };
 
 /** The calls of a round. `callGapNs` is the mean time between two calls that the rate allows. */
 export function play(turn: Turn, callGapNs: number): gen.Generator {
-  const { test, key, usualNs } = turn;
+  const { test, key, quickestNs, random } = turn;
   const planned = plannedSteps(turn, callGapNs);
   const steps = [...planned, ...spareSteps(turn, callGapNs)];
-  const hangingNs = Math.max(HANGING.ms * NS_PER_MS, HANGING.multiple * usualNs);
+  const patience = {
+    hangingNs: Math.max(HANGING.ms * NS_PER_MS, HANGING.multiple * quickestNs),
+    lastClientNs: random.pick(LAST_CLIENT_MS) * NS_PER_MS,
+  };
   const calls = gen.withState(START, advanced, (progress, _context, begun) => {
     const isIdle = progress.ended === begun;
     const step = progress.isUnprepared || progress.unknown >= MAX_UNKNOWN ? undefined : steps[begun];
     if (isIdle && (step === undefined || begun >= planned.length)) return undefined;
-    const time = step && dueNs(step, progress, isIdle, hangingNs);
+    const time = step && dueNs(step, progress, isIdle, patience);
     return step === undefined || time === undefined ? 'pending' : { f: step.f, value: step.value, key, time };
   });
   const pause = gen.sleep(callGapNs / NS_PER_MS);
@@ -69,9 +78,9 @@ export function play(turn: Turn, callGapNs: number): gen.Generator {
   return gen.concat(pause, calls, ...lastRead, gen.synchronize(gen.concat()));
 }
 
-function plannedSteps({ test, script, random }: Turn, callGapNs: number): readonly Step[] {
+function plannedSteps({ test, script, recentNs, random }: Turn, callGapNs: number): readonly Step[] {
   const volleys = script.flatMap((volley) => {
-    const spreadNs = random.pick(SPREADS_MS) * NS_PER_MS;
+    const spreadNs = random.pick(SPREADS) * Math.min(recentNs, MAX_SPREAD_NS);
     return volley.map((call, i): Step => {
       if (i === 0) return { ...call, gapNs: volley.length * callGapNs };
       return { ...call, joins: true, gapNs: Math.round(random.float() * spreadNs) };
@@ -91,14 +100,16 @@ function spareSteps({ test, script, random }: Turn, gapNs: number): readonly Ste
 }
 
 /** When a step may leave. Undefined if it must wait for a call to end. */
-function dueNs(step: Step, progress: Progress, isIdle: boolean, hangingNs: number): number | undefined {
+function dueNs(step: Step, progress: Progress, isIdle: boolean, patience: Patience): number | undefined {
   const { open, lastLeftNs, restsUntilNs } = progress;
-  if (step.joins) return lastLeftNs + step.gapNs;
+  const [oldest] = open;
+  const ageNs = oldest === undefined ? 0 : lastLeftNs - oldest.time;
+  if (step.joins && ageNs < patience.hangingNs) return lastLeftNs + step.gapNs;
   const pacedNs = Math.max(lastLeftNs + step.gapNs, restsUntilNs);
   if (isIdle) return pacedNs;
-  const [oldest] = open;
   if (oldest === undefined || oldest.f === SETUP) return undefined;
-  const waitNs = Math.max(hangingNs, MEANWHILE.growth * (lastLeftNs - oldest.time));
+  const leastNs = open.length === CLIENTS - 1 ? patience.lastClientNs : 0;
+  const waitNs = Math.max(patience.hangingNs, leastNs, MEANWHILE.growth * ageNs);
   return Math.max(pacedNs, oldest.time + Math.round(waitNs));
 }
 

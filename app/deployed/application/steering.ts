@@ -22,8 +22,9 @@ interface Standing {
   /** The smallest script that has failed, and how many smaller ones have passed since. */
   smallest?: Script;
   passed: number;
-  /** The median length of a call in its latest round. */
-  usualNs: number;
+  /** The median length of a call in its latest round, and in its quickest. */
+  recentNs: number;
+  quickestNs?: number;
 }
 
 export class Steering {
@@ -38,7 +39,7 @@ export class Steering {
     tests: readonly Test[],
     private readonly run: Pick<Run, 'random' | 'announce'>,
   ) {
-    this.#standings = tests.map((test) => ({ test, playing: 0, played: 0, passed: 0, usualNs: FIRST_GUESS_NS }));
+    this.#standings = tests.map((test) => ({ test, playing: 0, played: 0, passed: 0, recentNs: 0 }));
   }
 
   /** The tests that have not failed so far. */
@@ -67,7 +68,7 @@ export class Steering {
     const open = this.#standings.filter(({ passed }) => passed < PATIENCE);
     const [standing] = open.sort((a, b) => a.playing - b.playing || a.played - b.played);
     if (standing === undefined) return undefined;
-    const { test, smallest, usualNs } = standing;
+    const { test, smallest, recentNs, quickestNs = FIRST_GUESS_NS } = standing;
     const key = keyOf(test, ++this.#serial);
     const random = this.run.random.fork(`round ${key}`);
     const script = smallest === undefined ? drawScript(test, random) : drawSmaller(smallest, random);
@@ -78,27 +79,37 @@ export class Steering {
     standing.playing++;
     standing.played++;
     this.#events.set(key, []);
-    return { test, key, script, usualNs, random };
+    return { test, key, script, recentNs, quickestNs, random };
   }
 
   /** Judges a round, and returns whether any call was answered. Throws a usage error for a mistake in its test. */
   end({ test, key }: Turn): boolean {
     const standing = this.#standings.find((one) => one.test === test) as Standing;
-    const round: readonly Operation[] = History.from(this.#events.get(key) ?? []).operations;
+    const round = History.from(this.#events.get(key) ?? []).operations;
     this.#events.delete(key);
     standing.playing--;
+    if (!round.some(isAnswered)) return false;
+    standing.recentNs = medianNs(round.filter(isAnswered));
+    standing.quickestNs = Math.min(standing.recentNs, standing.quickestNs ?? Infinity);
     const [first, second] = round.filter(isAction);
     if (first !== undefined && isAnswered(first) && endOf(first) < (second?.invoke.index ?? Infinity))
       this.#openers.set(test, first.invoke.f);
-    const lengths = round.filter(isAnswered).map(({ invoke, completion = invoke }) => completion.time - invoke.time);
-    standing.usualNs = lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? standing.usualNs;
+    this.#judge(standing, round);
+    return true;
+  }
+
+  #judge(standing: Standing, round: readonly Operation[]): void {
+    const { test, smallest } = standing;
     const failure = failureIn(test, round, CHECK_MS);
     const script = typeof failure === 'object' ? scriptOf(failure) : undefined;
-    const { smallest } = standing;
     if (script !== undefined && smallest === undefined) this.run.announce?.(`${test.name} has failed; the run goes on`);
     if (script !== undefined && (smallest === undefined || sizeOf(script) < sizeOf(smallest)))
       Object.assign(standing, { smallest: script, passed: 0 });
-    else if (smallest !== undefined && lengths.length > 0) standing.passed++;
-    return lengths.length > 0;
+    else if (smallest !== undefined) standing.passed++;
   }
+}
+
+function medianNs(calls: readonly Operation[]): number {
+  const lengths = calls.map(({ invoke, completion = invoke }) => completion.time - invoke.time);
+  return lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? 0;
 }

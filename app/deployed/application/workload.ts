@@ -15,8 +15,8 @@ import { Steering } from './steering.js';
 const RATE = 400;
 /** The pause after a round in which no call was answered. */
 const UNSERVED_MS = 200;
-/** The rounds that go on at once. With one for each test, every fault meets every test. */
-const LANES = { least: 3, most: 10 };
+/** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
+const LANES = { perTest: 2, least: 4, most: 14 };
 
 export function workloadOf(file: AppFile): Workload {
   const { tests, path } = file;
@@ -28,7 +28,7 @@ export function workloadOf(file: AppFile): Workload {
     operations: Object.fromEntries(operations.map((f) => [f, `The function ${f} of a test.`])),
     readOnly: [READ],
     rate: RATE,
-    concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, tests.length)),
+    concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, LANES.perTest * tests.length)),
     steersItself: true,
     generator: (run) => {
       const steering = new Steering(tests, run);

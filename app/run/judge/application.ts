@@ -114,6 +114,8 @@ function faultClause(fault: RecordedFault, steps: readonly TestStep[], names: No
   const [side, otherSide] = splitKind(fault.kind).groups ?? [];
   if (side !== undefined && otherSide !== undefined) return `${listed(side)} could not reach ${listed(otherSide)}`;
   if (harm.state === 'killed') return `${were} ${harm.stateLabel ?? 'killed'}`;
+  if (nemesis === 'partition') return `${were} cut off${length}`;
+  if (nemesis === 'slow') return `the messages of ${listed(targets)} were slow`;
   if (nemesis === 'jam') return `the messages of ${listed(targets)} were held back`;
   return `${were} ${harm.stateLabel ?? harm.state}${length}`;
 }

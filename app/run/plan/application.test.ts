@@ -45,7 +45,7 @@ describe('the faults of an application', () => {
   });
 
   it('hit single requests, and leave clocks and disks alone', () => {
-    expect(planOf(SHOP).nemeses.toSorted().join(' ')).toBe('abandon jam kill partition pause request terminate');
+    expect(planOf(SHOP).nemeses.toSorted().join(' ')).toBe('abandon jam kill partition pause request slow terminate');
   });
 
   it('fit a single service', () => {

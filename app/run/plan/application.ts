@@ -69,22 +69,23 @@ function roundsOf(tiers: readonly Tier[], random: Random): readonly Round[] {
     tier === undefined ? [] : stores.map((store) => make({ tier, store }));
   return [
     round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
-    held(SHORT_HOLDS_MS, 4000),
+    held(SHORT_HOLDS_MS, 3000),
+    slow(front, 30),
+    ...stores.map((tier) => round('tour', stop('pause/one', tier, 2000))),
     longPause(front),
     ...workers.map((tier) => strike(tier, 'jam/outgoing')),
     ...cuts(front, killWhileCut),
-    held(LONG_HOLDS_MS, 4000),
+    held(LONG_HOLDS_MS, 3000),
     round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
     ...cuts(front, outage),
     strike(front, 'jam/incoming'),
-    held(SHORT_HOLDS_MS, 3000),
+    slow(front, 10),
     ...stores.map((tier) => round('tour', stop('kill/one', tier, 500))),
-    ...workers.map((tier) => longPause(tier)),
+    ...workers.map((tier) => round('tour', stop('pause/one', tier, 2000))),
     ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
-    ...stores.map((tier) => round('tour', stop('pause/one', tier, 2000))),
+    ...stores.map((tier) => round('tour', stop('pause/one', tier, 4000))),
     // Without other services, there is nothing to jam.
-    ...(tiers.length === 0 ? [round('tour', stop('kill/one', front, 500))] : []),
-    round('tour', stop('pause/one', front, 1500)),
+    ...(tiers.length === 0 ? ['kill/one', 'pause/one'].map((fault) => round('tour', stop(fault, front, 1500))) : []),
     round('tour', stop('terminate/one', front, 500)),
   ];
 }
@@ -105,6 +106,11 @@ function stop(fault: string, tier: Tier | undefined, ms: number): Step {
 
 function held(holdMs: readonly number[], ms: number): Round {
   return round('held-requests', { fault: 'request/hold', at: 'any', to: { ms }, with: { holdMs, share: 0.1 } });
+}
+
+/** Widens every window in the calls of one replica, so that those of the others fall into it. */
+function slow(tier: Tier | undefined, delayMs: number): Round {
+  return round('tour', { ...stop('slow/node-delay', tier, 3000), with: { delayMs, jitterMs: delayMs / 2 } });
 }
 
 /** Stops a service between two steps of its calls, and then hits it with another fault. */
