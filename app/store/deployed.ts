@@ -9,6 +9,7 @@ const instanceSchema = z.object({
   tier: z.string().exactOptional(),
   isStateless: z.literal(true).exactOptional(),
   isImplied: z.literal(true).exactOptional(),
+  isBehindProxy: z.literal(true).exactOptional(),
   whyNotStopped: z.string().exactOptional(),
   tmpfs: names.exactOptional(),
 });

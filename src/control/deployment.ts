@@ -157,6 +157,8 @@ export interface Instance {
   readonly isStateless?: true;
   /** Set if it is only a guessed tier behind the others. A client file's `ready` and `primary` do not expect it. */
   readonly isImplied?: true;
+  /** Set if it handles the requests of an application, which the nodes with clients only pass on. */
+  readonly isBehindProxy?: true;
   /** Set if a stop would destroy its data. Faults that can end a program then spare its whole tier. */
   readonly whyNotStopped?: string;
   /** Its tmpfs mounts, if it is not known whether they hold data. */

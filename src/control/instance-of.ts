@@ -8,6 +8,7 @@ export function instanceOf({
   tier,
   isStateless,
   isImplied,
+  isBehindProxy,
   whyNotStopped,
   tmpfs,
 }: Instance): Instance {
@@ -18,6 +19,7 @@ export function instanceOf({
     hasClients,
     ...place,
     ...(isImplied && { isImplied }),
+    ...(isBehindProxy && { isBehindProxy }),
     ...(whyNotStopped !== undefined && { whyNotStopped }),
     ...(tmpfs && { tmpfs }),
   };

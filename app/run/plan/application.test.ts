@@ -48,6 +48,14 @@ describe('the faults of an application', () => {
     expect(planOf(SHOP).nemeses.toSorted().join(' ')).toBe('abandon jam kill partition pause request slow terminate');
   });
 
+  it('go to the servers behind a proxy, and not to the proxy', () => {
+    const [, ...others] = SHOP;
+    const proxy = instance('nginx', { hasClients: true, isStateless: true });
+    const steps = stepsOf([proxy, instance('web', { isStateless: true, isBehindProxy: true }), ...others]);
+    expect(steps.find(({ fault }) => fault === 'kill/all')?.tier).toBe('web');
+    expect(steps.map(({ tier }) => tier)).not.toContain('nginx');
+  });
+
   it('fit a single service', () => {
     const faults = stepsOf([{ service: 'api', label: 'api', hasClients: true }]).map(({ fault }) => fault);
     expect(faults).toEqual(['abandon/writes', 'kill/one', 'pause/one', 'terminate/one']);

@@ -51,7 +51,7 @@ export function applicationSchedule(
     return faults.includes(fault) && (target === undefined || suitsTier(fault, target, table));
   };
   const random = Random.fromSeed(plan.seed).fork('schedule');
-  const rounds = roundsOf(tiers, random).filter(({ steps }) => steps.every(isAllowed));
+  const rounds = roundsOf(rolesOf(tiers, plan, random)).filter(({ steps }) => steps.every(isAllowed));
   if (rounds.length === 0) return undefined;
   const timeMs = time ?? MOST_LOAD_MS;
   const calmMs = Math.min(CALM.ms, Math.round(CALM.share * timeMs));
@@ -59,34 +59,50 @@ export function applicationSchedule(
   return { schedule: ['mixed'], rounds, ...nemesesOf(rounds, plan, false), ...length };
 }
 
-/** The faults that find the most come first, and a worker dies early, because its jobs may be stuck for a minute. */
-function roundsOf(tiers: readonly Tier[], random: Random): readonly Round[] {
+/** The services by their part. A server is undefined if it is the only node, which has no tier. */
+interface Roles {
+  readonly servers: readonly (Tier | undefined)[];
+  readonly workers: readonly Tier[];
+  readonly stores: readonly Tier[];
+}
+
+/** A proxy in front of the servers gets no faults of its own, which would only keep the calls from the application. */
+function rolesOf(tiers: readonly Tier[], { deployed }: StoredPlan, random: Random): Roles {
   const front = tiers.find(({ hasClients }) => hasClients);
-  const behind = random.shuffle(tiers.filter((tier) => tier !== front));
-  const workers = behind.filter(({ keepsData }) => !keepsData);
-  const stores = behind.filter(({ keepsData }) => keepsData);
-  const cuts = (tier: Tier | undefined, make: (cut: Cut) => Round): readonly Round[] =>
-    tier === undefined ? [] : stores.map((store) => make({ tier, store }));
+  const proxied = tiers.filter(({ name }) => deployed?.instances.some((one) => one.tier === name && one.isBehindProxy));
+  const others = random.shuffle(tiers.filter((tier) => tier !== front && !proxied.includes(tier)));
+  return {
+    servers: proxied.length > 0 ? proxied : [front],
+    workers: others.filter(({ keepsData }) => !keepsData),
+    stores: others.filter(({ keepsData }) => keepsData),
+  };
+}
+
+/** The faults that find the most come first, and a worker dies early, because its jobs may be stuck for a minute. */
+function roundsOf({ servers, workers, stores }: Roles): readonly Round[] {
+  const cuts = servers.flatMap((tier) => (tier === undefined ? [] : stores.map((store) => ({ tier, store }))));
+  const each = (tiers: Roles['servers'], fault: string, ms: number): readonly Round[] =>
+    tiers.map((tier) => round('tour', stop(fault, tier, ms)));
+  // Without other services, there is nothing to jam.
+  const alone = servers.filter((tier) => tier === undefined);
   return [
     round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
     held(SHORT_HOLDS_MS, 3000),
-    slow(front, 30),
-    ...stores.map((tier) => round('tour', stop('pause/one', tier, 2000))),
-    longPause(front),
+    ...servers.map((tier) => slow(tier, 30)),
+    ...each(stores, 'pause/one', 2000),
+    ...servers.map(longPause),
     ...workers.map((tier) => strike(tier, 'jam/outgoing')),
-    ...cuts(front, killWhileCut),
+    ...cuts.map(killWhileCut),
     held(LONG_HOLDS_MS, 3000),
     round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
-    ...cuts(front, outage),
-    strike(front, 'jam/incoming'),
-    slow(front, 10),
-    ...stores.map((tier) => round('tour', stop('kill/one', tier, 500))),
-    ...workers.map((tier) => round('tour', stop('pause/one', tier, 2000))),
+    ...cuts.map(outage),
+    ...servers.map((tier) => strike(tier, 'jam/incoming')),
+    ...servers.map((tier) => slow(tier, 10)),
+    ...each([...stores, ...alone], 'kill/one', 500),
+    ...each([...workers, ...alone], 'pause/one', 2000),
     ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
-    ...stores.map((tier) => round('tour', stop('pause/one', tier, 4000))),
-    // Without other services, there is nothing to jam.
-    ...(tiers.length === 0 ? ['kill/one', 'pause/one'].map((fault) => round('tour', stop(fault, front, 1500))) : []),
-    round('tour', stop('terminate/one', front, 500)),
+    ...each(stores, 'pause/one', 4000),
+    ...each(servers, 'terminate/one', 500),
   ];
 }
 

@@ -10,7 +10,8 @@ import { isStatelessTier, nameTiers, plannedTiers, type NamedTier } from './tier
 import { areTwins, belongTogether, connected, isFollower } from './ties.js';
 import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
-export interface NodeService extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless' | 'isImplied' | 'whyNotStopped'> {
+export interface NodeService
+  extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless' | 'isImplied' | 'isBehindProxy' | 'whyNotStopped'> {
   readonly service: string;
   readonly hasClients: boolean;
   readonly port: number;

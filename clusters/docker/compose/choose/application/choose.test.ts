@@ -111,6 +111,13 @@ describe('the services of an application', () => {
        db: { image: mariadb }`,
       { webserver: NGINX, app: image('php-fpm', 9000), queue: image('php-fpm', 9000) },
     ],
+    [
+      'a worker that a script restarts',
+      'api:3000 db* shipper',
+      `${API}
+       shipper: { ${built()}, command: [sh, -c, 'while true; do ./ship; sleep 1; done'], ${after('db')} }
+       db: { image: postgres }`,
+    ],
     ['FastAPI with React', 'backend:8000 db* web; tries backend web?', WITH_PAGES],
     [
       'twins, and a worker that has their image and its port',
@@ -256,4 +263,9 @@ describe('the kills of an application', () => {
     const limits = limitsOf(nodes, { architecture: 'amd64', hasCgroups: true });
     expect(limits.get('kill')).toMatchObject({ ok: false, why: 'api is never killed (it is in neverKill)' });
   });
+});
+
+it('says which service handles the requests behind a proxy', async () => {
+  const { layout } = await choose(DJANGO, {}, { nginx: NGINX });
+  expect(layout.instances.filter(({ isBehindProxy }) => isBehindProxy).map(({ label }) => label)).toEqual(['web']);
 });

@@ -42,6 +42,7 @@ export function chooseApplication(services: Group, mentions: Mentions, deploymen
       ...nodeOf(service, serving.includes(service), port),
       tier: tierNameOf(service, tiers, all),
       ...(isStateless(service, application, members) && reason === undefined && { isStateless: true }),
+      ...(isBehindProxy(service, application, serving) && { isBehindProxy: true }),
       ...(reason !== undefined && { whyNotStopped: `${service.name} is never killed (${reason})` }),
       ...(front !== undefined && front !== serving && { mayServe: true }),
     };
@@ -111,6 +112,15 @@ function tierNameOf(service: Classified, tiers: readonly Group[], all: Group): s
   const namesakes = all.filter((other) => stemOf(other) === stem);
   const isOfAll = namesakes.length === twins.length && namesakes.every((other) => twins.includes(other));
   return twins.length > 1 && stem !== '' && isOfAll ? stem : first.name;
+}
+
+/** A worker that a proxy calls speaks another protocol, such as FastCGI. */
+function isBehindProxy(service: Classified, application: Application, serving: Group): boolean {
+  const proxy = serving.find((one) => application.is(one, 'proxy'));
+  if (proxy === undefined) return false;
+  return (
+    application.is(service, 'server') || (application.is(service, 'worker') && application.reliesOn(proxy, service))
+  );
 }
 
 /** Without a dependency, an application can only keep its data itself. */

@@ -45,6 +45,7 @@ const JOB_NAME = anyOf(String.raw`init setup seed\w* migrat\w+ create bootstrap 
 /** The commands with which frameworks prepare their database or their files. */
 const SETUP_COMMAND = anyOf(String.raw`migrat(e|ions?) seeds? db:(prepare|setup|create|schema) db\spush alembic
   db\supgrade loaddata collectstatic assets:precompile (npm|yarn|pnpm|composer|bundle)\s(run\s)?(ci|install|build)$`);
+const ENDLESS_LOOP = /\bwhile (true|:|sleep \S+) *[;\n]/;
 /** An option such as `--migrate`, and all that follows it, says nothing about a program's purpose. */
 const OPTIONS = / --.*/;
 
@@ -76,13 +77,14 @@ function isSetupCommand(service: Classified): boolean {
   return !mayStayUp && runsSetup(service) && !/start|serve|work/.test(commandOf(service));
 }
 
-/** A script may wait for the database with one of its tools, or start cron and then follow its log. */
+/** A script may wait for the database with one of its tools, restart a worker, or start cron and follow its log. */
 function onlyLooksLikeJob(service: Classified): boolean {
   const { name, kind } = service;
   const isInDoubt = kind === 'setup job or server';
   if (isInDoubt && (service.hasHealthCheck || declaresPort(service))) return true;
   if (!isInDoubt && !isNoServer(service)) return false;
   if (service.isJob || service.database !== undefined || JOB_NAME.test(name)) return false;
+  if (ENDLESS_LOOP.test(service.argv.join(' '))) return true;
   return isMarkedAsWorker(service) || (isNamedServer(service) && kind !== 'idle');
 }
 
