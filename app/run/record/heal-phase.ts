@@ -35,7 +35,7 @@ export async function healPhase(recording: Recording): Promise<void> {
     failures = await reviveNodes(run, signal, { mayEnd: unhealed().length > 0 });
   }
   for (const failure of failures) recording.trouble(`not up after healing: ${failure}`);
-  const bad = nemeses.size > 0 ? await unhealthyLinks(run, signal) : undefined;
+  const bad = recording.checksLinks ? await unhealthyLinks(run, signal) : undefined;
   if (bad !== undefined && !signal.aborted) recording.trouble(`after healing: ${bad}`);
   if (nemeses.size > 0 && failures.length === 0 && recording.goesOn) await awaitComplete(recording);
 }

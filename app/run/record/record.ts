@@ -117,7 +117,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   await setUp(run, starting).catch(failedStart(plan));
   // Installers do not sync, and a real machine would have written their files long before its first power failure.
   for (const { disk } of run.cluster.nodes) await disk.cache?.flush();
-  const bad = recording.nemeses.size > 0 ? await unhealthyLinks(run, signal) : undefined;
+  const bad = recording.checksLinks ? await unhealthyLinks(run, signal) : undefined;
   if (bad !== undefined && !signal.aborted) recording.trouble(`before any fault: ${bad}`);
   const links = await watchLinks(recording);
   claims?.start(run.cluster.nodes, recording.recorder);

@@ -84,6 +84,11 @@ export class Recording {
     return this.#proven.signal.aborted;
   }
 
+  /** Whether every node must reach every other. An application often keeps its services in separate networks. */
+  get checksLinks(): boolean {
+    return this.nemeses.size > 0 && this.plan.app === undefined;
+  }
+
   /** Extra time for a nemesis, which may have to start the nodes one after the other. */
   get slowStartsMs(): number {
     return this.plan.nodes * slowStartMs(this.parts.system);
