@@ -272,7 +272,7 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     [
       'a typo in a model',
       chargesWith('model: class { charge() { return null; } raed() { return 0; } }'),
-      'the model accepts every answer of read',
+      'has a method raed, but none called read',
     ],
     [
       'a setup that resets other rounds',

@@ -29,7 +29,7 @@ export const testResultSchema = z.object({
   verdict: z.enum(['valid', 'invalid', 'unknown']),
   /** What was checked, what is wrong, or why the test proved too little. It follows the name, and has no period. */
   text: z.string(),
-  /** All its rounds, those that began before the first fault, and those that failed. */
+  /** All its rounds, those that passed before the first fault, and those that failed. */
   rounds: z.int(),
   calmRounds: z.int(),
   failedRounds: z.int(),

@@ -85,6 +85,18 @@ describe('a rule about the calls', () => {
     expect((await judged({ always }, [...TOGETHER, ['read', null, 3.5, 4, [1]]]))?.verdict).toBe('invalid');
   });
 
+  it('judges a round in which no action reached the application', async () => {
+    const calls: Call[] = [
+      ...TOGETHER,
+      ['read', null, 4, 5, [1, 2]],
+      ['add', 1, 6, 7, 'fail', 2],
+      ['read', null, 8, 9, [1], 2],
+    ];
+    const neverRefused: AppTest['always'] = (list: number[], all) =>
+      all.every((c) => !c.refused || !list.includes(c.n));
+    expect((await judged({ always: neverRefused }, calls))?.verdict).toBe('invalid');
+  });
+
   it('does not pass a test in which every call was refused', async () => {
     const refused = TOGETHER.map(([f, n, from, to]): Call => [f, n, from, to, 409]);
     const result = await judged({ always }, [...refused, ['read', null, 4, 5, []]]);

@@ -73,7 +73,7 @@ function check(file: AppFile, history: History, { livenessBoundMs }: CheckContex
     finalNs: phaseStart(history.ops, 'final')?.time ?? Infinity,
     settleNs: livenessBoundMs * NS_PER_MS,
   };
-  const judged = file.tests.map((test) => judgeTest(test, roundsOf(test, file, history).filter(wasPlayed), course));
+  const judged = file.tests.map((test) => judgeTest(test, roundsOf(test, file, history), course));
   const tests = judged.map(({ result }) => result);
   const anomalies = judged.flatMap(({ result, failure }, rank) => (failure ? anomalyOf(result, failure, rank) : []));
   const facts = { anomalies, details: { tests } };
@@ -94,11 +94,13 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const unsettled = rounds.flatMap((round) => unsettledIn(test, round) ?? []);
   const wrongAnswers = outcomes.filter((outcome) => typeof outcome === 'object');
   const failures = wrongAnswers.length > 0 ? wrongAnswers : overdue(unsettled, test, rounds, course);
-  const isCalm = (calls: Round): boolean => calls.some((call) => isAction(call) && endOf(call) < course.firstFault);
+  const failedKeys = new Set(failures.map(({ wrong }) => wrong.invoke.key));
+  const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
+  const played = rounds.filter((round) => wasPlayed(round) || hasFailed(round));
   const common = {
     name: test.name,
-    rounds: rounds.length,
-    calmRounds: rounds.filter(isCalm).length,
+    rounds: played.length,
+    calmRounds: played.filter((round) => !hasFailed(round) && lastActionOf(round) < course.firstFault).length,
     failedRounds: failures.length,
     ...defined({ warning: errorsWithoutFault(rounds.flat(), course) }),
   };
@@ -109,11 +111,16 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   }
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
   const gap = gapIn(test, rounds, undecided, unsettled.length);
-  const passed = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(rounds.length, 'round')}`;
-  const thin = rounds.length < FEW_ROUNDS && { advice: 'So few rounds easily miss a race: raise --time.' };
+  const passed = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
+  const thin = played.length < FEW_ROUNDS && { advice: 'So few rounds easily miss a race: raise --time.' };
   return {
     result: { ...common, ...(gap ? { verdict: 'unknown', ...gap } : { verdict: 'valid', text: passed, ...thin }) },
   };
+}
+
+/** The event that ended the last action of a round. */
+function lastActionOf(round: Round): number {
+  return Math.max(...round.filter(isAction).map(endOf));
 }
 
 /** Keeps the unsettled rounds that have had their time. */
@@ -129,16 +136,19 @@ function overdue(unsettled: readonly Failure[], test: Test, rounds: readonly Rou
   });
 }
 
-/** The last time at which a round was seen to be unsettled, if it has settled since. */
+/** When a round that was unsettled was first seen to have settled. */
 function lastSettlingNs(test: Test, round: Round): number {
   const reads = readsOf(round);
-  const unsettled = reads.findLast((read) => !holds(test, 'eventually', read, round));
-  return unsettled === undefined || unsettled === reads.at(-1) ? 0 : unsettled.invoke.time;
+  const unsettled = reads.findLastIndex((read) => !holds(test, 'eventually', read, round));
+  return unsettled < 0 ? 0 : (reads[unsettled + 1]?.invoke.time ?? 0);
 }
 
 /** A failure without faults says more, even if it has more calls. */
 function simplestOf(failures: readonly Failure[], { firstFault }: Course): Failure | undefined {
-  const needsFault = ({ wrong }: Failure): number => Number(endOf(wrong) > firstFault);
+  // The read that breaks `eventually` always comes after the faults.
+  const lastEventOf = ({ broken, wrong, calls }: Failure): number =>
+    broken === 'eventually' ? lastActionOf(calls) : endOf(wrong);
+  const needsFault = (failure: Failure): number => Number(lastEventOf(failure) > firstFault);
   return failures.toSorted((a, b) => needsFault(a) - needsFault(b) || sizeOfFailure(a) - sizeOfFailure(b))[0];
 }
 

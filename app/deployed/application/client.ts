@@ -122,8 +122,10 @@ export class Session {
     // A token may have expired.
     if (outcome.type !== 'ok' && last?.status === UNAUTHORIZED && !this.isOnTrial)
       await this.logIn(nodes[0] as Node, signal);
-    const isUnprepared = f === SETUP && outcome.type === 'ok' && (last?.status ?? 0) >= 300 && !last?.isExpected;
-    return isUnprepared ? { ...outcome, type: 'fail', error: { code: `http-${last?.status}` } } : outcome;
+    if (f !== SETUP) return outcome;
+    const isRefused = outcome.type === 'ok' && (last?.status ?? 0) >= 300 && last?.isExpected !== true;
+    if (isRefused || outcome.type !== 'ok') this.#subjects.delete(key);
+    return isRefused ? { ...outcome, type: 'fail', error: { code: `http-${last?.status}` } } : outcome;
   }
 
   #perform(exchange: Exchange, work: () => Promise<unknown>): Promise<Outcome> {

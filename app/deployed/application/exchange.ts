@@ -18,6 +18,7 @@ const OPTIONS: readonly string[] = ['refusedBy', 'answeredBy', 'headers'] satisf
 /** Without credentials or over a rate limit, a request has no effect, and its response says nothing about the data. */
 const REFUSALS = [401, 429];
 const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+const WITH_BODY = ['POST', 'PUT', 'PATCH'];
 const MAX_ATTEMPTS = 7;
 const MAX_OBSCURED_ATTEMPTS = 3;
 /** How long the first attempt waits for its response, and how long the pause after it is. Both double each time. */
@@ -120,7 +121,9 @@ export class Exchange {
   #messageOf(method: string, path: string, body: unknown, { headers = {} }: RequestOptions): Message {
     if (typeof path !== 'string' || /^\w+:\/\//.test(path))
       throw mistake(`${show(path)} is not a path`, "Leave out the host, as in api.get('/products').");
-    const { content, type } = body === undefined ? {} : encoded(body);
+    // Handlers expect an object, and some frameworks reject JSON without any content.
+    const sent = body === undefined && WITH_BODY.includes(method) ? {} : body;
+    const { content, type } = sent === undefined ? {} : encoded(sent);
     const key = SAFE_METHODS.includes(method) ? undefined : randomUUID();
     const identity = new Identity(this.setting.identity);
     identity.add(headers);
@@ -140,10 +143,11 @@ export class Exchange {
     const { nodes, identity } = this.setting;
     const node = nodes[turn % nodes.length] as Node;
     const shown = (text: string): string => clip(hiddenText(text, identity.secrets), SHOWN_LENGTH);
+    const body = Buffer.from(message.content ?? []).toString();
     const sent: RecordedRequest = {
       method: message.method,
       path: shown(message.path),
-      ...(message.content && { body: shown(Buffer.from(message.content).toString()) }),
+      ...(body !== '' && body !== '{}' && { body: shown(body) }),
       node: node.name,
       ...(turn > 0 && { isRepeat: true }),
     };
@@ -197,9 +201,9 @@ function endpointOf(node: Node): ReturnType<Node['endpoint']> | undefined {
 /** `isInDoubt` says that an earlier attempt may still take effect. */
 function fateOf(status: number, { refusedBy, answeredBy }: RequestOptions, isInDoubt: boolean): Fate {
   if (names(refusedBy, status)) return 'refused';
-  if (names(answeredBy, status)) return 'answered';
-  if (REFUSALS.includes(status)) return 'refused';
-  if (status >= 500) return 'unknown';
+  const isExpected = names(answeredBy, status);
+  if (!isExpected && REFUSALS.includes(status)) return 'refused';
+  if (!isExpected && status >= 500) return 'unknown';
   return status >= 400 && isInDoubt ? 'obscured' : 'answered';
 }
 

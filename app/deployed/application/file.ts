@@ -158,5 +158,12 @@ function testOf(testName: string, draft: unknown): Test {
     throw wrong('its rules have no read to judge', example('read'));
   if (model !== undefined && /\bthis\.#/.test(String(model)))
     throw wrong('faultline cannot compare the private fields of a model', 'Remove the # from their names.');
+  const methods = Object.getOwnPropertyNames(model?.prototype ?? {});
+  const functions = [...Object.keys(actions), ...(read === undefined ? [] : [READ])];
+  const strays = methods.filter((method) => !functions.includes(method));
+  for (const f of functions.filter((one) => !methods.includes(one))) {
+    const typo = nearestName(f, strays);
+    if (typo !== undefined) throw wrong(`the model has a method ${typo}, but none called ${f}`, 'Use the same names.');
+  }
   return { ...defined(parsed.data), name: testName, actions, calls };
 }

@@ -70,6 +70,11 @@ describe('with retry', () => {
     expect((await called(['reset', 409, 201], post, true)).outcome).toMatchObject({ value: { status: 201 } });
   });
 
+  it('does not take an expected 409 for a refusal of the first attempt', async () => {
+    const { outcome } = await called(['reset', 409], (api) => api.post('/a', {}, { answeredBy: 409 }), true);
+    expect(outcome.type).toBe('info');
+  });
+
   it('cannot tell from a 404 whether the first attempt to delete has worked', async () => {
     expect((await called(['reset', 404], (api) => api.delete('/a'), true)).outcome.type).toBe('info');
   });

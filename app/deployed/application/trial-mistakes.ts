@@ -4,7 +4,7 @@ import { mistake } from '../client-file/mistake.js';
 import type { Failure } from './failure.js';
 import { READ, SETUP, type Test } from './file.js';
 import { expectsAnswer } from './model.js';
-import { hasSucceeded, hasWorked, isAction, readsOf, requestsOf, statusOf } from './round.js';
+import { hasSucceeded, hasWorked, isAction, isAnswered, readsOf, requestsOf, statusOf } from './round.js';
 import { withCalls } from './steps.js';
 
 type Rounds = readonly (readonly Operation[])[];
@@ -30,7 +30,8 @@ export const HINTS: Readonly<Record<number, string>> = {
 export function refuseUnsuccessful(test: Test, f: string, rounds: Rounds): void {
   const round = rounds.findLast((calls) => calls.some(({ invoke }) => invoke.f === f)) ?? [];
   const last = round.findLast(({ invoke }) => invoke.f === f);
-  if (last === undefined) return;
+  // A job may create what is read. The wait for `eventually` shows the calls if it does not.
+  if (last === undefined || (f === READ && test.eventually !== undefined && isAnswered(last))) return;
   const status = statusOf(last) ?? 0;
   const othersWork = rounds.flat().some((call) => isAction(call) && hasWorked(call));
   if (f !== READ && othersWork && CONFLICTS.includes(status)) return;
@@ -50,7 +51,8 @@ export function refuseBlindTest(test: Test, rounds: Rounds, hasOwnClient: boolea
     mistake(withCalls(`${test.name}: ${message}`, shown), hint);
   if (!hasOwnClient && !calls.some((call) => isAction(call) && requestsOf(call).length > 0))
     throw refusal('its actions send no request', 'Call api in them, or export connect for a client of your own.', []);
-  if (reads.length > 0 && reads.every(({ completion }) => completion?.value === null))
+  const mayFillLater = test.eventually !== undefined;
+  if (reads.length > 0 && !mayFillLater && reads.every(({ completion }) => completion?.value === null))
     throw refusal('read never returns anything', 'Check that it has a return, and an await before it picks a field.');
   if (reads.length > 0 && reads.every(isUnexpectedPage))
     throw refusal(
@@ -58,10 +60,9 @@ export function refuseBlindTest(test: Test, rounds: Rounds, hasOwnClient: boolea
       'Check the path and the port. If that is meant, add { answeredBy: 200 }.',
     );
   if ((test.always ?? test.eventually) !== undefined) return;
-  const isJudged = (call: Operation): boolean => test.read === undefined || !isAction(call);
-  if (rounds.some((round) => round.some((call) => isJudged(call) && expectsAnswer(test, call, round)))) return;
+  if (rounds.some((round) => round.some((call) => expectsAnswer(test, call, round)))) return;
   throw refusal(
-    `the model accepts every answer${test.read === undefined ? '' : ' of read'}`,
+    'the model accepts every answer',
     'Name its methods like the actions and read, and let them return the correct answer.',
     [],
   );
@@ -74,7 +75,11 @@ function isUnexpectedPage(read: Operation): boolean {
 
 /** What else may explain a failure in the trial. It continues another hint. */
 export function hintAbout(test: Test, { broken, wrong }: Failure): string {
-  if (broken === 'model') return hasSucceeded(wrong) ? '' : ` ${ONLY_BODIES}`;
+  if (!hasSucceeded(wrong)) {
+    const noAnswer = ` If that status is no answer, add { refusedBy: ${statusOf(wrong)} } to the request.`;
+    return broken === 'model' ? ` ${ONLY_BODIES}${noAnswer}` : noAnswer;
+  }
+  if (broken === 'model') return '';
   const source = String(test[broken]);
   return /=> \{/.test(source) && !source.includes('return') ? ' The rule has braces, so it needs a return.' : '';
 }

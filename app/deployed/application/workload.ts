@@ -13,7 +13,7 @@ import { CLIENTS } from './script.js';
 import { Steering } from './steering.js';
 
 const RATE = 400;
-/** The pause after a round in which no call was answered. */
+/** The pause after a round in which no call was answered, and between the attempts of a final call. */
 const UNSERVED_MS = 200;
 /** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
 const LANES = { perTest: 2, least: 4, most: 14 };
@@ -58,7 +58,7 @@ function load(steering: Steering, { concurrency, rate }: Run): gen.Generator {
   });
 }
 
-/** Reads the earlier rounds again, and lets each client play one more, to show that the application has recovered. */
+/** Lets each client play one more round, to show that the application has recovered, and reads the others again. */
 function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): gen.Generator {
   const { passing } = steering;
   const isWorthReading = (key: Key): boolean => {
@@ -72,8 +72,8 @@ function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): 
     return gen.onThreads((candidate) => candidate === thread, calls);
   };
   return gen.phases(
-    gen.concurrentKeys(1, keys.filter(isWorthReading), () => gen.untilOk(gen.repeat({ f: READ }))),
     gen.any(...Array.from({ length: concurrency }, lastRound)),
+    gen.concurrentKeys(1, keys.filter(isWorthReading), () => untilAnswered(gen.repeat({ f: READ }))),
   );
 }
 
@@ -83,6 +83,10 @@ function oneAction(test: Test, action: string, key: string): gen.Generator {
     () => null,
     (_state, _context, serial) => ({ f: action, key, value: serial + 1 }),
   );
-  const once = (f: string): gen.Generator => gen.untilOk(gen.repeat({ f, key }));
-  return gen.phases(...(test.setup ? [once(SETUP)] : []), gen.untilOk(attempts), ...(test.read ? [once(READ)] : []));
+  const once = (f: string): gen.Generator => untilAnswered(gen.repeat({ f, key }));
+  return gen.phases(...(test.setup ? [once(SETUP)] : []), untilAnswered(attempts), ...(test.read ? [once(READ)] : []));
+}
+
+function untilAnswered(attempts: gen.Generator): gen.Generator {
+  return gen.untilOk(gen.delay(UNSERVED_MS, attempts));
 }

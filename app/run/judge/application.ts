@@ -71,6 +71,9 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
     const later = `The wrong answer came ${showSpan((wrong.startNs - toNs) / NS_PER_MS)} later`;
     sentences.push(afterward.length === 0 ? `${later}.` : `${later}, after ${plural(afterward.length, 'fault')}.`);
   }
+  const nextKill = test.broken === 'eventually' ? afterward.find(({ harm }) => harm.state === 'killed') : undefined;
+  if (nextKill !== undefined && during.length === 0)
+    sentences.push(`${showSpan((nextKill.from - toNs) / NS_PER_MS)} later, ${faultClause(nextKill, steps, names)}.`);
   if (!wasCalm && toNs > (faults[0]?.from ?? 0))
     sentences.push(`The test passed ${plural(calmRounds, 'round')} before the first fault.`);
   return { cause: sentences.join(' '), ...defined({ advice: adviceFor(test, wrong, isLate, afterward) }) };
@@ -122,7 +125,9 @@ function faultClause(fault: RecordedFault, steps: readonly TestStep[], names: No
 
 /** All replicas together are called like their service. */
 function servicesOf(nodes: readonly string[], names: NodeNames): readonly string[] {
-  const whole = names.tiers.filter((tier) => tier.nodes.every((node) => nodes.includes(node)));
+  const whole = names.tiers
+    .filter((tier) => tier.nodes.every((node) => nodes.includes(node)))
+    .filter((tier) => !tier.nodes.some((node) => names.of(node) === tier.name));
   const nameOf = (node: string): string => whole.find((tier) => tier.nodes.includes(node))?.name ?? names.of(node);
   return [...new Set(nodes.map(nameOf))];
 }
