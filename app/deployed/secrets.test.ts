@@ -26,11 +26,19 @@ it.each([
   ['connect({ password: 9Xk4otter })', '9Xk4otter'],
   ["connect({ password: process.env.LOGIN || 'Xk4otter' })", 'Xk4otter'],
   ["db.auth('app', 'Xk4otter')", 'Xk4otter'],
+  ["request.setHeader('authorization', 'Xk4otter')", 'Xk4otter'],
 ])('hides the password in %s', (source, password) => {
   using folder = temporaryFolder('faultline-test-');
   const path = join(folder.path, 'client.mjs');
   writeFileSync(path, source);
   expect(clientHider(path)(`got ${password}`)).toBe('got ***');
+});
+
+it('finds no password in a list of header names', () => {
+  using folder = temporaryFolder('faultline-test-');
+  const path = join(folder.path, 'client.mjs');
+  writeFileSync(path, "cors({ allowedHeaders: ['Authorization', 'Content-Type'] })");
+  expect(clientHider(path)('got Content-Type')).toBe('got Content-Type');
 });
 
 it('hides the passwords that only the provider knows', () => {

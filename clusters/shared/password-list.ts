@@ -21,7 +21,7 @@ const BY_POSITION = new RegExp(String.raw`${POSITION}([^"'<\n]+)(?=["']\s*[)>]|<
 const AT_POSITION = new RegExp(`${POSITION}$`);
 /** The credentials in the header `authorization`: a literal after its scheme, or else the variable that holds them. */
 const AUTHORIZATION = new RegExp(
-  String.raw`\bauthorization["']?\]? ?[:=,] ?` +
+  String.raw`(?:\bauthorization["']?\]? ?[:=]|\(\s*["'](?:\w+-)?authorization["'] ?,) ?` +
     String.raw`(?:["'](?:\w+ )?([^\s"'$]{8,})["']|(?:["']\w* ?(?:\$\{|["'] ?\+ ?))?(\w+))`,
   'gi',
 );
