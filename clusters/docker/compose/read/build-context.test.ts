@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -13,6 +13,8 @@ it.each([
   ['.git/index', false],
   ['shop.faultline.mjs', false],
   ['runs/1/report.html', false],
+  ['first/1/report.html', false],
+  ['src/api/v2/stock.js', true],
 ])('whether a change to %s makes an image outdated: %s', async (path, counts) => {
   const root = mkdtempSync(join(tmpdir(), 'fl-context-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
@@ -23,6 +25,10 @@ it.each([
   };
   write('.dockerignore', '# Not needed\nDockerfile\ndocs\n!docs/used.md\n**/*.tmp\n');
   write('runs/1/history.ndjson');
+  write('first/1/run.json');
+  symlinkSync('1', join(root, 'first/latest'));
+  write('src/api/v2/index.js');
+  symlinkSync('v2', join(root, 'src/api/latest'));
   const beforeMs = write('server.js');
   await expect.poll(() => write(path, 'changed'), { interval: 2 }).toBeGreaterThan(beforeMs);
   expect(relative(root, latestChange({ context: root }, root)?.path ?? '') === path).toBe(counts);

@@ -67,7 +67,7 @@ function sourcesIn(root: string, rulesFile: string): string[] {
   // The loop also visits the folders that it adds.
   for (const folder of folders) {
     const entries = entriesOf(join(root, folder));
-    if (folder !== '' && entries.some(marksData)) continue;
+    if (folder !== '' && entries.some((entry) => marksData(entry, join(root, folder)))) continue;
     for (const entry of entries.filter(({ name }) => !NO_SOURCE.test(name))) {
       const path = posix.join(folder, entry.name);
       const isIgnored = rules.ignores(path);
@@ -79,8 +79,10 @@ function sourcesIn(root: string, rulesFile: string): string[] {
 }
 
 /** During its first run, a folder of results has no index yet, but already the link `latest`. */
-function marksData(entry: Dirent): boolean {
-  return NO_SOURCES_BESIDE.test(entry.name) || (entry.name === 'latest' && entry.isSymbolicLink());
+function marksData(entry: Dirent, folder: string): boolean {
+  if (NO_SOURCES_BESIDE.test(entry.name)) return true;
+  if (entry.name !== 'latest' || !entry.isSymbolicLink()) return false;
+  return ['plan.json', 'run.json'].some((name) => existsSync(join(folder, entry.name, name)));
 }
 
 function entriesOf(folder: string) {
