@@ -93,15 +93,24 @@ describe('the suite of an application', () => {
     [[], ['a.faultline.ts'], { app: 'a.faultline.ts' }],
     [['--app', 'b.mjs'], ['a.faultline.ts', 'b.mjs'], { app: 'b.mjs' }],
     [['--client', 'postgres'], ['a.faultline.ts'], { client: 'postgres' }],
+    [['--service', 'db'], ['a.faultline.ts'], { service: 'db' }],
   ])('with %j and %j has the defaults %j', async (words, files, defaults) => {
-    for (const name of files) put(name, 'throw new Error("ran");');
+    for (const name of files) put(name, 'export const tests = {};\nthrow new Error("ran");');
     await init(...words);
     expect(suite().defaults).toEqual({ compose: 'compose.yaml', ...defaults });
   });
 
-  it('runs each of several files', async () => {
+  it('yields to a client file', async () => {
+    put('a.faultline.mjs', 'export const tests = {};');
+    put('client.mjs', "export const nodes = ['db'];");
+    await init();
+    expect(suite().defaults).toEqual({ compose: 'compose.yaml', client: 'client.mjs' });
+  });
+
+  it('runs each of several files that export tests', async () => {
     const app = ['a.faultline.mjs', 'b.faultline.mjs'];
-    for (const name of app) put(name, '');
+    for (const name of app) put(name, 'export const tests = {};');
+    put('db.faultline.mjs', 'export const port = 5432;');
     await init();
     expect(suite().entries).toMatchObject([{ matrix: { app } }, { matrix: { app } }]);
   });

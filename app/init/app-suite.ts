@@ -1,19 +1,22 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { composeFiles } from '../registry/built-ins.js';
 import { portablePath } from '../shared/paths.js';
 import { andList } from '../shared/text.js';
+import { nearbyClient } from './compose-suite.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
 
 const TEST_FILE = /\.faultline\.[mc]?[jt]s$/;
+const TESTS_EXPORT = /\bexport (?:const|let|var) tests\b|\bexports\.tests\b|\bexport(?:s =| default)? \{.*\btests\b/s;
 /** With the run without faults, three shards get two runs each. */
 const RUNS = 5;
 
 /**
  * A suite for the test file of `--app`, or else for those beside the compose file or in the working directory. Returns
- * undefined if there is none. It loads no file, because a file may need secrets that only CI has.
+ * undefined if there is none, or if a service or a client asks for another suite. It loads no file, because a file may
+ * need secrets that only CI has.
  */
 export function applicationSuite(options: TestOptions, files: readonly string[]): NewFile | undefined {
   const { app, client, plugin, service } = options;
@@ -21,8 +24,9 @@ export function applicationSuite(options: TestOptions, files: readonly string[])
     throw usageError('init: --app cannot be combined with --client', 'Remove --client to test the application.');
   if (app !== undefined && !existsSync(app))
     throw usageError(`${app}: there is no such file`, 'Pass the path of a test file. faultline init app drafts one.');
+  if (app === undefined && (client ?? service ?? nearbyClient(files)) !== undefined) return undefined;
   const apps = app === undefined ? nearbyTestFiles(files) : [portablePath(app)];
-  if (client !== undefined || apps.length === 0) return undefined;
+  if (apps.length === 0) return undefined;
 
   const compose = files.map((path) => portablePath(path));
   const isSingle = apps.length === 1;
@@ -52,7 +56,13 @@ function nearbyTestFiles(compose: readonly string[]): readonly string[] {
   const inFolder = (folder: string): readonly string[] =>
     readdirSync(folder)
       .filter((name) => TEST_FILE.test(name))
-      .map((name) => relative('.', join(folder, name)));
+      .map((name) => relative('.', join(folder, name)))
+      .filter(exportsTests);
   const beside = inFolder(dirname(composeFiles(compose)[0] ?? '.'));
   return beside.length > 0 ? beside : inFolder('.');
+}
+
+function exportsTests(path: string): boolean {
+  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  return isFile && TESTS_EXPORT.test(readFileSync(path, 'utf8'));
 }

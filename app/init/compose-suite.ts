@@ -145,7 +145,7 @@ function nextSteps(project: Project): readonly string[] {
 }
 
 /** Reads each file first, because importing an unrelated client.mjs would run it. */
-function nearbyClient([first = '.']: readonly string[]): string | undefined {
+export function nearbyClient([first = '.']: readonly string[]): string | undefined {
   const operations = 'read|acquire|propose|enqueue|command|nodes|withoutClients|leaveOut|alsoStart|internet';
   const exported = new RegExp(String.raw`^export (const|(async )?function) (${operations})\b`, 'm');
   return ['.', dirname(first)]
