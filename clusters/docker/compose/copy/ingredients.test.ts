@@ -25,7 +25,8 @@ function ingredients(isApplication: boolean) {
 }
 
 it("takes an application's sources, but no hidden or ignored file", () => {
-  expect(ingredients(true)).toEqual({ names: SOURCES, lacking: [] });
+  const lacking = ['any hidden, git-ignored or zip files that the Dockerfile of api copies'];
+  expect(ingredients(true)).toEqual({ names: SOURCES, lacking });
 });
 
 it('leaves them out if only a database is tested', () => {

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Deployment } from '../../../../src/index.js';
@@ -92,7 +93,8 @@ class FileList {
     this.#add(resolve(context, dockerfile), `the Dockerfile of ${name}`);
     // A context that contains the project is usually the source of a whole application.
     const containsProject = !relative(context, this.project.directory).startsWith('..');
-    if (containsProject && this.isApplication) this.#addSources(name, build as Build);
+    const isOwn = containsProject || this.#belongsToProject(resolve(this.project.directory, unescaped(context)));
+    if (isOwn && this.isApplication) this.#addSources(name, build as Build);
     else if (containsProject)
       this.lacking.push(`any files that the Dockerfile of ${name} copies: its context is the whole project`);
     else this.#add(context, `the build context of ${name}`);
@@ -101,9 +103,14 @@ class FileList {
   /** An application's finding is about its own code, without which its image cannot be built. */
   #addSources(name: string, build: Build): void {
     const { directory } = this.project;
-    const isPublic = (path: string): boolean =>
-      !PRIVATE.test(relative(directory, path)) && lstatSync(path, { throwIfNoEntry: false })?.isFile() === true;
-    const paths = filesOfBuild(build, directory).filter(isPublic);
+    const inGit = unignoredFiles(directory);
+    const isPublic = (path: string): boolean => !PRIVATE.test(relative(directory, path)) && inGit?.has(path) !== false;
+    const isFile = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    const sources = filesOfBuild(build, directory).filter(isFile);
+    const listed = new Set(this.files.map(({ path }) => path));
+    if (sources.some((path) => !isPublic(path) && !listed.has(path)))
+      this.lacking.push(`any hidden, git-ignored or zip files that the Dockerfile of ${name} copies`);
+    const paths = sources.filter(isPublic);
     if (paths.length <= MAX_FILES) this.files.push(...paths.map((path) => ({ path, kind: 'other' as const })));
     else this.lacking.push(`the sources of ${name}: they are more than ${MAX_FILES} files`);
   }
@@ -155,6 +162,13 @@ class FileList {
       else this.#collect(join(folder, entry.name), paths);
     }
   }
+}
+
+/** The files of the repository around `directory` that git does not ignore. Undefined without git or a repository. */
+function unignoredFiles(directory: string): ReadonlySet<string> | undefined {
+  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ':/'];
+  const { status, stdout } = spawnSync('git', words, { cwd: directory, encoding: 'utf8', maxBuffer: Infinity });
+  return status === 0 ? new Set(stdout.split('\0').map((path) => resolve(directory, path))) : undefined;
 }
 
 /** Whether a path in the container holds a secret, by its folder or by a variable such as `DB_PASSWORD_FILE`. */
