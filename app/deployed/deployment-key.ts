@@ -48,19 +48,23 @@ function refuseIdleService({ service }: Options, key: DeploymentKey | undefined)
 function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void {
   if (options.app === undefined) {
     if (options.tests === undefined) return;
-    throw usageError('--tests chooses among the tests of --app', 'Add --app FILE, or remove --tests.');
+    throw usageError(
+      '--tests chooses among the tests of --app',
+      'Add --app FILE, or remove --tests or FAULTLINE_TESTS.',
+    );
   }
   if (key === undefined)
     throw usageError(
       `--app ${options.app} needs an application to test`,
-      'Add --compose compose.yaml, or --at http://localhost:3000 for a running development server.',
+      'Add --compose compose.yaml, or --at http://localhost:3000 for a running development server. ' +
+        'To test something else, remove --app or FAULTLINE_APP.',
     );
   const conflict = NOT_FOR_APPS.find((name) => options[name] !== undefined && options[name] !== false);
   if (conflict === undefined) return;
   const flag = longFlag(TEST_OPTIONS[conflict]);
   throw usageError(
     `${flag} cannot be combined with --app, whose file says what to do and what to check`,
-    `Remove ${flag}. To run only some tests, name them with --tests.`,
+    `Remove ${flag}, or else --app or FAULTLINE_APP. To run only some tests, name them with --tests.`,
   );
 }
 
