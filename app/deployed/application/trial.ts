@@ -85,7 +85,10 @@ class Trial {
     if (file.login !== undefined) await this.#logIn(first);
     await using client = await this.#open(first);
     for (const test of file.tests) await this.#playAlone(client, test);
-    await this.#playNested(client, [...file.tests, ...file.tests]);
+    const lasting = file.tests.filter((test) => test.expires !== true);
+    await this.#playNested(client, [...lasting, ...lasting]);
+    // Data that expires may not last through the rounds of all other tests.
+    for (const test of file.tests.filter((test) => test.expires)) await this.#playNested(client, [test, test]);
     for (const node of others) {
       await using other = await this.#open(node);
       await this.#round(other, file.tests[0] as Test, ORDINARY);
