@@ -288,6 +288,12 @@ describe('a mistake ends with exit code 254 and its cause', () => {
 
   it('in --tests', () => expectMistake(ALL, 'Did you mean stock?', { more: ['--tests', 'stok'] }));
 
+  it('in --attach, which cannot tell an application from its dependencies', async () => {
+    const { code, err } = await run(['test', '--attach', 'shop', '--app', file('attached.mjs', ALL)]);
+    expect(code).toBe(254);
+    expect(err).toContain('--app cannot be combined with --attach');
+  });
+
   it('in the address', async () => {
     const listener = createServer().listen(0, '127.0.0.1');
     await once(listener, 'listening');
