@@ -60,7 +60,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['bin/*.js', '.ci/*.js', 'scripts/*.?(c)js', '*.js', 'examples/shop/**/*.js'],
+    files: ['bin/*.js', '.ci/*.js', 'scripts/*.?(c)js', '*.js', 'examples/shop/**/*.js', 'tests/dev-server.mjs'],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
   },
   {

@@ -42,7 +42,7 @@ const routes = {
   'POST orders': async (id, { n }) => {
     const order = { n, shipped: false };
     orders.set(id, [...(orders.get(id) ?? []), order]);
-    if (arrivingOrders === 0) setTimeout(() => (order.shipped = true), 20);
+    if (arrivingOrders === 0) void sleep(20).then(() => (order.shipped = true));
     if (!bugs.includes('lose-job')) return [201];
     arrivingOrders++;
     await sleep(RACE_MS);

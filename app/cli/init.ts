@@ -61,9 +61,9 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
     });
 }
 
-function refuseSuiteFlags(what: string, given: readonly string[]): void {
+function refuseSuiteFlags(what: string, flags: readonly string[]): void {
   const allowed = OWN_FLAGS.get(what) ?? [];
-  if (given.every((flag) => allowed.includes(flag))) return;
+  if (flags.every((flag) => allowed.includes(flag))) return;
   const except = allowed.length === 0 ? '' : ` except ${allowed.map((flag) => `--${flag}`).join(' or ')}`;
   throw usageError(`init ${what} takes no options${except}`, 'They describe the suite: pass them to faultline init.');
 }

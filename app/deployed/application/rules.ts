@@ -20,7 +20,7 @@ export function holds(test: Test, name: RuleName, read: Operation, round: readon
   let verdict: unknown;
   try {
     // The rule may sort what it gets, or change it otherwise.
-    verdict = rule(...(structuredClone([value, actions]) as [unknown, AppCall[]]));
+    verdict = rule(structuredClone(value), structuredClone(actions));
   } catch (error) {
     throw mistake(
       withCalls(`${test.name}: ${name} threw for ${showValue(value)}: ${messageWithPlace(error)}`, calls),
