@@ -72,7 +72,7 @@ function systemPrograms(): Readonly<Record<string, string>> {
 }
 
 /** The other dependencies stay outside the bundle, because they read files of their own or are seldom needed. */
-const BUNDLED = ['@hono/node-server', 'commander', 'd3-node', 'hono', 'yaml', 'yazl', 'zod'];
+const BUNDLED = ['@balena/dockerignore', '@hono/node-server', 'commander', 'd3-node', 'hono', 'yaml', 'yazl', 'zod'];
 const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.includes(name));
 
 /**

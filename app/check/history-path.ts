@@ -4,9 +4,10 @@ import { usageError } from '../../src/options/option-spec.js';
 import { FaultlineError } from '../../src/errors.js';
 import type { HistoryFormat } from '../formats/formats.js';
 
+export const OWN_HISTORY = 'history.ndjson';
 /** The files that hold the history in the folder of a run, the most complete first. */
 const HISTORIES: readonly (readonly [string, HistoryFormat])[] = [
-  ['history.ndjson', 'ndjson'],
+  [OWN_HISTORY, 'ndjson'],
   ['history.edn', 'edn'],
   ['history.edn.gz', 'edn'],
   ['history.json', 'json'],

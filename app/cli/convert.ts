@@ -20,8 +20,7 @@ import {
   orderOption,
   warnOfTornLine,
 } from '../check/history-input.js';
-import { historiesAt, type HistoryFile } from '../check/history-path.js';
-import { FILES } from '../store/run-folder.js';
+import { historiesAt, OWN_HISTORY, type HistoryFile } from '../check/history-path.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 
@@ -84,7 +83,7 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
     out === undefined ? await toStream(batches, lineOf, context) : await toFile(batches, lineOf, out, context);
 
   // The history of a run names the version of its format, which is no field of an event.
-  if (basename(file.path) === FILES.history) dropped.delete('format');
+  if (basename(file.path) === OWN_HISTORY) dropped.delete('format');
   if (dropped.size > 0) notice(context, `faultline: fields that were dropped: ${andList([...dropped])}`);
   if (hasSets) notice(context, 'faultline: sets became sorted lists, whose order no client saw');
   const torn = history.torn();
