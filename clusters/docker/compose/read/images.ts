@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf, type FaultlineError, type Pull } from '../../../../src/index.js';
+import { messageOf, wallClock, type FaultlineError, type Pull } from '../../../../src/index.js';
 import { andList } from '../../../../src/internal.js';
 import { statusOf, withDeadline } from '../../deadline.js';
 import { mayPull } from '../../image/request.js';
@@ -153,7 +153,7 @@ export class ProjectImages {
     };
     const input = JSON.stringify({ services: { [name]: service }, secrets: project.file.secrets });
     const where = ['-f', '-', '--project-directory', project.directory, '-p', project.name];
-    const startMs = Date.now();
+    const startMs = wallClock().getTime();
     try {
       await this.compose([...where, build === undefined ? 'pull' : 'build'], { input, signal, timeoutMs: FETCH_MS });
       madeAtMs.set(image, startMs);
