@@ -24,6 +24,9 @@ const FORMATS = [
 /** Here, `queue` is the queue of a campaign. */
 const JOB_QUEUE = /^(batch\/queue\/[\w-]+|cli\/worker)\.ts: queue in /;
 
+/** Here, `read` is a field of a test in a test file. */
+const TEST_FIELD = /^(deployed\/application\/file|report\/app-steps)\.ts: read in /;
+
 /** The places where such a word means something else. */
 const HOMONYMS = [
   "analysis/unsuccessful-calls.ts: write in mentioned.length > 0 ? 'other write' : '",
@@ -32,6 +35,7 @@ const HOMONYMS = [
   "cli/standard-output.ts: drain in stream.once('drain', resolve)",
   "cli/test.ts: queue in flags['queue']",
   "cli/test.ts: queue in name === 'queue'",
+  'deployed/application/exchange.ts: send in send: (method, path, ...rest) => this.#f',
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
   'formats/formats.ts: read in read: async (...input) => (await import(',
   "report/console/parallel-progress.ts: write in 'write'",
@@ -44,7 +48,7 @@ it('the application knows no workload or operation by name', () => {
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => file.endsWith('.ts') && !FORMATS.includes(file) && !/\.test\.ts$|(^|\/)testing\//.test(file))
     .flatMap((file) => namesIn(readFileSync(join(APP, file), 'utf8'), NAMES).map((place) => `${file}: ${place}`))
-    .filter((place) => !JOB_QUEUE.test(place));
+    .filter((place) => !JOB_QUEUE.test(place) && !TEST_FIELD.test(place));
   expect([...new Set(found)].sort(), 'Use changesData, or a field of Workload.').toEqual(HOMONYMS);
 });
 
