@@ -103,7 +103,7 @@ export function partsOf(all: Group, asked: Group): Parts {
   return new Map(all.map((service) => [service, plain.get(service) ?? partOf(service)]));
 }
 
-/** The part of a service that can be told without looking at the others. */
+/** The service's role, if its own definition shows it. Otherwise the role depends on the other services. */
 function plainPartOf(service: Classified): Part | undefined {
   const { name, image, kind } = service;
   if (isNoServer(service) || service.sharesNetwork === true || TEST_NAME.test(name)) return 'no node';
