@@ -84,7 +84,9 @@ function oneAction(test: Test, action: string, key: string): gen.Generator {
     (_state, _context, serial) => ({ f: action, key, value: serial + 1 }),
   );
   const once = (f: string): gen.Generator => untilAnswered(gen.repeat({ f, key }));
-  return gen.phases(...(test.setup ? [once(SETUP)] : []), untilAnswered(attempts), ...(test.read ? [once(READ)] : []));
+  const setup = test.setup ? [once(SETUP)] : [];
+  const read = test.read ? [once(READ)] : [];
+  return gen.phases(...setup, untilAnswered(attempts), ...read);
 }
 
 function untilAnswered(attempts: gen.Generator): gen.Generator {

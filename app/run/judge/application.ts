@@ -58,7 +58,8 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   if (wrong === undefined) return {};
   const before = steps.filter((step) => step.event !== wrong.event);
   const isLate = before.length > 0 && wrong.startNs - lastEndOf(before) > LATE_NS;
-  const [fromNs, toNs] = [steps[0]?.startNs ?? 0, lastEndOf(isLate ? before : steps)];
+  const fromNs = steps[0]?.startNs ?? 0;
+  const toNs = lastEndOf(isLate ? before : steps);
   const during = faults.filter(({ from, to }) => from <= toNs && to >= fromNs);
   const afterward = isLate ? faults.filter(({ from }) => from > toNs) : [];
   const wasCalm = !faults.some(({ from }) => from <= lastEndOf(steps));
