@@ -321,6 +321,11 @@ export class Tokens {
     let at = from;
     do {
       const byte = bytes[at] as number;
+      // Commas and digits are most of a list.
+      if (byte >= COMMA && byte <= COLON) {
+        at++;
+        continue;
+      }
       if (opens(byte)) depth++;
       else if (closes(byte)) depth--;
       else if (!isOrdinary(byte) && ((this.#classes[byte] as number) & BLANK) === 0) return NONE;

@@ -1,10 +1,9 @@
 import type { Op, Operation } from '../op.js';
-import { OUTCOME, tableBy, TableBuilder, tableOf, valueOf, type IsOperation, type OpTable } from '../table/index.js';
+import { OUTCOME, tableBy, TableBuilder, valueOf, type IsOperation, type OpTable } from '../table/index.js';
+import { withLazyValues } from '../table/lazy-values.js';
 import { answer, ask, refusal } from './micro-ops.js';
 import { Steps, type TransactionOptions } from './steps.js';
 import type { Transactions } from './transactions.js';
-
-const VALUE_COLUMNS = ['values', 'argument', 'argument2', 'result', 'result2'] as const;
 
 /** The builder of each table that was read as transactions. */
 const BUILDERS = new WeakMap<OpTable, TransactionBuilder>();
@@ -46,23 +45,14 @@ export class TransactionBuilder extends TableBuilder {
   }
 
   override build(): OpTable {
-    const bare = super.build();
-    const table: OpTable = { ...bare, operation: (row) => this.#withValues(bare.operation(row), row) };
-    let whole: OpTable | undefined;
-    const all = (): OpTable => (whole ??= tableOf(Array.from(table.f, (_, row) => table.operation(row))));
-    for (const column of VALUE_COLUMNS) Object.defineProperty(table, column, { get: () => all()[column] });
+    const table = withLazyValues(super.build(), (event) => this.#valueAt(event));
     BUILDERS.set(table, this);
     return table;
   }
 
-  #withValues({ invoke, completion }: Operation, row: number): Operation {
-    const asked = this.malformed.get(2 * row);
-    const answered = this.malformed.get(2 * row + 1);
-    const value = asked ? asked.value : this.steps.microOps(row, false);
-    if (completion === undefined) return { invoke: { ...invoke, value } };
-    if (completion.type !== 'ok') return { invoke: { ...invoke, value }, completion: { ...completion, value } };
-    const result = answered ? answered.value : this.steps.microOps(row, true);
-    return { invoke: { ...invoke, value }, completion: { ...completion, value: result } };
+  #valueAt(event: number): unknown {
+    const malformed = this.malformed.get(event);
+    return malformed ? malformed.value : this.steps.microOps(event >> 1, (event & 1) === 1);
   }
 }
 
