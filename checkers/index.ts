@@ -18,6 +18,7 @@ import { log } from './log/index.js';
 import { markers } from './log/markers.js';
 import { lost, withLostElements, withLostWrites } from './lost/index.js';
 import { objectStore } from './objects/index.js';
+import { predicates } from './predicates/index.js';
 import { queue } from './queue/index.js';
 import { stats } from './stats/index.js';
 
@@ -47,6 +48,7 @@ const ISOLATION_OPTIONS = z
     init: z.unknown(),
   })
   .partial({ init: true });
+const PREDICATE_OPTIONS = z.strictObject({ level: z.enum(ISOLATION_LEVELS).default(STRICT) });
 const CONSISTENCY_OPTIONS = z
   .strictObject({ level: z.enum(LEVELS).default('sequential'), init: z.unknown() })
   .partial({ init: true });
@@ -78,6 +80,7 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
   },
   consistency: (options) => consistency(parsed('consistency', CONSISTENCY_OPTIONS, options)),
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),
+  predicates: (options) => predicates(parsed('predicates', PREDICATE_OPTIONS, options).level),
   append: without(withMonitor(withLostElements(append), modelOf('append-list'))),
   counter: without(withMonitor(counter, modelOf('counter'))),
   bank: (options) => bank(parsed('bank', BANK_OPTIONS, options)),
@@ -127,7 +130,8 @@ function parsed<T extends z.ZodType>(name: string, schema: T, options: unknown):
       kind: 'usage',
       hint:
         'Only these checkers take options: linearizable, bank and eventual (model, init), consistency (level, init), ' +
-        'isolation (model, level, init), queue (promise, acks), log (promise) and object-store (parts).',
+        'isolation (model, level, init), predicates (level), queue (promise, acks), log (promise) and ' +
+        'object-store (parts).',
     },
   );
 }

@@ -1,5 +1,5 @@
 import type { CheckerRef, CheckResult, Operation, OpTable, Workload } from '../src/index.js';
-import { LOG_OPERATIONS } from '../src/internal.js';
+import { LOG_OPERATIONS, RANGE_TXN } from '../src/internal.js';
 import { checkHistory } from './check-history.js';
 import { PROMISES as LEVELS, type Level } from './consistency/levels.js';
 import { judgeLevel } from './consistency/weaker-promises.js';
@@ -40,6 +40,8 @@ export interface ModelRow extends Guarantee, Pick<Workload, 'name' | 'descriptio
   readonly transactions?: { readonly hasLists: boolean };
   /** Set if `checkTable` takes the operations apart as the sends and polls of a log. */
   readonly isLog?: true;
+  /** Set if `checkTable` takes each value apart as a list of statements. */
+  readonly hasStatements?: true;
   /** The names of operations that a history may have besides, and that mean nothing for the verdict. */
   readonly ignores?: RegExp;
   /** Set if `checkTable` needs the times and nodes of events, and the events of other processes. */
@@ -231,6 +233,28 @@ function transactionRow(model: TransactionModel): ModelRow {
   };
 }
 
+function predicateGuarantee(level?: IsolationLevel): Guarantee {
+  return {
+    checkers: [{ checker: 'predicates', ...(level && { options: { level } }) }],
+    checkTable: async (table, options) =>
+      (await import('./predicates/index.js')).checkPredicates(table, level, options),
+  };
+}
+
+const PREDICATES: ModelRow = {
+  name: 'predicates',
+  description: 'A table whose rows change at most once, with queries by a predicate. It shows phantoms.',
+  operations: {
+    [RANGE_TXN]: 'steps such as ["select", [1, 2], null] and ["insert", id, bucket] -> the same with the rows found',
+    txn: "the same, or the steps of Elle's closed-predicate",
+    init: 'the bucket of each row that every transaction sees from the start -> anything',
+  },
+  ...predicateGuarantee(),
+  hasStatements: true,
+  promises: isolationPromises(predicateGuarantee),
+  besides: ['lost'],
+};
+
 function sequentialRow(model: AnyModel): ModelRow {
   if (isTransactionModel(model.name)) return transactionRow(model.name);
   if (isEventualModel(model.name)) return laggingRow(model.name);
@@ -243,6 +267,7 @@ const ROWS: readonly ModelRow[] = [
   LOG,
   bankRow('bank', ', with no negative balance'),
   bankRow('bank-with-overdraft', ''),
+  PREDICATES,
 ];
 
 /** The models that `check --model` accepts. A run finds its rows through the checkers that its workload names. */

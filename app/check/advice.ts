@@ -52,8 +52,8 @@ export async function withQuestion(
   stated: Reading,
   limits: JudgeLimits,
 ): Promise<FileResult> {
-  // The steps of logs and lists have only one interpretation, and are slow to rebuild.
-  const hasOneInterpretation = stated.row.isLog ?? stated.row.transactions?.hasLists;
+  // The steps of logs, lists and queries have only one interpretation, and are slow to rebuild.
+  const hasOneInterpretation = stated.row.isLog ?? stated.row.hasStatements ?? stated.row.transactions?.hasLists;
   if (result.valid === false && hasOneInterpretation) return result;
   const trials = new Trials(history, limits, result.anomalies[0]);
   if (result.reason?.kind === 'wrong-type') {

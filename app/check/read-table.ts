@@ -68,8 +68,9 @@ export async function readTable(
 }
 
 /** What a model takes the values of a history apart into, if anything. */
-export function stepsOf({ isLog, transactions }: ModelRow, initial: unknown): Stepped | undefined {
+export function stepsOf({ isLog, hasStatements, transactions }: ModelRow, initial: unknown): Stepped | undefined {
   if (isLog) return 'log';
+  if (hasStatements) return 'lists';
   return transactions && { ...transactions, initial };
 }
 

@@ -21,6 +21,7 @@ import {
 import { choicesAmong, isDelivery, LINEARIZABLE, promiseName } from '../registry/promises.js';
 import { plural } from '../shared/text.js';
 import { unlessClientsLeftOut } from './named-clients.js';
+import { stepsOf } from './read-table.js';
 
 /** What the options of `check` say that a history is. */
 export interface Reading {
@@ -91,7 +92,7 @@ export async function judgeAs(
 function assertFits({ name, table }: ReadHistory, reading: Reading, models: readonly AnyModel[]): void {
   const { row, init } = reading;
   const isRegister = models.some(({ register }) => register !== undefined);
-  const hasSteps = row.transactions !== undefined || row.isLog === true;
+  const hasSteps = stepsOf(row, undefined) !== undefined;
   const isBuiltIn = row === MODELS[row.name];
   if (isRegister || (isBuiltIn && !hasSteps)) assertShapes(table, isRegister, `${name}: `);
   const { level } = guaranteeOf(reading);

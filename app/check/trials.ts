@@ -111,5 +111,5 @@ export class Trials {
 }
 
 function hasSteps({ row }: Reading): boolean {
-  return row.transactions !== undefined || row.isLog !== undefined;
+  return stepsOf(row, undefined) !== undefined;
 }

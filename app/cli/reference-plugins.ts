@@ -78,6 +78,7 @@ export const SYSTEM_FIELDS: Readonly<Record<keyof SystemDraft, string>> = {
   advice:
     '`(options, workload, nodes)` returns what to do after a run, such as the setting that cures a finding: a text ' +
     'for each kind of finding, `invalid` for any other violation, and `valid`.',
+  sqlBegin: '`(options, workload, nodes)` returns the SQL that starts a transaction in the script of a finding.',
   quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
   status:
     '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +

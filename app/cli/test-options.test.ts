@@ -52,6 +52,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   nodes: [7],
   workload: ['append'],
   promise: ['sequential'],
+  statements: [['select', 'update-where']],
   nemesis: [['partition/leader', 'pause']],
   schedule: [['depose', 'freeze']],
   time: ['7s'],

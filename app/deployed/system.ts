@@ -49,6 +49,7 @@ export function withClientFile(system: System, path: string): System {
   // A client can ask for less durability than the system's own does, so only the file can vouch for its writes.
   const others = { ...system };
   delete others.survivesPower;
+  delete others.sqlBegin;
   const combined: System = {
     ...others,
     ...traits,
@@ -117,6 +118,7 @@ function systemOf(described: DeployedSystem, deployed: StoredDeployed, detection
     startMs: Math.max(startLimitMs({}), deployed.startMs ?? 0, slowStartMs),
     promise: (options, workload = '') => described.promise?.(workload, options),
     advice: (options, workload) => described.advice?.(workload, options),
+    sqlBegin: (options, workload) => described.sqlBegin?.(workload, options),
     start: async () => undefined,
     ready: untilListening,
     client: clientOf(described, deployed),

@@ -37,12 +37,13 @@ function namedChecker(checker: StoredChecker, names: NodeNames): StoredChecker {
 }
 
 function namedAnomaly(anomaly: StoredAnomaly, names: NodeNames): StoredAnomaly {
-  const { edges, cast, story } = anomaly;
+  const { edges, cast, story, script } = anomaly;
   return {
     ...named(anomaly, names, 'message', 'brief', 'tally'),
     ...(edges && { edges: edges.map((edge) => named(edge, names, 'reason')) }),
     ...(cast && { cast: cast.map((actor) => named(actor, names, 'by')) }),
     ...(story && { story: story.map((moment) => named(moment, names, 'text', 'node')) }),
+    ...(script && { script: script.map((turn) => named(turn, names, 'session')) }),
   };
 }
 

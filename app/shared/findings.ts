@@ -107,7 +107,25 @@ export function proofLines(anomaly: Anomaly, width: number, limit = Infinity): r
   // Further lines of the message are details, which would come between the story and its moral.
   const [story, ...details] = (limit === Infinity ? message : clipWords(message, MAX_MESSAGE)).split('\n');
   const why = [`${story} ${rule}`, ...details].join('\n');
-  return [...aligned(rows, width, limit, 'more operation'), ...edges, ...wrapLines(why, width)];
+  return [
+    ...aligned(rows, width, limit, 'more operation'),
+    ...edges,
+    ...wrapLines(why, width),
+    ...scriptLines(anomaly),
+  ];
+}
+
+/** The sentence that introduces a script. */
+export function scriptIntro(script: NonNullable<Anomaly['script']>): string {
+  const sessions = new Set(script.map(({ session }) => session)).size;
+  return `To see it yourself, open ${plural(sessions, 'SQL session')} and paste these statements, in this order:`;
+}
+
+/** Its lines are never wrapped, because they are for pasting. */
+function scriptLines({ script }: Anomaly): readonly string[] {
+  if (script === undefined) return [];
+  const lines = script.flatMap(({ session, lines: ofTurn }) => [`-- ${session}`, ...ofTurn.map((line) => `  ${line}`)]);
+  return [scriptIntro(script), ...lines.map((line) => printable(line))];
 }
 
 function storyLines({ story = [] }: Anomaly, width: number): readonly string[] {

@@ -154,6 +154,8 @@ export const planSchema = z.object({
   promise: z.string().exactOptional(),
   /** What the system advises after a finding of each kind, after any other (`invalid`), and after a `valid` run. */
   advice: z.record(z.string(), z.string()).exactOptional(),
+  /** The SQL with which the transactions begin, if the system says so. */
+  sqlBegin: z.string().exactOptional(),
   /** The system's word on whether acknowledged writes survive a power failure: true, or the reason and its cure. */
   survivesPower: z.union([z.literal(true), z.string()]).exactOptional(),
   /** The regular expressions for log lines that show a bug, and for exceptions. If absent, no log is searched. */

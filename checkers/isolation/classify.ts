@@ -1,6 +1,6 @@
 import type { Decision, Dependency, Violation } from './decision.js';
 import type { IsolationLevel } from './levels.js';
-import type { Steps } from './steps.js';
+import { isEarlier, type Steps } from './steps.js';
 
 type Cycle = readonly Dependency[];
 
@@ -57,7 +57,8 @@ const shapeOf = (cycle: Cycle): string => cycle.map(({ why }) => why).join(' ');
 const missesOf = (cycle: Cycle): Cycle => cycle.filter(({ why }) => why === 'rw');
 const hasEdge = (cycle: Cycle, ...kinds: Dependency['why'][]): boolean => cycle.some(({ why }) => kinds.includes(why));
 /** Whether the read that begins a rotated cycle comes later in its transaction than the step that ends the cycle. */
-const goesBack = (cycle: Cycle): boolean => cycle.at(-1)!.toStep! < cycle[0]!.fromStep!;
+const goesBack = (history: Steps, cycle: Cycle): boolean =>
+  isEarlier(history, cycle.at(-1)!.toStep!, cycle[0]!.fromStep!);
 
 function hasOneKey({ key }: Steps, cycle: Cycle): boolean {
   return new Set(cycle.flatMap(({ fromStep }) => (fromStep === undefined ? [] : key[fromStep]))).size === 1;
@@ -78,8 +79,8 @@ function brokenBy(history: Steps, cycle: Cycle): readonly IsolationLevel[] {
     'read-uncommitted': lacks('wr', 'rw', 'so', 'rt'),
     'read-committed': lacks('rw', 'so', 'rt'),
     'cursor-stability': MISS_THEN_OVERWRITES.test(shape) && hasOneKey(history, cycle),
-    'monotonic-atomic-view': shape === 'rw wr' && goesBack(cycle),
-    'monotonic-view': isTimeless && misses === 1 && goesBack(cycle),
+    'monotonic-atomic-view': shape === 'rw wr' && goesBack(history, cycle),
+    'monotonic-view': isTimeless && misses === 1 && goesBack(history, cycle),
     'read-atomic': lacks('rw', 'rt') || shape === 'rw wr' || shape === 'rw so',
     causal: misses === 1 && lacks('ww', 'rt'),
     'consistent-view': isTimeless && misses === 1,
@@ -130,7 +131,7 @@ function kindWithOneMiss(history: Steps, cycle: Cycle): Violation['kind'] {
   if (shape === 'rw so') return 'read-your-writes';
   if (shape === 'rw wr so' && isOnOneKey) return 'monotonic-reads';
   if (shape === 'rw wr') return isOnOneKey ? 'internal' : 'fractured-read';
-  if (!hasEdge(cycle, 'so') && goesBack(cycle)) return 'non-monotonic-view';
+  if (!hasEdge(cycle, 'so') && goesBack(history, cycle)) return 'non-monotonic-view';
   return hasEdge(cycle, 'ww') ? 'read-skew' : 'causality-violation';
 }
 

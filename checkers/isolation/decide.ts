@@ -1,5 +1,5 @@
 import type { Verdict } from '../../src/index.js';
-import { ifTimeAllows, type Transactions } from '../../src/internal.js';
+import { ifTimeAllows } from '../../src/internal.js';
 import { atMost, expired, limitHit, remainingMs, type Budget, type Limit } from '../shared/budget.js';
 import { chainsOf, linkUpdates, type Chains } from './chains.js';
 import { classify } from './classify.js';
@@ -11,9 +11,10 @@ import { LevelGraph } from './level-graph.js';
 import { implies, isMinor, ISOLATION_LEVELS, needsTime, type IsolationLevel } from './levels.js';
 import type { Observed } from './observed.js';
 import { searchOrders } from './orders.js';
+import { namedByPredicate } from './queries.js';
 import { observe } from './reads.js';
-import { RULES } from './rules.js';
-import { indexSteps } from './steps.js';
+import { rulesFor, type Rules } from './rules.js';
+import { indexSteps, type QueriedTransactions } from './steps.js';
 import { Tally } from './tally.js';
 
 const STRONGEST: readonly IsolationLevel[] = ['strict-serializable', 'strong-snapshot-isolation'];
@@ -51,7 +52,7 @@ const BYTES_PER_EDGE = 250;
  * `onlyPromise`, those are unknown unless they follow from it. `effort` scales the work of a brief search.
  */
 export function decideIsolation(
-  transactions: Transactions,
+  transactions: QueriedTransactions,
   promise: IsolationLevel,
   budget: Budget,
   { onlyPromise = false, effort = 1 } = {},
@@ -82,6 +83,7 @@ class Judge {
   readonly #tally: Tally;
   readonly #promise: IsolationLevel;
   readonly #budget: Budget;
+  readonly #rules: Readonly<Record<IsolationLevel, Rules>>;
   readonly #graph = new Graph();
   readonly #verdicts = new Map<IsolationLevel, boolean>();
   readonly #cycles: (readonly Dependency[])[] = [];
@@ -101,7 +103,8 @@ class Judge {
     this.#tally = tally;
     this.#promise = promise;
     this.#budget = budget;
-    this.#updateChains = chainsOf(history, linkUpdates(history, tally));
+    this.#rules = rulesFor(history);
+    this.#updateChains = chainsOf(history, history.queries ? history.next : linkUpdates(history, tally));
     if (this.#updateChains.next === history.next) this.#observedChains = this.#updateChains;
   }
 
@@ -117,7 +120,8 @@ class Judge {
     const verdicts = ISOLATION_LEVELS.map((level) => [level, this.#verdicts.get(level) ?? 'unknown']);
     const levels = Object.fromEntries(verdicts) as Decision['levels'];
     const groups = ifTimeAllows(() => {
-      for (const cycle of this.#cycles) this.#tally.addCycle(classify(this.#history, cycle, levels));
+      for (const cycle of this.#cycles)
+        this.#tally.addCycle(namedByPredicate(this.#history, classify(this.#history, cycle, levels)));
       return this.#tally.groups();
     });
     const unfinished = others.filter((level) => this.#isOpen(level) && !isMinor(level)).length;
@@ -159,7 +163,8 @@ class Judge {
 
   #mayProve(level: IsolationLevel): boolean {
     const promise = this.#promise;
-    return this.#isOpen(promise) && this.#isOpen(level) && implies(level, promise) && RULES[level] !== RULES[promise];
+    const isStronger = implies(level, promise) && this.#rules[level] !== this.#rules[promise];
+    return this.#isOpen(promise) && this.#isOpen(level) && isStronger;
   }
 
   #judgeOthers(levels: readonly IsolationLevel[]): void {
@@ -191,18 +196,23 @@ class Judge {
     const verdict = this.#judge(level, effort);
     this.#work += this.#graph.work;
     if (verdict === undefined) return;
-    for (const same of ISOLATION_LEVELS.filter((other) => RULES[other] === RULES[level])) {
-      this.#finished.add(same);
-      if (verdict !== 'unknown') this.#record(same, verdict);
-    }
+    for (const same of this.#levelsLike(level)) this.#finished.add(same);
+    if (verdict !== 'unknown') this.#record(level, verdict);
   }
 
   /** Records a verdict, and all that follow from it. */
   #record(level: IsolationLevel, verdict: boolean): void {
-    for (const other of ISOLATION_LEVELS) {
-      const follows = verdict ? implies(level, other) : implies(other, level);
-      if (follows) this.#verdicts.set(other, verdict);
+    const follows = (other: IsolationLevel): boolean => (verdict ? implies(level, other) : implies(other, level));
+    for (const other of ISOLATION_LEVELS.filter(follows)) {
+      if (this.#verdicts.get(other) === verdict) continue;
+      this.#verdicts.set(other, verdict);
+      for (const same of this.#levelsLike(other)) this.#record(same, verdict);
     }
+  }
+
+  /** The levels that have the same rules on this history, including the level itself. */
+  #levelsLike(level: IsolationLevel): readonly IsolationLevel[] {
+    return ISOLATION_LEVELS.filter((other) => this.#rules[other] === this.#rules[level]);
   }
 
   /** Judges one level. If the promise implies it, its cycles are kept as violations. Undefined if it was stopped. */
@@ -233,7 +243,7 @@ class Judge {
   }
 
   #build(name: IsolationLevel, rows: number): LevelGraph {
-    const level = new LevelGraph(this.#history, this.#chainsOf(name), RULES[name], this.#graph, rows);
+    const level = new LevelGraph(this.#history, this.#chainsOf(name), this.#rules[name], this.#graph, rows);
     this.#work += this.#graph.nodes + this.#graph.edges;
     return level;
   }

@@ -26,7 +26,7 @@ export interface Dependency {
 }
 
 export type Order =
-  /** The earlier version is the initial state. */
+  /** The earlier version is the initial state, or the insert of a row. */
   | { readonly by: 'initial' }
   /** The list that `step` read shows the later element after the earlier one. */
   | { readonly by: 'list'; readonly step: number }
@@ -58,6 +58,12 @@ export type ReadFault =
   | 'torn-transaction'
   /** The read and the later write of its own transaction. */
   | 'future-read'
+  /** The read of a row that was never written, or that does not meet the condition of its query. */
+  | 'foreign-row'
+  /** The second read of a row by one query, or else both reads of different versions, with a cycle. */
+  | 'duplicate-row'
+  /** The read of a row that its query should have returned, and the latest write that it may have seen. */
+  | 'missed-row'
   /** The read and its transaction's earlier write that it misses, or else two reads that differ, with a cycle. */
   | 'internal';
 
@@ -67,6 +73,8 @@ export type CycleFault =
   | 'circular-reads'
   /** `steps` are a read and the later write of that key by one transaction, and the other transaction's write. */
   | 'lost-update'
+  /** `steps` are two reads of a row by one transaction, of which at least one did not return it. */
+  | 'phantom'
   | 'fractured-read'
   | 'non-monotonic-view'
   | 'causality-violation'
@@ -74,6 +82,7 @@ export type CycleFault =
   | 'long-fork'
   | 'conflicting-snapshots'
   | 'write-skew'
+  | 'predicate-write-skew'
   | 'dependency-cycle'
   | 'stale-read'
   | 'read-your-writes'

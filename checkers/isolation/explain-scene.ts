@@ -1,8 +1,9 @@
 /** Names the transactions, keys and values of one violation. */
 import { answeredBy, canonical, type AnomalyActor, type Operation } from '../../src/index.js';
-import { groupBy, INITIAL, shorten, stepKey, type Transactions } from '../../src/internal.js';
+import { groupBy, INITIAL, shorten, stepKey } from '../../src/internal.js';
 import { countBelow } from '../shared/sorted.js';
 import type { Dependency, Violation } from './decision.js';
+import type { QueriedTransactions } from './steps.js';
 
 /** Lists up to this length are shown whole. */
 const SHORT_LIST = 5;
@@ -11,7 +12,7 @@ const GAP = -1;
 
 /** The transactions of a violation, the steps that prove it, and words for both. */
 export class Scene {
-  readonly transactions: Transactions;
+  readonly transactions: QueriedTransactions;
   readonly violation: Violation;
   /** The cycle, starting at the transaction that began first. */
   readonly cycle: readonly Dependency[];
@@ -25,7 +26,7 @@ export class Scene {
   readonly #room: number;
 
   /** `room` is the number of characters for a name or a value. A list may take twice as many. */
-  constructor(transactions: Transactions, violation: Violation, room = 30) {
+  constructor(transactions: QueriedTransactions, violation: Violation, room = 30) {
     this.transactions = transactions;
     this.violation = violation;
     this.#room = room;
@@ -54,9 +55,10 @@ export class Scene {
     return countBelow(this.transactions.firstStep, step + 1) - 1;
   }
 
-  /** The position of a step in its transaction. */
+  /** The position of a step in its transaction, as the history has it. */
   place(step: number): number {
-    return step - (this.transactions.firstStep[this.row(step)] as number);
+    const { queries, firstStep } = this.transactions;
+    return queries?.place[step] ?? step - (firstStep[this.row(step)] as number);
   }
 
   /** The invocation of a transaction. */
@@ -176,15 +178,20 @@ export class Scene {
 
   actor(row: number): AnomalyActor {
     const { firstStep } = this.transactions;
+    const steps = this.stepsOf(row).map((step) => this.did(step));
+    const omitted = (firstStep[row + 1] as number) - (firstStep[row] as number) - steps.length;
+    const { outcome, ...role } = this.role(row);
+    return { ...role, steps, ...(omitted > 0 && { omitted }), outcome };
+  }
+
+  /** An actor without its steps. */
+  role(row: number): Required<Omit<AnomalyActor, 'steps' | 'omitted'>> {
     const operation = this.transactions.operation(row);
     const { invoke } = operation;
     const node = answeredBy(operation);
-    const steps = this.stepsOf(row).map((step) => this.did(step));
-    const omitted = (firstStep[row + 1] as number) - (firstStep[row] as number) - steps.length;
-    const outcome = this.#outcomeOf(operation);
     const pause = invoke.pauseMs === undefined ? '' : `, pausing for ${(invoke.pauseMs / 1000).toFixed(1)} s`;
     const by = `process ${invoke.process}${node === undefined ? '' : ` at ${node}`}${pause}`;
-    return { event: invoke.index, name: this.name(row), by, steps, ...(omitted > 0 && { omitted }), outcome };
+    return { event: invoke.index, name: this.name(row), by, outcome: this.#outcomeOf(operation) };
   }
 
   #outcomeOf({ completion }: Operation): string {

@@ -155,20 +155,26 @@ function cycleStory(s: Scene): Story {
   const misses = cycle.filter(({ why }) => why === 'rw');
   const [miss] = misses;
   const keys = andList([...new Set(cycle.flatMap(({ toStep }) => (toStep === undefined ? [] : s.key(toStep))))], 3);
-  const names = andList([...new Set(cycle.map(({ from }) => s.name(from)))], 6);
-  const count = new Set(cycle.map(({ from }) => from)).size;
+  const actors = [...new Set(cycle.map(({ from }) => s.name(from)))];
+  const names = andList(actors, 6);
+  const count = actors.length;
   const circle = {
     brief: `no order of ${showCount(count)} transactions explains what they read and wrote in ${keys}.`,
     terse: `no order of ${showCount(count)} transactions explains what they read and wrote.`,
-    message:
-      count === 2
-        ? `${names} must each come before the other, so no order fits.`
-        : `Each of ${names} must come before the next, and the last before the first, so no order fits.`,
+    message: circleOf(actors),
   };
   // A brief has no room to say that an order is only supposed.
   const isSupposed = s.supposed().length > 0;
   const story = miss !== undefined && misses.length === 1 ? missedWrite(s, miss) : shapeStory(s, keys, names);
   return { ...circle, ...story, ...(isSupposed && { brief: circle.brief, terse: circle.terse }) };
+}
+
+/** Says that the transactions of these names form a cycle. */
+export function circleOf(actors: readonly string[]): string {
+  const names = andList(actors, 6);
+  return actors.length === 2
+    ? `${names} must each come before the other, so no order fits.`
+    : `Each of ${names} must come before the next, and the last before the first, so no order fits.`;
 }
 
 /** The short cycles that have a simpler description than "each before the next". */

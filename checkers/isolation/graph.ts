@@ -76,6 +76,10 @@ export class Graph {
     return this.label[edge]! >> 3;
   }
 
+  setStep(edge: number, step: number): void {
+    this.label[edge] = 8 * step + this.kindOf(edge);
+  }
+
   remove(edge: number): void {
     const { firstIn, nextIn } = this;
     let before = firstIn[this.to[edge]!]!;

@@ -8,7 +8,7 @@ import { withoutLosses } from '../lost/symptoms.js';
 import { budgetOf, inTime, within } from '../shared/budget.js';
 import { detailsByGroup } from './by-group.js';
 import { decideIsolation } from './decide.js';
-import type { Decision } from './decision.js';
+import { unlessNothingSeen, withRemark } from './evidence.js';
 import { needsTime, type IsolationLevel } from './levels.js';
 import { LEVEL_SENTENCES, STRICT } from './names.js';
 import { repeatedError } from './repeated.js';
@@ -109,26 +109,4 @@ async function searched(table: OpTable, model: TransactionModel, options: CheckO
   const result = await checkHistory({ ...table, names: table.names.map(() => 'txn') }, model, options);
   const summary = result.valid === true ? 'No violation of strict serializability.' : result.summary;
   return withRemark({ ...result, summary }, 'values repeat, so only strict serializability was checked');
-}
-
-function withRemark(result: CheckResult, remark: string): CheckResult {
-  const remarks = [...(result.extent?.remarks ?? []), remark];
-  return { ...result, extent: { unit: 'transaction', ...result.extent, remarks } };
-}
-
-/**
- * Turns valid into unknown if no write was ever seen. Without real time, a client whose writes go nowhere keeps every
- * level: all reads may have come first.
- */
-function unlessNothingSeen(result: CheckResult, { coverage, levels }: Decision): CheckResult {
-  const isTimely = levels['strong-snapshot-isolation'] === true || levels['serializable+linearizable-keys'] === true;
-  if (result.valid !== true || coverage.readsOfOthers > 0 || isTimely) return result;
-  const reason = {
-    kind: 'too-little-evidence',
-    brief: "The history proves nothing: no transaction read another one's write.",
-    message: 'A client whose writes go nowhere would record the same history, because at this level reads may lag.',
-    advice: 'Check that the client commits its writes, and record a history in which later transactions read them.',
-  } as const;
-  const summary = "the history proves nothing: no transaction read another one's write";
-  return { ...result, valid: 'unknown', summary, reason, extent: { unit: 'transaction' } };
 }

@@ -3,7 +3,7 @@ import type { Chains } from './chains.js';
 import { INNER, ONWARD, RT, RW, SO, WR, WW, type Graph } from './graph.js';
 import type { Observed } from './observed.js';
 import type { Rules } from './rules.js';
-import { NONE, nones } from './steps.js';
+import { MARK, NONE, nones } from './steps.js';
 
 /** An edge as [from, to, kind, step]. The step is the read of `wr` and `rw`, and the later state of `ww`. */
 export type Edge = readonly [from: number, to: number, kind: number, step: number];
@@ -29,6 +29,10 @@ export class LevelGraph {
   readonly #rows: number;
   /** How far before its commit a writer must follow the previous one: 1 at its start, or else 0. */
   readonly #lead: number;
+  readonly #isStepByStep: boolean;
+  /** For each transaction, the latest `wr` edge out of it and the latest `rw` edge into it, plus one. */
+  readonly #latestWr: Int32Array;
+  readonly #latestRw: Int32Array;
 
   /** With fewer `rows` than the history has, the graph is only good for finding cycles. */
   constructor(history: Observed, chains: Chains, rules: Rules, graph: Graph, rows = history.size) {
@@ -39,12 +43,12 @@ export class LevelGraph {
     this.points = rules.writers === undefined ? 1 : 2;
     this.#rows = rows;
     this.#lead = rules.writers === 'apart' ? 1 : 0;
+    this.#isStepByStep = rules.view?.stepByStep === true;
+    this.#latestWr = new Int32Array(history.size);
+    this.#latestRw = new Int32Array(history.size);
     graph.reset(this.exit(rules.rw === undefined ? 0 : chains.first.length), 2 * history.steps + 4 * history.size);
-    this.#addSteps();
-    for (let key = 0; key < history.keys; key++) {
-      for (let chain = chains.firstOpen[key]!; chain < chains.firstOpen[key + 1]!; chain++)
-        for (const edge of this.edgesBetween(key, chain)) graph.add(...edge);
-    }
+    this.#addTransactions(rules.ignoresReads !== true, rules.rw);
+    this.#addOpenChains();
     if (rules.sessions) this.#addSessions();
     if (rules.time !== undefined) this.#addTime(rules.time);
     this.closing = graph.sort(this.#commitsInTime());
@@ -99,27 +103,49 @@ export class LevelGraph {
   }
 
   /** Adds the edges that follow from the reads and writes of each committed transaction. */
-  #addSteps(): void {
-    const { history, graph, rules } = this;
-    const { steps, firstStep, committed, source, rowOf } = history;
-    const hasWr = rules.ignoresReads !== true;
+  #addTransactions(hasWr: boolean, rw: Rules['rw']): void {
+    const { committed, queries } = this.history;
+    const marks = rw === 'items' ? queries?.mark : undefined;
     for (let row = 0; row < this.#rows; row++) {
-      if (committed[row] === 0) continue;
-      const start = this.start(row);
-      const commit = this.commit(row);
-      const hasRw = rules.rw === 'all' || (rules.rw === 'updates' && this.isUpdate(row));
-      if (start !== commit) graph.add(start, commit, INNER);
-      for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
-        const state = source[step]!;
-        if (state === NONE) {
-          this.#addWw(commit, step);
-          continue;
-        }
-        const hasWriter = state < steps;
-        if (hasWr && hasWriter) graph.add(this.commit(rowOf[state]!), start, WR, step);
-        if (hasRw) this.#addRw(row, step, state);
-      }
+      if (committed[row] === 1)
+        this.#addSteps(row, hasWr, rw === 'updates' ? this.isUpdate(row) : rw !== undefined, marks);
     }
+  }
+
+  /** With `marks`, the absence of a row makes no `rw` edge. */
+  #addSteps(row: number, hasWr: boolean, hasRw: boolean, marks: Uint8Array | undefined): void {
+    const { steps, firstStep, source, rowOf } = this.history;
+    const start = this.start(row);
+    const commit = this.commit(row);
+    if (start !== commit) this.graph.add(start, commit, INNER);
+    for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
+      const state = source[step]!;
+      if (state === NONE) {
+        this.#addWw(commit, step);
+        continue;
+      }
+      const hasWriter = state < steps;
+      if (hasWr && hasWriter) this.#addWr(rowOf[state]!, start, step);
+      if (hasRw && marks?.[step] !== MARK.absent) this.#addRw(row, step, state);
+    }
+  }
+
+  /** Puts each open chain after the first chain of its key. */
+  #addOpenChains(): void {
+    const { firstOpen } = this.chains;
+    for (let key = 0; key < this.history.keys; key++) {
+      for (let chain = firstOpen[key]!; chain < firstOpen[key + 1]!; chain++)
+        for (const edge of this.edgesBetween(key, chain)) this.graph.add(...edge);
+    }
+  }
+
+  /** One edge stands for all reads from a writer. It names the last, or the first if that one binds the later reads. */
+  #addWr(writer: number, start: number, read: number): void {
+    const { graph } = this;
+    const known = this.#latestWr[writer]! - 1;
+    if (known === NONE || graph.to[known] !== start)
+      this.#latestWr[writer] = graph.add(this.commit(writer), start, WR, read) + 1;
+    else if (!this.#isStepByStep) graph.setStep(known, read);
   }
 
   /** If a step is a state, puts its commit before the next state of its chain. */
@@ -129,13 +155,25 @@ export class LevelGraph {
     if (later !== NONE && chainOf[step] !== NONE) this.graph.add(commit, this.#overwriter(later), WW, later);
   }
 
-  /** Puts a read of a state before the next state of its chain, or else before the chain's exit. */
+  /** Puts a read of a state before the next state of its chain, or else before the exit, if a chain can follow. */
   #addRw(row: number, read: number, state: number): void {
-    const { rowOf } = this.history;
-    const { next, chainOf } = this.chains;
+    const { rowOf, key } = this.history;
+    const { next, chainOf, firstOpen } = this.chains;
     const missed = next[state]!;
-    if (missed === NONE) this.graph.add(this.start(row), this.exit(chainOf[state]!), RW, read);
-    else if (rowOf[missed] !== row) this.graph.add(this.start(row), this.commit(rowOf[missed]!), RW, read);
+    if (missed === NONE) {
+      const hasOpenChains = firstOpen[key[read]!] !== firstOpen[key[read]! + 1];
+      if (hasOpenChains) this.graph.add(this.start(row), this.exit(chainOf[state]!), RW, read);
+    } else if (rowOf[missed] !== row) {
+      this.#addMiss(this.start(row), rowOf[missed]!, read);
+    }
+  }
+
+  /** One edge stands for all reads that miss a writer, and names the last. */
+  #addMiss(start: number, writer: number, read: number): void {
+    const { graph } = this;
+    const known = this.#latestRw[writer]! - 1;
+    if (known !== NONE && graph.from[known] === start) graph.setStep(known, read);
+    else this.#latestRw[writer] = graph.add(start, this.commit(writer), RW, read) + 1;
   }
 
   /** A transaction of unknown outcome may take effect at any later time, so it precedes nothing. */

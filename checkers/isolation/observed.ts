@@ -13,7 +13,7 @@ export interface Observed extends Steps {
   readonly committed: Uint8Array;
   /** For each read, the state that it found. NONE for a write, and for a read that is unknown or wrong by itself. */
   readonly source: Int32Array;
-  /** For each state of a list, the state that a read shows right after it, or NONE. */
+  /** For each state of a list or a row, the state that is known to follow it directly, or NONE. */
   readonly next: Int32Array;
   /** For each write, a read that shows it, or NONE. For a list, that is the shortest such read. */
   readonly shownBy: Int32Array;
@@ -51,7 +51,7 @@ export function overwritten(history: Observed, step: number, later: number, infe
 
 function orderOf(history: Observed, earlier: number, later: number): Order | undefined {
   const { steps, hasLists, shownBy, longest, key, firstStep, rowOf, source } = history;
-  if (earlier >= steps) return { by: 'initial' };
+  if (earlier >= steps || history.queries !== undefined) return { by: 'initial' };
   if (hasLists) {
     if (shownBy[later] !== NONE) return { by: 'list', step: shownBy[later]! };
     const isShown = shownBy[entryOf(history, earlier)] !== NONE;

@@ -3,6 +3,7 @@ import { OUTCOME } from '../../src/index.js';
 import { INITIAL } from '../../src/internal.js';
 import { orderLists } from './lists.js';
 import type { Observed } from './observed.js';
+import { isWrongRow, orderRows } from './queries.js';
 import { NONE, nones, type Steps } from './steps.js';
 import type { Tally } from './tally.js';
 
@@ -21,10 +22,12 @@ export function observe(indexed: Steps, tally: Tally): Observed {
   const lengths = hasLists ? orderLists(history, tally) : undefined;
   for (let step = 0; step < steps; step++) {
     if (isWrite[step] === 1 || outcome[rowOf[step]!] !== OUTCOME.ok) continue;
+    if (isWrongRow(history, step, tally)) continue;
     const state = lengths ? listSource(history, step, lengths, tally) : registerSource(history, step, tally);
     if (history.isBroken[key[step]!] === 0) history.source[step] = state;
   }
   if (history.hasTime && history.attempts.size > 0) judgeRetries(history, tally);
+  orderRows(history);
   return history;
 }
 

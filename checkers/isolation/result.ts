@@ -6,7 +6,7 @@ import { eventsOf } from '../shared/words.js';
 import type { Coverage, Decision, Dependency, Violation, ViolationGroup } from './decision.js';
 import { reasonOf, withCases } from './explain-edge.js';
 import { Scene } from './explain-scene.js';
-import { storyOf } from './explain-story.js';
+import { storyOf, type Story } from './explain-story.js';
 import { strongestKept, type IsolationLevel } from './levels.js';
 import { levelName, ruleOf, titleOf } from './words.js';
 
@@ -18,6 +18,12 @@ const SQL_NAME =
   'In PostgreSQL, MySQL and MariaDB, REPEATABLE READ stands for snapshot isolation, which this history keeps. ' +
   'To judge that, use `--promise snapshot-isolation`.';
 
+/** A violation in words. Of the examples of a kind, those with the least `effort` come first. */
+export interface Telling
+  extends Required<Pick<Anomaly, 'brief' | 'message' | 'cast' | 'edges'>>, Pick<Anomaly, 'script'> {
+  readonly effort: number;
+}
+
 /**
  * The verdict on the promised level, with its findings and the strongest levels that hold. `firstFault` is the event at
  * which the first fault of a run began.
@@ -27,11 +33,12 @@ export function isolationResult(
   decision: Decision,
   promise: IsolationLevel,
   firstFault?: number,
+  tell = (scene: Scene): Telling => tellingOf(scene, promise),
 ): CheckResult {
   const { levels, coverage } = decision;
   const valid = levels[promise];
   const strongest = strongestKept(levels, promise);
-  const findings = findingsOf(transactions, decision, promise, firstFault);
+  const findings = findingsOf(transactions, decision, promise, firstFault, tell);
   return {
     valid,
     summary: summaryOf(decision, promise, strongest),
@@ -49,6 +56,7 @@ function findingsOf(
   { levels, groups }: Decision,
   promise: IsolationLevel,
   firstFault: number | undefined,
+  tell: (scene: Scene) => Telling,
 ): { readonly anomalies: readonly Anomaly[]; readonly cycles: readonly unknown[] } {
   const isMisnamed = promise === 'repeatable-read' && levels['snapshot-isolation'] === true;
   const advice = isMisnamed && { advice: SQL_NAME };
@@ -56,21 +64,21 @@ function findingsOf(
   const explain = (): readonly Anomaly[] => {
     const findings = groups.flatMap((group) => {
       const tally = tallyOf(transactions, group, firstFault);
-      return scenesOf(transactions, group).map((scene) => ({ scene, tally }));
+      const scenes = group.examples.map((violation) => new Scene(transactions, violation));
+      const examples = scenes.map((scene) => ({ scene, telling: tell(scene), tally }));
+      return examples.sort((a, b) => a.telling.effort - b.telling.effort);
     });
     cycles = findings.flatMap(({ scene }) => (scene.cycle.length === 0 ? [] : [cycleData(scene)]));
-    return findings.map(({ scene, tally }, i) => ({ ...anomalyOf(scene, promise), tally, rank: i + 1, ...advice }));
+    return findings.map(({ scene, telling, tally }, i) => ({
+      ...anomalyOf(scene, telling, promise),
+      tally,
+      rank: i + 1,
+      ...advice,
+    }));
   };
   const isBroken = levels[promise] === false;
   const anomalies = isBroken ? explainedInTime(`The history breaks ${levelName(promise)}.`, explain) : explain();
   return { anomalies, cycles };
-}
-
-/** The examples of a group, the easiest first. */
-function scenesOf(transactions: Transactions, { examples }: ViolationGroup): readonly Scene[] {
-  // A lost update is easiest to grasp if both transactions read the same state.
-  const effort = (scene: Scene): number => Number(scene.rivalRead() === undefined);
-  return examples.map((violation) => new Scene(transactions, violation)).sort((a, b) => effort(a) - effort(b));
 }
 
 function summaryOf(
@@ -108,7 +116,7 @@ function keeps(levels: readonly IsolationLevel[]): string {
   return `keeps ${andList(levels.map(levelName))}`;
 }
 
-function anomalyOf(scene: Scene, promise: IsolationLevel): Anomaly {
+function anomalyOf(scene: Scene, { brief, message, cast, edges, script }: Telling, promise: IsolationLevel): Anomaly {
   const { transactions, violation, cycle, rows } = scene;
   const { kind, code, steps } = violation;
   const misses = cycle.filter(({ why }) => why === 'rw');
@@ -121,21 +129,37 @@ function anomalyOf(scene: Scene, promise: IsolationLevel): Anomaly {
     kind,
     title: titleOf(kind),
     ...(code !== undefined && { code }),
-    brief: briefOf(transactions, violation, promise),
-    message: withCases(scene, storyOf(scene).message),
+    brief,
+    message,
     rule: ruleOf(violation, promise),
     ops: eventsOf(rows.map((row) => transactions.operation(row))),
     ...(group !== undefined && others.length === 0 && { key: group }),
     ...(read !== undefined && { culprit: scene.event(scene.row(read)) }),
-    cast: rows.map((row) => scene.actor(row)),
-    ...(cycle.length > 0 && { edges: cycle.map((dependency) => edgeOf(scene, dependency)) }),
+    cast,
+    ...(cycle.length > 0 && { edges }),
+    ...(script && { script }),
   };
 }
 
-function briefOf(transactions: Transactions, violation: Violation, promise: IsolationLevel): string {
-  const title = capitalized(titleOf(violation.kind));
-  for (const room of ROOMS) {
-    const { brief, terse = brief } = storyOf(new Scene(transactions, violation, room));
+function tellingOf(scene: Scene, promise: IsolationLevel): Telling {
+  const { transactions, violation, rows, cycle } = scene;
+  function* stories(): Iterable<Story> {
+    for (const room of ROOMS) yield storyOf(new Scene(transactions, violation, room));
+  }
+  return {
+    brief: briefOf(violation, promise, stories()),
+    message: withCases(scene, storyOf(scene).message),
+    cast: rows.map((row) => scene.actor(row)),
+    edges: cycle.map((dependency) => edgeOf(scene, dependency)),
+    // A lost update is easiest to grasp if both transactions read the same state.
+    effort: Number(scene.rivalRead() === undefined),
+  };
+}
+
+/** The name of a violation, followed by the first brief of these stories that fits. */
+export function briefOf({ kind }: Violation, promise: IsolationLevel, stories: Iterable<Story>): string {
+  const title = capitalized(titleOf(kind));
+  for (const { brief, terse = brief } of stories) {
     const fitting = [brief, terse].map((text) => `${title}: ${text}`).find(({ length }) => length <= MAX_BRIEF);
     if (fitting !== undefined) return fitting;
   }

@@ -1,4 +1,5 @@
 import type { IsolationLevel } from './levels.js';
+import type { Steps } from './steps.js';
 
 /** A level as a graph that must be acyclic, and perhaps a rule about what each transaction must see. */
 export interface Rules {
@@ -9,8 +10,8 @@ export interface Rules {
   readonly writers?: 'apart' | 'overlapping';
   /** Leaves out the `wr` edges. */
   readonly ignoresReads?: boolean;
-  /** The transactions whose `rw` edges count. */
-  readonly rw?: 'all' | 'updates';
+  /** The `rw` edges that count: all, those of transactions that write, or those of rows that a query returned. */
+  readonly rw?: 'all' | 'updates' | 'items';
   readonly sessions?: boolean;
   /** The `rt` edges that count: all, those between transactions that share a key, or those into one that writes. */
   readonly time?: 'all' | 'keys' | 'updates';
@@ -25,10 +26,11 @@ export interface View {
   readonly stepByStep?: boolean;
 }
 
+const ATOMIC_VIEW: View = { path: 'direct', stepByStep: true };
 const SERIALIZABLE: Rules = { rw: 'all' };
 const SNAPSHOTS: Rules = { rw: 'all', writers: 'apart' };
 
-export const RULES: Readonly<Record<IsolationLevel, Rules>> = {
+const RULES: Readonly<Record<IsolationLevel, Rules>> = {
   'read-uncommitted': { ignoresReads: true },
   'strong-session-read-uncommitted': { ignoresReads: true, sessions: true },
   'strong-read-uncommitted': { ignoresReads: true, time: 'all' },
@@ -37,7 +39,7 @@ export const RULES: Readonly<Record<IsolationLevel, Rules>> = {
   'strong-read-committed': { time: 'all' },
   // Its chains of updates make the difference.
   'cursor-stability': {},
-  'monotonic-atomic-view': { view: { path: 'direct', stepByStep: true } },
+  'monotonic-atomic-view': { view: ATOMIC_VIEW },
   'monotonic-view': { view: { path: 'any', stepByStep: true } },
   'read-atomic': { sessions: true, view: { path: 'direct' } },
   causal: { sessions: true, view: { path: 'causal' } },
@@ -48,7 +50,7 @@ export const RULES: Readonly<Record<IsolationLevel, Rules>> = {
   'strong-session-snapshot-isolation': { ...SNAPSHOTS, sessions: true },
   'strong-snapshot-isolation': { ...SNAPSHOTS, time: 'all' },
   'update-serializable': { rw: 'updates', view: { path: 'any' } },
-  // The two differ only in predicate reads.
+  // The two differ only in queries by a predicate.
   'repeatable-read': SERIALIZABLE,
   serializable: SERIALIZABLE,
   'strong-session-serializable': { ...SERIALIZABLE, sessions: true },
@@ -56,3 +58,15 @@ export const RULES: Readonly<Record<IsolationLevel, Rules>> = {
   'serializable+linearizable-keys': { ...SERIALIZABLE, time: 'keys' },
   'serializable+external-reads': { ...SERIALIZABLE, time: 'updates' },
 };
+
+const RULES_OF_QUERIES: typeof RULES = {
+  ...RULES,
+  'repeatable-read': { rw: 'items', view: ATOMIC_VIEW },
+  // A row is changed only once, so no update of it can be lost.
+  'cursor-stability': RULES['read-committed'],
+};
+
+/** The rules of each level for a history. Levels that do not differ on it have the same object. */
+export function rulesFor({ queries }: Pick<Steps, 'queries'>): typeof RULES {
+  return queries === undefined ? RULES : RULES_OF_QUERIES;
+}

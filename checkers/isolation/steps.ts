@@ -9,8 +9,37 @@ export function nones(length: number): Int32Array<ArrayBuffer> {
   return new Int32Array(length).fill(NONE);
 }
 
+/** What is special about a step that stems from a statement with a predicate. */
+export const MARK = {
+  plain: 0,
+  /** The query did not return the row, which shows this version. */
+  absent: 1,
+  /** The query did not return the row, although every version that it can have seen matches. */
+  missed: 2,
+  /** The query returned a version that was never written, or that does not match. */
+  foreign: 3,
+  /** The query returned this version a second time. */
+  repeated: 4,
+  /** A write that may have found no row, even if its transaction committed. */
+  doubtful: 5,
+} as const;
+export type Mark = (typeof MARK)[keyof typeof MARK];
+
+/** Present if the keys are rows, and each query was expanded into a read of every row that it concerns. */
+export interface Queries {
+  readonly mark: Uint8Array;
+  /** For each step, the position of its statement in its transaction. The reads of one query have no order. */
+  readonly place: Int32Array;
+  /** For each version that changes a row, the version that inserted it. Otherwise NONE. */
+  readonly insertOf: Int32Array;
+}
+
+export interface QueriedTransactions extends Transactions {
+  readonly queries?: Queries;
+}
+
 /** The transactions, with the tables that lead from a step or a version to related steps. */
-export interface Steps extends Omit<Transactions, 'operation' | 'keyName' | 'versionValue'> {
+export interface Steps extends Omit<QueriedTransactions, 'operation' | 'keyName' | 'versionValue'> {
   /** The number of steps. */
   readonly steps: number;
   readonly rowOf: Int32Array;
@@ -25,7 +54,7 @@ export interface Steps extends Omit<Transactions, 'operation' | 'keyName' | 'ver
 }
 
 /** Indexes the steps. A value may be written again only by or after a transaction that failed, as in a retry. */
-export function indexSteps(transactions: Transactions): Steps | RepeatedValue {
+export function indexSteps(transactions: QueriedTransactions): Steps | RepeatedValue {
   const { rowOf, previousWrite, lastWrite } = linkSteps(transactions);
   const writers = findWriters(transactions, rowOf);
   if ('repeated' in writers) return writers;
@@ -93,6 +122,11 @@ export function entryOf({ hasLists, previousWrite }: Steps, write: number): numb
   let step = write;
   while (hasLists && previousWrite[step] !== NONE) step = previousWrite[step]!;
   return step;
+}
+
+/** Whether a step belongs to an earlier statement than another step of its transaction. */
+export function isEarlier({ queries }: Steps, step: number, other: number): boolean {
+  return queries === undefined ? step < other : queries.place[step]! < queries.place[other]!;
 }
 
 /** A transaction's last write to a key that it writes. */

@@ -8,6 +8,7 @@ const G0_OR_G1_WITH_SUFFIX = /^G[01].*-/;
 /** The kinds in the order of a report: the more basic the broken guarantee, the earlier. */
 const KINDS: readonly Violation['kind'][] = [
   'never-written',
+  'foreign-row',
   'duplicate',
   'aborted-read',
   'dirty-update',
@@ -17,6 +18,9 @@ const KINDS: readonly Violation['kind'][] = [
   'dirty-write',
   'circular-reads',
   'lost-update',
+  'duplicate-row',
+  'missed-row',
+  'phantom',
   'internal',
   'fractured-read',
   'non-monotonic-view',
@@ -28,6 +32,7 @@ const KINDS: readonly Violation['kind'][] = [
   'read-skew',
   'long-fork',
   'conflicting-snapshots',
+  'predicate-write-skew',
   'write-skew',
   'dependency-cycle',
   'stale-read',
@@ -55,15 +60,19 @@ export class Tally {
     this.#promise = promise;
   }
 
-  /** Counts one of the violations that are all found. `complete` is called only for the first few. */
+  /**
+   * Counts one of the violations that are all found. `broken` are the weakest levels that forbid it. `complete` is
+   * called only for the first few.
+   */
   add(
-    level: IsolationLevel,
+    broken: IsolationLevel | readonly IsolationLevel[],
     kind: Violation['kind'],
     steps: readonly number[],
     complete?: () => Partial<Violation>,
   ): void {
-    this.ruledOut.add(level);
-    if (!implies(this.#promise, level)) return;
+    const levels = typeof broken === 'string' ? [broken] : broken;
+    for (const level of levels) this.ruledOut.add(level);
+    if (!levels.some((level) => implies(this.#promise, level))) return;
     const { key, rowOf } = this.#history;
     const { examples } = this.#count(kind, [key[steps[0]!]!], rowOf[Math.max(...steps)]!);
     if (examples.length < EXAMPLES) examples.push({ kind, steps, cycle: [], ...complete?.() });

@@ -3,7 +3,7 @@ import { SO, WR, WW, type Graph } from './graph.js';
 import type { LevelGraph } from './level-graph.js';
 import type { Observed } from './observed.js';
 import type { View } from './rules.js';
-import { entryOf, NONE, nones } from './steps.js';
+import { entryOf, isEarlier, NONE, nones } from './steps.js';
 
 /** A total order of each key's states. */
 export interface Guess {
@@ -145,12 +145,18 @@ class ViewSearch {
     const { stepByStep, path } = this.#view;
     for (; this.#followed < this.#incoming.length; this.#followed++) {
       const edge = this.#incoming[this.#followed]!;
-      if (stepByStep && this.#arrival(edge) > read) break;
+      if (stepByStep && !this.#binds(this.#arrival(edge), read)) break;
       this.#follow(edge);
       // The session must be followed to its end first. It would stop at a transaction that a `wr` edge had reached.
       if (path === 'direct') this.#emptyQueue();
     }
     this.#emptyQueue();
+  }
+
+  /** A scan need not be atomic, so what a query sees of one row does not bind it for another. */
+  #binds(arrival: number, read: number): boolean {
+    if (arrival === NONE) return true;
+    return this.#history.queries === undefined ? arrival <= read : isEarlier(this.#history, arrival, read);
   }
 
   #emptyQueue(): void {
@@ -169,7 +175,7 @@ class ViewSearch {
     const node = graph.from[edge]!;
     graph.work++;
     if (graph.rank[node]! < this.#floor || graph.reachedIn[node] === this.#search) return;
-    if (this.#view.path !== 'any' && graph.kindOf(edge) === WW) return;
+    if (this.#view.path !== 'any' && graph.kindOf(edge) !== WR && graph.kindOf(edge) !== SO) return;
     graph.reachedIn[node] = this.#search;
     graph.via[node] = edge;
     if (this.#mayBeInLongerPath(edge)) this.#queue.push(node);

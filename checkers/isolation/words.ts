@@ -28,6 +28,11 @@ const REAL_TIME: Readonly<Partial<Record<IsolationLevel, string>>> = {
 const KINDS: Readonly<Record<Violation['kind'], readonly [demand: string, title?: string]>> = {
   'never-written': ['a read may return only what some transaction wrote', 'value never written'],
   duplicate: ['an append takes effect at most once', 'duplicate element'],
+  'foreign-row': ['a query may return only rows that were written and that meet its condition'],
+  'duplicate-row': ['a query must return each row once'],
+  'missed-row': ['a query must see one state of the table, and return all of its rows that meet the condition'],
+  phantom: ['the rows that meet a condition must not change while a transaction runs, except by its own writes'],
+  'predicate-write-skew': [ONE_AT_A_TIME, 'write skew on a predicate'],
   'incompatible-order': ['reads show only committed appends, and those stay in the list, in one order'],
   'aborted-read': ['nobody may see what a failed transaction wrote'],
   'dirty-update': ['a failed transaction must leave nothing behind for others to build on'],

@@ -191,6 +191,7 @@ function explanationOf({ example }: Loss, message: string, history: History): Ex
 }
 
 function modelNameOf({ add, step }: LostElement): string {
+  if (step?.isTable === true) return 'predicates';
   if (step !== undefined) return step.isList ? 'list-append' : 'multi-register';
   return add.invoke.f === 'add' ? 'set' : 'append-list';
 }

@@ -18,6 +18,8 @@ export interface Read {
 export interface Item {
   readonly name: unknown;
   isList: boolean;
+  /** Set if the elements are the names of changes to rows. */
+  readonly isTable?: true;
   readonly writes: Write[];
   /** The successful reads, except those that follow a write of their own transaction. */
   readonly reads: Read[];

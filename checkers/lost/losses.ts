@@ -50,8 +50,13 @@ export interface LostElement {
   readonly read: Operation;
   /** Whether an earlier read contained it. */
   readonly wasRead: boolean;
-  /** For a transaction: the list or register, and what it wrote there. */
-  readonly step?: { readonly name: unknown; readonly value: unknown; readonly isList: boolean };
+  /** For a transaction: the list or register, and what it wrote there. In a table, `value` names the change. */
+  readonly step?: {
+    readonly name: unknown;
+    readonly value: unknown;
+    readonly isList: boolean;
+    readonly isTable?: boolean;
+  };
   /** For a register that is written on its own: what `add` wrote. */
   readonly register?: { readonly value: unknown };
   /** Set if nodes that only lag would have given the same final reads. */
@@ -124,11 +129,11 @@ export function lossBrief({ elements, example, node }: Loss): Brief {
   const subject = node === undefined ? 'The system' : '{node}';
   const isOne = elements.length === 1;
   if (example.step !== undefined) {
-    const { value, name, isList } = example.step;
+    const { value, name, isList, isTable } = example.step;
     const target = SHORT_WORD.test(String(name)) ? String(name) : '{1}';
-    const write = `${isList ? 'append' : 'write'} of {0} to ${target} {in key}`;
+    const change = isTable === true ? String(value) : `${isList ? 'append' : 'write'} of {0} to ${target}`;
     const more = isOne ? ', but it is' : ` and ${plural(elements.length - 1, 'more write')}, but they are`;
-    return brief(example.add, `${subject} committed the ${write}${more} lost.`, value, name);
+    return brief(example.add, `${subject} committed the ${change} {in key}${more} lost.`, value, name);
   }
   if (example.register !== undefined) {
     const template = `${subject} acknowledged the write of {0} {to key}, but it is lost: the final reads returned {1}.`;
@@ -148,12 +153,13 @@ export function lossBrief({ elements, example, node }: Loss): Brief {
 export function tellLoss(loss: Loss, proof = 'no final read contains', item?: 'message' | 'record'): string {
   const { elements, example, successor } = loss;
   const verb = item === undefined ? 'acknowledged' : 'confirmed';
-  const isOfRegister = example.step?.isList === false || example.register !== undefined;
-  const noun = `${verb} ${item ?? (isOfRegister ? 'write' : 'element')}`;
+  const isOfTable = example.step?.isTable === true;
+  const isWrite = isOfTable || example.step?.isList === false || example.register !== undefined;
+  const noun = `${verb} ${item ?? (isWrite ? 'write' : 'element')}`;
   const { value } = example.step ?? example.register ?? example.add.invoke;
   const size =
     elements.length === 1
-      ? `The ${noun} ${showValue(value)} is gone: ${proof} it.`
+      ? `The ${isOfTable ? `${verb} ${String(value)}` : `${noun} ${showValue(value)}`} is gone: ${proof} it.`
       : `${plural(elements.length, noun)} are gone: ${proof} them.`;
   const sentences = [size, tellAcknowledgment(loss, verb)];
   if (successor !== undefined) sentences.push(`${successorWords(successor)} at ${seconds(successor.time)}.`);

@@ -3,7 +3,7 @@
  * then, it may lack any write without having lost it.
  */
 import { canonical, NS_PER_MS, type Operation } from '../../src/index.js';
-import { isReadStep, stepsOf } from '../../src/internal.js';
+import { isReadStep, onlySelects, stepsOf } from '../../src/internal.js';
 import type { FinalPhase } from '../shared/final-phase.js';
 import { valuesIn, type Item } from './items.js';
 
@@ -56,5 +56,5 @@ function acknowledgedAt({ completion }: Operation): number {
 }
 
 export function onlyReads({ invoke }: Operation): boolean {
-  return stepsOf(invoke)?.every(isReadStep) === true;
+  return stepsOf(invoke)?.every(isReadStep) ?? onlySelects(invoke);
 }

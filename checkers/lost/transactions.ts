@@ -5,6 +5,7 @@ import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import { itemsOf, valuesIn, type Item, type Read, type Write } from './items.js';
 import type { LostElement } from './losses.js';
 import { caughtUp, isProbed, onlyReads } from './probes.js';
+import { rowItemsOf } from './rows.js';
 
 /** What became of the writes that were acknowledged before the final phase. */
 export interface Survival {
@@ -28,7 +29,9 @@ export interface Survival {
  */
 export function lostInTransactions(history: History, boundMs = Infinity): Survival {
   const final = finalPhaseOf(history);
-  const items = [...history.byKey()].flatMap(([key, ofKey]) => itemsOf(ofKey).map((item) => ({ key, item })));
+  const items = [...history.byKey()].flatMap(([key, ofKey]) =>
+    [...itemsOf(ofKey), ...rowItemsOf(ofKey)].map((item) => ({ key, item })),
+  );
   const probed = items.filter(({ item }) => isProbed(item, final));
   const isCaughtUp = caughtUp(
     probed.map(({ item }) => item),
@@ -84,7 +87,7 @@ function missingIn(finals: readonly Read[], item: Item, due: readonly Write[], f
 function asElements(lost: readonly Write[], item: Item, key: Key | undefined, read: Operation): LostElement[] {
   const everRead = valuesIn(item.reads, item);
   return lost.map(({ operation, value }) => {
-    const step = { name: item.name, value, isList: item.isList };
+    const step = { name: item.name, value, isList: item.isList, isTable: item.isTable === true };
     return { add: operation, key, read, wasRead: everRead.has(canonical(value)), step };
   });
 }

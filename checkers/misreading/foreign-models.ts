@@ -5,6 +5,7 @@ const NAMES: Readonly<Record<string, string>> = {
   'cas-register sequential': 'seq-kv',
   'multi-register': 'rw-register txn-rw-register wr long-fork multi-register',
   'list-append': 'list-append txn-list-append append',
+  predicates: 'closed-predicate',
   kv: 'kv key-value',
   set: 'set',
   'set eventual': 'g-set set-full broadcast',

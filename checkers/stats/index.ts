@@ -11,7 +11,7 @@ import {
   type Operation,
   type UnknownReason,
 } from '../../src/index.js';
-import { isRunnerNote, plural, stepsOf, transactionTable } from '../../src/internal.js';
+import { isQueryStep, isRunnerNote, plural, rangeStepsOf, stepsOf, transactionTable } from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
 import { groupByName, latenciesOf, outcomesOf, reasonOf, type Latencies, type Outcomes } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
@@ -71,11 +71,15 @@ type Advised = Evidence & Pick<UnknownReason, 'advice'>;
 
 function unlessAborted(evidence: Evidence, history: History): Advised {
   const advice = 'If they conflict with each other, lower --concurrency. Otherwise fix the error that they end with.';
-  const writes = history
-    .clientOperations()
-    .filter(({ invoke }) => stepsOf(invoke) !== undefined && changesData(invoke));
+  const writes = history.clientOperations().filter(isCompetingWrite);
   const lack = evidence.missing === undefined ? fewCommits(writes, 'writing transaction', history) : undefined;
   return lack === undefined ? evidence : { ...evidence, lack, advice, missing: lack + because(writes) };
+}
+
+/** Among transactions with range queries, those without a query hardly ever conflict. */
+function isCompetingWrite({ invoke }: Operation): boolean {
+  const competes = stepsOf(invoke) !== undefined || rangeStepsOf(invoke)?.some(isQueryStep) === true;
+  return competes && changesData(invoke);
 }
 
 function isDoubtful({ completion }: Operation): boolean {

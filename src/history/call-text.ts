@@ -1,8 +1,9 @@
 /** Formats operations for the console, the pages and the checkers' messages. */
 import { canonical } from './canonical.js';
-import { isReadStep, TRANSACTION, type TransactionStep } from './changes.js';
+import { isReadStep, isTransaction, type TransactionStep } from './changes.js';
 import { isLogCall, logCallParts } from './log/call-parts.js';
 import type { Operation, OpError } from './op.js';
+import { RANGE_TXN } from './ranges.js';
 
 /** For these calls, unlike for a read, a null result carries no information. */
 const WITHOUT_RESULT = ['acquire', 'release', 'enqueue', 'ack', 'nack', 'delete', 'del'];
@@ -84,7 +85,7 @@ function answerIn({ code, message }: OpError): string {
 
 /** Whether `callText` shows only the request, because the completion adds nothing to it. */
 export function isOnlyRequest(operation: Operation): boolean {
-  return operation.invoke.f !== TRANSACTION && !isLogCall(operation) && resultOf(operation) === undefined;
+  return !isTransaction(operation.invoke.f) && !isLogCall(operation) && resultOf(operation) === undefined;
 }
 
 /** A value as JSON of at most `room` characters, or nothing for undefined. */
@@ -137,7 +138,7 @@ function isSteps(value: unknown): value is readonly TransactionStep[] {
 
 /** The steps of a transaction. Undefined for other calls, and if the result does not answer the steps one by one. */
 function stepsOf({ invoke: { f: name, value: asked, pauseMs }, completion }: Operation): readonly Step[] | undefined {
-  if (!isSteps(asked) || (name !== TRANSACTION && !asked.every((step) => step.length === 3 && STEP.test(step[0]))))
+  if (!isSteps(asked) || (!isTransaction(name) && !asked.every((step) => step.length === 3 && STEP.test(step[0]))))
     return undefined;
   const isOk = completion?.type === 'ok';
   const answered = isOk ? completion.value : asked;
@@ -147,9 +148,21 @@ function stepsOf({ invoke: { f: name, value: asked, pauseMs }, completion }: Ope
     const [f, key, value] = step;
     const result = answered[i]?.[2] ?? null;
     const pause = i === 0 ? pauseMs : undefined;
+    if (name === RANGE_TXN && Array.isArray(key))
+      return { ...queryOf(f, key, isOk ? result : undefined), pauseMs: pause };
+    if (name === RANGE_TXN) return { f, key, argument: value ?? undefined, result: undefined };
     if (isReadStep(step)) return { f, key, argument: undefined, result: isOk ? result : undefined, pauseMs: pause };
     return { f, key, argument: value, result: canonical(result) === canonical(value) ? undefined : result };
   });
+}
+
+/** A range query shows its buckets and the ids that it found: `select([1,2])=[1,2,5]`. */
+function queryOf(f: string, range: readonly unknown[], result: unknown): Step {
+  const [from, to] = range;
+  const found = Array.isArray(result)
+    ? result.map((row: unknown) => (Array.isArray(row) ? (row[0] as unknown) : row))
+    : result;
+  return { f, key: from === to ? from : [from, to], argument: undefined, result: found };
 }
 
 /** The key of a transaction's step. It has quotes only if it could be mistaken for something else. */

@@ -1,7 +1,13 @@
 import type { Key, Op } from './op.js';
+import { RANGE_TXN } from './ranges.js';
 
 /** The name of a transaction, as in Jepsen. Its value is a list of steps. */
 export const TRANSACTION = 'txn';
+
+/** Whether operations of this name are transactions that consist of steps, on keys or on ranges. */
+export function isTransaction(f: string): boolean {
+  return f === TRANSACTION || f === RANGE_TXN;
+}
 
 /** One step of a transaction, such as `['r', 'x', null]` or `['append', 'x', 5]`. */
 export type TransactionStep = readonly [f: string, key: Key, value: unknown];

@@ -93,6 +93,14 @@ export const TEST_OPTIONS = {
     defaultText: 'what the system promises with its options',
     ...TEXT,
   },
+  statements: {
+    flag: '--statements <names>',
+    group: 'Load',
+    help: 'how the workload predicates uses its ranges: select, select-for-update, update-where or delete-where',
+    defaultText: 'select',
+    ...NAMES,
+    plan: planField('statements', z.array(z.string()).exactOptional()),
+  },
   nemesis: {
     flag: '--nemesis <names>',
     group: 'Faults',

@@ -32,6 +32,8 @@ const momentSchema = z.object({
   wrong: z.boolean().exactOptional(),
 });
 
+const turnSchema = z.object({ session: z.string(), lines: z.array(z.string()).readonly() });
+
 const anomalySchema = z.object({
   kind: z.string(),
   message: z.string(),
@@ -51,6 +53,8 @@ const anomalySchema = z.object({
   cast: z.array(actorSchema).readonly().exactOptional(),
   /** What happened, in order and in plain sentences. */
   story: z.array(momentSchema).readonly().exactOptional(),
+  /** Statements that show it again, in turns of its sessions. */
+  script: z.array(turnSchema).readonly().exactOptional(),
   /** Why the promised guarantee forbids it. */
   rule: z.string().exactOptional(),
   advice: z.string().exactOptional(),

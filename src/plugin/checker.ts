@@ -33,6 +33,8 @@ export interface Anomaly {
   readonly cast?: readonly AnomalyActor[];
   /** What happened, in order and in plain sentences. Reports show it in place of the bare operations. */
   readonly story?: readonly AnomalyMoment[];
+  /** Statements that show the finding again if a person pastes them into a terminal for each session, in this order. */
+  readonly script?: readonly AnomalyTurn[];
   /** One sentence on why the promised guarantee forbids this. */
   readonly rule?: string;
   /** What to do next, if this finding is the headline. */
@@ -76,6 +78,13 @@ export interface AnomalyMoment {
   readonly received?: string;
   /** Whether this is what should not have happened. */
   readonly wrong?: boolean;
+}
+
+/** The next lines for one session of a script. */
+export interface AnomalyTurn {
+  /** The name of an actor, perhaps with its node: "T1 at n2". */
+  readonly session: string;
+  readonly lines: readonly string[];
 }
 
 /** One operation must come before another. `from` and `to` are indices of their events, as in `Anomaly.ops`. */
@@ -177,6 +186,8 @@ export interface CheckContext {
   readonly concurrency?: number;
   /** The time after healing within which every client must succeed, in milliseconds. */
   readonly livenessBoundMs: number;
+  /** See `System.sqlBegin`. */
+  readonly sqlBegin?: string | undefined;
   /** The models that the workload's checkers use, if they declare any. */
   readonly models?: readonly SequentialModel<unknown>[];
 }

@@ -45,6 +45,8 @@ export interface DeployedSystem extends Pick<
   promise?(workload: string, options?: unknown): string | undefined;
   /** See `System.advice`. */
   advice?(workload: string, options: unknown): Readonly<Record<string, string>> | undefined;
+  /** See `System.sqlBegin`. */
+  sqlBegin?(workload: string, options: unknown): string | undefined;
   /** Returns a line for the start of a run, about the settings from which its promise follows. */
   conditions?(
     run: Pick<Run, 'workload' | 'systemOptions' | 'nemeses' | 'promise'>,

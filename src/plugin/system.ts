@@ -132,6 +132,8 @@ export interface System<Options = unknown> extends LogPatterns {
    * because its log ends in zeros.
    */
   advice?(options: unknown, workload: string, nodes?: number): Readonly<Record<string, string>> | undefined;
+  /** Returns the SQL with which the workload's transactions begin, for the statements that a finding prints. */
+  sqlBegin?(options: unknown, workload: string, nodes?: number): string | undefined;
   /**
    * Returns the quorum size for the given parsed options: any set of this many nodes can serve every operation.
    * Defaults to a majority.
@@ -400,6 +402,8 @@ export interface Run<Options = unknown> {
   readonly livenessBoundMs?: number;
   /** The number of keys in use at a time. If absent, the workload decides. */
   readonly keys?: number;
+  /** Those of `Workload.statements` that `--statements` has chosen. If absent, the workload decides. */
+  readonly statements?: readonly string[];
   /**
    * Asks the workload to stop writing each key early and to read it again later. Newer writes then cannot hide a lost
    * one, and every new leader is asked about the past.

@@ -1,7 +1,7 @@
 // The picture of a finding whose operations have names and steps, such as a cycle of transactions. Shapes are placed in
 // percent and each row draws its own part of the arrows, so text wraps freely and no script is needed.
 import type { Operation } from '../../../src/history/op.js';
-import { MAX_REASON, operationAt, titleOf, type Anomaly } from '../../shared/findings.js';
+import { MAX_REASON, operationAt, scriptIntro, titleOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
 import type { NodeNames } from '../../store/node-names.js';
 import { areTimed, callRows, faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
@@ -80,7 +80,14 @@ export function castFigure(
     <figcaption>${causes?.length === 0 && 'No fault was active. '}${faults.rows.length > 0 && MAYBE_UNRELATED}
       ${readingHints(picture)}
       ${omissions(anomaly, picture, faults.more)}
-    </figcaption></figure>`;
+    </figcaption></figure>${scriptPart(anomaly)}`;
+}
+
+/** Each turn is a block of its own, so that it can be selected and copied. */
+function scriptPart({ script }: Anomaly): Markup | undefined {
+  if (script === undefined) return undefined;
+  const turns = script.map(({ session, lines }) => html`<dt>${session}</dt><dd><pre>${lines.join('\n')}</pre></dd>`);
+  return html`<div class="script"><p>${scriptIntro(script)}</p><dl>${turns}</dl></div>`;
 }
 
 function pictureOf({ cast = [], edges = [], culprit }: Anomaly, operations: readonly Operation[]): Picture {

@@ -1,6 +1,7 @@
 import { ABANDONED, isAbandoned } from '../../../src/history/abandoned.js';
 import { callText } from '../../../src/history/call-text.js';
 import { changesData, stepsOf } from '../../../src/history/changes.js';
+import { rangeStepsOf } from '../../../src/history/ranges.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
 import { briefOf, type Anomaly } from '../../shared/findings.js';
 import { clip, plural, showTime, showValue } from '../../shared/text.js';
@@ -126,7 +127,7 @@ function callLabel(operation: Operation, nodeLength: number, picture: Picture): 
   const { layout, culprit, lost, hasSeveralKeys } = picture;
   const { key } = operation.invoke;
   const prefix = hasSeveralKeys && key !== undefined ? `${clip(String(key), 8)}: ` : '';
-  const isTransaction = stepsOf(operation.invoke) !== undefined;
+  const isTransaction = (stepsOf(operation.invoke) ?? rangeStepsOf(operation.invoke)) !== undefined;
   const characters = layout.characters * (layout.name === 'roomy' && isTransaction ? 2 : 1);
   const hasMark = outcomeOf(operation) !== 'ok' || operation === lost;
   const taken = prefix.length + nodeLength + (hasMark ? MARK_LENGTH : 0);

@@ -24,5 +24,6 @@ export function planContext(
     withoutData: nodes.filter((node) => !served.includes(node)),
     livenessBoundMs: livenessBoundOf(plan, round),
     concurrency: plan.concurrency,
+    sqlBegin: plan.sqlBegin,
   };
 }

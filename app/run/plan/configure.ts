@@ -24,6 +24,7 @@ export interface Configuration {
   /** Returns the promise by which a workload is judged, or undefined for its own guarantee. */
   readonly promiseFor: (workload: string) => string | undefined;
   readonly adviceFor: (workload: string) => StoredPlan['advice'];
+  readonly sqlBeginFor: (workload: string) => string | undefined;
 }
 
 /** Merges the settings that the bugs need with the `-o` options. Throws a usage error for a wrong option or bug. */
@@ -44,6 +45,7 @@ export function configure(system: System, options: TargetOptions): Configuration
     promiseFor: (workload) =>
       judgedPromise(askedPromise(options.promise, workload) ?? promiseOf(system, parsed.data, workload, nodes)),
     adviceFor: (workload) => system.advice?.(parsed.data, workload, nodes),
+    sqlBeginFor: (workload) => system.sqlBegin?.(parsed.data, workload, nodes),
   };
 }
 

@@ -28,6 +28,7 @@ import { contendedLoad } from './portfolio.js';
 import { planSchedule, SCHEDULES, type PlannedSchedule } from './schedule.js';
 import { parseScoped, scopeOf } from './scoped-faults.js';
 import { withSpareClients } from './spare-clients.js';
+import { chosenStatements } from './statements.js';
 import { swarm } from './swarm.js';
 import { partsOf } from './target.js';
 import { timingOf } from './timing.js';
@@ -63,7 +64,7 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
 
 /** Catches misspelled names before a deployment is started to find out what it supports. */
 export function refuseUnknownNames(
-  { nemesis = ['all'], workload = ['all'], schedule = [], promise }: Options,
+  { nemesis = ['all'], workload = ['all'], schedule = [], promise, statements }: Options,
   instances?: readonly Instance[],
 ): void {
   if (instances !== undefined) {
@@ -76,6 +77,7 @@ export function refuseUnknownNames(
   const workloadNames = workload.map((name) => ownName(name, workloads));
   chooseNames('workload', workloadNames, Object.keys(workloads));
   if (promise !== undefined) promiseName(promise);
+  for (const name of workloadNames) if (name in workloads) chosenStatements({ statements, workload }, workloads[name]);
   for (const name of schedule) lookUp('schedule', name, SCHEDULES);
 }
 
@@ -118,6 +120,7 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
     nodes: choices.nodes,
     workload: [workload.name],
     promise: askedPromise(options.promise, workload.name),
+    statements: chosenStatements(options, workload),
     nemesis: choices.nemesisWords,
     time: load.timeMs,
     faultLength: load.faultLengthMs,
@@ -130,7 +133,7 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
 function derivedFields(options: Options, choices: Choices, load: Load) {
   const { livenessBound, bug, deployed } = options;
   const { system, workload, access, promise } = choices;
-  const { systemOptions, survivesPower, adviceFor, declaredTiers } = choices.configuration;
+  const { systemOptions, survivesPower, adviceFor, sqlBeginFor, declaredTiers } = choices.configuration;
   // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
   // before its term is on disk.
   const checksTerms = !isInUse(deployed) && choices.nodes !== 1;
@@ -154,6 +157,7 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
       promise,
       deployed,
       advice: withSuggestion(adviceFor(workload.name), system, workload.name),
+      sqlBegin: sqlBeginFor(workload.name),
     }),
   };
 }

@@ -179,7 +179,7 @@ export function buildRun(
     system,
     systemOptions,
     ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
-    ...defined({ tiers }),
+    ...defined({ tiers, statements: plan.statements }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
     readOnly: workload.readOnly,

@@ -130,7 +130,10 @@ export const BELOW = Object.fromEntries(
 export const forbids = (promise: IsolationLevel, cycle: Cycle): boolean =>
   BELOW[promise].some((level) => FORBIDS[level](cycle));
 
-export const FITS: Record<CycleFault | 'internal', (cycle: Cycle) => boolean> = {
+export const FITS: Record<
+  Exclude<CycleFault, 'phantom' | 'predicate-write-skew'> | 'internal',
+  (cycle: Cycle) => boolean
+> = {
   'dirty-write': (c) => !c.has('wr', 'rw'),
   'circular-reads': (c) => c.has('wr') && !c.has('rw'),
   internal: (c) => c.isChangedRead,

@@ -11,7 +11,8 @@ type Step = readonly [string, unknown, unknown?];
 const NAMES: readonly string[] = ['txn', 'read', 'write'];
 /** The spellings of the steps. */
 export const STEP_NAMES = { reads: ['r', 'read'], ofLists: ['append'], ofRegisters: ['w', 'write'] } as const;
-const PREDICATE_STEPS: readonly unknown[] = ['rp', 'insert', 'delete'];
+const PREDICATE_STEPS: readonly unknown[] = ['rp', 'select', 'insert', 'delete'];
+const FOR_PREDICATES = 'For queries by a predicate, use --model predicates.';
 const LISTS = { model: 'list-append', shape: 'a list of ["r", key, null] and ["append", key, element]' };
 const REGISTERS = { model: 'multi-register', shape: 'a list of ["read", key, null] and ["write", key, value]' };
 
@@ -99,10 +100,8 @@ export function refusal(operation: Operation, complaint: string, hasLists: boole
     .map((step) => itemsOf(step)[0])
     .find((f) => PREDICATE_STEPS.includes(f)) as string | undefined;
   if (predicate !== undefined) {
-    const hint =
-      predicate === 'delete' && !hasLists
-        ? 'Record the delete of a single key as ["w", key, null]. Phantoms cannot be checked.'
-        : 'Record transactions that read and write single keys. Phantoms cannot be checked.';
+    const isOfRegister = predicate === 'delete' && !hasLists;
+    const hint = `${isOfRegister ? 'Record the delete of a single key as ["w", key, null]. ' : ''}${FOR_PREDICATES}`;
     return new MalformedTransaction(operation, model, `the predicate step "${predicate}" is not supported`, hint);
   }
   const hint = `It supports txn (${shape}). ${remedy(operation, hasLists)}`;

@@ -1,0 +1,51 @@
+/** Presents the rows of one key as a list whose elements are their changes. A query shows some of those. */
+import type { Operation } from '../../src/index.js';
+import { isQueryStep, rangeStepsOf, type QueryStep, type RangeStep, type RowStep } from '../../src/internal.js';
+import type { Item } from './items.js';
+
+/** "delete of row 3". */
+function changeName([f, id]: RowStep): string {
+  return `${f} of row ${id}`;
+}
+
+/** Returns nothing unless the operations have range queries. */
+export function rowItemsOf(operations: readonly Operation[]): readonly Item[] {
+  const possible = operations.filter(({ completion }) => completion?.type !== 'fail');
+  const steps = possible.flatMap(({ invoke }) => rangeStepsOf(invoke) ?? []);
+  if (steps.length === 0) return [];
+  const changes = steps.filter((step) => !isQueryStep(step));
+  const lasting = new Set(changes.filter((change) => !steps.some((step) => mayUndo(step, change))));
+  const writes = possible.flatMap((operation) => {
+    const ofOperation = rangeStepsOf(operation.invoke)?.filter((step) => !isQueryStep(step)) ?? [];
+    return ofOperation
+      .filter((step) => lasting.has(step))
+      .map((step) => ({ operation, value: changeName(step), replaced: undefined }));
+  });
+  const reads = possible.flatMap((operation) => {
+    const answered = operation.completion?.type === 'ok' ? rangeStepsOf(operation.completion) : undefined;
+    // Later steps could show the transaction's own writes.
+    const first = answered?.[0];
+    if (first === undefined || !isQueryStep(first)) return [];
+    return [{ operation, value: changes.filter((change) => shows(first, change, changes)).map(changeName) }];
+  });
+  return [{ name: undefined, isList: true, isTable: true, writes, reads }];
+}
+
+/** A delete hides the insert of its row. */
+function mayUndo(step: RangeStep, [f, id, bucket]: RowStep): boolean {
+  if (f !== 'insert') return false;
+  return step[0] === 'delete-where' ? covers(step, bucket) : step[0] === 'delete' && step[1] === id;
+}
+
+function covers([, [from, to]]: QueryStep, bucket: number | null): boolean {
+  return bucket !== null && from <= bucket && bucket <= to;
+}
+
+function shows(query: QueryStep, [f, id, bucket]: RowStep, changes: readonly RowStep[]): boolean {
+  const [, , result] = query;
+  if (result === null || typeof result === 'number') return false;
+  const found = result.find((row) => row[0] === id);
+  if (f === 'insert') return found !== undefined;
+  if (f === 'update') return found?.[1] === bucket;
+  return found === undefined && changes.some((other) => other[1] === id && covers(query, other[2]));
+}
