@@ -14,7 +14,7 @@ import { benchServe } from './serve.js';
 import { benchSimulation } from './simulation.js';
 import { benchStartUp } from './start-up.js';
 import { benchStreams } from './streams.js';
-import { benchTransactions } from './transactions.js';
+import { benchPredicates, benchTransactions } from './transactions.js';
 import { benchVerdicts } from './verdicts.js';
 
 const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -24,6 +24,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   reading: () => benchReading(),
   growth: async () => benchGrowth(),
   transactions: () => benchTransactions(),
+  predicates: () => benchPredicates(),
   streams: () => benchStreams(),
   consistency: async () => benchConsistency(),
   explore: async () => benchExplore(),

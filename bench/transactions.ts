@@ -7,6 +7,7 @@ import type { IsolationLevel } from '../checkers/isolation/levels.js';
 import { storeEvents, type StoreOptions } from '../checkers/isolation/testing/store.js';
 import { showCount } from '../src/text.js';
 import type { Op } from '../src/index.js';
+import { rangeStoreEvents, type RangeStoreOptions } from '../workloads/predicates/testing/store.js';
 import {
   inTurn,
   median,
@@ -84,6 +85,30 @@ export async function benchTransactions(): Promise<void> {
       );
     }
     await benchWithoutTimes(dir);
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+/** Compares histories with range queries to those of lists, from stores with the same isolation. */
+export async function benchPredicates(): Promise<void> {
+  process.stdout.write('predicates: `faultline check FILE --promise LEVEL` as a whole process, beside list-append\n');
+  const dir = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+  const lists = join(dir, 'lists.ndjson');
+  const ranges = join(dir, 'ranges.ndjson');
+  try {
+    for (const { store, promise, valid } of rowsOf(100_000, true)) {
+      const { transactions, mode } = store as RangeStoreOptions;
+      await writeHistory(storeEvents({ ...STORE, ...store }), lists, ndjsonLine);
+      await writeHistory(rangeStoreEvents({ ...STORE, transactions, mode, seed: 1 }), ranges, ndjsonLine);
+      const check = (file: string, model: string) => () =>
+        runCommand(['check', file, '--model', model, '--promise', promise]);
+      const checks = [check(lists, 'list-append'), check(ranges, 'predicates')];
+      const [ofLists, ofRanges] = (await inTurn(5, checks)) as [WholeProcess, WholeProcess];
+      const ratio = (ofRanges.seconds / ofLists.seconds).toFixed(2);
+      printProcess(`${showCount(transactions)} lists, ${mode} as ${promise}`, verdictOf(ofLists, valid), ofLists);
+      printProcess('  the same with range queries', verdictOf(ofRanges, valid), ofRanges, `  ${ratio} times as long`);
+    }
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

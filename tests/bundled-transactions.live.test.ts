@@ -17,6 +17,8 @@ function obstacleOf(): string | undefined {
 
 const obstacle = obstacleOf();
 const LISTS = '--workload list-append';
+const RANGES = '--workload predicates';
+const EVERY_STATEMENT = '--statements select,select-for-update,update-where,delete-where';
 const CALM = '--nemesis none';
 
 async function test(flags: string, seconds: number) {
@@ -62,6 +64,13 @@ describe.skipIf(obstacle !== undefined)(
       await finds(weaker, 'write skew (G2-item)', '-o isolation=serializable', 4);
       await clears(`${flags} --nodes 2`, 'serializable', 3);
     });
+
+    it('PostgreSQL allows write skew on a predicate unless the level is SERIALIZABLE', async () => {
+      const flags = `postgres ${RANGES} ${CALM}`;
+      const weaker = `${flags} -o isolation=repeatable-read --promise serializable`;
+      await finds(weaker, 'write skew on a predicate (G2)', 'BEGIN ISOLATION LEVEL REPEATABLE READ;', 2);
+      await clears(`${flags} ${EVERY_STATEMENT}`, 'serializable', 2);
+    });
   },
 );
 
@@ -82,6 +91,24 @@ longerRuns(obstacle, () => {
 
   it('PostgreSQL with standbys stays serializable under kills, pauses and partitions', async () => {
     await clears(`postgres --nodes 3 ${LISTS} --nemesis kill,pause,partition`, 'serializable', 40);
+  });
+
+  it('a locking read of MariaDB misses a row that moves, which only read committed allows', async () => {
+    const flags = `mariadb --nodes 1 ${RANGES} ${CALM} --statements select-for-update -o isolation=read-committed`;
+    await finds(`${flags} --promise snapshot-isolation`, 'missed row', '-o isolation=serializable', 15);
+    await clears(flags, 'read-committed', 10);
+  });
+
+  it('range queries show the commits that PostgreSQL loses in a crash', async () => {
+    const flags = `postgres ${RANGES} --nemesis kill`;
+    await finds(`${flags} -o synchronousCommit=off`, 'lost write', 'of row', 20);
+    await clears(flags, 'serializable', 20);
+  });
+
+  it('range queries are valid on Galera and on PostgreSQL standbys that lag', async () => {
+    await clears(`mariadb ${RANGES} --nemesis partition -o syncWait=0`, 'snapshot-isolation', 30);
+    const standbys = `postgres --nodes 2 ${RANGES} --nemesis slow,kill -o reads=own --promise consistent-view`;
+    await clears(standbys, 'consistent-view', 30);
   });
 
   it.each([

@@ -9,6 +9,7 @@ import { lockWorkload } from './lock/index.js';
 import { logWorkload } from './log/index.js';
 import { multiRegisterWorkload } from './multi-register/index.js';
 import { deletedObjectsWorkload, objectStoreWorkload, plainObjectsWorkload } from './object-store/index.js';
+import { predicatesWorkload } from './predicates/index.js';
 import { queueWorkload } from './queue/index.js';
 import { registerWorkload } from './register/index.js';
 import { setWorkload } from './set/index.js';
@@ -31,6 +32,7 @@ export const WORKLOADS: readonly Workload[] = [
   objectStoreWorkload,
   plainObjectsWorkload,
   deletedObjectsWorkload,
+  predicatesWorkload,
 ];
 
 /** These names imply their form in any workload. Adding one would change how existing plug-ins are called. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { ResultSetHeader, RowDataPacket } from 'mysql2';
 import type { Dialect, Table } from '../sql/client.js';
 import { codeOf, type Driver, type Result, type Sql } from '../sql/session.js';
-import { TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
+import { layoutOf, TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
 
 export const WORKLOADS = ['register', 'set'];
 
@@ -29,6 +29,7 @@ export const mysqlDialect: Dialect = {
   refusals: new RegExp(`^(${REFUSALS.join('|')})$`),
   denials: /^ER_(DB|TABLE)ACCESS_DENIED_ERROR$/,
   isPrimary,
+  begin: (level) => [`SET TRANSACTION ISOLATION LEVEL ${level}`, 'BEGIN'],
 };
 
 async function isPrimary(sql: Sql): Promise<boolean> {
@@ -122,12 +123,13 @@ function definitionOf(id: string, hasDatabase: boolean) {
 /** The table for the workloads with transactions. */
 export function mysqlTransactions(id: string, settings: TransactionSettings, hasDatabase = true): Table {
   const { name, create, drop } = definitionOf(id, hasDatabase);
+  const { columns, key, index } = layoutOf(settings.workload);
   return transactionTable(
     {
       name,
-      create: (columns) => create(`${columns}, INDEX (alias)`),
+      create: create(`${columns}, PRIMARY KEY (${key}), INDEX (${index})`),
       drop,
-      begin: (level) => [`SET TRANSACTION ISOLATION LEVEL ${level}`, 'BEGIN'],
+      begin: (level) => mysqlDialect.begin(level),
       locksReads: settings.isolation === 'serializable',
       onConflict: 'ON DUPLICATE KEY UPDATE',
     },

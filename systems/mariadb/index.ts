@@ -1,6 +1,7 @@
 import { defineSystem, type Node } from '../../src/index.js';
 import { MARIADB_LOGS } from '../shared/log-patterns.js';
-import { bundledSql, hasTransactions } from '../sql/bundled.js';
+import { bundledSql } from '../sql/bundled.js';
+import { hasTransactions } from '../sql/isolation.js';
 import type { Dialect } from '../sql/client.js';
 import { mysqlDialect, mysqlTable, mysqlTransactions, show, WORKLOADS } from './dialect.js';
 import { mariadbOptions, type MariadbOptions } from './mariadb-options.js';
@@ -46,7 +47,7 @@ export const mariadbSystem = defineSystem({
   install: installServer,
   start: serverCommand,
   ...bundledSql<MariadbOptions>({
-    operations: mysqlDialect.operations,
+    dialect: mysqlDialect,
     setup: ({ isolation, reads, syncWait, snapshotIsolation }, nodes) => ({
       product: 'MariaDB',
       isolation,

@@ -1,6 +1,6 @@
 import { FaultlineError, type CommandLine, type ExecResult, type Node, type Run } from '../../src/index.js';
 import type { MariadbOptions } from './mariadb-options.js';
-import { hasTransactions } from '../sql/bundled.js';
+import { hasTransactions } from '../sql/isolation.js';
 import type { Login } from '../sql/session.js';
 
 /** The name of the database, and the name and password of an account that can use nothing else. */

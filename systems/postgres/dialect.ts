@@ -1,7 +1,7 @@
 import { failed, isRecord } from '../../src/index.js';
 import type { Dialect, Table } from '../sql/client.js';
 import type { Driver, Sql } from '../sql/session.js';
-import { TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
+import { layoutOf, TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
 
 const ASYNC = 'SET LOCAL synchronous_commit = off';
 
@@ -14,6 +14,7 @@ export const postgresDialect: Dialect = {
   refusals: /^(40001|40P01|25006|55P03|(22|23|42)...)$/,
   denials: /^(42501|3F000)$/,
   isPrimary: async (sql) => (await sql('SHOW transaction_read_only')).rows[0]?.['transaction_read_only'] === 'off',
+  begin: (level) => [`BEGIN ISOLATION LEVEL ${level}`],
 };
 
 async function driver(): Promise<Driver> {
@@ -54,10 +55,11 @@ async function driver(): Promise<Driver> {
 
 /** The table for the workloads with transactions. */
 export function postgresTransactions(name: string, settings: TransactionSettings): Table {
+  const { columns, key, index } = layoutOf(settings.workload);
+  const onConflict = `ON CONFLICT (${key}) DO UPDATE SET`;
   let writers = 0;
   // An ordinary commit flushes all earlier ones. A standby receives only what is flushed.
-  const write = `INSERT INTO ${name} VALUES ('flush by ' || pg_backend_pid(), '', '')
-    ON CONFLICT (name) DO UPDATE SET value = ''`;
+  const write = `INSERT INTO ${name} VALUES ('flush by ' || pg_backend_pid(), '', '') ${onConflict} value = ''`;
   const flush = (begin: readonly string[], onlyReads: boolean): string | undefined => {
     if (onlyReads) return `DO $$ BEGIN IF NOT pg_is_in_recovery() THEN ${write}; END IF; END $$`;
     return begin.includes(ASYNC) ? write : undefined;
@@ -65,17 +67,19 @@ export function postgresTransactions(name: string, settings: TransactionSettings
   return transactionTable(
     {
       name,
-      create: (columns) => [
-        `CREATE TABLE IF NOT EXISTS ${name} (${columns})`,
-        `CREATE INDEX IF NOT EXISTS ${name}_a ON ${name} (alias)`,
+      create: [
+        `CREATE TABLE IF NOT EXISTS ${name} (${columns}, PRIMARY KEY (${key}))`,
+        `CREATE INDEX IF NOT EXISTS ${name}_a ON ${name} (${index})`,
       ],
       drop: `DROP TABLE IF EXISTS ${name}`,
       begin: (level, onlyReads) => [
-        `BEGIN ISOLATION LEVEL ${level}`,
+        ...postgresDialect.begin(level),
         ...(settings.asyncCommits && !onlyReads && writers++ % 2 === 0 ? [ASYNC] : []),
       ],
       ...(settings.asyncCommits === 'flushed' && { flush }),
-      onConflict: 'ON CONFLICT (name) DO UPDATE SET',
+      // PostgreSQL looks for a deadlock only after a second, and only a superuser may change that.
+      limitWaits: "SET LOCAL lock_timeout = '50ms'",
+      onConflict,
     },
     settings,
   );

@@ -2,8 +2,15 @@ import { z } from 'zod';
 import { defineSystem } from '../../src/index.js';
 import { DAMAGE } from '../shared/databases.js';
 import { POSTGRES_LOGS } from '../shared/log-patterns.js';
-import { bundledSql, hasTransactions } from '../sql/bundled.js';
-import { isolationOption, mayFork, readsAtReplicas, readsOption, type Setup } from '../sql/isolation.js';
+import { bundledSql } from '../sql/bundled.js';
+import {
+  hasTransactions,
+  isolationOption,
+  mayFork,
+  readsAtReplicas,
+  readsOption,
+  type Setup,
+} from '../sql/isolation.js';
 import { RARE_FORKS, UNFLUSHED, usualAsyncCommits } from '../sql/known-transactions.js';
 import { whyAsynchronous } from '../sql/power.js';
 import { SqlSession } from '../sql/session.js';
@@ -66,7 +73,7 @@ export const postgresSystem = defineSystem({
     await session.until(signal)('SELECT 1');
   },
   ...bundledSql<z.infer<typeof options>>({
-    operations: postgresDialect.operations,
+    dialect: postgresDialect,
     setup: ({ isolation, reads }, nodes) => ({
       product: 'PostgreSQL',
       // A standby does not offer SERIALIZABLE.

@@ -1,17 +1,17 @@
 import { andList } from '../../src/internal.js';
 import { forKinds, forLosses, LAGS, type Advice } from '../shared/advice.js';
-import { inSql, promiseOf, readsAtReplicas, type Setup } from './isolation.js';
+import { inSql, PREDICATES, promiseOf, readsAtReplicas, type Setup } from './isolation.js';
 import { missingWaits, readsWait } from './waiting.js';
 
 /** The kinds of finding that snapshot isolation rules out, and that a write to a row outside the snapshot causes. */
 const WITHOUT_SNAPSHOT = [
   ...['lost-update', 'internal', 'fractured-read', 'non-monotonic-view', 'causality-violation', 'read-skew'],
-  'conflicting-snapshots',
+  ...['conflicting-snapshots', 'phantom', 'missed-row', 'duplicate-row'],
 ];
 /** The same for the bank, which cannot be judged by a weaker level. */
 const BANK_FINDINGS = ['wrong-total', 'negative-balance'];
 /** Those that only serializability rules out. */
-const UNSERIALIZABLE = ['write-skew', 'dependency-cycle'];
+const UNSERIALIZABLE = ['write-skew', 'predicate-write-skew', 'dependency-cycle'];
 /** All that some level of isolation allows. */
 export const ISOLATION_FINDINGS = [...WITHOUT_SNAPSHOT, 'long-fork', ...BANK_FINDINGS, ...UNSERIALIZABLE];
 
@@ -34,7 +34,7 @@ const SETTINGS = {
 type Configured = keyof typeof SETTINGS;
 
 /** Returns the setting that cures each kind of finding. A kind that these settings do not explain gets no advice. */
-export function adviceOf(setup: Setup, system: Configured): Advice {
+export function adviceOf(setup: Setup, system: Configured, workload?: string): Advice {
   const { product, isolation, layout } = setup;
   const atReplicas = readsAtReplicas(setup);
   const skew =
@@ -43,8 +43,11 @@ export function adviceOf(setup: Setup, system: Configured): Advice {
       : `${inSql(isolation)} allows this. Run the transactions at SERIALIZABLE (-o isolation=serializable).`;
   const isSerializable = promiseOf(setup) === 'serializable';
   const hasNoSnapshot = isolation.startsWith('read-');
-  const weak = `${inSql(isolation)} allows lost updates. If you rely on more, name your level with -o isolation.`;
-  const cure = (orElse: string) => !isSerializable && snapshotCure(setup, SETTINGS[system].snapshots, orElse);
+  const hasRanges = workload === PREDICATES;
+  const allowed = hasRanges ? 'phantoms' : 'lost updates';
+  const weak = `${inSql(isolation)} allows ${allowed}. If you rely on more, name your level with -o isolation.`;
+  const cure = (orElse: string) =>
+    !isSerializable && (hasRanges ? phantomCure(setup) : snapshotCure(setup, SETTINGS[system].snapshots, orElse));
   const orLess = ', or expect less (--promise read-committed)';
   return {
     ...forKinds(['valid'], hasNoSnapshot && weak),
@@ -98,5 +101,18 @@ function snapshotCure(setup: Setup, turnOn: string, orElse: string): string | fa
   return (
     `At ${inSql(isolation)}, ${product} lets a transaction change a row that has changed since its snapshot. ` +
     `${cure}${orElse}.`
+  );
+}
+
+/** Returns what keeps the results of range queries stable. In InnoDB, only queries without locks use the snapshot. */
+function phantomCure({ product, isolation, layout }: Setup): string | false {
+  const isPostgres = product === 'PostgreSQL';
+  const serializable = `-o isolation=serializable${layout === 'writers' ? ', on one node' : ''}`;
+  if (isolation.startsWith('read-'))
+    return `${inSql(isolation)} allows this. Use ${isPostgres ? '-o isolation=repeatable-read' : serializable}.`;
+  if (isPostgres) return false;
+  return (
+    `In ${product}, FOR UPDATE, UPDATE and DELETE see the latest rows, but a plain SELECT sees the snapshot. ` +
+    `Do not mix the two in a transaction, or use ${serializable}.`
   );
 }

@@ -1,11 +1,10 @@
 import type { Run, SystemDraft } from '../../src/index.js';
-import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { adviceOf } from './advice.js';
-import { sqlClients, type Servers } from './client.js';
-import { NAMED_WORKLOADS, promiseOf, type Setup } from './isolation.js';
+import { sqlClients, type Dialect, type Servers } from './client.js';
+import { hasTransactions, NAMED_WORKLOADS, promiseOf, sqlBeginOf, type Setup } from './isolation.js';
 
 interface Bundled<Options> {
-  readonly operations: readonly string[];
+  readonly dialect: Dialect;
   setup(options: Options, nodes: number): Setup;
   /** What a workload without transactions promises, if it is less than linearizability. */
   promise?(setup: Setup, workload: string): string | undefined;
@@ -14,14 +13,10 @@ interface Bundled<Options> {
   servers(setup: Setup, run: Run<Options>): Servers;
 }
 
-export function hasTransactions(workload: string): boolean {
-  return TRANSACTION_WORKLOADS.includes(workload);
-}
-
 /** The parts of a bundled SQL system that depend on its options and on the number of its nodes. */
 export function bundledSql<Options>(
   system: Bundled<Options>,
-): Pick<SystemDraft<Options>, 'workloadsIfNamed' | 'promise' | 'advice' | 'client'> {
+): Pick<SystemDraft<Options>, 'workloadsIfNamed' | 'promise' | 'advice' | 'sqlBegin' | 'client'> {
   const clientsOf = (run: Run<Options>) =>
     sqlClients(system.servers(system.setup(run.systemOptions, run.cluster.nodes.length), run));
   return {
@@ -33,10 +28,12 @@ export function bundledSql<Options>(
     advice: (options, workload, nodes = 1) => {
       if (!hasTransactions(workload)) return undefined;
       const setup = system.setup(options as Options, nodes);
-      return { ...adviceOf(setup, 'bundled'), ...system.advice(options as Options, setup, workload) };
+      return { ...adviceOf(setup, 'bundled', workload), ...system.advice(options as Options, setup, workload) };
     },
+    sqlBegin: (options, workload, nodes = 1) =>
+      sqlBeginOf(system.dialect, workload, system.setup(options as Options, nodes)),
     client: {
-      operations: system.operations,
+      operations: system.dialect.operations,
       pauses: (run) => clientsOf(run).pauses?.(run) === true,
       setup: async (run, signal) => clientsOf(run).setup?.(run, signal),
       open: (context, run, signal) => clientsOf(run).open(context, run, signal),

@@ -45,6 +45,8 @@ export interface Dialect {
   /** The codes of errors that mean a missing privilege. */
   readonly denials: RegExp;
   isPrimary(sql: Sql): Promise<boolean>;
+  /** The statements that start a transaction at a level, without changing the level of later ones. */
+  begin(level: string): readonly string[];
 }
 
 /** A node's claim to be the primary, and when a client heard it. */

@@ -4,10 +4,9 @@ import { andList, plural, SeparateServers } from '../../src/internal.js';
 import { CHOOSE_NODES } from '../deployed.js';
 import { forKinds, type Advice } from '../shared/advice.js';
 import { identify, titleOf, untestedAdvice, type Compatible, type Product } from '../shared/compatible.js';
-import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { ISOLATION_FINDINGS } from './advice.js';
 import type { Dialect } from './client.js';
-import { isolationOption } from './isolation.js';
+import { hasTransactions, isolationOption } from './isolation.js';
 import type { Labeled, Server, Topology } from './server.js';
 import type { Account, Sql } from './session.js';
 
@@ -92,7 +91,7 @@ export function compatibleAdvice(compatible: Compatible, workload: string): Advi
     `faultline expects of ${compatible.name} what the name of the isolation level suggests. ` +
     'If its documentation promises less, name that level with --promise.';
   return {
-    ...forKinds(ISOLATION_FINDINGS, TRANSACTION_WORKLOADS.includes(workload) && level),
+    ...forKinds(ISOLATION_FINDINGS, hasTransactions(workload) && level),
     ...untestedAdvice(compatible),
   };
 }

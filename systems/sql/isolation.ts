@@ -1,9 +1,16 @@
 import { z } from 'zod';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
+import type { Dialect } from './client.js';
 import { readsWait, type Waiting } from './waiting.js';
 
+export const PREDICATES = 'predicates';
+const SQL_TRANSACTIONS = [...TRANSACTION_WORKLOADS, PREDICATES];
 /** The workloads that run only if `--workload` names them. */
-export const NAMED_WORKLOADS = [...TRANSACTION_WORKLOADS, 'unique-ids'];
+export const NAMED_WORKLOADS = [...SQL_TRANSACTIONS, 'unique-ids'];
+
+export function hasTransactions(workload: string): boolean {
+  return SQL_TRANSACTIONS.includes(workload);
+}
 
 const ISOLATIONS = ['read-uncommitted', 'read-committed', 'repeatable-read', 'serializable'] as const;
 
@@ -29,6 +36,12 @@ export const readsOption = z.enum(['own', 'primary']);
 /** The level as SQL spells it. */
 export function inSql(isolation: Isolation): string {
   return isolation.toUpperCase().replace('-', ' ');
+}
+
+/** The line with which the script of a finding starts a transaction. Only `predicates` has scripts. */
+export function sqlBeginOf(dialect: Dialect, workload: string, setup: Setup | undefined): string | undefined {
+  if (workload !== PREDICATES || setup === undefined) return undefined;
+  return `${dialect.begin(inSql(setup.isolation)).join('; ')};`;
 }
 
 /** The settings that decide what transactions promise. */

@@ -2,10 +2,9 @@ import { z } from 'zod';
 import type { DeployedSystem, Run } from '../../src/index.js';
 import { refusal } from '../deployed.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
-import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { adviceOf, statementAdvice } from './advice.js';
 import { inSql, isolationOption, mayFork, promiseOf, readsAtReplicas, readsOption } from './isolation.js';
-import { NAMED_WORKLOADS, type Setup } from './isolation.js';
+import { hasTransactions, NAMED_WORKLOADS, type Setup } from './isolation.js';
 import { weakestWaiting, type Waiting } from './waiting.js';
 
 /** What one server says about its transactions. `isolation` is the default level of the account. */
@@ -56,7 +55,7 @@ function layoutOf(servers: number, writers: number): Setup['layout'] {
 
 /** Applies the parsed `-o` options. Returns undefined for a workload without transactions. */
 export function setupOf(usual: Setup | undefined, workload: string, options: unknown): Setup | undefined {
-  if (usual === undefined || !TRANSACTION_WORKLOADS.includes(workload)) return undefined;
+  if (usual === undefined || !hasTransactions(workload)) return undefined;
   const { isolation = usual.isolation, reads = usual.reads } = OPTIONS.parse(options ?? {});
   if (reads === 'primary' && usual.layout === 'writers')
     throw refusal('-o reads=primary: several nodes accept writes, so there is no primary', 'Remove the option.');
@@ -99,7 +98,7 @@ export function transactionParts(
       const { asyncCommits = false } = OPTIONS.parse(options);
       const loss = asyncCommits ? UNFLUSHED : cure;
       return {
-        ...adviceOf(setup, 'known'),
+        ...adviceOf(setup, 'known', workload),
         ...(mayFork(setup, workload) && !asyncCommits && { valid: RARE_FORKS }),
         ...(usual.reads === 'primary' && readsAtReplicas(setup) && { 'incompatible-order': TAKEN_BACK }),
         ...forKinds(LOSSES, loss),

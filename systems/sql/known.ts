@@ -20,12 +20,12 @@ import {
   untestedAdvice,
   type Compatible,
 } from '../shared/compatible.js';
-import { DAMAGE, TRANSACTION_WORKLOADS } from '../shared/databases.js';
+import { DAMAGE } from '../shared/databases.js';
 import { GALERA_LOGS } from '../shared/log-patterns.js';
 import { ClaimedPrimary } from './claimed-primary.js';
 import { sqlClients, tableName, type Dialect, type Servers, type Table } from './client.js';
 import { compatibleAdvice, compatibleAmong, compatibleTopology, describeAny, type Protocol } from './compatible.js';
-import { promiseOf, readsAtReplicas, type Isolation, type Setup } from './isolation.js';
+import { hasTransactions, promiseOf, readsAtReplicas, sqlBeginOf, type Isolation, type Setup } from './isolation.js';
 import { hasAsyncCommits, setupOf, transactionParts, usualSetup } from './known-transactions.js';
 import { whyUnsafe, whyAsynchronous } from './power.js';
 import type { Labeled, Server, Topology } from './server.js';
@@ -230,6 +230,7 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
     ...(hasPrimary && { failover, primaries: async () => primary.names() }),
     ...parts,
     advice: (workload, options) => adviceFor(settings, workload, parts?.advice?.(workload, options)),
+    sqlBegin: (workload, options) => sqlBeginOf(database.dialect, workload, setupOf(transactions, workload, options)),
     ...(survivesPower && { survivesPower: (options) => whyAsynchronous(options) ?? survivesPower }),
     promise: (workload, options) => reads.promiseFor(workload, options),
     footprint: (runId) =>
@@ -282,7 +283,7 @@ class Reads {
   /** The members of a group that catch up before each read must all be read. Transactions follow `-o reads`. */
   areCurrentEverywhere(workload: string): boolean {
     const { transactions } = this.settings;
-    return transactions !== undefined && readsWait(transactions) && !TRANSACTION_WORKLOADS.includes(workload);
+    return transactions !== undefined && readsWait(transactions) && !hasTransactions(workload);
   }
 
   promiseFor(workload: string, options: unknown): string | undefined {

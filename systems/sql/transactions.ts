@@ -1,17 +1,29 @@
 import { failed, type Call } from '../../src/index.js';
-import { BANK } from '../../src/internal.js';
+import { BANK, RANGE_TXN } from '../../src/internal.js';
 import type { Table } from './client.js';
-import { inSql, type Isolation } from './isolation.js';
+import { inSql, PREDICATES, type Isolation } from './isolation.js';
+import { quoted } from './quoted.js';
+import { locksRanges, performRanges, RANGE_LAYOUT } from './ranges.js';
 import type { Sql } from './session.js';
 
-export const TRANSACTION_OPERATIONS = ['txn', 'transfer', 'balances'];
+export const TRANSACTION_OPERATIONS = ['txn', 'transfer', 'balances', RANGE_TXN];
+
+/** The table of a workload. It begins with the columns `name`, `alias` and `value`. */
+export interface Layout {
+  readonly columns: string;
+  /** The columns of the primary key, and those of a secondary index. */
+  readonly key: string;
+  readonly index: string;
+}
 
 /** What differs between the databases. */
 export interface Syntax extends Pick<Table, 'name' | 'drop'> {
-  /** Creates a table with these columns, and with an index on `alias`. */
-  create(columns: string): readonly string[];
+  /** The statements that create the table. */
+  readonly create: readonly string[];
   /** Starts a transaction at a level, without changing the level of later ones. */
   begin(level: string, onlyReads: boolean): readonly string[];
+  /** Follows `begin` in a transaction that is likely to deadlock, if the server would be slow to notice. */
+  readonly limitWaits?: string;
   /** A statement that must succeed after the COMMIT of a transaction that began with `begin`. */
   flush?(begin: readonly string[], onlyReads: boolean): string | undefined;
   /** Whether a transaction blocks the writers of what it has read. It then never pauses. */
@@ -42,17 +54,25 @@ interface Transfer {
 }
 
 /** `alias` is a copy of the primary key, so that a row can also be found through a secondary index. */
-const COLUMNS = 'name VARCHAR(100) PRIMARY KEY, alias VARCHAR(100) NOT NULL, value TEXT NOT NULL';
+const KEY_LAYOUT: Layout = {
+  columns: 'name VARCHAR(100) NOT NULL, alias VARCHAR(100) NOT NULL, value TEXT NOT NULL',
+  key: 'name',
+  index: 'alias',
+};
 const ACCOUNTS = Array.from({ length: BANK.accounts }, (_, account) => account);
 /** Counts the clients, so that their flushes do not conflict. */
 let clients = 0;
 
-/** A table with a row for each list, register or account. Each client needs an instance of its own. */
+export function layoutOf(workload: string): Layout {
+  return workload === PREDICATES ? RANGE_LAYOUT : KEY_LAYOUT;
+}
+
+/** A table with a row for each list, register or account, or one for range queries. Each client needs an instance of its own. */
 export function transactionTable(syntax: Syntax, { workload, isolation, flushesReads }: TransactionSettings): Table {
   const level = inSql(isolation);
   const rows = new Rows(syntax);
   const isBank = workload === 'bank';
-  const create = syntax.create(COLUMNS);
+  const { create, limitWaits } = syntax;
   return {
     name: syntax.name,
     create: isBank ? [...create, rows.openAccounts()] : create,
@@ -60,9 +80,11 @@ export function transactionTable(syntax: Syntax, { workload, isolation, flushesR
     drop: syntax.drop,
     pauses: syntax.locksReads !== true,
     perform: (_, call, transaction, onlyReads) => {
-      const begin = syntax.begin(level, onlyReads);
+      const limits = limitWaits !== undefined && locksRanges(call) ? [limitWaits] : [];
+      const begin = [...syntax.begin(level, onlyReads), ...limits];
       const body = async (sql: Sql): Promise<unknown> => {
-        const result = await perform(sql, rows, workload, call);
+        const isOnRanges = call.f === RANGE_TXN;
+        const result = await (isOnRanges ? performRanges(sql, syntax.name, call) : perform(sql, rows, workload, call));
         if (onlyReads && flushesReads === true) await rows.touchFlushRow(sql);
         return result;
       };
@@ -178,17 +200,11 @@ class Rows {
 
   #insertion(rows: readonly (string | number)[], value: string): string {
     const tuples = rows.map((row) => `(${quoted(row)}, ${quoted(row)}, ${quoted(value)})`);
-    return `INSERT INTO ${this.#table} VALUES ${tuples.join(', ')}`;
+    return `INSERT INTO ${this.#table} (name, alias, value) VALUES ${tuples.join(', ')}`;
   }
 
   #where(row: string): string {
     const column = this.#turn++ % 2 === 0 ? 'name' : 'alias';
     return `WHERE ${column} = ${quoted(row)}`;
   }
-}
-
-/** Values are part of the statement, which the drivers send faster. The workloads' names need no escaping. */
-function quoted(value: string | number): string {
-  if (/['\\]/.test(String(value))) throw failed('bad-name', `cannot store ${value}`);
-  return `'${value}'`;
 }

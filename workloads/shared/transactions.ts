@@ -48,7 +48,12 @@ const CLIENTS_PER_GROUP = 12;
 /** Added to the value of a transaction's second write to a key. It exceeds every first value. */
 const AGAIN = 1000;
 /** A long fork needs two commits and two reads within a fraction of a millisecond. */
-const LOAD = { rate: 2000, concurrency: 8, clientsPerGroup: CLIENTS_PER_GROUP, takesSpareClients: true };
+export const TRANSACTION_LOAD = {
+  rate: 2000,
+  concurrency: 8,
+  clientsPerGroup: CLIENTS_PER_GROUP,
+  takesSpareClients: true,
+};
 
 type Step = readonly [f: string, name: string, value: unknown];
 
@@ -59,7 +64,7 @@ type Step = readonly [f: string, name: string, value: unknown];
 export function transactions(
   write: 'append' | 'w',
   shares: readonly (readonly string[])[],
-): Pick<Workload, 'generator' | 'final' | keyof typeof LOAD> {
+): Pick<Workload, 'generator' | 'final' | keyof typeof TRANSACTION_LOAD> {
   const usual = shares.map((shapes) => shapes.map(variantsOf));
   // In a wide load, half of the transactions write several keys, so that many commits span shards.
   const severalWrites = shares
@@ -82,7 +87,7 @@ export function transactions(
       },
     });
   return {
-    ...LOAD,
+    ...TRANSACTION_LOAD,
     generator: (run) => withLongReaders(run, load(run), longReaderBefore),
     final: (run, keys, round) => {
       const probe = (value: number) => ({ f: 'txn', value: [READ_ALL.value[0], [write, 'a', value]] });

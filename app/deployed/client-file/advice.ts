@@ -1,6 +1,6 @@
 /** What to check if a call of the trial fails. */
 import { labelOf, type Node } from '../../../src/control/cluster.js';
-import { stepsOf } from '../../../src/history/changes.js';
+import { isTransaction } from '../../../src/history/changes.js';
 import type { OpError } from '../../../src/history/op.js';
 import type { Call } from '../../../src/plugin/client.js';
 import type { ClientFileSession } from './session.js';
@@ -28,7 +28,7 @@ export function adviceOn(
   const anotherAccepts = accepting !== undefined && accepting !== node;
   const isReplica = anotherAccepts || NOT_PRIMARY.test(message);
   if (session.isWrite(call) && isReplica) return adviceOnReplica(session, node, accepting);
-  if (code === 'aborted' && stepsOf(call) !== undefined)
+  if (code === 'aborted' && isTransaction(call.f))
     return 'It returned false, although no other transaction was running. Throw every error that is not a conflict.';
   if (message.includes('not done within')) return adviceOnTimeout(session, call);
   return adviceOnMissingData(session, message) ?? adviceOnRequest(session, call);

@@ -1,6 +1,6 @@
 import type { Node } from '../../../src/control/cluster.js';
 import { isUsageError } from '../../../src/errors.js';
-import { TRANSACTION } from '../../../src/history/changes.js';
+import { isTransaction } from '../../../src/history/changes.js';
 import { Failed, failureOf, opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
@@ -153,7 +153,7 @@ async function callProgram(
 function resultOf(session: ClientFileSession, call: Call, answer: Answer): unknown {
   const { result, status } = answer;
   const form = session.formOf(call.f);
-  const isMissing = status === 404 && call.f !== TRANSACTION && !session.isWrite(call);
+  const isMissing = status === 404 && !isTransaction(call.f) && !session.isWrite(call);
   const meaning = form.statuses?.[status] ?? (isMissing ? 'nothing' : undefined);
   if (meaning === 'nothing') return null;
   if (reportsRefusal(form, call, answer)) return false;
@@ -167,7 +167,7 @@ function resultOf(session: ClientFileSession, call: Call, answer: Answer): unkno
  * recorded as the result `false` makes a claim about the data, so both the status and the function must be explicit.
  */
 function reportsRefusal(form: OperationForm, { f }: Call, { result, status }: Answer): boolean {
-  const isRecordedAsFailure = form.refusal !== undefined || f === TRANSACTION;
+  const isRecordedAsFailure = form.refusal !== undefined || isTransaction(f);
   if (isRecordedAsFailure) return status >= 400 && status !== 429 && (result === false || result instanceof Response);
   return form.result === undefined && isRejection(form, status) && result === false;
 }

@@ -1,5 +1,4 @@
 /** A long reader reaches a client file as a transaction whose second step is `['pause', null, milliseconds]`. */
-import { stepsOf } from '../../../src/history/changes.js';
 import type { Call } from '../../../src/plugin/client.js';
 import type { Exports } from './members.js';
 
@@ -12,12 +11,12 @@ export function knowsPauseStep({ extraSteps }: Exports): boolean {
 
 export function withPauseStep(call: Call, pauseMs: number | undefined): Call {
   if (pauseMs === undefined) return call;
-  const [first, ...others] = stepsOf(call) ?? [];
+  const [first, ...others] = call.value as readonly unknown[];
   return { ...call, value: [first, [PAUSE, null, pauseMs], ...others] };
 }
 
 /** Removes the item for the pause from a result that has one for each step. */
 export function withoutPauseResult(call: Call, result: unknown): unknown {
   if (call.pauseMs === undefined || !Array.isArray(result)) return result;
-  return result.length - 1 === stepsOf(call)?.length ? result.toSpliced(1, 1) : result;
+  return result.length - 1 === (call.value as readonly unknown[]).length ? result.toSpliced(1, 1) : result;
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { labelOf, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import { isReadStep, stepsOf } from '../../../src/history/changes.js';
+import { isQueryStep, rangeStepsOf } from '../../../src/history/ranges.js';
 import type { Client } from '../../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
 import type { TrialCall, TrialStep } from '../../../src/plugin/workload.js';
@@ -15,7 +16,7 @@ import { adviceOn, HINTS } from './advice.js';
 import { FileClient } from './client.js';
 import { mistake, show } from './mistake.js';
 import type { ClientFileSession, Hook } from './session.js';
-import { isConverted } from './values.js';
+import { argumentsOf, isConverted } from './values.js';
 
 const CALL_MS = 5000;
 const SETUP_MS = 60_000;
@@ -280,13 +281,14 @@ class ClientFileTrial {
     const { session } = this;
     const promise = session.file.promise(session.workload.name) ?? '';
     const isAtomic = isLevel(promise) ? promise !== 'read-uncommitted' : session.workload.onlyIfGrouped === true;
-    const change = this.#script.find((step) => (stepsOf(step)?.filter((one) => !isReadStep(one)).length ?? 0) > 1);
+    const change = this.#script.find((step) => writesIn(step) > 1);
     const read = this.#script.findLast((step) => !session.isWrite(step));
     const node = this.#writer;
     if (!isAtomic || change === undefined || read === undefined || node === undefined) return;
     const { f, value } = change;
     const key = `trial${keyCount++}`;
-    const steps = session.asStored({ f, key, value }).value as readonly unknown[];
+    const stored = session.asStored({ f, key, value });
+    const steps = stored.value as readonly unknown[];
     const breakOff = (): never => {
       throw new Error('faultline breaks this transaction off, to see that it is rolled back');
     };
@@ -294,10 +296,13 @@ class ClientFileTrial {
     const connection = await session
       .connect(node, this.#within(CALL_MS))
       .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
-    await session.call(f, connection, [steps], this.#within(CALL_MS)).catch(() => undefined);
+    await session
+      .call(f, connection, argumentsOf(session.formOf(f), stored), this.#within(CALL_MS))
+      .catch(() => undefined);
     await connection[Symbol.asyncDispose]();
     await this.#withClient(node, async (client) => {
-      const seen = stepsOf({ f, value: await this.#perform(client, node, key, read) }) ?? [];
+      const answer = { f, value: await this.#perform(client, node, key, read) };
+      const seen = stepsOf(answer) ?? rangeStepsOf(answer) ?? [];
       if (seen.every(([, , found]) => isEmpty(found))) return;
       throw mistake(
         `${f} is not one transaction: its last step threw an error, but an earlier write stayed`,
@@ -409,6 +414,12 @@ class ClientFileTrial {
   #within(ms: number): AbortSignal {
     return this.session.run.clock.within(ms, this.signal);
   }
+}
+
+/** The number of writes in a transaction. */
+function writesIn(call: TrialStep): number {
+  const writes = stepsOf(call)?.filter((step) => !isReadStep(step));
+  return (writes ?? rangeStepsOf(call)?.filter((step) => !isQueryStep(step)) ?? []).length;
 }
 
 function isEmpty(value: unknown): boolean {

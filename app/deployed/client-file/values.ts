@@ -2,11 +2,13 @@ import { asRefusal } from '../../../src/history/answered.js';
 import { isReadStep, stepsOf, type TransactionStep } from '../../../src/history/changes.js';
 import { notData } from '../../../src/history/data.js';
 import { isRecord } from '../../../src/history/is-record.js';
+import { rangeStepsOf } from '../../../src/history/ranges.js';
 import type { Call, Outcome } from '../../../src/plugin/client.js';
 import { logResult } from '../../../src/plugin/log-results.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
 import { mistake, show } from './mistake.js';
 import { withoutPauseResult } from './pause-step.js';
+import { completedRanges } from './range-results.js';
 
 type Named = Map<string, unknown> | Readonly<Record<string, unknown>>;
 
@@ -17,6 +19,8 @@ const LIST_PUNCTUATION = /[\s,;[\]{}]+/;
 /** Where drivers report whether a conditional update was applied. */
 const APPLIED = ['rowCount', 'affectedRows', 'matchedCount', 'changes', 'count', 'succeeded', 'ok'];
 
+const ABORTED: Outcome = { type: 'fail', error: { code: 'aborted' } };
+
 /** Whether an operation's result is converted to a number or a list. */
 export function isConverted({ result = 'ignored' }: OperationForm = {}): boolean {
   return result !== 'ignored';
@@ -25,9 +29,11 @@ export function isConverted({ result = 'ignored' }: OperationForm = {}): boolean
 /** Renames the keys of a call. A call without a key gets `fallback`, so that its data has a name too. */
 export function withKeys(call: Call, fallback: string, rename: (key: string) => string): Call {
   const steps = stepsOf(call);
-  if (steps === undefined) return { ...call, key: rename(String(call.key ?? fallback)) };
+  // The file may fill in the steps that it gets, which must not change the history.
+  const value = rangeStepsOf(call) === undefined ? call.value : structuredClone(call.value);
+  if (steps === undefined) return { ...call, value, key: rename(String(call.key ?? fallback)) };
   const scope = call.key === undefined ? '' : `${call.key}-`;
-  return { f: call.f, value: steps.map(([f, key, value]) => [f, rename(`${scope}${key}`), value]) };
+  return { f: call.f, value: steps.map(([f, key, written]) => [f, rename(`${scope}${key}`), written]) };
 }
 
 /** The arguments between the connection and the signal. */
@@ -42,8 +48,13 @@ export function outcomeOf(form: OperationForm, call: Call, result: unknown): Out
   const { f } = call;
   const steps = stepsOf(call);
   if (steps !== undefined) {
-    if (result === false) return { type: 'fail', error: { code: 'aborted' } };
+    if (result === false) return ABORTED;
     return { type: 'ok', value: completedSteps(form, f, steps, withoutPauseResult(call, result)) };
+  }
+  const ranges = form.result === 'rows' ? rangeStepsOf(call) : undefined;
+  if (ranges !== undefined) {
+    if (result === false) return ABORTED;
+    return { type: 'ok', value: completedRanges(f, ranges, withoutPauseResult(call, result)) };
   }
   if (form.refusal !== undefined) {
     if (wasApplied(f, result)) return { type: 'ok', value: call.value };
@@ -62,7 +73,7 @@ function isStoredData({ result }: OperationForm): boolean {
 
 /** Converts the result of a successful call to the value that the history records. */
 function valueOf(form: OperationForm, { f, value }: Call, result: unknown): unknown {
-  if (form.result === undefined) {
+  if (form.result === undefined || form.result === 'rows') {
     requirePlainData(f, result);
     return result === undefined ? value : result;
   }
