@@ -1,0 +1,3 @@
+services:
+  db:
+    command: --innodb-snapshot-isolation=ON --transaction-isolation=SERIALIZABLE

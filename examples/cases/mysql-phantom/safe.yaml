@@ -1,0 +1,3 @@
+services:
+  db:
+    command: --transaction-isolation=SERIALIZABLE

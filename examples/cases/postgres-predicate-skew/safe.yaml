@@ -1,0 +1,3 @@
+services:
+  db:
+    command: postgres -c default_transaction_isolation=serializable
