@@ -4,7 +4,7 @@ import { ABANDON, abandonsWrites } from '../../src/history/abandoned.js';
 import { recordedCalls } from '../../src/history/admin.js';
 import { stepKey } from '../../src/history/call-text.js';
 import { canonical } from '../../src/history/canonical.js';
-import { changesData, isReadStep, stepsOf } from '../../src/history/changes.js';
+import { changesData, hasSteps, isReadStep, stepsOf } from '../../src/history/changes.js';
 import { groupBy } from '../../src/history/group-by.js';
 import { isFaultEvent, nemesisIn } from '../../src/history/faults.js';
 import type { Operation } from '../../src/history/op.js';
@@ -48,7 +48,7 @@ export function abandonmentOf(finding: Anomaly, history: AnalyzedHistory): Aband
 export function abandonmentWords({ writes, suspect }: Abandonment): string {
   const { key, index } = suspect.invoke;
   const call = `${named(suspect)} (#${index})`;
-  const onKey = key === undefined || stepsOf(suspect.invoke) !== undefined ? '' : ` to ${stepKey(key)}`;
+  const onKey = key === undefined || hasSteps(suspect.invoke) ? '' : ` to ${stepKey(key)}`;
   if (writes.length > 1) return `Clients abandoned ${writes.length} writes${onKey}, the last being ${call}`;
   return onKey === '' ? `A client abandoned ${call}` : `A client abandoned a write${onKey}: ${call}`;
 }
@@ -63,7 +63,7 @@ function proofOf(finding: Anomaly, { clientOperations }: AnalyzedHistory): reado
 /** Undefined unless the finding is about a plain write that a plain answer lacks. */
 function missingIn(finding: Anomaly, proof: readonly Operation[], ofKey: readonly Operation[]) {
   const wrong = operationAt(proof, finding.culprit) ?? proof.at(-1);
-  const isPlain = !isInWords(finding) && proof.every(({ invoke }) => stepsOf(invoke) === undefined);
+  const isPlain = !isInWords(finding) && proof.every(({ invoke }) => !hasSteps(invoke));
   if (wrong === undefined || !isPlain) return undefined;
   const write = writeMissedBy(finding, proof, wrong, ofKey);
   return write && disappearanceOf(write, wrong, ofKey);

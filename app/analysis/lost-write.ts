@@ -1,5 +1,5 @@
 import { canonical } from '../../src/history/canonical.js';
-import { changesData, stepsOf, writtenValue } from '../../src/history/changes.js';
+import { changesData, hasSteps, writtenValue } from '../../src/history/changes.js';
 import { answeredBy, type Key, type Operation } from '../../src/history/op.js';
 import type { StoredAnomaly } from '../store/schema.js';
 import { returnedBy, type ShownWrites } from './shown-writes.js';
@@ -122,5 +122,5 @@ function endOf({ completion }: Operation): number {
 }
 
 function writesOneValue({ invoke }: Operation): boolean {
-  return changesData(invoke) && stepsOf(invoke) === undefined;
+  return changesData(invoke) && !hasSteps(invoke);
 }

@@ -2,6 +2,7 @@
 import { canonical } from '../../src/history/canonical.js';
 import { changesData, isReadStep, stepsOf, writtenValue } from '../../src/history/changes.js';
 import type { Op, Operation } from '../../src/history/op.js';
+import { isQueryStep, rangeStepsOf, type TableRow } from '../../src/history/ranges.js';
 
 export interface ShownWrites {
   includes(write: Operation): boolean;
@@ -23,12 +24,16 @@ export function shownBy(operations: readonly Operation[]): ShownWrites {
 }
 
 function valuesRead(op: Op): readonly NamedValue[] {
+  const queries = rangeStepsOf(op)?.filter(isQueryStep);
+  if (queries !== undefined) return queries.flatMap(([, , rows]) => (Array.isArray(rows) ? (rows as TableRow[]) : []));
   const steps = stepsOf(op);
   if (steps !== undefined) return steps.filter(isReadStep).map(([, name, value]) => [name, value]);
   return changesData(op) ? [] : [['', writtenValue(op)]];
 }
 
 function valuesWritten(op: Op): readonly NamedValue[] {
+  const changes = rangeStepsOf(op)?.filter((step) => !isQueryStep(step));
+  if (changes !== undefined) return changes.map(([, id, bucket]) => [id, bucket]);
   const steps = stepsOf(op);
   if (steps !== undefined) return steps.filter((step) => !isReadStep(step)).map(([, name, value]) => [name, value]);
   return changesData(op) ? [['', writtenValue(op)]] : [];

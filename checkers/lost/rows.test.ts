@@ -38,3 +38,11 @@ it.each([
   ]);
   expect(item?.reads.map(({ value }) => value)).toEqual([shown]);
 });
+
+it.each([
+  [1, 'delete of row 3'],
+  [0, 'insert of row 3'],
+])('expects a delete by a predicate with the count %i to leave the %s', (count, lasting) => {
+  const [item] = rowItemsOf([OPENING, txn('ok', ['delete-where', [3, 3], count])]);
+  expect(item?.writes.map(({ value }) => value)).toEqual(['insert of row 1', 'insert of row 2', lasting]);
+});

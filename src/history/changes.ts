@@ -1,5 +1,5 @@
 import type { Key, Op } from './op.js';
-import { RANGE_TXN } from './ranges.js';
+import { RANGE_TXN, rangeStepsOf } from './ranges.js';
 
 /** The name of a transaction, as in Jepsen. Its value is a list of steps. */
 export const TRANSACTION = 'txn';
@@ -38,4 +38,9 @@ export function isReadStep([f]: TransactionStep): boolean {
 /** Returns the value that a write stores or adds: its argument, or `to` for a compare-and-set. */
 export function writtenValue({ f, value }: Pick<Op, 'f' | 'value'>): unknown {
   return f === 'cas' && Array.isArray(value) ? value[1] : value;
+}
+
+/** Whether an operation consists of steps, on keys or on rows. */
+export function hasSteps(op: Pick<Op, 'f' | 'value'>): boolean {
+  return (stepsOf(op) ?? rangeStepsOf(op)) !== undefined;
 }

@@ -9,7 +9,7 @@
  *     fault.to        they are up
  */
 import { canonical } from '../../../src/history/canonical.js';
-import { changesData, isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
+import { changesData, hasSteps, isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
@@ -300,7 +300,7 @@ function successfulInOrder(operations: readonly Operation[]): readonly Operation
 
 /** Whether an operation reads a list or a set. One that takes elements away does not show the others. */
 function readsCollection({ invoke, completion }: Operation): boolean {
-  return !changesData(invoke) && stepsOf(invoke) === undefined && Array.isArray(completion?.value);
+  return !changesData(invoke) && !hasSteps(invoke) && Array.isArray(completion?.value);
 }
 
 /** Whether an operation reads records of a log, which are pairs of an offset and a value. */
