@@ -199,3 +199,34 @@ describe.each([
     expect(out + err).toMatch(new RegExp(`VALID +${verdict}`));
   });
 });
+
+describe('a history that could be misjudged', () => {
+  const init = (type: string) =>
+    ['invoke', type].map((each) => JSON.stringify({ process: 7, type: each, f: 'init', value: [[1, 1]] }));
+  const lone = (count: number | null): Step => ['delete-where', [2, 2], count];
+  const FAILED = ending('fail', [insert(4, 1)]);
+
+  it.each([
+    ['has no query', after(), '', 2, 'no query could have returned a row'],
+    ['queries only an unused range', after(inTurn([select(7, 8)])), '', 2, 'no query could have returned a row'],
+    [
+      'loses a row that the transaction has seen',
+      after(inTurn([select(1, 1, 11, 31), select(1, 1, 11)])),
+      '--promise repeatable-read',
+      1,
+      'did not find row 3',
+    ],
+    ['moves a row whose insert failed', after(FAILED, inTurn([update(4, 2)])), '', 1, 'that inserted it failed'],
+    ['deletes a row whose insert failed', after(FAILED, inTurn([remove(4)])), '', 1, 'that inserted it failed'],
+    ['moves a row that was never inserted', after(inTurn([update(4, 2)])), '', 254, 'which was never inserted'],
+    ['has an init that may have failed', [...init('info'), ...inTurn([select(1, 1)])], '', 0, 'No violation'],
+    ['has an init after the query', [...inTurn([select(1, 1)]), ...init('ok')], '', 0, 'No violation'],
+    ['lacks a row of init', [...init('ok'), ...inTurn([select(1, 1)])], '', 1, 'must see the rows of init'],
+    ['repeats a delete after a timeout', after(ending('info', [lone(null)]), inTurn([lone(1)])), '', 0, 'No violation'],
+    ['comes with --init', SKEW, '--init {"1":1}', 254, 'Begin the history with an operation init'],
+  ])('%s', async (_, events, flags, expected, said) => {
+    const { code, text } = await check(events, ...flags.split(' ').filter(Boolean));
+    expect(text).toContain(said);
+    expect(code).toBe(expected);
+  });
+});

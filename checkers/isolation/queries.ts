@@ -18,11 +18,19 @@ export function isWrongRow(history: Observed, read: number, tally: Tally): boole
   } else if (mark === MARK.repeated) {
     tally.add('read-committed', 'duplicate-row', [read]);
   } else if (mark === MARK.missed) {
-    tally.add(ATOMIC, 'missed-row', [read, writerOf[value[read]!]!]);
+    const levels = wasReturnedBefore(history, read) ? [...ATOMIC, 'repeatable-read' as const] : ATOMIC;
+    tally.add(levels, 'missed-row', [read, writerOf[value[read]!]!]);
   } else {
     return false;
   }
   return true;
+}
+
+/** Whether an earlier query of the same transaction returned the row. */
+function wasReturnedBefore({ queries, firstStep, rowOf, key, isWrite }: Observed, read: number): boolean {
+  for (let step = firstStep[rowOf[read]!]!; step < read; step++)
+    if (key[step] === key[read] && isWrite[step] === 0 && queries?.mark[step] === MARK.plain) return true;
+  return false;
 }
 
 /** Puts the states of each row in order: a row is inserted before it is changed. */

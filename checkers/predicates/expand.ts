@@ -2,11 +2,11 @@
  * Turns each query into reads of single rows, so that the checker of isolation can judge it. A row is a register, and
  * has at most three states: not yet inserted, inserted, and changed. Its absence from a result is a read too.
  */
-import type { OpTable } from '../../src/index.js';
+import { OUTCOME, type OpTable } from '../../src/index.js';
 import { doubled, INITIAL } from '../../src/internal.js';
 import { MARK, NONE, type Mark, type Queries, type QueriedTransactions } from '../isolation/steps.js';
 import { Rows, type Row, type Write } from './rows.js';
-import { isQuery, matches, type FoundRow, type Predicate, type Query } from './statements.js';
+import { isQuery, matches, type Change, type FoundRow, type Predicate, type Query } from './statements.js';
 import { INIT } from './transactions.js';
 
 /** The id of a row that a delete by a predicate has counted, although no such row was written. */
@@ -88,11 +88,20 @@ class Expander {
       const write = this.#rows.writeAt(txn, place);
       this.#statement = place;
       if (isQuery(statement) && statement.result !== undefined) this.#addQuery(statement);
+      if (!isQuery(statement) && write === undefined) this.#addChangeOfFailedRow(statement);
       if (write === undefined) continue;
       const isDoubtful = isQuery(statement) && statement.result === undefined;
       this.#isWrite[this.#steps] = 1;
       this.#add(write.row, write.version, isDoubtful ? MARK.doubtful : MARK.plain);
     }
+  }
+
+  /** A statement that succeeds in changing a row has read it. */
+  #addChangeOfFailedRow({ id }: Change): void {
+    const row = this.#rows.named(id, this.#txn);
+    const [failed] = row.failed;
+    if (failed !== undefined && this.#table.outcome[this.#txn] === OUTCOME.ok)
+      this.#add(row, failed.version, MARK.plain);
   }
 
   #addQuery(query: Query): void {
@@ -188,9 +197,11 @@ class Expander {
   }
 
   /** A query that returned one row that a transaction inserted is taken to have seen all its inserts. */
-  #hasSeen({ txn }: Write): boolean {
-    const { names, f } = this.#table;
-    return this.#shownIn[txn] === this.#query || names[f[txn]!] === INIT;
+  #hasSeen(insert: Write): boolean {
+    const { txn } = insert;
+    const { names, f, outcome } = this.#table;
+    if (this.#shownIn[txn] === this.#query) return true;
+    return names[f[txn]!] === INIT && outcome[txn] === OUTCOME.ok && this.#wasSent(insert);
   }
 
   /** Whether a write can be the reason why the query did not return its row. */

@@ -6,7 +6,8 @@ import { reasonOf } from '../isolation/explain-edge.js';
 import { circleOf, type Story } from '../isolation/explain-story.js';
 import { UNNAMED_ROW } from './expand.js';
 import type { QueryScene } from './scene.js';
-import type { Query } from './statements.js';
+import { isQuery, type Query } from './statements.js';
+import { INIT } from './transactions.js';
 
 export function storyOf(s: QueryScene): Story {
   const { kind, steps, cycle } = s.scene.violation;
@@ -53,7 +54,11 @@ function twiceBecause(s: QueryScene): string {
 /** `latest` is the last write to the row that the query may have seen. */
 function missedRow(s: QueryScene, read: number, latest: number): Story {
   if (s.isInsert(latest)) {
-    const more = 'Nothing had removed the row, and the query did see the transaction that inserted it.';
+    const isInitial = s.expansion.operation(s.scene.row(latest)).invoke.f === INIT;
+    const why = isInitial
+      ? 'every query must see the rows of init'
+      : 'the query did see the transaction that inserted it';
+    const more = `Nothing had removed the row, and ${why}.`;
     return aboutQuery(s, read, `did not find ${s.rowName(read)}, which was in that range.`, more);
   }
   const more =
@@ -64,6 +69,10 @@ function missedRow(s: QueryScene, read: number, latest: number): Story {
 
 function abortedRead(s: QueryScene, read: number, write: number): Story {
   const more = `That was ${s.scene.who(write)}.`;
+  if (!isQuery(s.statement(read))) {
+    const end = `changed ${s.rowName(read)}, but the transaction that inserted it failed.`;
+    return { brief: `a transaction ${end}`, message: `${s.scene.who(read)} ${end} ${more}` };
+  }
   return aboutQuery(s, read, `${s.sight(read)}, but the transaction that ${s.deed(write, 'it')} failed.`, more);
 }
 

@@ -22,6 +22,17 @@ interface Options extends CheckOptions {
   readonly sqlBegin?: string | undefined;
 }
 
+const NOTHING_READ = {
+  valid: 'unknown',
+  summary: 'the history proves nothing: no query could have returned a row',
+  reason: {
+    kind: 'too-little-evidence',
+    brief: 'The history proves nothing: no query could have returned a row.',
+    message: 'A database that ignores every write would record the same history.',
+    advice: 'Record successful queries on the ranges that the other transactions write to.',
+  },
+} as const;
+
 /** Checks that transactions with queries by a predicate keep a level. */
 export function predicates(level: IsolationLevel): Checker {
   return {
@@ -57,7 +68,9 @@ function judged(table: OpTable, level: IsolationLevel, options: Options): CheckR
   const result = isolationResult(expansion, decision, level, options.firstFault, tell);
   const details = { model: 'predicates', operations: table.size, ...detailsByGroup(table, result.anomalies) };
   const detailed = { ...result, details: { ...details, ...result.details } };
-  return decided.levels[level] === true ? unlessUnclear(unlessNothingSeen(detailed, decision), expansion) : detailed;
+  if (decided.levels[level] !== true) return detailed;
+  if (expansion.unclear === undefined && !expansion.isWrite.includes(0)) return { ...detailed, ...NOTHING_READ };
+  return unlessUnclear(unlessNothingSeen(detailed, decision), expansion);
 }
 
 function tellingOf(s: QueryScene, level: IsolationLevel, begin: string | undefined): Telling {

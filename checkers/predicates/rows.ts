@@ -2,7 +2,7 @@
 import { FaultlineError, OUTCOME, type OpTable } from '../../src/index.js';
 import { showCount } from '../../src/internal.js';
 import { showOperation, showValue } from '../shared/words.js';
-import { isQuery, matches, type Query, type RowId, type Statement } from './statements.js';
+import { isQuery, matches, type Change, type Query, type RowId, type Statement } from './statements.js';
 import { transactionsIn } from './transactions.js';
 
 /** Each query is compared with each row of its group. Beyond this many pairs, the check would need gigabytes. */
@@ -13,6 +13,8 @@ const NO_WRITES: readonly Write[] = [];
 const ONE_CHANGE =
   'Insert each row once, and update or delete it at most once, in a later transaction and to another bucket. ' +
   'Only then does a query show which version it saw.';
+
+const FIRST_ROWS = 'Begin the history with an operation init whose value lists the first rows, each as [id, bucket].';
 
 /** A version of a row, with the statement that wrote it. */
 export interface Write {
@@ -39,7 +41,7 @@ export interface Row {
 /** The rows of a history. A group is the key of an operation, and has rows of its own. */
 export class Rows {
   /** The statements of each transaction, with their results if it succeeded. */
-  readonly statements: readonly (readonly Statement[])[];
+  readonly statements: (readonly Statement[])[];
   /** By key and by version. */
   readonly all: Row[] = [];
   readonly writes: Write[] = [];
@@ -67,7 +69,9 @@ export class Rows {
     this.#addChanges('update', changes);
     this.#addChanges('delete', changes);
     this.pairs = this.#countPairs();
-    this.#addChanges('delete-where', changes);
+    // A delete whose count is known rules out the attempts whose count is not.
+    this.#addChanges('delete-where', changes, (txn) => table.outcome[txn] === OUTCOME.ok);
+    this.#addChanges('delete-where', changes, (txn) => table.outcome[txn] !== OUTCOME.ok);
   }
 
   /** The rows that the queries of a transaction could return. */
@@ -121,24 +125,36 @@ export class Rows {
     return changes;
   }
 
-  #addChanges(f: Statement['f'], changes: readonly number[]): void {
+  #addChanges(f: Statement['f'], changes: readonly number[], isDue?: (txn: number) => boolean): void {
     for (let i = 0; i < changes.length; i += 2) {
-      const statement = this.statements[changes[i]!]![changes[i + 1]!]!;
-      if (statement.f === f) this.#addChange(statement, changes[i]!, changes[i + 1]!);
+      const txn = changes[i]!;
+      const place = changes[i + 1]!;
+      const statement = this.statements[txn]![place]!;
+      if (statement.f !== f || isDue?.(txn) === false) continue;
+      if (isQuery(statement)) this.#addDeleteWhere(statement, txn, place);
+      else this.#addChange(statement, txn, place);
     }
   }
 
-  #addChange(statement: Statement, txn: number, place: number): void {
-    if (isQuery(statement)) {
-      // Without a count, the delete may have found its row.
-      const row = this.targetOf(statement, txn);
-      if (row?.insert !== undefined && statement.result !== 0) this.#write(row, 'change', txn, place, null);
-      return;
+  #addDeleteWhere(query: Query, txn: number, place: number): void {
+    const { outcome } = this.#table;
+    const row = this.targetOf(query, txn);
+    if (row?.insert === undefined || query.result === 0) return;
+    // Without a count, the delete may have found its row, unless another one has.
+    const isTaken = row.change !== undefined && outcome[row.change.txn] === OUTCOME.ok;
+    if (outcome[txn] !== OUTCOME.info || !isTaken) this.#write(row, 'change', txn, place, null);
+  }
+
+  #addChange(change: Change, txn: number, place: number): void {
+    const row = this.named(change.id, txn);
+    if (row.insert !== undefined) return this.#write(row, 'change', txn, place, change.bucket);
+    if (change.mayCreate === true) {
+      this.statements[txn] = this.statements[txn]!.with(place, { ...change, f: 'insert' });
+      return this.#write(row, 'insert', txn, place, change.bucket);
     }
-    const row = this.named(statement.id, txn);
-    if (row.insert !== undefined) this.#write(row, 'change', txn, place, statement.bucket);
-    // In Elle's histories, a write also creates its row.
-    else if (statement.f === 'update') this.#write(row, 'insert', txn, place, statement.bucket);
+    // If the only inserts have failed, a change that succeeds is a violation.
+    if (this.#table.outcome[txn] === OUTCOME.ok && row.failed.length === 0)
+      throw usageError(`${this.#name(txn)} changes row ${showValue(row.id)}, which was never inserted`, FIRST_ROWS);
   }
 
   #write(row: Row, role: 'insert' | 'change', txn: number, place: number, bucket: number | null): void {
@@ -174,7 +190,7 @@ export class Rows {
     throw usageError(
       `the history has ${showCount(pairs)} pairs of a query and a row of its group, and at most ` +
         `${showCount(MAX_PAIRS)} can be checked`,
-      'Give each operation a key, and move on to a new key after a few dozen rows.',
+      'In a run, lower --time or --rate. In a file, give the operations a new key after every few dozen rows.',
     );
   }
 

@@ -154,8 +154,9 @@ function setupOf(rows: readonly Row[], sessions: Sessions, lines: readonly Line[
   const existing = rows.flatMap(({ id, insert }) =>
     insert === undefined || sessions.has(insert.txn) ? [] : [`(${id}, ${insert.bucket})`],
   );
+  const idType = rows.some(({ id }) => Number(id) >= 2 ** 31) ? 'BIGINT' : 'INT';
   return [
-    `CREATE TABLE ${TABLE} (id INT PRIMARY KEY, bucket INT${hasMark ? ', mark INT' : ''});`,
+    `CREATE TABLE ${TABLE} (id ${idType} PRIMARY KEY, bucket INT${hasMark ? ', mark INT' : ''});`,
     `CREATE INDEX ${TABLE}_bucket ON ${TABLE} (bucket);`,
     ...(existing.length === 0 ? [] : [`INSERT INTO ${TABLE} (id, bucket) VALUES ${existing.join(', ')};`]),
   ];

@@ -20,6 +20,8 @@ export interface Change {
   readonly id: RowId;
   /** Null for a delete. */
   readonly bucket: number | null;
+  /** Set for Elle's write, which also creates a row that does not exist. */
+  readonly mayCreate?: true;
 }
 
 export interface Query {
@@ -62,8 +64,9 @@ export function statementOf(step: unknown, hasResults: boolean): Statement {
   switch (f) {
     case 'insert':
     case 'update':
+      return { f, id: idOf(subject), bucket: integerOf(value, 'a bucket') };
     case 'w':
-      return { f: f === 'insert' ? f : 'update', id: idOf(subject), bucket: integerOf(value, 'a bucket') };
+      return { f: 'update', id: idOf(subject), bucket: integerOf(value, 'a bucket'), mayCreate: true };
     case 'delete':
       return { f, id: idOf(subject), bucket: null };
     case 'r':

@@ -10,7 +10,7 @@ export const INIT = 'init';
  * The statements of each operation, with their results if it succeeded. Throws a usage error for an operation that is
  * not such a transaction, unless it failed.
  */
-export function transactionsIn(table: OpTable): readonly (readonly Statement[])[] {
+export function transactionsIn(table: OpTable): (readonly Statement[])[] {
   const lists = listsOf(table);
   const asked = readerOf(lists, false);
   const answered = readerOf(lists, true);

@@ -1,5 +1,5 @@
 import type { Node } from '../../../src/control/cluster.js';
-import { TRANSACTION } from '../../../src/history/changes.js';
+import { isTransaction } from '../../../src/history/changes.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { workloads } from '../../registry/built-ins.js';
@@ -53,7 +53,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
       startMs: (run) => sessionOf(run.cluster.nodes)?.programs?.startMs ?? 0,
       isProgram: file.command !== undefined,
       routes: (run) => sessionOf(run.cluster.nodes)?.routes ?? false,
-      pauses: ({ forms }) => file.pauses && forms?.[TRANSACTION] !== undefined,
+      pauses: ({ forms }) => file.pauses && Object.keys(forms ?? {}).some(isTransaction),
       open: ({ node }, run, signal) =>
         inSession(run, async (session) => {
           const client = new FileClient(session, node);

@@ -216,6 +216,7 @@ function committedReads({ precedes = NEVER, view, locksRows = false }: Demands):
   return (next, order, world) => {
     const done = doneIn(order);
     if (!isWithin(predecessors(precedes, next, world), done)) return [];
+    if (locksRows && losesRow(next)) return [];
     const newer = ({ id, version }: Sight): number =>
       done & maskOf(committedVersions(world).filter((other) => other.id === id && isNewer(other, version)));
     const sourcesOf = (sights: readonly Sight[]): number => maskOf(sights.flatMap(({ version }) => version ?? []));
@@ -231,6 +232,15 @@ function committedReads({ precedes = NEVER, view, locksRows = false }: Demands):
       .map((sights) => closure(sourcesOf(sights) | overwritten(next, world), order));
     return [...new Set(possible)];
   };
+}
+
+/** Whether a query lacks a row of its range that an earlier one returned, and that the transaction has left alone. */
+function losesRow({ queries, writes }: Commit): boolean {
+  return queries.some(({ range, rows, place }) => {
+    const earlier = queries.filter((query) => query.place < place).flatMap((query) => query.rows);
+    const kept = earlier.filter(([id]) => !writes.some((write) => write.id === id && write.place < place));
+    return kept.some(([id, bucket]) => isInside(range, bucket) && !rows.some((row) => row[0] === id));
+  });
 }
 
 function isNewer(other: Version, version: Version | undefined): boolean {
