@@ -52,7 +52,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   nodes: [7],
   workload: ['append'],
   promise: ['sequential'],
-  statements: [['select', 'update-where']],
+  statements: [['select', 'update-where'], { cluster: 'local', system: 'postgres', workload: 'predicates' }],
   nemesis: [['partition/leader', 'pause']],
   schedule: [['depose', 'freeze']],
   time: ['7s'],

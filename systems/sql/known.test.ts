@@ -120,7 +120,7 @@ describe('inspect', () => {
 
   it('runs transactions only on request, at the default level unless an option names another', async () => {
     const { system } = await inspect('secret', 'secret');
-    expect(system.workloadsIfNamed).toEqual(['list-append', 'multi-register', 'bank', 'unique-ids']);
+    expect(system.workloadsIfNamed).toEqual(['list-append', 'multi-register', 'bank', 'predicates', 'unique-ids']);
     expect(system.promise?.('list-append', {})).toBe('read-committed');
     const options = system.options?.parse({ isolation: 'REPEATABLE READ' });
     expect(system.promise?.('list-append', options)).toBe('snapshot-isolation');

@@ -46,7 +46,7 @@ describe.each([
     expect(sent.slice(begin.length)).toEqual([
       expect.stringMatching(/^INSERT .* ON .* value = CONCAT\(t.value, ' 1'\)$/),
       expect.stringMatching(/^UPDATE t SET value = CONCAT\(t.value, ' 2'\) WHERE \w+ = 'k0 b'$/),
-      "INSERT INTO t VALUES ('k0 b', 'k0 b', '2')",
+      "INSERT INTO t (name, alias, value) VALUES ('k0 b', 'k0 b', '2')",
     ]);
   });
 

@@ -67,7 +67,7 @@ export function layoutOf(workload: string): Layout {
   return workload === PREDICATES ? RANGE_LAYOUT : KEY_LAYOUT;
 }
 
-/** A table with a row for each list, register or account, or one for range queries. Each client needs an instance of its own. */
+/** A table of lists, registers, accounts or rows for range queries. Each client needs an instance of its own. */
 export function transactionTable(syntax: Syntax, { workload, isolation, flushesReads }: TransactionSettings): Table {
   const level = inSql(isolation);
   const rows = new Rows(syntax);

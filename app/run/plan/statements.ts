@@ -11,8 +11,8 @@ interface Asked {
 }
 
 /**
- * The statements of `--statements`, if this workload has any. Throws a usage error for an unknown one, and if the option
- * would have no effect on any workload that `--workload` names.
+ * The statements of `--statements`, if this workload has any. Throws a usage error for an unknown one, and if the
+ * option would have no effect on any workload that `--workload` names.
  */
 export function chosenStatements(
   { statements, workload: named = [] }: Asked,

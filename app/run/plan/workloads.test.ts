@@ -13,7 +13,9 @@ describe('workloads that run only on request', () => {
   });
 
   it('are suggested after a valid run of another one', () => {
-    expect(plan({}).advice?.valid).toBe('To test transactions, use --workload list-append, multi-register or bank.');
+    expect(plan({}).advice?.valid).toBe(
+      'To test transactions, use --workload list-append, multi-register, bank or predicates.',
+    );
     expect(plan({ workload: 'bank' }).advice?.valid).toBeUndefined();
   });
 });

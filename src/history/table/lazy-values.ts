@@ -5,8 +5,8 @@ import type { OpTable } from './op-table.js';
 const VALUE_COLUMNS = ['values', 'argument', 'argument2', 'result', 'result2'] as const;
 
 /**
- * Completes a table that was built without its values. `valueAt` rebuilds the value of an invocation, or of a completion
- * as `ok`, numbered as in `OpTable.events`. The columns of values are computed when they are first used.
+ * Completes a table that was built without its values. `valueAt` rebuilds the value of an invocation, or of a
+ * completion as `ok`, numbered as in `OpTable.events`. The columns of values are computed on first use.
  */
 export function withLazyValues(bare: OpTable, valueAt: (event: number) => unknown): OpTable {
   const operation = (row: number): Operation => {
