@@ -1,10 +1,10 @@
-import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
+import { startProject } from '../clusters/docker/testing/running-project.js';
 import { condaObstacle, imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as mariadb } from '../clusters/docker/testing/stand-ins/mariadb.js';
 import { standIn as mysql } from '../clusters/docker/testing/stand-ins/mysql.js';
@@ -38,8 +38,8 @@ const mysqlClient = (name: string): Terminal => ({
 });
 
 /** Opens a session. The function that it returns pastes a line, and says what that printed as a script would. */
-async function open(compose: readonly string[], env: NodeJS.ProcessEnv, { argv, echo, prelude }: Terminal) {
-  const client = execa('docker', [...compose, 'exec', '-T', 'db', ...argv], { env, reject: false });
+async function open(container: string, { argv, echo, prelude }: Terminal) {
+  const client = execa('docker', ['exec', '-i', container, ...argv], { reject: false });
   onTestFinished(async () => void (client.stdin.end(), await client));
   const output = createInterface(client.stdout)[Symbol.asyncIterator]();
   const paste = async (line: string): Promise<string> => {
@@ -75,12 +75,11 @@ longerRuns((await composeObstacle()) ?? (await condaObstacle()), () => {
         checkers.flatMap(({ anomalies }) => anomalies).find((one) => one.kind === kind)?.script ?? [];
       expect(script.length).toBeGreaterThan(2);
 
-      const compose = ['compose', '-p', `pasted-${randomUUID()}`, '-f', join(cwd, 'compose.yaml')];
-      onTestFinished(async () => void (await execa('docker', [...compose, 'down', '-v', '-t', '0'], { env })));
-      await execa('docker', [...compose, 'up', '--wait', '--pull', 'never'], { env });
+      const project = await startProject('pasted', [join(cwd, 'compose.yaml')], env);
+      onTestFinished(() => project[Symbol.asyncDispose]());
       const sessions = new Map<string, Awaited<ReturnType<typeof open>>>();
       for (const { session, lines } of script) {
-        const paste = sessions.get(session) ?? (await open(compose, env, terminal));
+        const paste = sessions.get(session) ?? (await open(`${project.name}-db-1`, terminal));
         sessions.set(session, paste);
         for (const line of lines) expect(await paste(line), line).toBe(/-- returns (.*)/.exec(line)?.[1] ?? 'nothing');
       }

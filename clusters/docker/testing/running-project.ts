@@ -20,9 +20,9 @@ export interface RunningProject extends AsyncDisposable {
   state(): Promise<readonly Inspected[]>;
 }
 
-export async function startProject(kind: string, files: readonly string[]): Promise<RunningProject> {
+export async function startProject(kind: string, files: readonly string[], images = {}): Promise<RunningProject> {
   const name = `attach-${kind}-${process.pid}`;
-  const compose = await findCompose({ ...process.env, ...(await composeImages()) });
+  const compose = await findCompose({ ...process.env, ...(await composeImages()), ...images });
   const run = (...args: string[]) => compose(['-p', name, ...files.flatMap((file) => ['-f', file]), ...args]);
   const remove = async (): Promise<void> => void (await run('down', '--volumes', '--timeout', '0'));
   await run('up', '--wait', '--pull', 'never').catch(async (error: unknown) => {
