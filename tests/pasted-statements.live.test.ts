@@ -32,7 +32,7 @@ const PSQL: Terminal = {
   prelude: [],
 };
 const mysqlClient = (name: string): Terminal => ({
-  argv: [name, '-uroot', '-pexample-password', '--batch', '--skip-column-names', '--unbuffered'],
+  argv: [name, '-hdb', '-uroot', '-pexample-password', '--batch', '--skip-column-names', '--unbuffered'],
   echo: `SELECT '${DONE}';`,
   prelude: ['CREATE DATABASE IF NOT EXISTS pasted;', 'USE pasted;'],
 });
