@@ -26,7 +26,7 @@ export async function measureCase(folder: string, runs: number, env: Record<stri
 
 function flagsOf(folder: string): readonly string[] {
   const readme = readFileSync(join(folder, 'README.md'), 'utf8');
-  const [, flags = ''] = /^npx faultline test (.*)$/m.exec(readme.replace(/ \\\n\s*/g, ' ')) ?? [];
+  const [, flags = ''] = /^npx faultline test (.*?)(?: +#.*)?$/m.exec(readme.replace(/ \\\n\s*/g, ' ')) ?? [];
   return flags.split(' ');
 }
 
