@@ -1,16 +1,12 @@
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
 import type Docker from 'dockerode';
-import { FaultlineError, type ClusterContext, type Endpoint, type ProvisionRequest } from '../../../src/index.js';
-import { noteForwarder } from '../../../src/internal.js';
+import { FaultlineError, type ClusterContext, type ProvisionRequest } from '../../../src/index.js';
+import { forwardThrough, type Forward } from '../../shared/tunnel/forward.js';
+import { Multiplexer } from '../../shared/tunnel/multiplexer.js';
 import { removeContainer, withDeadline } from '../deadline.js';
 import { startFailure } from '../holder.js';
 import { helperIdentity } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/exec.js';
-import { Multiplexer, SOCKET_OPTIONS } from './multiplexer.js';
-
-/** Opens a port on this machine that leads to wherever `target` is at the time of each connection. */
-export type Forward = (target: () => Endpoint | undefined) => Promise<Endpoint>;
 
 /**
  * Carries clients' connections over the connection to the engine, through a container in these networks. Unlike an
@@ -52,22 +48,7 @@ export async function openTunnel(
     output.on('end', onEnd);
     defer('collect', () => void output.off('end', onEnd));
     await withDeadline('starting the tunnel', once(output, 'data'));
-    return async (target) => {
-      const server = createServer(SOCKET_OPTIONS, (socket) => {
-        const endpoint = target();
-        if (endpoint === undefined) socket.on('error', () => undefined).resetAndDestroy();
-        else multiplexer.open(socket, endpoint);
-      });
-      defer('release', () => void server.close());
-      await once(server.listen(0, '127.0.0.1'), 'listening');
-      const here = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-      const noted = noteForwarder(here, async () => {
-        const endpoint = target();
-        return endpoint === undefined ? 'the node is down' : multiplexer.probe(endpoint);
-      });
-      defer('release', () => noted[Symbol.dispose]());
-      return here;
-    };
+    return forwardThrough(multiplexer, defer);
   } catch (cause) {
     throw startFailure(runId, 'the tunnel', cause);
   }

@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { NetworkInterfaceInfo } from 'node:os';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, expect, it } from 'vitest';
 import type { Endpoint } from '../../../src/index.js';
-import { isDirect } from './direct.js';
 import { Multiplexer, SOCKET_OPTIONS } from './multiplexer.js';
 
 const servers: Server[] = [];
@@ -56,12 +54,4 @@ it('ends all that waits, and all that follows, if its input breaks off within a 
   expect(await probing).toBe('the tunnel has closed');
   expect(await broken.probe(entrance)).toBe('the tunnel has closed');
   await expect(buffer(connect(entrance))).rejects.toMatchObject({ code: 'ECONNRESET' });
-});
-
-it("uses an address that answers only if the route to it leads into the node's bridge", async () => {
-  const endpoint = await serve((socket) => socket.destroy());
-  const bridgeAt = (address: string) => ({ bridge: [{ address }] as NetworkInterfaceInfo[] });
-  expect(await isDirect(endpoint, 'bridge', {})).toBe(false);
-  expect(await isDirect(endpoint, 'bridge', bridgeAt('192.0.2.1'))).toBe(false);
-  expect(await isDirect(endpoint, 'bridge', bridgeAt('127.0.0.1'))).toBe(true);
 });
