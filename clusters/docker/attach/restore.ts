@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, realClock, type CleanOptions, type Leftover } from '../../../src/index.js';
 import { allOf } from '../../shared/async.js';
-import { removeRules, tableNames } from '../../shared/links/rules.js';
+import { removalCommand } from '../../shared/links/removal.js';
 import { sweepRun } from '../clean.js';
 import { ENGINE_MS, ignoringGone, reasonOf, removeContainer, withDeadline } from '../deadline.js';
 import { controllerLives, helperIdentity } from '../labels.js';
@@ -14,17 +14,6 @@ import { locksOn, type Lock } from './lock.js';
 const STOP_SECONDS = 3;
 /** In the JSON of the engine's events. */
 const OTHER_THAN_SIGHUP = /"signal":"(?!1")/;
-
-/** Removes the queues and delays of an agent, then runs its argument with nft. */
-const REMOVE_RULES = `
-for iptables in iptables ip6tables; do
-  while $iptables -w 5 -D INPUT -j FAULTLINE; do :; done
-  $iptables -w 5 -F FAULTLINE && $iptables -w 5 -X FAULTLINE
-done 2>/dev/null
-tc qdisc show | while read -r _ kind handle _ device rest; do
-  case "$kind $handle $rest" in "netem 10: parent 1:10 limit 100000 "*) tc qdisc del dev "$device" root;; esac
-done
-exec nft "$1"`;
 
 /**
  * Restores the project that a run has locked, if any, and unlocks it. This needs nothing but the lock, so the end of a
@@ -139,7 +128,7 @@ async function scrub(docker: Docker, { runId, image, links, clocks }: Lock, id: 
   const network = { NetworkMode: `container:${id}`, CapAdd: ['NET_ADMIN', 'NET_RAW'] };
   const processes = { NetworkMode: 'none', PidMode: `container:${id}`, CapAdd: ['SYS_PTRACE', 'DAC_OVERRIDE'] };
   await allOf([
-    links ? run(['sh', '-c', REMOVE_RULES, 'sh', removeRules(tableNames(runId))], network) : undefined,
+    links ? run(removalCommand(runId), network) : undefined,
     clocks ? run(['node', '/opt/faultline/docker-clocks.js', '--reset'], processes) : undefined,
   ]);
 }

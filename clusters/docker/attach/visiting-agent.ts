@@ -1,7 +1,8 @@
 import type Docker from 'dockerode';
 import type { FaultlineError } from '../../../src/index.js';
-import { AGENT_REQUESTS, type AgentClient, type LinkCounts } from '../../shared/helpers/agent-requests.js';
+import { AGENT_REQUESTS } from '../../shared/helpers/agent-requests.js';
 import { connectHelper } from '../../shared/helpers/helper-client.js';
+import type { VisitingAgent } from '../../shared/links/visited-net.js';
 import { removeContainer, withDeadline } from '../deadline.js';
 import { helperIdentity } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/exec.js';
@@ -15,13 +16,7 @@ export interface AgentSite {
   readonly onLost: (error: FaultlineError) => void;
 }
 
-/** An agent in the network namespace that a container has until it ends. */
-export interface VisitingAgent {
-  readonly client: AgentClient;
-  /** Kills the agent, and leaves its rules as they are. */
-  remove(): Promise<void>;
-}
-
+/** Starts an agent in the network namespace that a container has until it ends. Its removal leaves its rules. */
 export async function startAgent(
   { docker, runId, image, log, onLost }: AgentSite,
   name: string,
@@ -59,24 +54,4 @@ export async function startAgent(
     await removeContainer(container, `the agent of ${name}`).finally(() => client[Symbol.asyncDispose]());
   };
   return { client, remove };
-}
-
-/** Adds the counters of a node's earlier agents to those of a later one. */
-export function addCounts(earlier: readonly LinkCounts[], later: readonly LinkCounts[]): readonly LinkCounts[] {
-  return later.map((counts) => {
-    const old = earlier.find(({ from }) => from === counts.from);
-    if (old === undefined) return counts;
-    const outgoing = addEnds(old.outgoing, counts.outgoing);
-    return { ...counts, ...addEnds(old, counts), resets: old.resets + counts.resets, outgoing };
-  });
-}
-
-function addEnds(a: LinkCounts['outgoing'], b: LinkCounts['outgoing']): LinkCounts['outgoing'] {
-  return {
-    deliveredPackets: a.deliveredPackets + b.deliveredPackets,
-    deliveredBytes: a.deliveredBytes + b.deliveredBytes,
-    stalledPackets: a.stalledPackets + b.stalledPackets,
-    delayedPackets: a.delayedPackets + b.delayedPackets,
-    disturbedPackets: a.disturbedPackets + b.disturbedPackets,
-  };
 }

@@ -126,6 +126,8 @@ export const configSchema = z.object({
   device: z.string().default('eth0'),
   silenceMs: z.number().default(20_000),
   lingerMs: z.number().default(600_000),
+  /** If set, the kernel opens all cuts unless the agent renews them within this time. */
+  kernelLeaseMs: z.number().optional(),
 });
 export type AgentConfig = z.infer<typeof configSchema>;
 
@@ -148,9 +150,17 @@ export type LinkSetup = z.infer<typeof setupSchema>;
 export const LINK_REQUESTS = {
   /** Creates rules and counters for these peers, and returns the mechanism for packet faults. Must come first. */
   setup: request(setupSchema.shape, packetTrialSchema),
-  /** `peers` gives the peers of `setup` new addresses, in the same transaction as the cuts. It needs nftables. */
+  /**
+   * `peers` gives the peers of `setup` new addresses, in the same transaction as the cuts. It needs nftables. With
+   * `onlyFrom` as well, the node hears only its peers, its gateways, name servers and these addresses.
+   */
   applyLinks: request(
-    { incoming: z.array(incoming), outgoing: z.array(outgoing), peers: z.array(peer).optional() },
+    {
+      incoming: z.array(incoming),
+      outgoing: z.array(outgoing),
+      peers: z.array(peer).optional(),
+      onlyFrom: z.array(z.ipv4()).optional(),
+    },
     DONE,
   ),
   /** Says that all agents have answered `applyLinks`. Only cuts by `ip rule` need this. */

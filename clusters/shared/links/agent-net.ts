@@ -232,6 +232,11 @@ export class CalibratedNet extends AgentNet {
     }
   }
 
+  /** Forgets the baselines of a node that has moved to another host. */
+  forget(node: string): void {
+    for (const link of this.#usualMs.keys()) if (link.split('>').includes(node)) this.#usualMs.delete(link);
+  }
+
   override async probe(links?: readonly LinkName[]): Promise<readonly LinkProbe[]> {
     return (await super.probe(links)).map((probe) => {
       const usual = this.#usualMs.get(`${probe.from}>${probe.to}`) ?? 0;

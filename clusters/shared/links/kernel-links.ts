@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { allOf, Turns } from '../async.js';
+import { readOrEmpty } from '../fallback.js';
 import type { Handlers, Message } from '../helpers/requests.js';
 import { AgentError, run } from '../helpers/run-tool.js';
 import { breakConnections, resetConnections, type Connections } from './break-connections.js';
@@ -18,12 +19,22 @@ import type {
 } from '../helpers/agent-requests.js';
 import { needsQueue, Queues, tryQueueProgram, tryQueueRule } from './queues.js';
 import { RouteCuts } from './route-cuts.js';
-import { linkRules, peerRules, readCounters, removeRules, setupRules, tableNames } from './rules.js';
+import {
+  leaseRules,
+  linkRules,
+  peerRules,
+  readCounters,
+  removeRules,
+  setupRules,
+  tableNames,
+  type InputPolicy,
+} from './rules.js';
 
 /** The state of a node's links. Those that are not listed are open. */
 interface Links {
   readonly incoming: readonly Incoming[];
   readonly outgoing: readonly Outgoing[];
+  readonly onlyFrom?: readonly string[] | undefined;
 }
 
 const OPEN: Links = { incoming: [], outgoing: [] };
@@ -51,8 +62,11 @@ export class KernelLinks {
   #peerPorts: readonly number[] = [];
   #spared: readonly number[] = [];
   readonly #turns = new Turns();
+  readonly #leaseMs: number | undefined;
+  #renewal: NodeJS.Timeout | undefined;
 
-  constructor({ runId, self, device }: AgentConfig, onEvent: (event: Message) => void) {
+  constructor({ runId, self, device, kernelLeaseMs }: AgentConfig, onEvent: (event: Message) => void) {
+    this.#leaseMs = kernelLeaseMs;
     this.#names = tableNames(runId);
     this.#nft = new Nft(this.#names.mark);
     this.#device = device;
@@ -76,6 +90,7 @@ export class KernelLinks {
   async heal(): Promise<void> {
     await this.#turns.take(async () => {
       this.#inForce = undefined;
+      clearInterval(this.#renewal);
       const failures: unknown[] = [];
       const note = (error: unknown): void => void failures.push(error);
       // Deleting a table drops all queued packets, so a queue that holds some goes first.
@@ -102,7 +117,8 @@ export class KernelLinks {
       this.#peers = peers.map(({ name, address }) => ({ name, address }));
     } else {
       this.#linked = true;
-      await run(['nft', '-f', '-'], removeRules(this.#names) + setupRules(this.#names, peers, spared));
+      await run(['nft', '-f', '-'], removeRules(this.#names) + setupRules(this.#names, peers, this.#policy(OPEN)));
+      if (this.#leaseMs !== undefined) await this.#keepLease(this.#leaseMs);
       // Start nft now, so that the first cut does not wait for it.
       await this.#counters(`inet ${this.#names.links}`);
     }
@@ -110,6 +126,18 @@ export class KernelLinks {
     this.#packets = 'by' in trial ? trial.by : undefined;
     if (this.#packets === 'nfqueue') await this.#queues.prepare({ spared, ownPorts });
     return trial;
+  }
+
+  /** A renewal that fails is not reported here. The probes of the next cut show it. */
+  async #keepLease(leaseMs: number): Promise<void> {
+    const renew = (): Promise<void> => this.#nft.change(leaseRules(this.#names, leaseMs));
+    await renew();
+    this.#renewal = setInterval(() => void renew().catch(() => undefined), leaseMs / 4).unref();
+  }
+
+  #policy({ onlyFrom }: Links): InputPolicy {
+    const isLeased = this.#leaseMs !== undefined;
+    return { spared: this.#spared, isLeased, onlyFrom: onlyFrom && [...onlyFrom, ...gateways()] };
   }
 
   /** Applies only the differences. Cuts go first, because they are a single fast transaction. */
@@ -125,6 +153,7 @@ export class KernelLinks {
     const links = {
       incoming: requested.incoming.map((link) => this.#feasible(link, link.from)),
       outgoing: requested.outgoing.map((link) => this.#feasible(link, link.to)),
+      onlyFrom: requested.onlyFrom,
     };
     await this.#holdBeforeUncut(links, before, known);
     await this.#cut(links, known, peers);
@@ -155,7 +184,7 @@ export class KernelLinks {
     const duplicatesDiffer =
       known === undefined || outgoing.some((link) => link.duplicateRate !== duplicateRateTo(known, link.to));
     const forPeers = (state: Links): readonly string[] =>
-      peers === undefined ? [] : peerRules(this.#names, peers, state.outgoing, this.#spared);
+      peers === undefined ? [] : peerRules(this.#names, peers, state.outgoing, this.#policy(state));
     const peerRulesDiffer = known === undefined || !isDeepStrictEqual(forPeers(known), forPeers(links));
     const rules = linkRules(this.#names, {
       incoming: changedCuts,
@@ -247,6 +276,12 @@ export class KernelLinks {
     if (!this.#linked)
       throw new AgentError('no-links', 'this run did not request link faults, so its links are not set up for them');
   }
+}
+
+/** The IPv4 gateways of this network namespace. /proc/net/route has each as its third column, in reversed hex. */
+function gateways(): readonly string[] {
+  const columns = [...readOrEmpty('/proc/net/route').matchAll(/^\S+\t[\dA-F]{8}\t(?!0{8})([\dA-F]{8})/gm)];
+  return columns.map(([, hex = '']) => Buffer.from(hex, 'hex').reverse().join('.'));
 }
 
 function isAllOpen({ incoming, outgoing }: Links): boolean {

@@ -12,6 +12,16 @@ export interface TableNames {
   readonly mark: string;
 }
 
+/** What a node does with packets, apart from the faults of its links. */
+export interface InputPolicy {
+  /** TCP connections to or from these ports always pass. */
+  readonly spared: readonly number[];
+  /** Whether the rules apply only while the lease of `leaseRules` lasts. */
+  readonly isLeased?: boolean;
+  /** If set, only the peers, name servers and these addresses are heard. */
+  readonly onlyFrom?: readonly string[] | undefined;
+}
+
 export function tableNames(runId: string): TableNames {
   const safe = runId.replace(/[^A-Za-z0-9]/g, '_').slice(-40);
   return { links: `faultline_${safe}`, duplicates: `faultline_dup_${safe}`, mark: `faultline_mark_${safe}` };
@@ -19,16 +29,16 @@ export function tableNames(runId: string): TableNames {
 
 /**
  * The initial tables, with all links open. Each peer gets an input chain that runs before other filters. It matches the
- * peer's MAC address, covering IPv4 and IPv6, or else its IPv4 address. Probes are filtered but not counted. TCP
- * connections to or from `spared` ports always pass.
+ * peer's MAC address, covering IPv4 and IPv6, or else its IPv4 address. Probes are filtered but not counted.
  */
-export function setupRules(names: TableNames, peers: readonly Peer[], spared: readonly number[] = []): string {
+export function setupRules(names: TableNames, peers: readonly Peer[], policy: InputPolicy = { spared: [] }): string {
   const { links, duplicates, mark } = names;
   return [
     `table inet ${mark} {`,
     `  counter ${END_MARK} { }`,
     '}',
     `table inet ${links} {`,
+    ...(policy.isLeased === true ? ['  set lease { type nf_proto; flags timeout; }'] : []),
     ...peers.flatMap(({ name }) =>
       ['delivered', 'stalled', 'reset'].map((counter) => `  counter ${counter}_${name} { }`),
     ),
@@ -39,7 +49,7 @@ export function setupRules(names: TableNames, peers: readonly Peer[], spared: re
     ]),
     '  chain in {',
     '    type filter hook input priority -300; policy accept;',
-    ...inputRules(peers, spared).map((rule) => `    ${rule}`),
+    ...inputRules(peers, policy).map((rule) => `    ${rule}`),
     '  }',
     '}',
     `table ip ${duplicates} {`,
@@ -95,26 +105,45 @@ export function peerRules(
   { links }: TableNames,
   peers: readonly Peer[],
   outgoing: readonly Outgoing[],
-  spared: readonly number[],
+  policy: InputPolicy,
 ): readonly string[] {
   const cut = peers.filter(({ name }) => outgoing.some(({ to, drop }) => to === name && drop !== undefined));
   return [
     `flush chain inet ${links} in`,
-    ...inputRules(peers, spared).map((rule) => `add rule inet ${links} in ${rule}`),
+    ...inputRules(peers, policy).map((rule) => `add rule inet ${links} in ${rule}`),
     `add chain inet ${links} out { type filter hook output priority -300; }`,
     `flush chain inet ${links} out`,
     ...cut.flatMap((peer) => awayMatches(peer, 'daddr')).map((match) => `add rule inet ${links} out ${match} drop`),
   ];
 }
 
-function inputRules(peers: readonly Peer[], spared: readonly number[]): readonly string[] {
+/** The commands that renew the lease. The kernel removes the elements of its set when their time is up. */
+export function leaseRules({ links }: TableNames, leaseMs: number): readonly string[] {
+  const elements = ['ipv4', 'ipv6'].map((family) => `${family} timeout ${Math.ceil(leaseMs / 1000)}s`);
+  return [`flush set inet ${links} lease`, `add element inet ${links} lease { ${elements.join(', ')} }`];
+}
+
+function inputRules(peers: readonly Peer[], { spared, isLeased, onlyFrom }: InputPolicy): readonly string[] {
   const sources = (peer: Peer): readonly string[] => [
     ...interfacesOf(peer).map(({ mac, address }) => (mac === undefined ? `ip saddr ${address}` : `ether saddr ${mac}`)),
     ...awayMatches(peer, 'saddr'),
   ];
   return [
+    ...(isLeased === true ? ['meta nfproto != @lease accept'] : []),
     ...(spared.length === 0 ? [] : ['dport', 'sport'].map((end) => `tcp ${end} { ${spared.join(', ')} } accept`)),
     ...peers.flatMap((peer) => sources(peer).map((match) => `${match} jump from_${peer.name}`)),
+    ...(onlyFrom === undefined ? [] : isolationRules(peers, onlyFrom)),
+  ];
+}
+
+function isolationRules(peers: readonly Peer[], others: readonly string[]): readonly string[] {
+  const addresses = new Set([...peers.flatMap(interfacesOf).map(({ address }) => address), ...others]);
+  return [
+    'iif lo accept',
+    ...[...addresses].map((address) => `ip saddr ${address} accept`),
+    'meta l4proto { tcp, udp } th sport 53 accept',
+    'meta l4proto ipv6-icmp accept',
+    'drop',
   ];
 }
 
@@ -135,7 +164,7 @@ export function trialRules(names: TableNames): { readonly cut: string; readonly 
   const text = (incoming: readonly Incoming[], outgoing?: readonly Outgoing[]): string =>
     `${linkRules(names, { incoming, outgoing, peers, peerPorts: [1] }).join('\n')}\n`;
   return {
-    cut: setupRules(names, peers, [22]) + text([{ from: 'n1', drop: 'reset', ...whole }]),
+    cut: setupRules(names, peers, { spared: [22] }) + text([{ from: 'n1', drop: 'reset', ...whole }]),
     duplicate: text([], [{ to: 'n1', ...whole, duplicateRate: 0.5 }]),
   };
 }
