@@ -1,4 +1,5 @@
 /** Tools that the built-in plug-ins share with the application. The package does not export them. */
+export { SPARED } from './control/cluster.js';
 export * from './control/instance-of.js';
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';

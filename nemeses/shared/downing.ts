@@ -6,6 +6,7 @@ import {
   startLimitMs,
   waitUntil,
   whySilent,
+  type FaultKind,
   type FaultStart,
   type FaultValue,
   type Nemesis,
@@ -13,7 +14,7 @@ import {
   type Run,
   type TargetRule,
 } from '../../src/index.js';
-import { callOff } from '../../src/internal.js';
+import { callOff, SPARED } from '../../src/internal.js';
 import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
 
 /** A way to bring nodes down. */
@@ -23,16 +24,18 @@ interface WayDown extends Pick<Nemesis, 'name' | 'description' | 'needs' | 'stat
   /** The field of the recorded value that lists the nodes it brought down. Reports read these four. */
   readonly past: 'killed' | 'ended' | 'unpowered' | 'starved';
   /** Stops the program, waits until it has exited, and returns the evidence, such as `gone`. */
-  down(node: Node, run: Run, signal: AbortSignal): Promise<string>;
+  down(node: Node, run: Run, signal: AbortSignal, kind: string): Promise<string>;
+  /** Its kinds besides the usual ones. */
+  readonly moreKinds?: Readonly<Record<string, FaultKind>>;
 }
 
 /** Creates a nemesis that stops nodes in the given way and restarts them with their data. */
-export function downingNemesis(way: WayDown): Nemesis {
-  const kinds = targetKinds(way.verb);
+export function downingNemesis({ moreKinds, ...way }: WayDown): Nemesis {
+  const kinds = { ...targetKinds(way.verb), ...moreKinds };
   class Plain extends Downing<DowningStart> {
     protected readonly way = way;
     protected down(node: Node, signal: AbortSignal): Promise<string> {
-      return way.down(node, this.run, signal);
+      return way.down(node, this.run, signal, this.start.kind);
     }
   }
   return defineNemesis({
@@ -62,10 +65,19 @@ export abstract class Downing<Start extends DowningStart> extends NodeFault<Star
     const before = await node.state();
     if (!this.reserve(node, before, this.way.name)) return;
     this.held.set(node, undefined);
-    const words = await this.down(node, signal);
+    const words = await this.down(node, signal).catch((error: unknown) => this.#spare(node, error));
+    if (words === undefined) return;
     const gone = (await node.state()) === 'stopped';
     this.observed ||= gone;
     this.findings.set(node.name, gone ? `${words}${before === 'paused' ? ' (was paused)' : ''}` : 'still running');
+  }
+
+  /** Notes that a node has declined the fault. Rethrows any other error. */
+  #spare(node: Node, error: unknown): undefined {
+    if (!(error instanceof FaultlineError && error.code === SPARED)) throw error;
+    this.held.delete(node);
+    releaseNode(node, this);
+    this.findings.set(node.name, `spared, because ${error.message}`);
   }
 
   /** Restarts a node and returns whether it responds. If it cannot be started, the fault stays active for a retry. */

@@ -17,7 +17,12 @@ export const CAPABILITIES = {
   membership: 'take nodes out of the cluster, and new ones in',
   transfer: 'hand leadership over to another node',
   'power-loss': 'take back what was not made durable',
+  evict: 'evict a pod',
+  'force-delete': 'delete a pod by force',
 } as const;
+
+/** Only a cluster of pods has these. */
+export const POD_CAPABILITIES: readonly Capability[] = ['evict', 'force-delete'];
 
 export type Capability = keyof typeof CAPABILITIES;
 

@@ -44,6 +44,9 @@ export type ProgramState = 'running' | 'paused' | 'stopped';
 /** A signal for `Node.signal`. SIGTERM is replaced by the program's `stopSignal`, if it has one. */
 export type NodeSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
 
+/** The code of the error with which a node declines a fault that would end its program. The message says why. */
+export const SPARED = 'spared';
+
 /** A crash of the system under test, meaning an exit that no nemesis caused. */
 export interface UnexpectedExit {
   readonly node: string;
@@ -68,7 +71,7 @@ export interface Node {
   readonly name: string;
   /** The node's position in `cluster.nodes`, starting at 0. */
   readonly index: number;
-  /** The container or address that the node stands for, with `--compose`, `--attach` and `--at`. */
+  /** The container or address that the node stands for, with `--compose`, `--attach`, `--kube` and `--at`. */
   readonly instance?: LiveInstance;
   /** The node's tier, if the system has several. The run sets it, so a provider does not have to. */
   readonly tier?: Tier;
@@ -130,6 +133,11 @@ export interface Node {
    * FaultlineError `signal-failed` if the signal does not take effect in time.
    */
   signal(signal: NodeSignal): Promise<void>;
+  /**
+   * Evicts the node's pod or deletes it by force, and resolves once the program has ended or the pod is gone. Requires
+   * the capability `evict` or `force-delete`. Like `signal`, it throws FaultlineError `spared` to leave the node alone.
+   */
+  removePod?(how: 'evict' | 'force'): Promise<void>;
   /** Returns whether the program is `running`, `paused` or `stopped`. */
   state(): Promise<ProgramState>;
   /**

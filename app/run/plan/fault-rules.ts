@@ -1,5 +1,5 @@
 /** Everything that can keep a fault out of a run, as rules for the fault table. Each source has one function. */
-import type { Capability } from '../../../src/control/capability.js';
+import { POD_CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
@@ -51,6 +51,8 @@ export type Cause =
   | 'clock'
   /** The run does not have the file system that watches a program's calls. */
   | 'layer'
+  /** The nodes are no pods. */
+  | 'pods'
   /** The run does not have a disk that is small enough to fill. */
   | 'small-disk';
 
@@ -112,7 +114,10 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
     ...Object.keys(nemesis.kinds).map((kind) => tiersRule(`${name}/${kind}`, nemesis, [kind], circumstances)),
     ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
     zeroTailRule(name, circumstances),
-    ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
+    ...needsByKind.map(([kind, needs]) => {
+      const fault = `${name}/${kind}`;
+      return podsRule(fault, needs, circumstances) ?? capabilityRule(fault, needs, circumstances);
+    }),
     ...needsByKind.map(([kind, needs]) => smallDiskRule(`${name}/${kind}`, needs, nemesis, circumstances)),
     ...kindsIfNamed.map((kind) => ifNamed(`${name}/${kind}`, 'nemesis', 'it runs only if --nemesis names the kind')),
   ].filter((rule) => rule !== undefined);
@@ -126,6 +131,11 @@ function capabilityRule(
   const obstacles = host === undefined ? [] : obstaclesTo(needs, host, system);
   const [first] = obstacles;
   return first && { ...never(fault, 'capability', first), obstacles };
+}
+
+function podsRule(fault: string, needs: readonly Capability[], { run }: Circumstances): Rule | undefined {
+  if (run.cluster === 'kube' || !needs.some((need) => POD_CAPABILITIES.includes(need))) return undefined;
+  return never(fault, 'pods', { why: 'the nodes are no pods', remedy: 'Test pods with --kube.' });
 }
 
 function messagesRule({ name }: Nemesis, { host }: Circumstances): Rule | undefined {

@@ -70,7 +70,8 @@ export function drawPaces(names: readonly string[], setting: PaceSetting, random
 
 /** Removes the kinds that no seed may draw. If the run cannot use another kind, its nemesis skips that one. */
 function withDrawableKinds(nemesis: Nemesis, table: FaultTable): Nemesis {
-  const isDrawable = (kind: string): boolean => table.rule(`${nemesis.name}/${kind}`, 'nemesis', 'layer') === undefined;
+  const isDrawable = (kind: string): boolean =>
+    table.rule(`${nemesis.name}/${kind}`, 'nemesis', 'layer', 'pods') === undefined;
   return { ...nemesis, kinds: Object.fromEntries(Object.entries(nemesis.kinds).filter(([kind]) => isDrawable(kind))) };
 }
 
