@@ -2,6 +2,7 @@ import { atProvider } from './at/index.js';
 import { attachProvider } from './docker/attach/index.js';
 import { composeProvider } from './docker/compose/index.js';
 import { dockerProvider } from './docker/index.js';
+import { kubeProvider } from './kube/index.js';
 import { localProvider } from './local/index.js';
 import { simProvider } from './sim/index.js';
 import { sshProvider } from './ssh/index.js';
@@ -15,6 +16,7 @@ export const CLUSTERS = [
   composeProvider,
   attachProvider,
   atProvider,
+  kubeProvider,
 ] as const;
 
 /** Exports for `faultline image`. */
@@ -22,6 +24,9 @@ export { connectEngine } from './docker/engine/connect.js';
 export { ensureImage } from './docker/image/ensure.js';
 export { listImages, removeImages, type OwnImage } from './docker/image/inventory.js';
 export type { ImageMode } from './docker/image/request.js';
+export { helperImageName } from './kube/helper/image.js';
+
+export { kubeRole } from './kube/index.js';
 
 export { liveNodes, type LiveNode } from './local/namespaces/enter.js';
 

@@ -71,6 +71,8 @@ export const IMPORT_RULES: readonly ImportRule[] = [
     from: `clusters/${name}/`,
     to: [...ENTRIES, 'clusters/shared/'],
   })),
+  // Pods become nodes by the same choice as containers.
+  { from: 'clusters/kube/', to: [...ENTRIES, 'clusters/shared/', 'clusters/docker/compose/choose/'] },
   { from: 'clusters/index.ts', to: [...ENTRIES, 'clusters/'] },
   ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ENTRIES })),
 

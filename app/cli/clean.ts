@@ -25,6 +25,11 @@ const OPTIONS = {
     parse: flag,
   } satisfies OptionSpec<boolean>,
   run: { flag: '--run <id>', help: 'remove only the leftovers of this run', parse: text } satisfies OptionSpec<string>,
+  kube: {
+    flag: '--kube <namespace>',
+    help: 'also clean this namespace of the current Kubernetes context',
+    parse: text,
+  } satisfies OptionSpec<string>,
   yes: { flag: '--yes', help: 'do not ask before removing leftovers of runs from other folders', parse: flag },
   ...HOST_OPTIONS,
 } as const;
@@ -42,7 +47,9 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
     const withoutHosts = providers.filter(({ hosts }) => hosts === true && access === undefined);
     if (names !== undefined && withoutHosts[0] !== undefined)
       throw usageError(`--cluster ${withoutHosts[0].name} needs --hosts`, 'For example: --hosts user@h1,user@h2');
-    const request = { dryRun: options.dryRun === true, ...defined({ runId: options.run, access }) };
+    if (names?.includes('kube') === true && options.kube === undefined)
+      throw usageError('--cluster kube needs --kube', 'For example: --kube NAMESPACE');
+    const request = { dryRun: options.dryRun === true, ...defined({ runId: options.run, access, kube: options.kube }) };
     const asks = canAsk(context) && !request.dryRun && options.run === undefined && options.yes !== true;
     const outcomes: Outcome[] = [];
     const failures: unknown[] = [];

@@ -10,6 +10,7 @@ import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import type { System } from '../../src/plugin/system.js';
 import type { CliContext } from '../shared/context.js';
 import { checkDeployment } from './doctor-deployment.js';
+import { checkPods } from './doctor-kube.js';
 import { examineAdapter } from './doctor-system.js';
 import { defined } from '../shared/defined.js';
 import { chooseLinks } from '../run/plan/links.js';
@@ -43,8 +44,10 @@ const OPTIONS = {
     ...TEST_OPTIONS.compose,
     help: 'show the nodes and faults of this compose file, and try the client on a copy',
   },
+  kube: { ...TEST_OPTIONS.kube, help: 'show the faults that these pods allow and the Role for them; changes nothing' },
+  helperImage: TEST_OPTIONS.helperImage,
   at: { ...TEST_OPTIONS.at, help: 'try the client at these host:port addresses, separated by commas' },
-  service: { ...TEST_OPTIONS.service, help: TEST_OPTIONS.service.help.replace(' or --attach', '') },
+  service: { ...TEST_OPTIONS.service, help: TEST_OPTIONS.service.help.replace(', --attach', '') },
   client: TEST_OPTIONS.client,
   app: { ...TEST_OPTIONS.app, help: "try this file's tests with one client and no faults; needs --compose or --at" },
   tests: { ...TEST_OPTIONS.tests, help: 'the tests of --app to try, separated by commas' },
@@ -82,6 +85,7 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
 /** Checks a deployment, an adapter or the host, depending on the options. Returns the exit code. */
 function runDoctor(options: DoctorOptions, context: CliContext): Promise<number> {
   const { compose, at, service, client, app, tests, system, cluster } = options;
+  if (options.kube !== undefined) return checkPods({ ...options, cluster: cluster?.join() }, context);
   const namesDeployment = (compose ?? at ?? service ?? app ?? tests) !== undefined;
   const hasOnlyClient = client !== undefined && system === undefined;
   if (namesDeployment || hasOnlyClient) return checkDeployment({ ...options, cluster: cluster?.join() }, context);

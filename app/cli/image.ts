@@ -14,6 +14,7 @@ import {
   type OwnImage,
 } from '../registry/built-ins.js';
 import { notice, printLine, type CliContext } from '../shared/context.js';
+import { helperCommand } from './image-helper.js';
 import { commandWith } from './options.js';
 import { columns } from '../shared/columns.js';
 import { textWidth } from '../shared/answer.js';
@@ -41,10 +42,11 @@ const BUILD_OPTIONS = {
 
 type Done = (code: number) => void;
 
-/** `faultline image build | list | remove`: the image that Docker nodes run in. */
+/** `faultline image build | helper | list | remove`: the image that Docker nodes and the helpers in pods run in. */
 export function imageCommand(context: CliContext, done: Done): Command {
   return new Command('image')
     .addCommand(buildCommand(context, done))
+    .addCommand(helperCommand(context, done))
     .addCommand(listCommand(context, done))
     .addCommand(removeCommand(context, done));
 }

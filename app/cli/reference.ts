@@ -121,7 +121,7 @@ function faultsPage(): Blocks {
     ...Object.values(nemeses).flatMap(nemesisBlocks),
     '## `admin`',
     'Makes the [administrative calls](../use/tiers.md) that the system offers, such as moving a shard. Its kinds are ' +
-      'their names. With `--at` and `--attach`, it runs only if named.',
+      'their names. With `--at`, `--attach` and `--kube`, it runs only if named.',
   ];
 }
 

@@ -62,10 +62,10 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const plan = stored.app === undefined ? stored : withTestFile(stored, folder, context);
       await useStoredPlugins(plan, context);
       const layout = await reopenTarget(plan, context);
-      const attach = plan.deployed?.deployment.attach;
+      const { attach, kube } = plan.deployed?.deployment ?? {};
       const nemesis = [...plan.nemeses, ...adminNames(plan)];
       if (layout !== undefined && nemesis.length > 0)
-        requireConsent({ attach, nemesis, time: plan.timeMs }, layout, { ...flags, attach });
+        requireConsent({ attach, kube, nemesis, time: plan.timeMs }, layout, { ...flags, attach, kube });
       noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
       done(await replay(folder, withStoredLinks(plan), options, context));

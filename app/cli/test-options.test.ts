@@ -41,6 +41,8 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   cluster: ['sim'],
   compose: [['compose.yml', 'more.yml']],
   attach: ['shop'],
+  kube: ['db/app=etcd'],
+  helperImage: ['images.example/faultline:1'],
   at: [['127.0.0.1:1', '[::1]:2']],
   service: [['db', 'replica']],
   client: [CLIENT],

@@ -3,27 +3,33 @@ import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { andList, formatDuration, shellWord } from '../shared/text.js';
 
-/** Throws a usage error unless the command line names the attached project and consents to its faults. */
+/** The options that name the user's own running nodes, and what a default run does to those. */
+const USUAL_HARM = {
+  attach: 'kill, pause, cut off and shift the clocks of',
+  kube: 'kill, pause, cut off, delete and shift the clocks of',
+} as const;
+
+/** Throws a usage error unless the command line names the running containers or pods, and consents to their faults. */
 export function requireConsent(
-  { attach, nemesis = ['all'], time }: Partial<Pick<TestOptions, 'attach' | 'nemesis' | 'time'>>,
+  options: Partial<Pick<TestOptions, 'attach' | 'kube' | 'nemesis' | 'time'>>,
   { instances, atRisk = [] }: Layout,
   flags: Readonly<Record<string, unknown>>,
 ): void {
-  if (attach === undefined || nemesis.join() === 'none') return;
+  const { nemesis = ['all'], time } = options;
+  const key = options.kube === undefined ? 'attach' : 'kube';
+  const target = options[key];
+  if (target === undefined || nemesis.join() === 'none') return;
   const missing = [
-    ...(flags['attach'] === attach ? [] : [`--attach ${shellWord(attach)}`]),
+    ...(flags[key] === target ? [] : [`--${key} ${shellWord(target)}`]),
     ...(flags['yesHarmIt'] === true ? [] : ['--yes-harm-it']),
   ];
   if (missing.length === 0) return;
-  const harm =
-    nemesis.join() === 'all'
-      ? 'kill, pause, cut off and shift the clocks of'
-      : `inject faults (${nemesis.join(', ')}) into`;
+  const harm = nemesis.join() === 'all' ? USUAL_HARM[key] : `inject faults (${nemesis.join(', ')}) into`;
   const whom = andList(instances.map(({ label }) => label));
-  const where = attach.startsWith('label=') ? `(${attach})` : `of the running project "${attach}"`;
-  const next = `Test a private copy instead: --compose docker-compose.yml. To go on, add ${missing.join(' ')}`;
+  const where = key === 'kube' || target.startsWith('label=') ? `(${target})` : `of the running project "${target}"`;
+  const instead = key === 'kube' ? '' : 'Test a private copy instead: --compose docker-compose.yml. ';
   throw usageError(
     `this would ${harm} ${whom} ${where} for ${time === undefined ? '30 s or more' : formatDuration(time)}.`,
-    [...atRisk, `${next} to the command line.`].join('\n  '),
+    [...atRisk, `${instead}To go on, add ${missing.join(' ')} to the command line.`].join('\n  '),
   );
 }

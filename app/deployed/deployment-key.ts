@@ -7,7 +7,7 @@ import { knownDatabase } from './clients.js';
 
 type Options = Partial<TestOptions>;
 
-/** `compose`, `attach` or `at`. Each is the name of an option and of a cluster. */
+/** `compose`, `attach`, `at` or `kube`. Each is the name of an option and of a cluster. */
 export type DeploymentKey = (typeof DEPLOYMENT_KEYS)[number];
 
 /** The options for nodes that faultline sets up itself. */
@@ -27,7 +27,8 @@ export function deploymentKey(options: Options): DeploymentKey | undefined {
   if (other !== undefined) {
     throw usageError(
       `--${key} cannot be combined with --${other}`,
-      'Choose one: --compose tests a private copy, --attach running containers, and --at addresses without faults.',
+      'Choose one: --compose tests a private copy, --attach running containers, --kube running pods, and --at ' +
+        'addresses without faults.',
     );
   }
   refuseOwnNodes(options, key);
@@ -38,9 +39,9 @@ export function deploymentKey(options: Options): DeploymentKey | undefined {
 }
 
 function refuseIdleService({ service }: Options, key: DeploymentKey | undefined): void {
-  if (service === undefined || key === 'compose' || key === 'attach') return;
+  if (service === undefined || (key !== undefined && key !== 'at')) return;
   throw usageError(
-    '--service chooses among the services of --compose or --attach',
+    '--service chooses among the services of --compose, --attach or --kube',
     key === 'at' ? 'Remove --service, and list the nodes with --at.' : 'Add --compose FILE, or remove --service.',
   );
 }
@@ -59,9 +60,9 @@ function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void
       'Add --compose compose.yaml, or --at http://localhost:3000 for a running development server. ' +
         'To test something else, remove --app or FAULTLINE_APP.',
     );
-  if (key === 'attach')
+  if (key === 'attach' || key === 'kube')
     throw usageError(
-      '--app cannot be combined with --attach',
+      `--app cannot be combined with --${key}`,
       'Use --compose FILE to test a private copy with faults, or --at URL to test the running containers without.',
     );
   const conflict = NOT_FOR_APPS.find((name) => options[name] !== undefined && options[name] !== false);
@@ -75,6 +76,7 @@ function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void
 
 function refuseWithoutDeployment({ cluster = 'local', system, client }: Options): void {
   const where = 'Add --compose docker-compose.yml, --at host:port or --attach PROJECT';
+  if (cluster === 'kube') throw usageError('--cluster kube does not say what to test', 'Use --kube NAMESPACE/NAME.');
   if (clusters[cluster]?.layout !== undefined)
     throw usageError(`--cluster ${cluster} does not say what to test`, `${where} instead.`);
   if (client === undefined) return;

@@ -19,7 +19,7 @@ export function refuseOptions(
   const allowed = known.length === 0 ? 'no options' : `only ${andList(known)}`;
   if (unknown !== undefined) {
     throw usageError(
-      `-o ${unknown}: with --compose, --attach or --at, ${system} takes ${allowed}.${guess(unknown, known)}`,
+      `-o ${unknown}: with --compose, --attach, --kube or --at, ${system} takes ${allowed}.${guess(unknown, known)}`,
       'faultline takes the servers as they are. To try another setting, change their own configuration.',
     );
   }

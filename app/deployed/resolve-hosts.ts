@@ -12,7 +12,8 @@ let isInstalled = false;
  */
 export function resolveHosts({ provider, nodes }: Pick<Cluster, 'provider' | 'nodes'>): Disposable {
   // The names of --at already resolve, and the server may listen on only one of their addresses.
-  if (provider === 'at') return { [Symbol.dispose]: () => undefined };
+  // The address of a pod may belong to another host in this machine's network.
+  if (provider === 'at' || provider === 'kube') return { [Symbol.dispose]: () => undefined };
   if (!isInstalled) {
     isInstalled = true;
     dns.lookup = translating(dns.lookup);

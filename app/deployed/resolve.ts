@@ -1,5 +1,5 @@
 /**
- * The way from `--compose`, `--attach` or `--at` to a plan:
+ * The way from `--compose`, `--attach`, `--kube` or `--at` to a plan:
  *
  * 1. clients.ts loads the client file, or applications.ts the test file of `--app`, if there is one.
  * 2. The cluster's `layout` chooses the nodes and starts nothing. For a compose file, see clusters/docker/compose/.
@@ -94,7 +94,7 @@ class TargetResolver {
     const unstartedUsers = options.app === undefined ? (layout.unstartedUsers ?? []) : [];
     const found: StoredDeployed = {
       name: folderName(cluster === 'at' ? (database?.name ?? nameOfFile(options)) : layout.name) || cluster,
-      deployment: storedDeployment(deployment, ports),
+      deployment: { ...storedDeployment(deployment, ports), ...defined({ server: layout.server }) },
       instances: layout.instances,
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
       ...(unstartedUsers.length > 0 && { unstartedUsers }),
@@ -198,10 +198,10 @@ function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: An
 
 /** The options overrule the settings of the client file. */
 function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
-  const { attach, pull, service } = options;
+  const { attach, kube, helperImage, pull, service } = options;
   const at = options.at && withPorts(options.at, file?.system === undefined && speaksTls(options.client));
   const compose = options.compose?.map((path) => portablePath(path));
-  return { ...defined(file?.choice ?? {}), ...defined({ compose, attach, at, pull, service }) };
+  return { ...defined(file?.choice ?? {}), ...defined({ compose, attach, kube, helperImage, at, pull, service }) };
 }
 
 function once<T>(cache: Map<string, T>, input: object, compute: () => T): T {

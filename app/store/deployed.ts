@@ -14,13 +14,16 @@ const instanceSchema = z.object({
   tmpfs: names.exactOptional(),
 });
 
-/** What faultline found out about the system of --compose, --attach or --at. It contains no password. */
+/** What faultline found out about the system of --compose, --attach, --kube or --at. It contains no password. */
 export const deployedSchema = z.object({
   /** The project, or else the database or the client file. */
   name: z.string(),
   deployment: z.object({
     compose: names.exactOptional(),
     attach: z.string().exactOptional(),
+    kube: z.string().exactOptional(),
+    helperImage: z.string().exactOptional(),
+    server: z.string().exactOptional(),
     at: names.exactOptional(),
     pull: z.enum(['missing', 'never']).exactOptional(),
     service: names.exactOptional(),

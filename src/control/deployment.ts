@@ -7,6 +7,11 @@ export interface Deployment extends ServiceChoice {
   readonly compose?: readonly string[];
   /** The project or `label=...` of `--attach`. */
   readonly attach?: string;
+  /** The `NAMESPACE/NAME` or `NAMESPACE/SELECTOR` of `--kube`. */
+  readonly kube?: string;
+  readonly helperImage?: string;
+  /** The API server that a plan was made for. No other may get its faults. */
+  readonly server?: string;
   /** The addresses of `--at`, as `host:port` or `https://host:port`. */
   readonly at?: readonly string[];
   readonly pull?: Pull;
@@ -205,6 +210,8 @@ export interface Layout {
   readonly caveat?: string | undefined;
   /** A network with fixed addresses, if there is one. Only one copy of the project can then exist at a time. */
   readonly fixedNetwork?: string | undefined;
+  /** The API server of a Kubernetes cluster. */
+  readonly server?: string;
   /** What faults would put at risk, for the message that asks for consent. */
   readonly atRisk?: readonly string[];
   /** The time that the health checks allow for a start, in milliseconds. */

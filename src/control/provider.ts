@@ -167,6 +167,8 @@ export interface CleanOptions {
   readonly runId?: string;
   /** The machines to search. A provider that sets `hosts` finds nothing without them. */
   readonly access?: HostAccess;
+  /** The value of `--kube`, whose namespace is searched. Without it, no Kubernetes cluster is contacted. */
+  readonly kube?: string;
   /** A results folder. The resource lists of its runs reveal leftovers that cannot be found on the machine itself. */
   readonly resultsDir?: string;
   /** Called with a line for each item that could not be removed. */

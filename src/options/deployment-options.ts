@@ -4,7 +4,7 @@ import { flag, list, usageError } from './option-spec.js';
 import { NAMES, planField, TEXT } from './test-option-row.js';
 
 /** The options that name an existing system. Each selects the cluster provider of the same name. */
-export const DEPLOYMENT_KEYS = ['compose', 'attach', 'at'] as const;
+export const DEPLOYMENT_KEYS = ['compose', 'attach', 'at', 'kube'] as const;
 
 /** For options that say what is tested or where: `--compose` on the command line wins over `nodes` in a file. */
 export const YIELDS_TO_DEPLOYMENT = { replacedBy: DEPLOYMENT_KEYS.map((key) => `--${key}`) };
@@ -28,6 +28,23 @@ export const DEPLOYMENT_OPTIONS = {
     ...YIELDS_TO_DEPLOYMENT,
     parse: filled,
   },
+  kube: {
+    flag: '--kube <namespace/name>',
+    group: 'What to test',
+    help: 'test the running pods of a StatefulSet, or those of namespace/label=value; see --yes-harm-it',
+    ...TEXT,
+    ...YIELDS_TO_DEPLOYMENT,
+    parse: filled,
+  },
+  helperImage: {
+    flag: '--helper-image <image>',
+    group: 'What to test',
+    help: 'the name under which the pods of --kube can pull the image of faultline image helper',
+    defaultText: 'an image that was loaded into the cluster',
+    ...TEXT,
+    replacedBy: ['--compose', '--attach', '--at'],
+    parse: filled,
+  },
   at: {
     flag: '--at <addresses>',
     group: 'What to test',
@@ -41,7 +58,7 @@ export const DEPLOYMENT_OPTIONS = {
   service: {
     flag: '--service <names>',
     group: 'What to test',
-    help: 'the services of --compose or --attach that are nodes; a single name also takes the rest of its cluster',
+    help: 'the services of --compose, --attach or --kube that are nodes; a single name also takes the rest of its cluster',
     defaultText: 'a guess, which is printed',
     ...NAMES,
     replacedBy: ['--at'],
@@ -76,7 +93,7 @@ export const DEPLOYMENT_OPTIONS = {
   yesHarmIt: {
     flag: '--yes-harm-it',
     group: 'What to test',
-    help: 'allow faults in the containers of --attach; counts only on the command line',
+    help: 'allow faults in the containers of --attach or the pods of --kube; counts only on the command line',
     parse: consent,
     repeatIn: 'none',
   },

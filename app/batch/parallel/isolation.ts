@@ -42,6 +42,8 @@ export function refuseSharing(options: TargetOptions, isSuite: boolean, layout?:
 function obstacleIn(options: TargetOptions): Obstacle | undefined {
   if (options.attach !== undefined)
     return { option: '--attach', why: 'the runs would share the same containers', remedy: USE_A_COPY };
+  if (options.kube !== undefined)
+    return { option: '--kube', why: 'the runs would share the same pods', remedy: USE_A_COPY };
   if (options.at !== undefined)
     return { option: '--at', why: 'the runs would share the same servers', remedy: USE_A_COPY };
   if (options.basePort !== undefined)

@@ -46,7 +46,8 @@ export async function loadEntries(file: string, configFile: string | undefined) 
 
 /** Plans a search. Returns undefined for an entry that is not simulated, whose hosts are never looked at. */
 export async function planSearch(name: string, options: TestOptions, signal: AbortSignal) {
-  if (!isSearch(options) || (options.compose ?? options.attach ?? options.at) !== undefined) return undefined;
+  if (!isSearch(options) || (options.compose ?? options.attach ?? options.kube ?? options.at) !== undefined)
+    return undefined;
   const { provider, system } = targetOf(options);
   const host = await provider.examine({ nodeCount: nodeCountOf(options, system.nodes), signal });
   return itemsOf({ name, entry: name, options, seeds: [0], expected: 'valid', host }).find(isSearchItem);

@@ -45,7 +45,7 @@ export function outageItems({ name, entry, options, seeds }: Draft, error: unkno
 /** Fills in the fields that every reader of plan.json requires. */
 function unstartedPlan(options: Draft['options']): StoredPlan {
   const cluster = DEPLOYMENT_KEYS.find((key) => options[key] !== undefined);
-  const system = options.deployed?.database?.name ?? [options.compose ?? options.attach ?? options.at].flat().join();
+  const system = options.deployed?.database?.name ?? [cluster && options[cluster]].flat().join();
   return {
     format: 1,
     ...planFields(withDefaults({ ...options, system, cluster, nodes: 1, time: 0, livenessBound: 0 })),

@@ -10,6 +10,7 @@ import { resultAnswer } from '../../shared/result-answer.js';
 import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
+import { isBorrowed } from '../record/provision.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';
@@ -88,7 +89,7 @@ function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCo
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
-  if (pointsToAdapter && plan.cluster !== 'attach')
+  if (pointsToAdapter && !isBorrowed({ provider: plan.cluster }))
     return `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}`;
   if (gap === 'fault-impossible') return 'Remove that cause, or leave this fault out of --nemesis.';
   if (gap === 'unsteered')

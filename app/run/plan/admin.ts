@@ -10,7 +10,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { meansAll } from './names.js';
 
 /** The clusters whose nodes may have other users, so that moving their data needs the user's word. */
-export const SHARED_CLUSTERS = ['at', 'attach'];
+export const SHARED_CLUSTERS = ['at', 'attach', 'kube'];
 
 /** Returns the calls of a run, if it makes any. Throws a usage error if `words` name one that it cannot make. */
 export function chooseAdmin(

@@ -7,6 +7,7 @@ import type { Run } from '../../../src/plugin/system.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
 import { unhealthyLinks } from './links.js';
+import { isBorrowed } from './provision.js';
 import type { Recording } from './recording.js';
 import { reviveNodes } from './run-nodes.js';
 
@@ -80,8 +81,7 @@ async function reviveLate(run: Run, signal: AbortSignal): Promise<void> {
   const exits = cluster.unexpectedExits().length;
   while (cluster.unexpectedExits().length === exits) await clock.sleep(POLL_MS, signal);
   await reviveNodes(run, signal);
-  // The containers of --attach keep their restart policy, so they may come back.
-  while (cluster.provider === 'attach' || !(await haveAllStopped(run))) await clock.sleep(POLL_MS, signal);
+  while (isBorrowed(cluster) || !(await haveAllStopped(run))) await clock.sleep(POLL_MS, signal);
 }
 
 async function haveAllStopped({ cluster }: Run): Promise<boolean> {

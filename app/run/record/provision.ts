@@ -1,4 +1,5 @@
 import type { Capability } from '../../../src/control/capability.js';
+import type { Cluster } from '../../../src/control/cluster.js';
 import type { Deployment } from '../../../src/control/deployment.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
 import { tierOf } from '../../../src/control/tiers.js';
@@ -191,6 +192,11 @@ export function buildRun(
   };
 }
 
+/** Whether the nodes are the user's running containers or pods, which restart by themselves and outlast the run. */
+export function isBorrowed({ provider }: Pick<Cluster, 'provider'>): boolean {
+  return provider === 'attach' || provider === 'kube';
+}
+
 /** Starts the log lines about what a run has left behind. A run that fails has no results to list it in. */
 export const LEFTOVER_MARK = 'left behind: ';
 
@@ -201,14 +207,16 @@ export async function tearDown(run: Run): Promise<readonly string[]> {
   await tearDownClient(system.client, run).catch((error: unknown) => {
     run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`);
     // On other clusters, the data goes with the nodes.
-    if (['at', 'attach'].includes(cluster.provider)) left.push(`the run's data was not removed: ${messageOf(error)}`);
+    if (cluster.provider === 'at' || isBorrowed(cluster))
+      left.push(`the run's data was not removed: ${messageOf(error)}`);
     else if (error instanceof FaultlineError && error.code === HOOK_TIMEOUT) left.push(error.message);
   });
   try {
     await cluster[Symbol.asyncDispose]();
   } catch (error) {
-    const undone = cluster.provider === 'attach' ? 'fully restored' : 'removed';
-    left.push(`the cluster could not be ${undone}: ${messageOf(error)} (run faultline clean to try again)`);
+    const undone = isBorrowed(cluster) ? 'fully restored' : 'removed';
+    const clean = cluster.provider === 'kube' ? 'faultline clean --kube NAMESPACE' : 'faultline clean';
+    left.push(`the cluster could not be ${undone}: ${messageOf(error)} (run ${clean} to try again)`);
   }
   for (const message of left) run.log(LEFTOVER_MARK + message);
   return left;

@@ -15,10 +15,11 @@ import type { Target } from './project.js';
 
 const USE_A_COPY = 'Test a private copy with --compose instead.';
 const USE_ADDRESSES = 'Test it without faults with --at, or test a private copy with --compose.';
+const USE_PODS = 'Test its pod with --kube NAMESPACE/NAME.';
 
 const MANAGED = [
   ['com.docker.swarm.task.id', 'is managed by Swarm, which would replace it during a fault', USE_ADDRESSES],
-  ['io.kubernetes.pod.name', 'is managed by Kubernetes, which would replace it during a fault', USE_ADDRESSES],
+  ['io.kubernetes.pod.name', 'is managed by Kubernetes, which would replace it during a fault', USE_PODS],
   [LABEL.run, "is one of faultline's own containers", 'Name a project of yours. faultline clean removes leftovers.'],
 ] as const;
 

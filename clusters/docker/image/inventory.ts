@@ -3,7 +3,7 @@ import { reasonOf, statusOf } from '../deadline.js';
 import { BASE_REPOSITORY, IMAGE_LABEL, NODE_REPOSITORY } from './recipe.js';
 import { imageId, tagsOf } from './request.js';
 
-const OUR_TAG = new RegExp(`^(${BASE_REPOSITORY}|${NODE_REPOSITORY}):[0-9a-f]{16}$`);
+const OUR_TAG = new RegExp(`^(${BASE_REPOSITORY}|${NODE_REPOSITORY}|faultline/helper):[0-9a-f]{16}$`);
 
 /** An image that faultline made. */
 export interface OwnImage {

@@ -48,6 +48,10 @@ export function tmpfsUseOf(service: Candidate): TmpfsUse {
   return possibly(hasDataVolume ? withoutScratch : tmpfs);
 }
 
+export function isScratch(path: string): boolean {
+  return SCRATCH.test(path);
+}
+
 function possibly(tmpfs: readonly string[]): TmpfsUse {
   return tmpfs.length === 0 ? {} : { tmpfs };
 }

@@ -1,0 +1,141 @@
+/** Finds out which faults the permissions, the namespace's policy and the pods allow. It changes nothing. */
+import { isIPv4 } from 'node:net';
+import type { Capability, ClusterCapability, Deployment, HostFact, HostReport, Support } from '../../src/index.js';
+import { andList } from '../../src/internal.js';
+import { stoppable } from '../docker/compose/choose/tmpfs.js';
+import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
+import { addContainer, asRoot, asUser, helperContainer, NOBODY } from './helper/containers.js';
+import { Refused } from './kubectl.js';
+import type { SecurityContext } from './objects.js';
+import { missingRights, type Purpose } from './rights.js';
+import type { Selection, Target } from './selection.js';
+import { tunnelPod } from './tunnel.js';
+
+export const LINK_ACCESS = asRoot('NET_ADMIN', 'NET_RAW');
+/** DAC_OVERRIDE gives access to the /proc files of a program that runs as another user. */
+export const TRACER_ACCESS = asRoot('SYS_PTRACE', 'DAC_OVERRIDE');
+
+const DRY_RUN = '?dryRun=All';
+const GET_ROLE = 'faultline doctor --kube prints the Role that is needed.';
+const POD_SECURITY = /violates PodSecurity "(\w+)/;
+const USE_A_COPY = 'Test a private copy with --compose.';
+
+export interface Survey extends HostReport {
+  readonly means: LinkMeans;
+  /** Whether a helper may trace the programs as root. Otherwise it must run as their user. */
+  readonly tracesAsRoot: boolean;
+  readonly mayLock: boolean;
+}
+
+type Obstacle = Extract<Support, { ok: false }>;
+
+const no = (why: string, remedy?: string): Obstacle => ({ ok: false, why, ...(remedy !== undefined && { remedy }) });
+const unless = (obstacle: Obstacle | undefined, by: string): Support => obstacle ?? { ok: true, by };
+
+export async function survey(selection: Selection, deployment?: Deployment): Promise<Survey> {
+  const { kubectl, targets } = selection;
+  const [{ pod }] = targets as [Target];
+  const missing = await missingRights(kubectl);
+  const lacks = (...purposes: readonly Purpose[]): Obstacle | undefined => {
+    const rights = purposes.flatMap((purpose) => missing.get(purpose) ?? []);
+    return rights.length === 0 ? undefined : no(`you may not ${rights.join(', ')}`, GET_ROLE);
+  };
+  const tryHelper = async (securityContext: SecurityContext): Promise<Obstacle | undefined> => {
+    const container = helperContainer({ purpose: 'trial', undo: [], securityContext }, 'trial', deployment);
+    return lacks('lock', 'helpers') ?? whyRefused(addContainer(kubectl, pod, container, DRY_RUN));
+  };
+  const [tunnel, links, rootTracing] = await Promise.all([
+    lacks('clients') ?? whyRefused(kubectl.send('create', `pods${DRY_RUN}`, tunnelPod(pod, 'trial', deployment))),
+    firstOf(targets, whyNoRules) ?? tryHelper(LINK_ACCESS),
+    tryHelper(TRACER_ACCESS),
+  ]);
+  const tracing = firstOf(targets, whyNoTracer) ?? (rootTracing && (await tryHelper(asUser(NOBODY, NOBODY))));
+  const deleting = lacks('lock') ?? ifNone(targets, ({ whyNotDeleted }) => whyNotDeleted);
+  const means = meansUnless(links);
+  const capabilities = new Map<ClusterCapability, Support>([
+    ['addresses', { ok: true, by: 'a pod for each node' }],
+    ...linkCapabilities(means),
+    ['pause', unless(tracing, 'ptrace')],
+    ['kill', unless(tracing ?? whyNoKills(targets), 'ptrace')],
+    ['clock', unless(tracing, 'vDSO')],
+    ['terminate', unless(deleting, 'deleting the pod')],
+    ['evict', unless(deleting ?? lacks('eviction'), 'the eviction API')],
+    ['force-delete', unless(deleting, 'deleting the pod')],
+    ...IMPOSSIBLE.map((capability) => [capability, no('it could not be undone in a pod', USE_A_COPY)] as const),
+  ]);
+  const access = { tracesAsRoot: rootTracing === undefined, mayLock: !missing.has('lock') };
+  return { provider: 'kube', facts: [clientsFact(tunnel)], capabilities, means, ...access };
+}
+
+const IMPOSSIBLE: readonly Capability[] = ['out-of-memory', 'disk-damage', 'full-disk', 'slow-disk', 'power-loss'];
+
+function clientsFact(obstacle: Obstacle | undefined): HostFact {
+  const what = "the clients' pod";
+  if (obstacle === undefined) return { what, ok: true, detail: 'it can be created' };
+  return { what, ok: false, detail: obstacle.why, ...(obstacle.remedy !== undefined && { remedy: obstacle.remedy }) };
+}
+
+/** Only the agent can find out whether the kernel of its machine has queues. */
+function meansUnless(obstacle: Obstacle | undefined): LinkMeans {
+  return {
+    nft: unless(obstacle, 'nftables'),
+    packets: unless(obstacle, 'nfqueue'),
+    rawSockets: unless(obstacle, 'raw sockets'),
+    duplicate: obstacle ?? no('duplicates would not end by themselves if the helper died', USE_A_COPY),
+  };
+}
+
+async function whyRefused(request: Promise<unknown>): Promise<Obstacle | undefined> {
+  try {
+    await request;
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    const level = POD_SECURITY.exec(error.message)?.[1];
+    if (level === undefined) return no(`the cluster refuses the helper: ${error.message}`);
+    return no(
+      `the namespace enforces the Pod Security level ${level}`,
+      'Test in a namespace with the label pod-security.kubernetes.io/enforce=privileged.',
+    );
+  }
+}
+
+function firstOf(targets: readonly Target[], why: (target: Target) => string | undefined): Obstacle | undefined {
+  const target = targets.find(why);
+  return target && no(`${target.label} ${why(target)}`);
+}
+
+function ifNone(targets: readonly Target[], why: (target: Target) => string | undefined): Obstacle | undefined {
+  return targets.every(why) ? firstOf(targets, why) : undefined;
+}
+
+function whyNoRules({ pod }: Target): string | undefined {
+  if (pod.spec.hostNetwork === true) return "is in its machine's network, where rules would affect other pods";
+  return isIPv4(pod.status.podIP ?? '') ? undefined : 'has no IPv4 address';
+}
+
+function whyNoTracer({ pod }: Target): string | undefined {
+  return pod.spec.hostPID === true ? 'shares the processes of its machine' : undefined;
+}
+
+/** The instance of a node. Faults that end a program spare its whole tier if that would destroy its data. */
+export function withSparing(target: Target): Target {
+  const { label, whyNotKilled } = target;
+  return whyNotKilled === undefined ? target : { ...target, whyNotStopped: `${label} ${whyNotKilled}` };
+}
+
+function whyNoKills(targets: readonly Target[]): Obstacle | undefined {
+  return stoppable(targets.map(withSparing)).length > 0 ? undefined : firstOf(targets, (each) => each.whyNotKilled);
+}
+
+/** Says which pods are spared which faults, and why. */
+export function sparingLines(targets: readonly Target[]): readonly string[] {
+  const line = (faults: string, why: (target: Target) => string | undefined): readonly string[] => {
+    const spared = targets.filter(why).map(({ label }) => label);
+    return spared.length === 0 ? [] : [`No ${faults} for ${andList(spared, 8)}: ${firstOf(targets, why)?.why}`];
+  };
+  return [
+    ...line('kills', ({ whyNotKilled }) => whyNotKilled),
+    ...line('deletions or evictions', ({ whyNotDeleted }) => whyNotDeleted),
+  ];
+}

@@ -1,0 +1,80 @@
+/**
+ * Pauses and kills a program with ptrace. The first process of a container ignores SIGSTOP and SIGKILL from within its
+ * own PID namespace. And unlike a signal, a tracer cannot leave anything behind: the threads go on when it exits.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { realClock, waitUntil } from '../../../src/index.js';
+import { familyOf, threadsOf } from './family.js';
+import { SILENCE_MS } from './requests.js';
+
+const PTRACE: Readonly<Record<string, number>> = { x64: 101, arm64: 117 };
+const STOP_MS = 10_000;
+
+/**
+ * Node.js cannot make system calls, but the Perl of every Debian can. Each line names threads to seize and interrupt.
+ * The line `kill` asks the kernel to kill them when the tracer exits. It always exits with 0, because PostgreSQL takes
+ * any other end of an orphan for a crash.
+ */
+const TRACER = String.raw`
+my ($ptrace, $patience) = map { $_ + 0 } @ARGV;
+my ($SETOPTIONS, $SEIZE, $INTERRUPT, $EXITKILL) = (0x4200, 0x4206, 0x4207, 0x100000);
+my @seized;
+$SIG{ALRM} = sub { exit 0 };
+while (my $line = <STDIN>) {
+  alarm $patience;
+  if ($line eq "kill\n") {
+    syscall($ptrace, $SETOPTIONS, $_, 0, $EXITKILL) for @seized;
+    last;
+  }
+  for my $thread (map { $_ + 0 } split ' ', $line) {
+    next if syscall($ptrace, $SEIZE, $thread, 0, 0) < 0;
+    syscall($ptrace, $INTERRUPT, $thread, 0, 0);
+    push @seized, $thread;
+  }
+}`;
+
+/** A program whose threads have all stopped. */
+export class Hold implements AsyncDisposable {
+  readonly #tracer = spawn('perl', ['-e', TRACER, String(PTRACE[process.arch]), String(SILENCE_MS / 1000)]);
+  readonly #exited = once(this.#tracer, 'exit');
+  readonly #renewal = setInterval(() => this.#tracer.stdin.write('\n'), SILENCE_MS / 10);
+
+  static async of(containerId: string): Promise<Hold> {
+    if (PTRACE[process.arch] === undefined) throw new Error(`programs on ${process.arch} cannot be traced`);
+    const hold = new Hold();
+    hold.#tracer.stdin.on('error', () => undefined);
+    try {
+      const wait = { clock: realClock(), timeoutMs: STOP_MS, intervalMs: 5 };
+      const seized = new Set<string>();
+      await waitUntil('stopping the program', () => hold.#seizeRest(containerId, seized), wait);
+      return hold;
+    } catch (error) {
+      await hold[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  async kill(): Promise<void> {
+    this.#tracer.stdin.write('kill\n');
+    await this[Symbol.asyncDispose]();
+  }
+
+  /** Lets the program go on. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#renewal);
+    this.#tracer.stdin.end();
+    await this.#exited;
+  }
+
+  /** Returns whether every thread has stopped. One that still runs may start others. */
+  #seizeRest(containerId: string, seized: Set<string>): boolean {
+    const threads = threadsOf(familyOf(containerId));
+    const fresh = [...threads.keys()].filter((id) => !seized.has(id));
+    for (const id of fresh) seized.add(id);
+    if (fresh.length > 0) this.#tracer.stdin.write(`${fresh.join(' ')}\n`);
+    const states = [...threads.values()];
+    // A thread that waits for the disk stops before it leaves the kernel.
+    return fresh.length === 0 && states.includes('t') && !states.some((state) => state === 'R' || state === 'S');
+  }
+}

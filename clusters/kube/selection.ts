@@ -1,0 +1,169 @@
+/** Finds the pods that `--kube` names, and chooses the nodes among them in the same way as among containers. */
+import type { Deployment, Instance } from '../../src/index.js';
+import { andList, groupBy } from '../../src/internal.js';
+import { withHints } from '../docker/compose/choose/candidate.js';
+import { explainServices } from '../docker/compose/choose/explain.js';
+import type { ServiceFacts } from '../docker/compose/choose/facts.js';
+import { classifyServices, type Classified } from '../docker/compose/choose/kinds.js';
+import { hintsFor } from '../docker/compose/choose/last-resort.js';
+import { chooseNodes, type NodeService } from '../docker/compose/choose/nodes.js';
+import { isOurs } from './helper/containers.js';
+import { isRefused, Kubectl, refusal } from './kubectl.js';
+import { controllerOf, hasRandomName, isStaying, runningId, whyNotRunning } from './objects.js';
+import type { Container, List, Pod } from './objects.js';
+import { Settings } from './settings.js';
+import { fragilityOf, writableMounts, type Fragility } from './storage.js';
+
+/** A pod that becomes a node. */
+export interface Target extends Instance, Fragility, Pick<NodeService, 'port'> {
+  readonly pod: Pod;
+  /** The container whose program gets the faults. */
+  readonly container: Container;
+}
+
+export interface Selection {
+  readonly kubectl: Kubectl;
+  /** All selected pods, including those that are no nodes. */
+  readonly pods: readonly Pod[];
+  readonly settings: Settings;
+  readonly targets: readonly Target[];
+  readonly lines: readonly string[];
+  readonly details: readonly string[];
+}
+
+const NAMESPACE = /^[a-z\d][a-z\d-]*$/;
+const NAME = /^[a-z\d][a-z\d.-]*$/;
+const FORMS = 'Write NAMESPACE/NAME for a StatefulSet, such as db/etcd, or a label selector, such as db/app=etcd.';
+
+/** Splits `NAMESPACE/NAME`. The second part may be empty. Throws a usage error if the first is no namespace. */
+export function parseKube(kube: string): readonly [namespace: string, what: string] {
+  const [namespace = '', what = ''] = kube.split(/\/(.*)/s).map((part) => part.trim());
+  if (!NAMESPACE.test(namespace)) throw refusal(`--kube ${kube} does not begin with a namespace`, FORMS);
+  return [namespace, what];
+}
+
+/** Changes nothing. Throws a usage error if the pods cannot be tested. */
+export async function select({ kube = '', server, ...choice }: Deployment = {}): Promise<Selection> {
+  const [namespace, what] = parseKube(kube);
+  if (what === '') throw refusal(`--kube ${kube} names no pods`, FORMS);
+  const kubectl = await Kubectl.current(namespace);
+  if (server !== undefined && server !== kubectl.server)
+    throw refusal(
+      `this run was made for the server ${server}, but kubectl now uses ${kubectl.place}`,
+      'Choose the right context with kubectl config use-context, or start a new run with faultline test.',
+    );
+  const pods = await podsNamed(kubectl, what);
+  const settings = await Settings.read(kubectl, pods);
+  const groups = groupBy(pods, serviceOf);
+  const described = [...groups].flatMap(([name, replicas]) => describe(name, replicas, settings, choice) ?? []);
+  const facts = described.map((each) => each.facts);
+  const services = classifyServices(facts, hintsFor(facts, choice));
+  // As with the user's own containers, no guess may add nodes that the user would not expect.
+  const { nodes, lines } = chooseNodes(services, { ...choice, attach: kube });
+  const targets = nodes.flatMap((node) => {
+    const i = services.findIndex(({ name }) => name === node.service);
+    return targetsOf(node, services[i] as Classified, groups.get(node.service) ?? [], described[i]?.container ?? '');
+  });
+  targets.forEach(refuseUnwell);
+  return { kubectl, pods, settings, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
+}
+
+async function podsNamed(kubectl: Kubectl, what: string): Promise<readonly Pod[]> {
+  const where = `the namespace ${kubectl.namespace} of ${kubectl.place}`;
+  const isName = NAME.test(what);
+  const query = isName ? '' : `?labelSelector=${encodeURIComponent(what)}`;
+  const { items } = await kubectl.get<List<Pod>>(`pods${query}`).catch((error: unknown) => {
+    if (isRefused(error, 'BadRequest')) throw refusal(`--kube: ${error.message}`, FORMS);
+    if (!isRefused(error, 'Forbidden')) throw error;
+    const hint = 'Check the context and the namespace. faultline doctor --kube prints the Role that a test needs.';
+    throw refusal(`you may not list the pods in ${where}`, hint);
+  });
+  const servers = items.filter((pod) => !isOurs(pod) && !isFinished(pod) && controllerOf(pod)?.kind !== 'Job');
+  const pods = isName ? servers.filter((pod) => serviceOf(pod) === what) : servers;
+  if (pods.length > 0)
+    return pods.sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }));
+  const others = [...new Set(servers.map(serviceOf))];
+  throw refusal(
+    `no pod ${isName ? 'belongs to' : 'matches'} ${what} in ${where}`,
+    others.length > 0
+      ? `The pods there belong to ${andList(others, 8)}.`
+      : 'Check the namespace, and choose the right context with kubectl config use-context.',
+  );
+}
+
+function isFinished({ status }: Pod): boolean {
+  return status.phase === 'Succeeded' || status.phase === 'Failed';
+}
+
+/** The name of a pod's StatefulSet, Deployment or custom resource, or else its own. */
+function serviceOf(pod: Pod): string {
+  const { name, labels = {} } = pod.metadata;
+  return controllerOf(pod)?.name.replace(`-${labels['pod-template-hash']}`, '') ?? name;
+}
+
+/** Describes a service by its main container: the one that runs a database, or else the one that kubectl would use. */
+function describe(name: string, replicas: readonly Pod[], settings: Settings, { databases }: Deployment) {
+  const [pod] = replicas as [Pod];
+  const usual = pod.metadata.annotations?.['kubectl.kubernetes.io/default-container'];
+  const candidates = pod.spec.containers
+    .toSorted((a, b) => Number(b.name === usual) - Number(a.name === usual))
+    .map((container) => ({ container: container.name, facts: factsOf(name, replicas, container, settings) }));
+  const isDatabase = ({ facts }: (typeof candidates)[number]): boolean => {
+    const { database, isAccessory } = withHints(facts, databases);
+    return database !== undefined && !isAccessory;
+  };
+  return candidates.find(isDatabase) ?? candidates[0];
+}
+
+function factsOf(name: string, replicas: readonly Pod[], container: Container, settings: Settings): ServiceFacts {
+  const [pod] = replicas as [Pod];
+  const mounts = writableMounts(pod, container);
+  return {
+    name,
+    aliases: replicas.flatMap(hostNamesOf),
+    image: container.image,
+    replicas: replicas.length,
+    argv: settings.argvOf(pod, container),
+    env: settings.envOf(pod, container),
+    files: settings.filesOf(pod, container),
+    hasUnreadFiles: false,
+    hasVolume: mounts.some(({ isTmpfs }) => !isTmpfs),
+    published: [],
+    exposed: tcpPortsOf(container),
+    hasHealthCheck: container.readinessProbe !== undefined,
+    isJob: false,
+    storage: { mounts, imageVolumes: [], workingDir: container.workingDir },
+  };
+}
+
+export function tcpPortsOf({ ports = [] }: Container): readonly number[] {
+  return ports.filter(({ protocol = 'TCP' }) => protocol === 'TCP').map(({ containerPort }) => containerPort);
+}
+
+/** `db-0`, and with a headless Service `db-0.db`, `db-0.db.shop` and so on. */
+export function hostNamesOf({ metadata, spec }: Pod): readonly string[] {
+  const { hostname = metadata.name, subdomain } = spec;
+  if (subdomain === undefined) return [hostname];
+  const parts = [hostname, subdomain, metadata.namespace, 'svc', 'cluster.local'];
+  return parts.map((_, i) => parts.slice(0, i + 1).join('.'));
+}
+
+function targetsOf(node: NodeService, service: Classified, replicas: readonly Pod[], container: string): Target[] {
+  // A tmpfs of a container stands for an emptyDir here, about which the fragility says more.
+  const { dataOnTmpfs: _data, tmpfs: _tmpfs, ...instance } = node;
+  return replicas.map((pod, i) => ({
+    ...instance,
+    ...fragilityOf(pod, service, node.isStateless === true),
+    label: hasRandomName(pod) ? `${node.service}-${i + 1}` : pod.metadata.name,
+    pod,
+    container: pod.spec.containers.find(({ name }) => name === container) ?? (pod.spec.containers[0] as Container),
+  }));
+}
+
+function refuseUnwell({ pod, container }: Target): void {
+  if (isStaying(pod, pod.metadata.uid) && runningId(pod, container.name) !== undefined) return;
+  throw refusal(
+    `${pod.metadata.name} is not running (${whyNotRunning(pod, container.name)})`,
+    'Nothing was changed. Try again when kubectl get pods shows that every node is running.',
+  );
+}

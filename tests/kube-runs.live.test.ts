@@ -1,0 +1,121 @@
+// @module-tag long
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
+import { textOf } from './doc-commands.js';
+import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
+
+const obstacle = await kubeObstacle();
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+const PATRONI = textOf('examples/cases/patroni-kubernetes/kubernetes.yaml');
+const HARM = '--yes-harm-it --seed 1';
+
+describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { timeout: 900_000 }, () => {
+  const { cluster, start, faultline, addUser, kubectl } = kubeFixture(3);
+  const whenReady = (namespace: string) =>
+    expect.poll(() => cluster().readyPods(namespace), { timeout: 90_000 }).toBe(3);
+
+  describe('etcd', () => {
+    beforeAll(async () => {
+      await cluster().deploy('db', ETCD);
+      await addUser('db/etcd', 'tester');
+    }, 600_000);
+
+    it('is valid under every fault', async () => {
+      const faults = 'partition,slow,request,pause,kill,clock,terminate,terminate/force --schedule independent';
+      const run = await faultline('tester', `test --kube db/etcd ${HARM} --nemesis ${faults} --time 90s`);
+      expect(run.exitCode, run.text).toBe(0);
+      const nemeses = new Set(effectiveFaults(run.read('history.ndjson')).map((fault) => fault.split('/')[0]));
+      expect([...nemeses].sort()).toEqual(['clock', 'kill', 'partition', 'pause', 'request', 'slow', 'terminate']);
+    });
+
+    it.each(['evict', 'force'])('survives terminate/%s', async (kind) => {
+      await whenReady('db');
+      const run = await faultline('tester', `test --kube db/etcd ${HARM} --nemesis terminate/${kind} --time 12s`);
+      expect(run.exitCode, run.text).toBe(0);
+      expect(effectiveFaults(run.read('history.ndjson'))).toContain(`terminate/${kind}`);
+    });
+
+    it('has stale serializable reads, which replay repeats only with consent and on the same server', async () => {
+      await whenReady('db');
+      const flags = '-o reads=serializable --promise linearizable';
+      const { exitCode, text, latest } = await faultline('tester', `test --kube db/app=etcd ${HARM} ${flags}`);
+      expect(exitCode, text).toBe(1);
+      expect((await faultline('tester', `replay ${latest}`)).text).toContain('add --yes-harm-it');
+      const config = readFileSync(join(cluster().folder, 'tester.json'), 'utf8');
+      writeFileSync(join(cluster().folder, 'elsewhere.json'), config.replace(/https:[^"]+/, 'https://127.0.0.1:1'));
+      const replay = await faultline('elsewhere', `replay ${latest} --yes-harm-it`);
+      expect(replay.text).toMatch(/was made for the server https:.* but kubectl now uses the context test/);
+      expect(replay.exitCode).toBe(254);
+    });
+
+    it('goes on if somebody else replaces a pod, also with a client file', async () => {
+      await whenReady('db');
+      const flags = '--client examples/clients/etcd.mjs --nemesis slow,pause --time 25s';
+      const { child, latest } = start('tester', `test --kube db/etcd ${HARM} ${flags}`);
+      await expect
+        .poll(() => readFileSync(join(latest, 'runner.log'), 'utf8'), { timeout: 90_000 })
+        .toContain('phase load');
+      await kubectl('-n db delete pod etcd-1');
+      const { exitCode, all } = await child;
+      expect(exitCode, all).toBe(0);
+      expect(all).toContain('etcd-1 was deleted during the run, but not by faultline.');
+    });
+
+    it('skips what a Role lacks, and names it', async () => {
+      await whenReady('db');
+      await addUser('db/etcd', 'modest', (role) => role.replace(/.*(ephemeralcontainers|eviction).*\n/g, ''));
+      const doctor = await faultline('modest', 'doctor --kube db/etcd');
+      expect(doctor.text).toMatch(/Faults: terminate .*you may not update pods\/ephemeralcontainers/);
+      const named = await faultline('modest', `test --kube db/etcd ${HARM} --nemesis kill`);
+      expect([named.exitCode, named.text]).toEqual([254, expect.stringContaining('update pods/ephemeralcontainers')]);
+      const stranger = await faultline('modest', 'test --kube default/etcd --nemesis none');
+      expect(stranger.text).toContain('you may not list the pods in the namespace default of the context test');
+    });
+
+    it('gets only the faults on its processes in a restricted namespace', async () => {
+      await whenReady('db');
+      await kubectl('label namespace db pod-security.kubernetes.io/enforce=restricted');
+      const flags = '--time 30s --schedule independent --verbose';
+      const run = await faultline('tester', `test --kube db/etcd ${HARM} ${flags}`);
+      expect(run.exitCode, run.text).toBe(0);
+      expect(run.text).toMatch(/without partition, .*\(the namespace enforces the Pod Security level restricted\)/);
+      expect(effectiveFaults(run.read('history.ndjson')).join()).toMatch(/^(?=.*pause)(?=.*clock)(?!.*partition)/);
+      await kubectl('delete namespace db --wait=false');
+    });
+  });
+
+  it('spares data in an emptyDir, and takes a restart after a liveness probe for no crash', async () => {
+    const probe = 'livenessProbe: { httpGet: { path: /version, port: 2379 }, periodSeconds: 1, failureThreshold: 2 }';
+    const manifests = ETCD.replace(
+      / {2}volumeClaimTemplates:[^]*?---/,
+      '      volumes: [{ name: data, emptyDir: {} }]\n---',
+    )
+      .replace('enableServiceLinks: false', '$&\n      terminationGracePeriodSeconds: 1')
+      .replace('readinessProbe:', `${probe}\n          $&`);
+    await cluster().deploy('volatile', manifests);
+    const flags = '--nemesis pause/one --fault-length 10s --time 15s';
+    const { exitCode, text } = await faultline('admin', `test --kube volatile/etcd ${HARM} ${flags}`);
+    expect(exitCode, text).toBe(0);
+    expect(text).toContain(
+      'No deletions or evictions for etcd-0, etcd-1 and etcd-2: etcd-0 keeps its data in an emptyDir',
+    );
+    expect(text).toMatch(/Kubernetes restarted etcd-\d, because it failed its liveness probe/);
+    await kubectl('delete namespace volatile --wait=false');
+  });
+
+  it.each([
+    ['false', '', 1, 'missing from the final reads'],
+    ['true', ' --nemesis partition/leader --fault-length 30s --time 40s', 0, 'failover'],
+  ])('Patroni with synchronous_mode: %s%s exits with %i', async (mode, flags, expected, said) => {
+    const namespace = `patroni-${mode}`;
+    await cluster().deploy(namespace, PATRONI.replace('synchronous_mode: false', `synchronous_mode: ${mode}`));
+    await addUser(`${namespace}/postgres`, namespace);
+    const run = await faultline(namespace, `test --kube ${namespace}/postgres ${HARM}${flags}`);
+    expect(run.exitCode, run.text).toBe(expected);
+    expect(run.text).toContain(said);
+    expect(run.read('plan.json') + run.read('report.html')).not.toContain('example-superuser');
+    await kubectl(`delete namespace ${namespace} --wait=false`);
+  });
+});

@@ -1,0 +1,43 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
+import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
+
+const obstacle = await kubeObstacle();
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+
+describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeout: 600_000 }, () => {
+  const { cluster, faultline, addUser, kubectl, podsIn } = kubeFixture(1);
+
+  beforeAll(async () => {
+    await cluster().deploy('db', ETCD);
+    await addUser('db/etcd', 'tester');
+  }, 600_000);
+
+  it('is not touched by doctor, or by a test without consent', async () => {
+    const doctor = await faultline('tester', 'doctor --kube db/app=etcd');
+    expect(doctor.text).toContain(
+      'Faults: partition, slow, packet, request, pause, kill, clock, terminate, terminate/',
+    );
+    const { exitCode, text } = await faultline('tester', 'test --kube db/etcd');
+    expect(text).toMatch(/the context test \(https:.*Pods: etcd-0, etcd-1, etcd-2 .* stay in their descriptions/);
+    expect(exitCode).toBe(254);
+    expect((await podsIn('db')).map(({ spec }) => spec.ephemeralContainers)).toEqual(Array(3).fill(undefined));
+  });
+
+  it('names the image that a pod lacks', async () => {
+    const { text } = await faultline('tester', 'test --kube db/etcd --nemesis none --helper-image absent:1');
+    expect(text).toMatch(/cannot get the helper image absent:1 .* Run faultline image helper/);
+  });
+
+  it('is valid under faults with only the Role that doctor prints, and is left healthy', async () => {
+    const faults = '--nemesis partition/one-node,pause/one,kill/one,clock/bump --schedule independent';
+    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --time 25s --seed 1`);
+    expect(run.exitCode, run.text).toBe(0);
+    const history = run.read('history.ndjson');
+    expect(effectiveFaults(history)).toEqual(expect.arrayContaining(['partition/one-node', 'pause/one', 'kill/one']));
+    expect(history).toMatch(/which also cut n\d off from the API server/);
+    expect(run.read('nodes/n1/log/etcd-0.log')).toContain('raft');
+    await expect.poll(() => cluster().readyPods('db'), { timeout: 60_000 }).toBe(3);
+    expect(await kubectl('-n db get leases,pods -o name')).toBe('pod/etcd-0\npod/etcd-1\npod/etcd-2');
+  });
+});
