@@ -1,5 +1,5 @@
 // Runs the casebook on stand-in images: npm run cases -- [CASE...] [--runs N] [--images | --measure]
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { program } from 'commander';
 import { execa } from 'execa';
 import { findBase, imageVariables, type StandIn } from '../clusters/docker/testing/stand-in.js';
@@ -39,7 +39,7 @@ program
   .option('--measure', "time the command of each case's README, in place of its suite")
   .parse();
 const { runs, images, measure } = program.opts<{ runs: string; images?: boolean; measure?: boolean }>();
-const all = readdirSync(BOOK).filter((name) => !name.includes('.'));
+const all = readdirSync(BOOK).filter((name) => existsSync(`${BOOK}/${name}/compose.yaml`));
 const names = (program.args.length === 0 ? [''] : program.args).flatMap((start) => {
   const found = all.includes(start) ? [start] : all.filter((name) => name.startsWith(start));
   return found.length > 0 ? found : program.error(`No case starts with "${start}". The cases: ${all.join(', ')}`);

@@ -1,5 +1,3 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
@@ -7,7 +5,7 @@ import { condaObstacle, imageVariables } from '../clusters/docker/testing/stand-
 import { standIn as mongo } from '../clusters/docker/testing/stand-ins/mongo.js';
 import { standIn as redis } from '../clusters/docker/testing/stand-ins/redis.js';
 import { BIN, scratchFolder } from './command.js';
-import { ROOT } from './doc-commands.js';
+import { COMPOSE_CASES, ROOT } from './doc-commands.js';
 import { longerRuns } from './long-runs.js';
 
 const obstacle = (await composeObstacle()) ?? (await condaObstacle());
@@ -45,7 +43,7 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
 });
 
 longerRuns(obstacle, () => {
-  it.each(readdirSync(join(ROOT, 'examples/cases')))('the case %s', { timeout: 1_800_000 }, async (name) => {
+  it.each(COMPOSE_CASES)('the case %s', { timeout: 1_800_000 }, async (name) => {
     const { exitCode, all } = await node`node dist/bench/cases.js ${name}`;
     expect(exitCode, all).toBe(0);
   });

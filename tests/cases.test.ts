@@ -1,10 +1,9 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { suiteSchema } from '../src/options/suite-schema.js';
 import { run, scratchFolder } from './command.js';
-import { ROOT, textOf } from './doc-commands.js';
+import { COMPOSE_CASES, textOf } from './doc-commands.js';
 
 const { folder, file } = scratchFolder();
 
@@ -29,7 +28,7 @@ describe('an entry that names its finding', () => {
   });
 });
 
-it.each(readdirSync(join(ROOT, 'examples/cases')))('the case %s has a control, and is in the manual', (name) => {
+it.each(COMPOSE_CASES)('the case %s has a control, and is in the manual', (name) => {
   expect(suiteSchema.parse(parse(textOf(`examples/cases/${name}/suite.yaml`)))).toMatchObject({
     name,
     entries: [

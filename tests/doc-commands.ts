@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 export const ROOT = resolve(import.meta.dirname, '..');
@@ -10,6 +10,11 @@ export const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding
 
 /** The pages of the casebook, which lie beside their compose files. */
 export const CASE_PAGES = readdirSync(join(ROOT, 'examples/cases')).map((name) => `examples/cases/${name}/README.md`);
+
+/** The cases that `npm run cases` runs. */
+export const COMPOSE_CASES = readdirSync(join(ROOT, 'examples/cases')).filter((name) =>
+  existsSync(join(ROOT, 'examples/cases', name, 'compose.yaml')),
+);
 
 export const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 
