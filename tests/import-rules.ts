@@ -72,7 +72,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
     to: [...ENTRIES, 'clusters/shared/'],
   })),
   // Pods become nodes by the same choice as containers.
-  { from: 'clusters/kube/', to: [...ENTRIES, 'clusters/shared/', 'clusters/docker/compose/choose/'] },
+  { from: 'clusters/kube/', to: [...ENTRIES, 'clusters/shared/', ...COMPOSE_STEPS.slice(0, 2)] },
   { from: 'clusters/index.ts', to: [...ENTRIES, 'clusters/'] },
   ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ENTRIES })),
 

@@ -9,6 +9,7 @@ import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
 const obstacle = await kubeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const PATRONI = textOf('examples/cases/patroni-kubernetes/kubernetes.yaml');
+const SHOP = textOf('tests/kube-shop/kubernetes.yaml');
 const HARM = '--yes-harm-it --seed 1';
 
 describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { timeout: 900_000 }, () => {
@@ -46,7 +47,7 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
       const config = readFileSync(join(cluster().folder, 'tester.json'), 'utf8');
       writeFileSync(join(cluster().folder, 'elsewhere.json'), config.replace(/https:[^"]+/, 'https://127.0.0.1:1'));
       const replay = await faultline('elsewhere', `replay ${latest} --yes-harm-it`);
-      expect(replay.text).toMatch(/was made for the server https:.* but kubectl now uses the context test/);
+      expect(replay.text).toMatch(/was made for the server https:.* but kubectl now uses https:..127.0.0.1:1 /);
       expect(replay.exitCode).toBe(254);
     });
 
@@ -86,6 +87,20 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
     });
   });
 
+  it.each([
+    ['true', 1, 'which breaks always'],
+    ['false', 0, 'VALID'],
+  ])('an application in a Deployment with RACY=%s exits with %i', async (isRacy, expected, said) => {
+    const namespace = `shop-${isRacy}`;
+    await cluster().deploy(namespace, `${SHOP.replace("value: 'true'", `value: '${isRacy}'`)}---\n${ETCD}`, 5);
+    const flags = `--app tests/kube-shop/shop.faultline.mjs${expected === 0 ? ' --nemesis terminate:shop,request' : ''}`;
+    const run = await faultline('admin', `test --kube ${namespace}/app!=other ${HARM} ${flags}`);
+    expect(run.exitCode, run.text).toBe(expected);
+    expect(run.text).toContain(said);
+    if (expected === 0) expect(run.read('runner.log')).toMatch(/n[12] runs again after .* in the pod shop-/);
+    await kubectl(`delete namespace ${namespace} --wait=false`);
+  });
+
   it('spares data in an emptyDir, and takes a restart after a liveness probe for no crash', async () => {
     const probe = 'livenessProbe: { httpGet: { path: /version, port: 2379 }, periodSeconds: 1, failureThreshold: 2 }';
     const manifests = ETCD.replace(
@@ -101,7 +116,7 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
     expect(text).toContain(
       'No deletions or evictions for etcd-0, etcd-1 and etcd-2: etcd-0 keeps its data in an emptyDir',
     );
-    expect(text).toMatch(/Kubernetes restarted etcd-\d, because it failed its liveness probe/);
+    expect(text).toMatch(/etcd-\d was restarted by Kubernetes, because it failed its liveness probe/);
     await kubectl('delete namespace volatile --wait=false');
   });
 

@@ -2,6 +2,8 @@ import { chmodSync, readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { databaseHints } from '../app/registry/built-ins.js';
+import { memoryWarnings } from '../clusters/kube/memory.js';
+import { Seat } from '../clusters/kube/seat.js';
 import { select } from '../clusters/kube/selection.js';
 import { run, scratchFolder } from './command.js';
 
@@ -95,6 +97,7 @@ describe('the nodes of --kube', () => {
 
 describe('a pod is spared', () => {
   const elsewhere = { ...POSTGRES, env: [{ name: 'PGDATA', value: '/srv/pg' }] };
+  const backups = { ...POSTGRES, volumeMounts: [{ name: 'data', mountPath: '/backups' }] };
   const web = { name: 'web', image: 'shop', ports: [{ containerPort: 8080 }] };
 
   it.each([
@@ -109,7 +112,8 @@ describe('a pod is spared', () => {
     ],
     ['both without a volume', 'ReplicaSet/db-5f', { volumes: [] }, 'has no volume', 'has no volume'],
     ['both with data beside its volume', 'StatefulSet/db', { containers: [elsewhere] }, '/srv/pg', '/srv/pg'],
-    ['nothing if it is stateless', 'ReplicaSet/db-5f', { containers: [web], volumes: [] }, undefined, undefined],
+    ['both with a volume for backups', 'StatefulSet/db', { containers: [backups] }, 'has no volume', 'has no volume'],
+    ['both if it is a lone Deployment', 'ReplicaSet/db-5f', { containers: [web] }, 'has no volume', 'has no volume'],
   ])('%s', async (_, owner, spec, kills, deletions) => {
     serve([pod('db', owner, spec)]);
     const { whyNotKilled, whyNotDeleted } = (await chosen()).targets[0]!;
@@ -117,6 +121,16 @@ describe('a pod is spared', () => {
       [kills, deletions].map((why): unknown => why && expect.stringContaining(why)),
     );
   });
+});
+
+it('a pod without a controller has no successor, and a small memory limit gets a warning', async () => {
+  const small = { ...POSTGRES, resources: { limits: { memory: '192Mi' } } };
+  const lone = pod('db', undefined, { containers: [small] });
+  serve([{ ...lone, metadata: { ...lone.metadata, generateName: 'db-' } }]);
+  const { targets } = await chosen();
+  const watch = { pod: () => undefined, pods: [pod('stranger', undefined)] };
+  expect(new Seat(targets[0]!, watch as never, new Set()).pod).toBeUndefined();
+  expect(memoryWarnings(targets).join()).toContain('is limited to 192 MiB');
 });
 
 describe('test --kube refuses', () => {

@@ -35,7 +35,7 @@ describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeou
     expect(run.exitCode, run.text).toBe(0);
     const history = run.read('history.ndjson');
     expect(effectiveFaults(history)).toEqual(expect.arrayContaining(['partition/one-node', 'pause/one', 'kill/one']));
-    expect(history).toMatch(/which also cut n\d off from the API server/);
+    expect(history).toMatch(/with rules that keep the rest of the cluster from n\d/);
     expect(run.read('nodes/n1/log/etcd-0.log')).toContain('raft');
     await expect.poll(() => cluster().readyPods('db'), { timeout: 60_000 }).toBe(3);
     expect(await kubectl('-n db get leases,pods -o name')).toBe('pod/etcd-0\npod/etcd-1\npod/etcd-2');

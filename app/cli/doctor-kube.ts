@@ -2,6 +2,7 @@ import type { Capability } from '../../src/control/capability.js';
 import type { Deployment } from '../../src/control/deployment.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, hintOf, messageOf } from '../../src/errors.js';
+import { useApplication } from '../deployed/applications.js';
 import { hinted, useClient } from '../deployed/clients.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { deploymentKey } from '../deployed/deployment-key.js';
@@ -32,7 +33,7 @@ const FAULTS = {
 export async function checkPods({ json, verbose, ...options }: TargetOptions, context: CliContext): Promise<number> {
   deploymentKey(options);
   const { kube, helperImage, service, pull } = options;
-  const file = await useClient(options.client);
+  const file = (await useApplication(options)) ?? (await useClient(options.client));
   const choice = { ...defined(file?.choice ?? {}), hasOperations: file?.system !== undefined };
   const deployment = hinted({ ...choice, ...defined({ kube, helperImage, service, pull }) });
   const role = await kubeRole(deployment);

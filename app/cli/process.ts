@@ -112,7 +112,8 @@ class Stop {
 
   #onSignal(signal: NodeJS.Signals): void {
     if (this.#isRepeat(signal)) {
-      this.say('faultline: stopped immediately; run faultline clean to remove any leftovers\n');
+      const where = process.argv.some((word) => word.startsWith('--kube')) ? ' with the same --kube' : '';
+      this.say(`faultline: stopped immediately; run faultline clean${where} to remove any leftovers\n`);
       process.exit(EXIT.interrupted);
     }
     if (this.#abort.signal.aborted) return;

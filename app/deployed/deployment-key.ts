@@ -60,9 +60,9 @@ function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void
       'Add --compose compose.yaml, or --at http://localhost:3000 for a running development server. ' +
         'To test something else, remove --app or FAULTLINE_APP.',
     );
-  if (key === 'attach' || key === 'kube')
+  if (key === 'attach')
     throw usageError(
-      `--app cannot be combined with --${key}`,
+      '--app cannot be combined with --attach',
       'Use --compose FILE to test a private copy with faults, or --at URL to test the running containers without.',
     );
   const conflict = NOT_FOR_APPS.find((name) => options[name] !== undefined && options[name] !== false);

@@ -16,7 +16,7 @@ export const LINK_ACCESS = asRoot('NET_ADMIN', 'NET_RAW');
 export const TRACER_ACCESS = asRoot('SYS_PTRACE', 'DAC_OVERRIDE');
 
 const DRY_RUN = '?dryRun=All';
-const GET_ROLE = 'faultline doctor --kube prints the Role that is needed.';
+const GET_ROLE = 'Ask for the Role that faultline doctor prints with the same --kube.';
 const POD_SECURITY = /violates PodSecurity "(\w+)/;
 const USE_A_COPY = 'Test a private copy with --compose.';
 

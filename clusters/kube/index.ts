@@ -2,6 +2,7 @@ import { defineCluster, type Deployment, type Layout } from '../../src/index.js'
 import { andList, instanceOf } from '../../src/internal.js';
 import { sparingLines, survey, withSparing } from './examine.js';
 import { refuseLocked } from './lock.js';
+import { memoryWarnings } from './memory.js';
 import { provisionPods } from './provision.js';
 import { cleanNamespace } from './restore.js';
 import { roleOf } from './rights.js';
@@ -10,7 +11,7 @@ import { parseKube, select, type Selection } from './selection.js';
 /** A new pod has to be scheduled, get its volume and be found by its peers. */
 const START_MS = 60_000;
 const STAYS_BEHIND = [
-  'A pod that is deleted or evicted is replaced by a new one, and so is a pod that is killed three times.',
+  'A pod that is deleted or evicted is replaced by a new one, and so is a killed pod that has restarted twice.',
   "The other pods keep their restart counts, and faultline's ended helper containers stay in their descriptions.",
 ];
 
@@ -36,13 +37,14 @@ async function layoutOf(deployment: Deployment): Promise<Layout> {
   const caveat = caveatOf(selection);
   return {
     name: services[0] ?? kubectl.namespace,
-    server: kubectl.server,
+    server: kubectl.identity,
     instances: targets.map(withSparing).map(instanceOf),
     lines: [
       `Cluster: ${kubectl.place}, namespace ${kubectl.namespace}`,
       ...lines,
       `Pods: ${targets.map(({ pod }) => pod.metadata.name).join(', ')}`,
       ...sparingLines(targets),
+      ...memoryWarnings(targets),
       ...(caveat === undefined ? [] : [`warning: ${caveat}`]),
     ],
     details,

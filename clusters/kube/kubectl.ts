@@ -1,5 +1,6 @@
 /** Talks to the API server through the user's own kubectl, which knows how to log in. */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { FaultlineError, type ExecResult } from '../../src/index.js';
 
 const CALL_MS = 30_000;
@@ -13,7 +14,7 @@ export class Refused extends FaultlineError {
     readonly reason: string,
     message: string,
   ) {
-    super('kube-refused', message, { hint: 'faultline doctor --kube shows what is missing.' });
+    super('kube-refused', message, { hint: 'To see what is missing, run faultline doctor with the same --kube.' });
   }
 }
 
@@ -27,7 +28,9 @@ export function refusal(message: string, hint: string): FaultlineError {
 
 interface Config {
   readonly 'current-context': string;
-  readonly clusters: readonly [{ readonly cluster: { readonly server: string } }];
+  readonly clusters: readonly [
+    { readonly cluster: { readonly server: string; readonly 'certificate-authority-data'?: string } },
+  ];
 }
 
 /** One namespace of one cluster. A later change of the current context has no effect on it. */
@@ -37,18 +40,16 @@ export class Kubectl {
     readonly context: string | undefined,
     readonly server: string,
     readonly namespace: string,
+    private readonly authority?: string,
   ) {}
 
   /** Reads the current context, and contacts nothing. */
   static async current(namespace: string): Promise<Kubectl> {
-    const { exitCode, stdout, stderr } = await run(['config', 'view', '--minify', '--output', 'json']);
+    const { exitCode, stdout, stderr } = await run(['config', 'view', '--minify', '--flatten', '--output', 'json']);
     if (exitCode === 0) {
-      const config = JSON.parse(stdout) as Config;
-      return new Kubectl(
-        config['current-context'],
-        config.clusters[0].cluster.server.replace(/\/\/.*@/, '//'),
-        namespace,
-      );
+      const { 'current-context': context, clusters } = JSON.parse(stdout) as Config;
+      const { server, 'certificate-authority-data': authority } = clusters[0].cluster;
+      return new Kubectl(context, server.replace(/\/\/.*@/, '//'), namespace, authority);
     }
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
     if (host !== undefined && !process.env['KUBECONFIG'])
@@ -62,6 +63,12 @@ export class Kubectl {
   /** "the context test (https://10.0.0.1:6443)". */
   get place(): string {
     return `${this.context === undefined ? 'this cluster' : `the context ${this.context}`} (${this.server})`;
+  }
+
+  /** Tells clusters apart, even if they have the same address, as those on a laptop or behind a tunnel often do. */
+  get identity(): string {
+    if (this.authority === undefined) return this.server;
+    return `${this.server} (authority ${createHash('sha256').update(this.authority).digest('hex').slice(0, 8)})`;
   }
 
   /** The path of a resource of the namespace, such as `pods/db-0/eviction`. */

@@ -17,15 +17,10 @@ export function leaseName(service: string): string {
   return `faultline-${service}`;
 }
 
-/** faultline's Leases in the namespace. A user who may not see them cannot inject faults either. */
+/** faultline's Leases in the namespace. */
 export async function leasesIn(kubectl: Kubectl): Promise<readonly Lease[]> {
   const selector = encodeURIComponent(Object.entries(OUR_LABEL).flat().join('='));
-  try {
-    return (await kubectl.get<List<Lease>>(`leases?labelSelector=${selector}`)).items;
-  } catch (error) {
-    if (isRefused(error, 'Forbidden')) return [];
-    throw error;
-  }
+  return (await kubectl.get<List<Lease>>(`leases?labelSelector=${selector}`)).items;
 }
 
 /** The seconds until a Lease expires unless it is renewed. They are negative if its run has died. */
@@ -35,7 +30,12 @@ export function secondsLeft({ spec }: Lease): number {
 
 /** Throws a usage error if another run is testing one of the services. Returns the Leases that dead runs have left. */
 export async function refuseLocked(kubectl: Kubectl, services: readonly string[]): Promise<readonly Lease[]> {
-  const leases = (await leasesIn(kubectl)).filter(({ metadata }) => services.map(leaseName).includes(metadata.name));
+  const all = await leasesIn(kubectl).catch((error: unknown) => {
+    // A user who may not see Leases cannot inject faults either.
+    if (isRefused(error, 'Forbidden')) return [];
+    throw error;
+  });
+  const leases = all.filter(({ metadata }) => services.map(leaseName).includes(metadata.name));
   const held = leases.find((lease) => secondsLeft(lease) > 0);
   if (held === undefined) return leases;
   throw refusal(
@@ -58,20 +58,25 @@ export async function lock(kubectl: Kubectl, service: string, runId: string, con
     if (!isRefused(error, 'AlreadyExists')) throw error;
     throw refusal(`another run has just begun to test ${service}`, 'Wait until it ends.');
   });
+  // With the UID, a renewal cannot create the Lease again.
+  const { uid } = lease.metadata;
   let isOver = false;
   const renew = async (): Promise<void> => {
     if (isOver) return;
     try {
-      // The UID makes this fail if the Lease was removed.
-      const { uid, resourceVersion } = lease.metadata;
+      const { resourceVersion } = lease.metadata;
       lease = await kubectl.send(
         'replace',
         `leases/${name}`,
         renewed({ name, labels: OUR_LABEL, uid, resourceVersion }),
       );
-    } catch (error) {
-      if (isRefused(error, 'Conflict', 'NotFound') && !isOver)
-        context.onLost(new FaultlineError('lock-lost', `the Lease ${name} was removed or changed, so the run is void`));
+    } catch {
+      // A renewal may have succeeded without its answer. While the API server is out of reach, nothing is known.
+      const all = await leasesIn(kubectl).catch(() => [lease]);
+      const ours = all.find(({ metadata }) => metadata.uid === uid);
+      lease = ours ?? lease;
+      if (ours === undefined && !isOver)
+        context.onLost(new FaultlineError('lock-lost', `the Lease ${name} was removed, so the run is void`));
     }
     setTimeout(() => void renew(), RENEWAL_MS).unref();
   };

@@ -83,8 +83,10 @@ export class PodNet extends VisitedNet<PodMember> {
     this.#cuts.set(owner, cuts);
     const cutOff = this.#isolate();
     const applied = await super.apply(owner, faults);
-    if (cuts.length === 0 || cutOff.length === 0) return applied;
-    return { ...applied, by: `${applied.by}, which also cut ${cutOff.join(', ')} off from the API server` };
+    const ruled = this.members.filter(({ name, visit }) => cutOff.includes(name) && visit !== undefined);
+    if (cuts.length === 0 || ruled.length === 0) return applied;
+    const names = ruled.map(({ name }) => name).join(', ');
+    return { ...applied, by: `${applied.by}, with rules that keep the rest of the cluster from ${names}` };
   }
 
   override async heal(): Promise<void> {

@@ -16,10 +16,11 @@ import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import { ForeignNode } from './foreign-node.js';
 import type { Helpers } from './helper/containers.js';
 import { ContainerLog } from './log.js';
+import { HELPER_MEMORY } from './memory.js';
 import type { PodNet } from './net.js';
 import { isStaying, runningId, statusOf, whyNotRunning, type Pod } from './objects.js';
 import type { ProcessHelper, Tracers } from './processes.js';
-import { hasFailedProbe, MAX_GRACE_SECONDS, removePod, type Removal } from './removal.js';
+import { MAX_GRACE_SECONDS, probeAsCause, removePod, type Removal } from './removal.js';
 import { NEWS_MS, type Seat } from './seat.js';
 import { hostNamesOf } from './selection.js';
 import type { Settings } from './settings.js';
@@ -233,25 +234,25 @@ export class PodNode extends ForeignNode implements Node {
   #noteEnd(life: Life, pod: Pod | undefined): void {
     const status = statusOf(pod, this.#container);
     const ends = [status?.state.terminated, status?.lastState?.terminated];
-    const code = ends.find((end) => end?.containerID === life.containerId)?.exitCode;
+    const { exitCode: code, reason } = ends.find((end) => end?.containerID === life.containerId) ?? {};
     life.state = 'stopped';
     life.endedNs = this.site.clock.now();
     void life.helper?.[Symbol.asyncDispose]();
     const tail = life.log.tail();
     life.end =
       code === undefined ? Promise.resolve(undefined) : tail.then((text) => ({ code, signal: null, tail: text }));
-    if (life.fault === undefined && life.mayEnd !== true) void this.#explainEnd(life, pod, tail);
+    if (life.fault === undefined && life.mayEnd !== true) void this.#explainEnd(life, pod, tail, reason);
   }
 
   /** An end that Kubernetes has caused is no crash. */
-  async #explainEnd(life: Life, pod: Pod | undefined, tail: Promise<string>): Promise<void> {
+  async #explainEnd(life: Life, pod: Pod | undefined, tail: Promise<string>, reason?: string): Promise<void> {
     const { helpers, warn, onUnexpectedExit } = this.site;
     const { label } = this.instance;
     if (!isStaying(pod, life.pod.metadata.uid))
       return warn(`${label} was deleted during the run, but not by faultline.`);
-    const hasProbe = this.seat.target.container.livenessProbe !== undefined;
-    if (hasProbe && (await hasFailedProbe(helpers.kubectl, life.pod, this.#container, life.sinceMs)))
-      return warn(`Kubernetes restarted ${label}, because it failed its liveness probe.`);
+    const cause = await probeAsCause(helpers.kubectl, life.pod, this.seat.target.container, life.sinceMs);
+    if (cause !== undefined) return warn(`${label} ${cause}`);
+    if (reason === 'OOMKilled') warn(`${label} ran out of memory. That may be because ${HELPER_MEMORY}.`);
     onUnexpectedExit({ node: this.name, code: null, signal: null, tail: await tail, ...(await life.end) });
   }
 

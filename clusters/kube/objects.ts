@@ -7,6 +7,7 @@ export interface Metadata {
   readonly resourceVersion: string;
   /** Set if the name ends in random characters, or in the index of a StatefulSet. */
   readonly generateName?: string;
+  readonly creationTimestamp: string;
   readonly deletionTimestamp?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -64,6 +65,8 @@ export interface Container {
   readonly volumeMounts?: readonly Mount[];
   readonly readinessProbe?: object;
   readonly livenessProbe?: object;
+  readonly startupProbe?: object;
+  readonly resources?: { readonly limits?: { readonly memory?: string } };
   readonly securityContext?: SecurityContext;
   /** The container whose processes an ephemeral container sees. */
   readonly targetContainerName?: string;

@@ -23,8 +23,13 @@ export async function provisionPods(request: ProvisionRequest, context: ClusterC
   const { runId, deployment, nodeCount, signal } = request;
   const selection = await select(deployment);
   const { kubectl, targets, settings } = selection;
-  if (targets.length !== nodeCount)
-    throw refusal(`--kube now selects ${targets.length} nodes instead of ${nodeCount}`, 'Start a new test.');
+  const labels = targets.map(({ label }) => label).join(', ');
+  const planned = deployment?.planned?.map(({ label }) => label).join(', ') ?? labels;
+  if (targets.length !== nodeCount || labels !== planned)
+    throw refusal(
+      `--kube now selects other nodes: ${labels}`,
+      'Select the pods by a name or by labels that never change.',
+    );
   const watch = await PodWatch.start(kubectl, context.onLost);
   context.defer('disconnect', () => watch[Symbol.dispose]());
   const known = new Set(watch.pods.map(({ metadata }) => metadata.uid));

@@ -2,7 +2,7 @@
 import { FaultlineError } from '../../src/index.js';
 import { SPARED } from '../../src/internal.js';
 import { isRefused, type Kubectl } from './kubectl.js';
-import type { List, Pod } from './objects.js';
+import type { Container, List, Pod } from './objects.js';
 
 export type Removal = 'delete' | 'evict' | 'force';
 
@@ -30,15 +30,21 @@ export async function removePod(kubectl: Kubectl, { metadata, spec }: Pod, how: 
 
 interface KubeEvent {
   readonly message: string;
-  readonly count?: number;
   readonly lastTimestamp?: string;
 }
 
-/** Whether the kubelet has restarted a container since this time because it failed its liveness probe. */
-export async function hasFailedProbe(kubectl: Kubectl, pod: Pod, container: string, sinceMs: number): Promise<boolean> {
+/**
+ * Says why the kubelet has restarted a container since this time, if a probe was or may have been the cause. The
+ * sentence follows the pod's name.
+ */
+export async function probeAsCause(kubectl: Kubectl, pod: Pod, container: Container, sinceMs: number) {
+  if ((container.livenessProbe ?? container.startupProbe) === undefined) return undefined;
   const selector = encodeURIComponent(`involvedObject.uid=${pod.metadata.uid},reason=Killing`);
   const events = await kubectl.get<List<KubeEvent>>(`events?fieldSelector=${selector}`).catch(() => undefined);
-  const isCause = ({ message, lastTimestamp = '' }: KubeEvent): boolean =>
-    message.includes(`${container} failed liveness probe`) && Date.parse(lastTimestamp) >= sinceMs;
-  return events?.items.some(isCause) === true;
+  if (events === undefined) return 'was restarted, perhaps because it failed a probe. The events could not be read.';
+  const recent = events.items.filter(({ lastTimestamp = '' }) => Date.parse(lastTimestamp) >= sinceMs);
+  const failed = (probe: string): boolean =>
+    recent.some(({ message }) => message.includes(` ${container.name} failed ${probe} probe`));
+  const probe = ['liveness', 'startup'].find(failed);
+  return probe && `was restarted by Kubernetes, because it failed its ${probe} probe.`;
 }

@@ -1,7 +1,7 @@
 /** Undoes what the wardens of a run could not. The end of a run, the next run and `faultline clean` all do the same. */
-import { FaultlineError, messageOf, type CleanOptions } from '../../src/index.js';
+import { FaultlineError, messageOf, realClock, type CleanOptions } from '../../src/index.js';
 import { allOf } from '../shared/async.js';
-import { addContainer, isOurs, newName, PATH, runOf } from './helper/containers.js';
+import { addContainer, isOurs, newName, PATH, runOf, START_MS } from './helper/containers.js';
 import { Kubectl } from './kubectl.js';
 import { leasesIn, release, secondsLeft } from './lock.js';
 import { isStaying, runningId, statusOf, whyNotRunning, type Container, type Pod } from './objects.js';
@@ -60,6 +60,7 @@ export async function cleanNamespace({ kube, dryRun, runId, onFailure, onUncheck
   const isMeant = (run: string | undefined): boolean => runId === undefined || run === runId;
   const leases = (await leasesIn(kubectl)).filter(({ spec }) => isMeant(spec.holderIdentity));
   const runs = new Map(leases.map((lease) => [lease.spec.holderIdentity, secondsLeft(lease)]));
+  const where = `${kubectl.namespace} of ${kubectl.place}`;
   const lines: string[] = [];
   const attempt = async (done: string, planned: string, work: () => Promise<unknown>): Promise<void> => {
     try {
@@ -70,22 +71,25 @@ export async function cleanNamespace({ kube, dryRun, runId, onFailure, onUncheck
     }
   };
   for (const [run, seconds] of runs) {
-    const what = `the pods of the run ${run} in ${kubectl.namespace}`;
+    const what = `the pods of the run ${run} in ${where}`;
     if (seconds > 0) onUnchecked?.(`the run ${run} holds a Lease`, `If it was killed, try again in ${seconds} s.`);
     else await attempt(`restored ${what}`, `would restore ${what}`, () => restore(kubectl, watch, run));
   }
   for (const { metadata } of watch.pods.filter((pod) => isEndedTunnel(pod) && isMeant(runOfTunnel(pod)))) {
-    const what = `the pod ${metadata.name} in ${kubectl.namespace}`;
+    const what = `the pod ${metadata.name} in ${where}`;
     await attempt(`removed ${what}`, `would remove ${what}`, () => kubectl.send('delete', `pods/${metadata.name}`));
   }
   return lines;
 }
 
-/** The tunnel of a run that was killed ends with its connection, but its pod stays. */
+/** The tunnel of a run that was killed ends with its connection, or never starts, but its pod stays. */
 export function isEndedTunnel(pod: Pod): boolean {
-  return isOurs(pod) && ['Succeeded', 'Failed'].includes(pod.status.phase ?? '');
+  const { name, creationTimestamp } = pod.metadata;
+  const { running, terminated } = statusOf(pod, name)?.state ?? {};
+  const isOverdue = running === undefined && realClock().wallMs() - Date.parse(creationTimestamp) > 2 * START_MS;
+  return isOurs(pod) && (terminated !== undefined || isOverdue);
 }
 
 function runOfTunnel({ spec }: Pod): string | undefined {
-  return spec.containers.map(runOf)[0];
+  return spec.containers.map(runOf).find(Boolean);
 }

@@ -31,6 +31,8 @@ export class Seat {
 
   #maySucceed(pod: Pod): boolean {
     const { uid } = pod.metadata;
-    return !this.known.has(uid) && isStaying(pod, uid) && controllerOf(pod)?.uid === controllerOf(this.target.pod)?.uid;
+    const controller = controllerOf(this.target.pod);
+    if (controller === undefined || controllerOf(pod)?.uid !== controller.uid) return false;
+    return !this.known.has(uid) && isStaying(pod, uid);
   }
 }

@@ -1,12 +1,16 @@
 /** Finds the pods that `--kube` names, and chooses the nodes among them in the same way as among containers. */
 import type { Deployment, Instance } from '../../src/index.js';
 import { andList, groupBy } from '../../src/internal.js';
+import { chooseApplication } from '../docker/compose/choose/application/choose.js';
+import { asApplication } from '../docker/compose/choose/application/parts.js';
 import { withHints } from '../docker/compose/choose/candidate.js';
 import { explainServices } from '../docker/compose/choose/explain.js';
 import type { ServiceFacts } from '../docker/compose/choose/facts.js';
-import { classifyServices, type Classified } from '../docker/compose/choose/kinds.js';
+import { classifyServices, type Classified, type Group } from '../docker/compose/choose/kinds.js';
 import { hintsFor } from '../docker/compose/choose/last-resort.js';
+import { Mentions } from '../docker/compose/choose/mentions.js';
 import { chooseNodes, type NodeService } from '../docker/compose/choose/nodes.js';
+import type { Service } from '../docker/compose/read/project.js';
 import { isOurs } from './helper/containers.js';
 import { isRefused, Kubectl, refusal } from './kubectl.js';
 import { controllerOf, hasRandomName, isStaying, runningId, whyNotRunning } from './objects.js';
@@ -47,9 +51,9 @@ export async function select({ kube = '', server, ...choice }: Deployment = {}):
   const [namespace, what] = parseKube(kube);
   if (what === '') throw refusal(`--kube ${kube} names no pods`, FORMS);
   const kubectl = await Kubectl.current(namespace);
-  if (server !== undefined && server !== kubectl.server)
+  if (server !== undefined && server !== kubectl.identity)
     throw refusal(
-      `this run was made for the server ${server}, but kubectl now uses ${kubectl.place}`,
+      `this run was made for the server ${server}, but kubectl now uses ${kubectl.identity}`,
       'Choose the right context with kubectl config use-context, or start a new run with faultline test.',
     );
   const pods = await podsNamed(kubectl, what);
@@ -57,15 +61,29 @@ export async function select({ kube = '', server, ...choice }: Deployment = {}):
   const groups = groupBy(pods, serviceOf);
   const described = [...groups].flatMap(([name, replicas]) => describe(name, replicas, settings, choice) ?? []);
   const facts = described.map((each) => each.facts);
-  const services = classifyServices(facts, hintsFor(facts, choice));
+  const classified = classifyServices(facts, hintsFor(facts, choice));
+  const services = choice.isApplication === true ? asApplication(classified) : classified;
   // As with the user's own containers, no guess may add nodes that the user would not expect.
-  const { nodes, lines } = chooseNodes(services, { ...choice, attach: kube });
+  const { nodes, lines } =
+    choice.isApplication === true
+      ? chooseApplication(services, mentionsAmong(services), choice)
+      : chooseNodes(services, { ...choice, attach: kube });
   const targets = nodes.flatMap((node) => {
-    const i = services.findIndex(({ name }) => name === node.service);
-    return targetsOf(node, services[i] as Classified, groups.get(node.service) ?? [], described[i]?.container ?? '');
+    const container = described.find((each) => each.facts.name === node.service)?.container;
+    return targetsOf(node, services, groups.get(node.service) ?? [], container);
   });
   targets.forEach(refuseUnwell);
   return { kubectl, pods, settings, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
+}
+
+/** Describes the services as a compose file would, as far as that shows which of them name each other. */
+function mentionsAmong(services: readonly ServiceFacts[]): Mentions {
+  const entries = services.map(({ name, argv, env, files }): readonly [string, Service] => {
+    const settings = Object.entries({ ...env, ...files }).map(([key, value = '']) => [key, value] as const);
+    return [name, { command: [...argv], environment: Object.fromEntries(settings) }];
+  });
+  const file = { services: Object.fromEntries(entries) };
+  return new Mentions({ name: '', directory: '', file, images: {}, paths: {} }, services);
 }
 
 async function podsNamed(kubectl: Kubectl, what: string): Promise<readonly Pod[]> {
@@ -75,7 +93,8 @@ async function podsNamed(kubectl: Kubectl, what: string): Promise<readonly Pod[]
   const { items } = await kubectl.get<List<Pod>>(`pods${query}`).catch((error: unknown) => {
     if (isRefused(error, 'BadRequest')) throw refusal(`--kube: ${error.message}`, FORMS);
     if (!isRefused(error, 'Forbidden')) throw error;
-    const hint = 'Check the context and the namespace. faultline doctor --kube prints the Role that a test needs.';
+    const hint =
+      'Check the context and the namespace. To see the Role that is needed, run faultline doctor with this --kube.';
     throw refusal(`you may not list the pods in ${where}`, hint);
   });
   const servers = items.filter((pod) => !isOurs(pod) && !isFinished(pod) && controllerOf(pod)?.kind !== 'Job');
@@ -148,12 +167,13 @@ export function hostNamesOf({ metadata, spec }: Pod): readonly string[] {
   return parts.map((_, i) => parts.slice(0, i + 1).join('.'));
 }
 
-function targetsOf(node: NodeService, service: Classified, replicas: readonly Pod[], container: string): Target[] {
+function targetsOf(node: NodeService, all: Group, replicas: readonly Pod[], container?: string): Target[] {
+  const service = all.find(({ name }) => name === node.service) as Classified;
   // A tmpfs of a container stands for an emptyDir here, about which the fragility says more.
   const { dataOnTmpfs: _data, tmpfs: _tmpfs, ...instance } = node;
   return replicas.map((pod, i) => ({
     ...instance,
-    ...fragilityOf(pod, service, node.isStateless === true),
+    ...fragilityOf(pod, service, node.isStateless === true, all),
     label: hasRandomName(pod) ? `${node.service}-${i + 1}` : pod.metadata.name,
     pod,
     container: pod.spec.containers.find(({ name }) => name === container) ?? (pod.spec.containers[0] as Container),

@@ -1,7 +1,7 @@
 /** Finds out what a pod would lose. A restart empties the container's own files, and a deletion also each emptyDir. */
 import type { MountFacts } from '../docker/compose/choose/facts.js';
-import type { Classified } from '../docker/compose/choose/kinds.js';
-import { configuredFolder, isScratch, tmpfsUseOf } from '../docker/compose/choose/tmpfs.js';
+import type { Classified, Group } from '../docker/compose/choose/kinds.js';
+import { configuredFolder, mayHoldData, tmpfsUseOf } from '../docker/compose/choose/tmpfs.js';
 import { controllerOf, type Container, type Pod } from './objects.js';
 
 /** Why faults must spare a pod. Each reason follows the pod's name. */
@@ -20,10 +20,12 @@ export function writableMounts({ spec }: Pod, { volumeMounts = [] }: Container):
   });
 }
 
-export function fragilityOf(pod: Pod, service: Classified, isStatelessTier: boolean): Fragility {
+export function fragilityOf(pod: Pod, service: Classified, isStatelessTier: boolean, all: Group): Fragility {
   const controller = controllerOf(pod);
-  // By convention, the pods of a Deployment are interchangeable.
-  const isStateless = isStatelessTier || (controller?.kind === 'ReplicaSet' && service.database === undefined);
+  // The pods of a Deployment are interchangeable by convention, but the data must be somewhere.
+  const hasStore = all.some((other) => other !== service && (other.hasVolume || other.database !== undefined));
+  const isStateless =
+    isStatelessTier || (controller?.kind === 'ReplicaSet' && service.database === undefined && hasStore);
   const whyNotKilled = whyNoRestart(pod) ?? (isStateless ? undefined : whyRestartLosesData(service));
   if (controller === undefined) return { whyNotKilled, whyNotDeleted: 'has no controller that would create it again' };
   const { dataOnTmpfs, tmpfs = [] } = tmpfsUseOf(service);
@@ -41,7 +43,8 @@ function whyNoRestart({ spec }: Pod): string | undefined {
 function whyRestartLosesData(service: Classified): string | undefined {
   const targets = service.storage?.mounts.map(({ target }) => target) ?? [];
   const folder = configuredFolder(service);
-  if (folder === undefined) return targets.every(isScratch) ? 'has no volume for its data' : undefined;
+  if (folder === undefined)
+    return targets.some((target) => mayHoldData(target, service)) ? undefined : 'has no volume for its data';
   const isOnVolume = targets.some((target) => `${folder}/`.startsWith(`${target}/`));
   return isOnVolume ? undefined : `keeps its data outside its volumes (${folder})`;
 }

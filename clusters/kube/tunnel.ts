@@ -11,6 +11,7 @@ const PROGRAM = 'node /opt/faultline/pod-processes.js --check-build "$0" && exec
 /** A namespace with a quota refuses a pod without these. */
 const RESOURCES = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '1', memory: '512Mi' } };
 const CREATION_MS = 30_000;
+const CONNECTION_MS = 60_000;
 
 export interface Tunnel {
   readonly forward: Forward;
@@ -39,18 +40,23 @@ export function tunnelPod(node: Pod, runId: string, deployment?: Deployment) {
 
 export async function openTunnel(helpers: Helpers, node: Pod, { defer, onLost }: ClusterContext): Promise<Tunnel> {
   const { kubectl, watch, runId, deployment } = helpers;
-  const pod = await kubectl.send<Pod>('create', 'pods', tunnelPod(node, runId, deployment));
-  const { name } = pod.metadata;
-  const container = pod.spec.containers[0] as Container;
+  const manifest = tunnelPod(node, runId, deployment);
+  const container = manifest.spec.containers[0] as Container;
+  const { name } = manifest.metadata;
+  const pod = await kubectl.send<Pod>('create', 'pods', manifest);
   defer('remove', async () => void (await kubectl.send('delete', `pods/${name}`, { gracePeriodSeconds: 0 })));
   await watch.until(() => watch.pod(name) !== undefined, CREATION_MS);
   const { child, complaint } = await helpers.enter(pod, container, ['sh', '-c', PROGRAM, buildHash()]);
   defer('release', () => void child.stdin.end());
   const multiplexer = new Multiplexer(child.stdout, child.stdin, 'near');
+  const signal = AbortSignal.any([...helpers.signals, AbortSignal.timeout(CONNECTION_MS)]);
   const isReady = await Promise.race([
-    once(child.stdout, 'data').then(() => true),
+    once(child.stdout, 'data', { signal }).then(() => true),
     once(child, 'close').then(() => false),
-  ]);
+  ]).catch((cause: unknown) => {
+    child.kill();
+    throw new FaultlineError('no-helper', `kubectl exec did not reach the pod ${name}`, { cause });
+  });
   if (!isReady)
     throw new FaultlineError('no-helper', `the helper image ${container.image} is unusable: ${causeIn(complaint())}`, {
       hint: GET_HELPER_IMAGE,

@@ -215,7 +215,7 @@ export async function tearDown(run: Run): Promise<readonly string[]> {
     await cluster[Symbol.asyncDispose]();
   } catch (error) {
     const undone = isBorrowed(cluster) ? 'fully restored' : 'removed';
-    const clean = cluster.provider === 'kube' ? 'faultline clean --kube NAMESPACE' : 'faultline clean';
+    const clean = cluster.provider === 'kube' ? 'faultline clean with the same --kube' : 'faultline clean';
     left.push(`the cluster could not be ${undone}: ${messageOf(error)} (run ${clean} to try again)`);
   }
   for (const message of left) run.log(LEFTOVER_MARK + message);

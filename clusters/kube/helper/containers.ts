@@ -15,7 +15,7 @@ const RUN_VARIABLE = 'FAULTLINE_RUN';
 /** Not every runtime has a default. */
 export const PATH = { name: 'PATH', value: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
 /** The kubelet may have to pull the image first. */
-const START_MS = 180_000;
+export const START_MS = 180_000;
 const UPDATE_ATTEMPTS = 10;
 const NO_IMAGE = /^(ErrImage|ImagePull|InvalidImageName|RegistryUnavailable)/;
 
@@ -106,7 +106,7 @@ export class Helpers {
     readonly runId: string,
     readonly deployment: Deployment | undefined,
     /** Ends every wait for a container. */
-    private readonly signals: readonly AbortSignal[],
+    readonly signals: readonly AbortSignal[],
   ) {}
 
   /** Adds a helper to a pod, and runs a program in it. */

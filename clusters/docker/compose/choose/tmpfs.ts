@@ -48,8 +48,11 @@ export function tmpfsUseOf(service: Candidate): TmpfsUse {
   return possibly(hasDataVolume ? withoutScratch : tmpfs);
 }
 
-export function isScratch(path: string): boolean {
-  return SCRATCH.test(path);
+/** Whether a mount can be where a service keeps its data, if its settings name no folder. */
+export function mayHoldData(target: string, service: Candidate): boolean {
+  if (SCRATCH.test(target)) return false;
+  const isUsual = usualFolders(service).some((folder) => folder === target || isBelow(folder, target));
+  return service.database === undefined || isUsual || DATA_NAME.test(target);
 }
 
 function possibly(tmpfs: readonly string[]): TmpfsUse {

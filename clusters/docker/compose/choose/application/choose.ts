@@ -99,7 +99,7 @@ function portAtFront(twins: Group, { port }: Deployment): number {
   const known = port ?? twins.map(httpPortOf).find((found) => found !== undefined);
   if (known !== undefined) return known;
   throw refusal(
-    `the compose file does not say on which port ${twins[0]?.name} answers HTTP`,
+    `the project does not say on which port ${twins[0]?.name} answers HTTP`,
     'Write the port inside the container into the test file, as in: export const port = 3000;',
   );
 }
