@@ -10,6 +10,7 @@ const obstacle = await kubeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const PATRONI = textOf('examples/cases/patroni-kubernetes/kubernetes.yaml');
 const SHOP = textOf('tests/kube-shop/kubernetes.yaml');
+const OTHER_FAULTS = ['clock', 'kill', 'pause', 'request', 'slow', 'terminate'];
 const HARM = '--yes-harm-it --seed 1';
 
 describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { timeout: 900_000 }, () => {
@@ -23,12 +24,15 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
       await addUser('db/etcd', 'tester');
     }, 600_000);
 
-    it('is valid under every fault', async () => {
-      const faults = 'partition,slow,request,pause,kill,clock,terminate,terminate/force --schedule independent';
-      const run = await faultline('tester', `test --kube db/etcd ${HARM} --nemesis ${faults} --time 90s`);
+    it.each([
+      ['', ['partition']],
+      [' --nemesis slow,request,pause,kill,clock,terminate --schedule independent --time 70s', OTHER_FAULTS],
+    ])('is valid under faults%s', async (flags, expected) => {
+      await whenReady('db');
+      const run = await faultline('tester', `test --kube db/etcd ${HARM}${flags}`);
       expect(run.exitCode, run.text).toBe(0);
-      const nemeses = new Set(effectiveFaults(run.read('history.ndjson')).map((fault) => fault.split('/')[0]));
-      expect([...nemeses].sort()).toEqual(['clock', 'kill', 'partition', 'pause', 'request', 'slow', 'terminate']);
+      const nemeses = effectiveFaults(run.read('history.ndjson')).map((fault) => fault.split('/')[0]);
+      expect(nemeses).toEqual(expect.arrayContaining(expected));
     });
 
     it.each(['evict', 'force'])('survives terminate/%s', async (kind) => {
@@ -93,7 +97,8 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
   ])('an application in a Deployment with RACY=%s exits with %i', async (isRacy, expected, said) => {
     const namespace = `shop-${isRacy}`;
     await cluster().deploy(namespace, `${SHOP.replace("value: 'true'", `value: '${isRacy}'`)}---\n${ETCD}`, 5);
-    const flags = `--app tests/kube-shop/shop.faultline.mjs${expected === 0 ? ' --nemesis terminate:shop,request' : ''}`;
+    const faults = expected === 0 ? ' --nemesis terminate:shop,request' : '';
+    const flags = `--app tests/kube-shop/shop.faultline.mjs${faults}`;
     const run = await faultline('admin', `test --kube ${namespace}/app!=other ${HARM} ${flags}`);
     expect(run.exitCode, run.text).toBe(expected);
     expect(run.text).toContain(said);

@@ -13,7 +13,7 @@ const CLOCKS = [
   /^src\/(time|random)\//,
   /^systems\/shared\/(real-machine|net\/peer-link)\.ts$/,
   /^clusters\/shared\/links\/(hit-log|netem|prober)\.ts$/,
-  /^clusters\/docker\/attach\/net\.ts$/,
+  /^clusters\/shared\/links\/visited-net\.ts$/,
   /^bench\/|\.test\.ts$|\/testing\//,
 ];
 

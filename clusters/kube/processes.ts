@@ -28,7 +28,7 @@ export class Tracers {
     this.#access = asRoot ? TRACER_ACCESS : asUser(runAsUser, runAsGroup);
   }
 
-  /** Without root, a helper must have the program's user and group. If the pod does not say, a first helper finds out. */
+  /** Without root, a helper needs the program's user and group. If those are unknown, a first helper finds them. */
   async start(pod: Pod, containerId: string, onGone: (error: Error) => void): Promise<ProcessHelper> {
     const helper = await this.#connect(pod, containerId, onGone);
     const { user, group, obstacle } = await helper.look({}, START_MS);
@@ -37,7 +37,7 @@ export class Tracers {
     const isSameUser = user === this.#access.runAsUser && group === this.#access.runAsGroup;
     if (this.asRoot || isSameUser)
       throw new FaultlineError('no-tracer', `${this.target.label} cannot be paused or killed: ${obstacle}`, {
-        hint: 'Test in a namespace whose Pod Security level is privileged, or leave pause, kill and clock out of --nemesis.',
+        hint: 'Use a privileged namespace, or leave pause, kill and clock out of --nemesis.',
       });
     this.#access = asUser(user, group);
     return this.start(pod, containerId, onGone);

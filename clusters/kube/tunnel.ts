@@ -1,6 +1,6 @@
 /** Carries the clients' connections through a pod of faultline's own. `kubectl port-forward` would end with a kill. */
 import { once } from 'node:events';
-import { FaultlineError, type ClusterContext, type Deployment } from '../../src/index.js';
+import { FaultlineError, realClock, type ClusterContext, type Deployment } from '../../src/index.js';
 import { forwardThrough, type Forward } from '../shared/tunnel/forward.js';
 import { Multiplexer } from '../shared/tunnel/multiplexer.js';
 import { asUser, helperContainer, NOBODY, OUR_LABEL, type Helpers } from './helper/containers.js';
@@ -49,7 +49,7 @@ export async function openTunnel(helpers: Helpers, node: Pod, { defer, onLost }:
   const { child, complaint } = await helpers.enter(pod, container, ['sh', '-c', PROGRAM, buildHash()]);
   defer('release', () => void child.stdin.end());
   const multiplexer = new Multiplexer(child.stdout, child.stdin, 'near');
-  const signal = AbortSignal.any([...helpers.signals, AbortSignal.timeout(CONNECTION_MS)]);
+  const signal = realClock().within(CONNECTION_MS, ...helpers.signals);
   const isReady = await Promise.race([
     once(child.stdout, 'data', { signal }).then(() => true),
     once(child, 'close').then(() => false),

@@ -17,8 +17,8 @@ export const CAPABILITIES = {
   membership: 'take nodes out of the cluster, and new ones in',
   transfer: 'hand leadership over to another node',
   'power-loss': 'take back what was not made durable',
-  evict: 'evict a pod',
-  'force-delete': 'delete a pod by force',
+  evict: 'use the eviction API of Kubernetes',
+  'force-delete': 'delete pods without a grace period',
 } as const;
 
 /** Only a cluster of pods has these. */

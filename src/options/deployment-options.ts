@@ -58,7 +58,7 @@ export const DEPLOYMENT_OPTIONS = {
   service: {
     flag: '--service <names>',
     group: 'What to test',
-    help: 'the services of --compose, --attach or --kube that are nodes; a single name also takes the rest of its cluster',
+    help: 'the services of --compose, --attach or --kube that are nodes; one name also takes the rest of its cluster',
     defaultText: 'a guess, which is printed',
     ...NAMES,
     replacedBy: ['--at'],

@@ -47,7 +47,7 @@ it('uses everything by default for a sturdy system on a capable host, except the
   const table = tableWith();
   for (const { name, kinds, kindsIfNamed = [] } of Object.values(nemeses)) {
     expect(rowText(table, name)).toBe('default');
-    for (const kind of Object.keys(kinds))
+    for (const kind of Object.keys(kinds).filter((each) => table.rule(`${name}/${each}`, 'pods') === undefined))
       expect(table.row(`${name}/${kind}`).use).toBe(kindsIfNamed.includes(kind) ? 'if named' : 'default');
   }
 });

@@ -77,7 +77,9 @@ describe('the plan drawn from a seed', () => {
         for (const kind of kinds ?? []) kept[name]?.add(kind);
     }
     for (const { name, kinds, kindsIfNamed = [] } of ordinaryNemeses()) {
-      const usual = Object.keys(kinds).filter((kind) => !kindsIfNamed.includes(kind) && kind !== 'mid-update');
+      const usual = Object.keys(kinds).filter(
+        (kind) => !kindsIfNamed.includes(kind) && !/^(mid-update|evict)/.test(kind),
+      );
       expect([...(kept[name] ?? [])].sort(), name).toEqual(usual.sort());
     }
   });

@@ -38,7 +38,7 @@ export function asRoot(...add: readonly string[]): SecurityContext {
   return { ...CONFINED, runAsUser: 0, runAsNonRoot: false, capabilities: { drop: ['ALL'], add } };
 }
 
-/** Every level allows this, unless the user is root. Root keeps the usual capabilities, as its tracer needs them too. */
+/** Every level allows this for any user but root. To trace root, a helper must keep the usual capabilities. */
 export function asUser(runAsUser: number, runAsGroup: number): SecurityContext {
   const user = { ...CONFINED, runAsUser, runAsGroup, runAsNonRoot: runAsUser !== 0 };
   return runAsUser === 0 ? user : { ...user, capabilities: { drop: ['ALL'] } };
