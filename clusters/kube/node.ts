@@ -65,6 +65,7 @@ interface Life {
 
 /** A node whose program Kubernetes starts. faultline can end it, but must then wait for it to come back. */
 export class PodNode extends ForeignNode implements Node {
+  readonly restartsByItself = true;
   readonly logDir: string;
   readonly instance: LiveInstance;
   readonly #container: string;

@@ -75,6 +75,8 @@ export interface Node {
   readonly instance?: LiveInstance;
   /** The node's tier, if the system has several. The run sets it, so a provider does not have to. */
   readonly tier?: Tier;
+  /** Set if the program starts again without `restart`, which then only waits for that, as in a pod. */
+  readonly restartsByItself?: true;
   /** The folder for the system's data, as a path on the node. */
   readonly dataDir: string;
   /** The folder for logs, as a path on the node. */

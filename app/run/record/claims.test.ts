@@ -126,3 +126,13 @@ it('notes nothing before the cluster has formed, after the run, or for an error'
   await n1.ask(LEADS);
   expect(n1.notes).toEqual([]);
 });
+
+it('counts no restart of a node that starts by itself, whose new life may have answered already', async () => {
+  const n1 = watched();
+  Object.assign(n1.node, { restartsByItself: true });
+  n1.start();
+  await n1.ask(LEADS);
+  await n1.restart();
+  await n1.ask(LEADS);
+  expect(n1.notes).toEqual([claim({ restarts: 0 })]);
+});

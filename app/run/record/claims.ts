@@ -49,6 +49,8 @@ export class ClaimWatch {
 
   /** Returns false if the node's restarts cannot be observed. */
   #countRestarts(node: Node): boolean {
+    // It may be back and answer before `restart` is called, so one life would pass for two.
+    if (node.restartsByItself === true) return false;
     const counted = async (restart: () => Promise<void>): Promise<void> => {
       if ((await node.state()) === 'stopped') {
         this.#restarts.set(node.name, this.#restartsOf(node) + 1);
