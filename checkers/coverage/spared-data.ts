@@ -22,7 +22,8 @@ export function sparedData(
 
 function onlyStatelessKilled(kills: readonly RecordedFault[], { tiers }: Layout): Anomaly | undefined {
   const keepingData = tiers.filter(({ keepsData }) => keepsData);
-  if (keepingData.length === 0 || anyMayHit(kills, keepingData)) return undefined;
+  const mayKillStore = keepingData.some(({ whyNotStopped }) => whyNotStopped === undefined);
+  if (!mayKillStore || anyMayHit(kills, keepingData)) return undefined;
   const stores = storingTiers(tiers);
   return {
     kind: 'data-spared',

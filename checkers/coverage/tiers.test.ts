@@ -83,6 +83,16 @@ describe('the faults of a system with tiers', () => {
     expect((await judge(SENTINEL, [fault('kill', 'n4', 2, 5), fault('pause', 'n1', 6, 20)])).verdict).toBe('valid');
   });
 
+  it('need not kill a tier that must not be stopped, as long as another fault hits it', async () => {
+    const spared = SHOP.map((tier) => (tier.keepsData ? { ...tier, whyNotStopped: 'its data is in memory' } : tier));
+    const store = spared.find(({ keepsData }) => keepsData)?.nodes[0] ?? '';
+    const faults = [fault('kill', 'n1', 2, 5), fault('pause', store, 6, 20)];
+    expect([(await judge(SHOP, faults)).verdict, (await judge(spared, faults)).verdict]).toEqual([
+      'data-spared',
+      'valid',
+    ]);
+  });
+
   it('may spare the data if no tier keeps any', async () => {
     expect((await judge(SHOP.slice(0, 2), [fault('kill', 'n1', 2, 5)])).verdict).toBe('valid');
   });
