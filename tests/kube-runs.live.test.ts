@@ -1,7 +1,7 @@
 // @module-tag long
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
 import { textOf } from './doc-commands.js';
 import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
@@ -79,16 +79,19 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
       expect(stranger.text).toContain('you may not list the pods in the namespace default of the context test');
     });
 
-    it('gets only the faults on its processes in a restricted namespace', async () => {
-      await whenReady('db');
-      await kubectl('label namespace db pod-security.kubernetes.io/enforce=restricted');
-      const flags = '--time 30s --schedule independent --verbose';
-      const run = await faultline('tester', `test --kube db/etcd ${HARM} ${flags}`);
-      expect(run.exitCode, run.text).toBe(0);
-      expect(run.text).toMatch(/without partition, .*\(the namespace enforces the Pod Security level restricted\)/);
-      expect(effectiveFaults(run.read('history.ndjson')).join()).toMatch(/^(?=.*pause)(?=.*clock)(?!.*partition)/);
-      await kubectl('delete namespace db --wait=false');
-    });
+    afterAll(() => kubectl('delete namespace db --wait=false'));
+  });
+
+  it('a restricted namespace gets only the faults on processes and pods', async () => {
+    await cluster().deploy('strict', ETCD);
+    await kubectl('label namespace strict pod-security.kubernetes.io/enforce=restricted');
+    const run = await faultline('admin', `test --kube strict/etcd ${HARM} --time 40s --schedule independent`);
+    expect(run.exitCode, run.text).toBe(0);
+    expect(run.text).toContain('No link faults: the namespace enforces the Pod Security level restricted');
+    expect(effectiveFaults(run.read('history.ndjson')).join()).toMatch(
+      /^(?=.*pause)(?=.*kill)(?=.*clock)(?!.*partition)/,
+    );
+    await kubectl('delete namespace strict --wait=false');
   });
 
   it.each([

@@ -25,6 +25,8 @@ export interface Survey extends HostReport {
   /** Whether a helper may trace the programs as root. Otherwise it must run as their user. */
   readonly tracesAsRoot: boolean;
   readonly mayLock: boolean;
+  /** The faults that are skipped although the pods' data would allow them, with the reasons, as lines. */
+  readonly forbidden: readonly string[];
 }
 
 type Obstacle = Extract<Support, { ok: false }>;
@@ -61,13 +63,25 @@ export async function survey(selection: Selection, deployment?: Deployment): Pro
     ['terminate', unless(deleting, 'deleting the pod')],
     ['evict', unless(deleting ?? lacks('eviction'), 'the eviction API')],
     ['force-delete', unless(deleting, 'deleting the pod')],
-    ...IMPOSSIBLE.map((capability) => [capability, no('it could not be undone in a pod', USE_A_COPY)] as const),
+    ...IMPOSSIBLE.map(
+      (capability) => [capability, no("faultline leaves a pod's disks and memory alone", USE_A_COPY)] as const,
+    ),
   ]);
   const access = { tracesAsRoot: rootTracing === undefined, mayLock: !missing.has('lock') };
-  return { provider: 'kube', facts: [clientsFact(tunnel)], capabilities, means, ...access };
+  const forbidden = skippedLines({
+    'link faults': links,
+    'pauses, kills or clock faults': tracing,
+    deletions: lacks('lock'),
+    evictions: lacks('lock', 'eviction'),
+  });
+  return { provider: 'kube', facts: [clientsFact(tunnel)], capabilities, means, forbidden, ...access };
 }
 
 const IMPOSSIBLE: readonly Capability[] = ['out-of-memory', 'disk-damage', 'full-disk', 'slow-disk', 'power-loss'];
+
+function skippedLines(obstacles: Readonly<Record<string, Obstacle | undefined>>): readonly string[] {
+  return Object.entries(obstacles).flatMap(([faults, obstacle]) => (obstacle ? `No ${faults}: ${obstacle.why}` : []));
+}
 
 function clientsFact(obstacle: Obstacle | undefined): HostFact {
   const what = "the clients' pod";

@@ -21,8 +21,9 @@ export const kubeProvider = defineCluster({
   description: 'The running pods that --kube names, through kubectl.',
   isolatesRuns: false,
   layout: layoutOf,
-  examine: async ({ deployment }) => {
-    const { facts, capabilities } = await survey(await select(deployment), deployment);
+  examine: async ({ deployment, prepare }) => {
+    const { facts, capabilities, forbidden } = await survey(await select(deployment), deployment);
+    for (const line of forbidden) prepare?.(line);
     return { provider: 'kube', facts, capabilities };
   },
   provision: provisionPods,

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { parseAllDocuments, visit } from 'yaml';
+import { parseAllDocuments, visit, type YAMLMap } from 'yaml';
 import { realClock, waitUntil } from '../../../src/index.js';
 import { connectEngine } from '../../docker/engine/connect.js';
 import { ensureImage } from '../../docker/image/ensure.js';
@@ -74,12 +74,14 @@ export class TestCluster implements AsyncDisposable {
     return results.map(({ stdout }) => stdout).join('\n');
   }
 
-  /** Applies manifests in a new namespace, and waits until all pods are ready. Every image becomes the stand-in. */
+  /** Applies manifests in a new namespace, and waits until all pods are ready. Images become their stand-ins. */
   async deploy(namespace: string, manifests: string, pods = 3): Promise<void> {
     const image = await makeImage(patroni, await findBase(patroni.base));
     const documents = parseAllDocuments(manifests);
-    for (const document of documents)
-      visit(document, { Map: (_, map) => void (map.has('image') && map.set('image', image)) });
+    const replaceImage = (_: unknown, map: YAMLMap): void => {
+      if (map.has('image')) map.set('image', map.get('image') === 'node:22' ? helperImageName() : image);
+    };
+    for (const document of documents) visit(document, { Map: replaceImage });
     await this.#addVolumes(pods);
     await this.kubectl(['create', 'namespace', namespace]);
     await this.kubectl(['-n', namespace, 'apply', '-f', '-'], documents.map((each) => each.toString()).join('\n'));
