@@ -17,12 +17,7 @@ export const CAPABILITIES = {
   membership: 'take nodes out of the cluster, and new ones in',
   transfer: 'hand leadership over to another node',
   'power-loss': 'take back what was not made durable',
-  evict: 'use the eviction API of Kubernetes',
-  'force-delete': 'delete pods without a grace period',
 } as const;
-
-/** Only a cluster of pods has these. */
-export const POD_CAPABILITIES: readonly Capability[] = ['evict', 'force-delete'];
 
 export type Capability = keyof typeof CAPABILITIES;
 

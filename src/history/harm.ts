@@ -26,10 +26,7 @@ export interface Harm {
 export const HARMS: readonly (readonly [capabilities: readonly string[], harm: Harm])[] = [
   // These kill a program only to work on its files. It runs during most of the fault.
   [['disk-damage', 'membership'], { part: 'programs', state: 'disturbed', losesData: true }],
-  [
-    ['kill', 'terminate', 'evict', 'force-delete', 'out-of-memory', 'power-loss'],
-    { part: 'programs', state: 'killed', losesData: true },
-  ],
+  [['kill', 'terminate', 'out-of-memory', 'power-loss'], { part: 'programs', state: 'killed', losesData: true }],
   [['pause'], { part: 'programs', state: 'paused' }],
   [['links'], { part: 'links', state: 'partly cut' }],
   [

@@ -54,7 +54,7 @@ const FORM = z
     parameters: TEXTS,
     keyless: z.boolean(),
     synonyms: TEXTS,
-    result: z.enum(['number', 'list', 'unordered', 'identifier', 'offset', 'records', 'rows', 'ignored']),
+    result: z.enum(['number', 'list', 'unordered', 'identifier', 'offset', 'records', 'ignored']),
     follows: z.string(),
     atPrimary: z.boolean(),
     isName: z.boolean(),

@@ -99,10 +99,10 @@ export interface OperationForm {
   /**
    * Converts what a driver returns to a number or null, or to a list of numbers, which may be `unordered`. For a
    * transaction, it applies to the reads. An `identifier` may also be bytes or a driver's own class. An `offset` and
-   * `records` are those of a log, and are converted for every kind of client. `rows` are those of range queries.
-   * With `ignored`, the argument is recorded. By default, the result is recorded as it is.
+   * `records` are those of a log, and are converted for every kind of client. With `ignored`, the argument is recorded.
+   * By default, the result is recorded as it is.
    */
-  readonly result?: 'number' | 'list' | 'unordered' | 'identifier' | 'offset' | 'records' | 'rows' | 'ignored';
+  readonly result?: 'number' | 'list' | 'unordered' | 'identifier' | 'offset' | 'records' | 'ignored';
   /** Makes the result a yes or no. A no is recorded as a failure with this error code. */
   readonly refusal?: string;
   /**

@@ -49,7 +49,7 @@ export const predicatesWorkload: Workload = {
   },
   audits: true,
   checkers: [{ checker: 'lost' }, { checker: 'predicates' }],
-  forms: { [RANGE_TXN]: { parameters: ['key', 'steps'], result: 'rows' } },
+  forms: { [RANGE_TXN]: { parameters: ['key', 'steps'] } },
   trial: RANGE_TRIAL,
   examine: examineRanges,
   onlyIfGrouped: true,

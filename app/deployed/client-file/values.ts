@@ -51,7 +51,7 @@ export function outcomeOf(form: OperationForm, call: Call, result: unknown): Out
     if (result === false) return ABORTED;
     return { type: 'ok', value: completedSteps(form, f, steps, withoutPauseResult(call, result)) };
   }
-  const ranges = form.result === 'rows' ? rangeStepsOf(call) : undefined;
+  const ranges = rangeStepsOf(call);
   if (ranges !== undefined) {
     if (result === false) return ABORTED;
     return { type: 'ok', value: completedRanges(f, ranges, withoutPauseResult(call, result)) };
@@ -73,7 +73,7 @@ function isStoredData({ result }: OperationForm): boolean {
 
 /** Converts the result of a successful call to the value that the history records. */
 function valueOf(form: OperationForm, { f, value }: Call, result: unknown): unknown {
-  if (form.result === undefined || form.result === 'rows') {
+  if (form.result === undefined) {
     requirePlainData(f, result);
     return result === undefined ? value : result;
   }
