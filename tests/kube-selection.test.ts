@@ -133,6 +133,11 @@ it('a pod without a controller has no successor, and a small memory limit gets a
   expect(memoryWarnings(targets).join()).toContain('is limited to 192 MiB');
 });
 
+it('no other cluster takes the faults of pods', async () => {
+  const { code, err } = await run(['test', '--cluster', 'sim', '--nemesis', 'terminate/evict', '--results', folder]);
+  expect([code, err]).toEqual([254, expect.stringContaining('the nodes are no pods')]);
+});
+
 describe('test --kube refuses', () => {
   const waiting = { waiting: { reason: 'CrashLoopBackOff' } };
   const lease = { metadata: { name: 'faultline-db' }, spec: { holderIdentity: 'fl-1', leaseDurationSeconds: 30 } };

@@ -23,7 +23,6 @@ const FAULTS = {
   kill: 'kill',
   clock: 'clock',
   terminate: 'terminate',
-  'terminate/evict': 'evict',
 } as const satisfies Record<string, Capability>;
 
 /**
@@ -75,8 +74,11 @@ function faultLines(report: HostReport, width: number, verbose: boolean): readon
   const isExpected = (name: string): boolean => Object.values<string>(FAULTS).includes(name);
   const shown = new Map([...report.capabilities].filter(([name]) => verbose || isExpected(name)));
   const available = Object.entries(FAULTS).flatMap(([name, need]) => (shown.get(need)?.ok === true ? name : []));
+  const deletion = shown.get('terminate');
+  const evicts = deletion?.ok === true ? deletion.evicts : undefined;
   return [
-    ...hang('Faults: ', available.join(', ') || 'none', width),
+    ...hang('Faults: ', [...available, ...(evicts === true ? ['terminate/evict'] : [])].join(', ') || 'none', width),
     ...missingLines({ ...report, capabilities: shown }, width),
+    ...(typeof evicts === 'object' ? hang('  - ', `cannot evict pods: ${evicts.why}`, width) : []),
   ];
 }

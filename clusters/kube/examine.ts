@@ -60,9 +60,7 @@ export async function survey(selection: Selection, deployment?: Deployment): Pro
     ['pause', unless(tracing, 'ptrace')],
     ['kill', unless(tracing ?? whyNoKills(targets), 'ptrace')],
     ['clock', unless(tracing, 'vDSO')],
-    ['terminate', unless(deleting, 'deleting the pod')],
-    ['evict', unless(deleting ?? lacks('eviction'), 'the eviction API')],
-    ['force-delete', unless(deleting, 'deleting the pod')],
+    ['terminate', deleting ?? { ok: true, by: 'deleting the pod', evicts: lacks('eviction') ?? true }],
     ...IMPOSSIBLE.map(
       (capability) => [capability, no("faultline leaves a pod's disks and memory alone", USE_A_COPY)] as const,
     ),

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { FaultlineError, NS_PER_MS } from '../../src/index.js';
+import { FaultlineError, NS_PER_MS, type Capability } from '../../src/index.js';
 import type {
   ClockSetting,
   ClusterContext,
@@ -68,6 +68,7 @@ export class PodNode extends ForeignNode implements Node {
   readonly restartsByItself = true;
   readonly logDir: string;
   readonly instance: LiveInstance;
+  readonly evict: Node['evict'];
   readonly #container: string;
   readonly #clockFace: SteppedClock;
   readonly #turns = new Turns();
@@ -87,6 +88,8 @@ export class PodNode extends ForeignNode implements Node {
     const { pod, container } = seat.target;
     const { settings, redact, clock, runDir } = site;
     this.#container = container.name;
+    const deletion = site.capabilities.get('terminate');
+    this.evict = deletion?.ok === true && deletion.evicts === true ? () => this.#end('evict') : undefined;
     this.#logsSince = new Date(clock.wallMs()).toISOString();
     this.logDir = join(runDir, 'nodes', name, 'log');
     mkdirSync(this.logDir, { recursive: true });
@@ -140,8 +143,8 @@ export class PodNode extends ForeignNode implements Node {
     await this.#turns.take(() => this.#setPaused(signal === 'SIGSTOP'));
   }
 
-  removePod(how: 'evict' | 'force'): Promise<void> {
-    return this.#end(how);
+  forceDelete(): Promise<void> {
+    return this.#end('force');
   }
 
   /** Waits until Kubernetes has started the program again. */
@@ -180,7 +183,7 @@ export class PodNode extends ForeignNode implements Node {
     return this.#life?.state === 'running' || this.#life?.state === 'paused';
   }
 
-  #require(need: 'pause' | 'kill' | 'clock' | 'terminate' | 'evict' | 'force-delete'): void {
+  #require(need: Capability): void {
     const support = this.site.capabilities.get(need) ?? { ok: false, why: 'no nemesis of this run needs it' };
     if (!support.ok) throw new FaultlineError('unsupported', `${need} is unavailable: ${support.why}`);
   }
@@ -277,7 +280,7 @@ export class PodNode extends ForeignNode implements Node {
   }
 
   #end(fault: 'kill' | Removal): Promise<void> {
-    this.#require(({ kill: 'kill', delete: 'terminate', evict: 'evict', force: 'force-delete' } as const)[fault]);
+    this.#require(fault === 'kill' ? 'kill' : 'terminate');
     return this.#turns.take(async () => {
       const life = this.#life;
       if (life === undefined || !this.#isUp()) return;

@@ -1,10 +1,8 @@
+import type { Node, Run } from '../../src/index.js';
 import { downingNemesis } from '../shared/downing.js';
 
-const POD_REMOVALS: Readonly<Record<string, 'evict' | 'force'>> = {
-  evict: 'evict',
-  'evict-leader': 'evict',
-  force: 'force',
-};
+const mayEvict = ({ cluster }: Run): boolean => cluster.nodes.some((node) => node.evict !== undefined);
+const mayForce = ({ cluster }: Run): boolean => cluster.nodes.some((node) => node.forceDelete !== undefined);
 
 /**
  * Stops nodes gracefully with SIGTERM or the system's stop signal, so they can notify peers, hand over and close files.
@@ -20,19 +18,29 @@ export const terminateNemesis = downingNemesis({
   stateLabel: 'shut down',
   past: 'ended',
   moreKinds: {
-    evict: { description: 'Evicts one pod, if its disruption budget allows that.', needs: ['evict'] },
-    'evict-leader': { description: "Evicts the leader's pod.", needs: ['evict'], minNodes: 2, atLeader: true },
+    evict: { description: 'With --kube, evicts one pod if its disruption budget allows that.', when: mayEvict },
+    'evict-leader': {
+      description: "With --kube, evicts the leader's pod.",
+      when: mayEvict,
+      minNodes: 2,
+      atLeader: true,
+    },
     force: {
-      description: 'Deletes one pod by force, so that its successor may start while it still runs.',
-      needs: ['force-delete'],
+      description: 'With --kube, deletes one pod by force, so that its successor may start while it still runs.',
+      when: mayForce,
       onlyIfNamed: true,
     },
   },
   down: async (node, _run, _signal, kind) => {
-    const how = POD_REMOVALS[kind];
-    await (how === undefined ? node.signal('SIGTERM') : node.removePod?.(how));
+    await stop(node, kind);
     const end = await node.lastEnd();
     if (end === undefined) return 'gone';
     return end.signal === null ? `ended with exit code ${end.code ?? '?'}` : `ended by ${end.signal}`;
   },
 });
+
+async function stop(node: Node, kind: string): Promise<void> {
+  if (kind === 'force') await node.forceDelete?.();
+  else if (kind.startsWith('evict')) await node.evict?.();
+  else await node.signal('SIGTERM');
+}

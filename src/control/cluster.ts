@@ -136,10 +136,12 @@ export interface Node {
    */
   signal(signal: NodeSignal): Promise<void>;
   /**
-   * Evicts the node's pod or deletes it by force, and resolves once the program has ended or the pod is gone. Requires
-   * the capability `evict` or `force-delete`. Like `signal`, it throws FaultlineError `spared` to leave the node alone.
+   * Evicts the node's pod, and resolves once the program has ended. Like `signal`, it throws FaultlineError `spared` to
+   * leave the node alone. Absent unless the node is a pod that may be evicted.
    */
-  removePod?(how: 'evict' | 'force'): Promise<void>;
+  readonly evict?: (() => Promise<void>) | undefined;
+  /** Deletes the node's pod without waiting for its program. Absent unless the node is a pod. */
+  forceDelete?(): Promise<void>;
   /** Returns whether the program is `running`, `paused` or `stopped`. */
   state(): Promise<ProgramState>;
   /**

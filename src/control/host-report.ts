@@ -11,6 +11,8 @@ export type Support =
       readonly holds?: true | { readonly why: string; readonly remedy?: string };
       /** For `link-delay`: true if the links honor `LinkFault.messages`. Otherwise the reason. */
       readonly hitsMessages?: true | { readonly why: string; readonly remedy?: string };
+      /** For `terminate`: true if the nodes are pods that may be evicted, or why these pods may not. */
+      readonly evicts?: true | { readonly why: string; readonly remedy?: string };
     }
   | { readonly ok: false; readonly why: string; readonly remedy?: string };
 

@@ -1,5 +1,5 @@
 /** Everything that can keep a fault out of a run, as rules for the fault table. Each source has one function. */
-import { POD_CAPABILITIES, type Capability } from '../../../src/control/capability.js';
+import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
@@ -27,6 +27,8 @@ import {
 } from './obstacles.js';
 import { cutsPower, hasLayer, LAYER_KINDS, usesLayer, ZERO_TAIL } from './power.js';
 
+const POD_KINDS = ['terminate/evict', 'terminate/evict-leader', 'terminate/force'];
+
 /** Where a rule comes from. */
 export type Cause =
   /** The system's `onlyIfNamed` for a nemesis, or its `unbearable` for a kind. */
@@ -51,7 +53,7 @@ export type Cause =
   | 'clock'
   /** The run does not have the file system that watches a program's calls. */
   | 'layer'
-  /** The nodes are no pods. */
+  /** The nodes are no pods, or may not be evicted. */
   | 'pods'
   /** The run does not have a disk that is small enough to fill. */
   | 'small-disk';
@@ -114,10 +116,8 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
     ...Object.keys(nemesis.kinds).map((kind) => tiersRule(`${name}/${kind}`, nemesis, [kind], circumstances)),
     ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
     zeroTailRule(name, circumstances),
-    ...needsByKind.map(([kind, needs]) => {
-      const fault = `${name}/${kind}`;
-      return podsRule(fault, needs, circumstances) ?? capabilityRule(fault, needs, circumstances);
-    }),
+    ...POD_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => podsRule(fault, circumstances)),
+    ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
     ...needsByKind.map(([kind, needs]) => smallDiskRule(`${name}/${kind}`, needs, nemesis, circumstances)),
     ...kindsIfNamed.map((kind) => ifNamed(`${name}/${kind}`, 'nemesis', 'it runs only if --nemesis names the kind')),
   ].filter((rule) => rule !== undefined);
@@ -133,9 +133,13 @@ function capabilityRule(
   return first && { ...never(fault, 'capability', first), obstacles };
 }
 
-function podsRule(fault: string, needs: readonly Capability[], { run }: Circumstances): Rule | undefined {
-  if (run.cluster === 'kube' || !needs.some((need) => POD_CAPABILITIES.includes(need))) return undefined;
-  return never(fault, 'pods', { why: 'the nodes are no pods', remedy: 'Test pods with --kube.' });
+function podsRule(fault: string, { run, host }: Circumstances): Rule | undefined {
+  if (!isBuiltInNemesis(nemesisOfFault(fault))) return undefined;
+  if (run.cluster !== 'kube')
+    return never(fault, 'pods', { why: 'the nodes are no pods', remedy: 'Test pods with --kube.' });
+  const support = host?.capabilities.get('terminate');
+  const evicts = support?.ok === true && fault.includes('evict') ? support.evicts : undefined;
+  return typeof evicts === 'object' ? never(fault, 'pods', evicts) : undefined;
 }
 
 function messagesRule({ name }: Nemesis, { host }: Circumstances): Rule | undefined {

@@ -196,8 +196,8 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
   if (spared?.use === 'never') return { why: spared.why, remedy: 'Choose another kind of fault.' };
   // What the cluster lacks is reported only once it has been examined, and thus after all mistakes in the options.
   if (table.host === undefined) return undefined;
-  const noLayer = table.rule(fault, 'layer');
-  if (noLayer !== undefined) return { why: noLayer.why, remedy: noLayer.remedy ?? '' };
+  const lacking = table.rule(fault, 'layer', 'pods');
+  if (lacking !== undefined) return { why: lacking.why, remedy: lacking.remedy ?? '' };
   const [obstacle] = table.obstacles(fault);
   if (obstacle === undefined) return undefined;
   return { why: obstacleText(obstacle), remedy: [obstacle.remedy ?? [], doctorHint(table.host)].flat().join(' ') };
