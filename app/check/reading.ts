@@ -101,8 +101,8 @@ function assertFits({ name, table }: ReadHistory, reading: Reading, models: read
   if (usesOwnOperations && row.transactions === undefined) assertOperations(table, row);
   if (init === undefined) return;
   for (const model of models) assertBegins(init.value, model, row);
-  if (row === MODELS['predicates'] && !EMPTY_STATES.includes(jsonOf(init.value)))
-    throw usageError('--init does not apply to the model predicates', 'Begin the history with an operation init.');
+  if (row.hasStatements === true && !EMPTY_STATES.includes(jsonOf(init.value)))
+    throw usageError(`--init does not apply to the model ${row.name}`, 'Begin the history with an operation init.');
 }
 
 /** Rejects an operation that may have taken effect and that the model lacks. Ignoring it could change the verdict. */
