@@ -150,9 +150,8 @@ export class PodNode extends ForeignNode implements Node {
   /** Waits until Kubernetes has started the program again. */
   async restart(): Promise<void> {
     const { seat, site } = this;
-    const isBack = (): boolean => this.#isUp();
     await this.#shortenBackOff();
-    if (await seat.watch.until(isBack, RETURN_MS, site.signal, site.lost)) return;
+    if (await seat.watch.until(() => this.#isUp(), RETURN_MS, site.signal, site.lost)) return;
     site.lost.throwIfAborted();
     const why = whyNotRunning(seat.pod, this.#container);
     throw new FaultlineError('node-start', `Kubernetes has not started ${this.instance.label} again (${why})`);
@@ -213,10 +212,12 @@ export class PodNode extends ForeignNode implements Node {
       // The pause lets the fault that ended the last container see that the node is down.
       await this.site.clock.sleep(1);
       if (!this.#isClosed) life.helper = await this.tracers?.start(life.pod, life.containerId, onGone);
-      if (this.#clockFace.isWrong) await life.helper?.setClock({ offsetMs: this.#clockFace.offsetMs });
     } catch (error) {
       if (!(await this.#hasEnded(life))) throw error;
     }
+    // The clock fault notices by itself if this fails.
+    if (this.#clockFace.isWrong)
+      await life.helper?.setClock({ offsetMs: this.#clockFace.offsetMs }).catch(() => undefined);
     await this.site.net?.joined(this.index);
     if (life.state === 'starting') life.state = 'running';
     this.seat.watch.notify();
