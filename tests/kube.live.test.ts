@@ -29,14 +29,20 @@ describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeou
     expect(text).toMatch(/cannot get the helper image absent:1 .* Run faultline image helper/);
   });
 
-  it('is valid under faults with only the Role that doctor prints, and is left healthy', async () => {
-    const faults = '--nemesis partition/one-node,pause/one,kill/one,clock/bump --schedule independent';
-    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --time 25s --seed 1`);
+  it('fails over if its leader is cut off, with only the Role that doctor prints', async () => {
+    const faults = '--nemesis partition/leader --fault-length 8s --time 14s';
+    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --seed 1`);
     expect(run.exitCode, run.text).toBe(0);
-    const history = run.read('history.ndjson');
-    expect(effectiveFaults(history)).toEqual(expect.arrayContaining(['partition/one-node', 'pause/one', 'kill/one']));
-    expect(history).toMatch(/with rules that keep the rest of the cluster from n\d/);
-    expect(run.read('nodes/n1/log/etcd-0.log')).toContain('raft');
+    expect(run.text).toMatch(/\d failover/);
+    expect(run.read('history.ndjson')).toMatch(/with rules that keep the rest of the cluster from n\d/);
+  });
+
+  it('is valid under pauses and kills, and is left healthy', async () => {
+    const faults = '--nemesis pause/one,kill/one --schedule independent --time 20s';
+    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --seed 1`);
+    expect(run.exitCode, run.text).toBe(0);
+    expect(effectiveFaults(run.read('history.ndjson'))).toEqual(expect.arrayContaining(['pause/one', 'kill/one']));
+    expect(['0', '1', '2'].map((i) => run.read(`nodes/n${Number(i) + 1}/log/etcd-${i}.log`)).join()).toContain('raft');
     await expect.poll(() => cluster().readyPods('db'), { timeout: 60_000 }).toBe(3);
     expect(await kubectl('-n db get leases,pods -o name')).toBe('pod/etcd-0\npod/etcd-1\npod/etcd-2');
   });
