@@ -38,7 +38,8 @@ describe('init compose', () => {
   it.each(readdirSync(TEMPLATES))('has a well-formed %s', async (name) => {
     const { system } = await loadClientFile(join(TEMPLATES, name));
     const more = ['mariadb.mjs', 'postgres.mjs'].includes(name) ? ['list-append'] : [];
-    expect(system?.workloads).toEqual([name === 'rabbitmq.mjs' ? 'queue' : 'register', ...more]);
+    const first = { 'rabbitmq.mjs': 'queue', 'postgres-predicates.mjs': 'predicates' }[name] ?? 'register';
+    expect(system?.workloads).toEqual([first, ...more]);
   });
 
   it('has a Redis client that finds the password on the command line', async () => {

@@ -86,6 +86,10 @@ export const SAMPLES: Readonly<Record<string, readonly Done[]>> = {
     ['generate', null, 1],
     ['generate', null, 2],
   ],
+  predicates: [
+    ['rangeTxn', [['insert', 1, 2]], [['insert', 1, 2]]],
+    ['rangeTxn', [['select', [1, 2], null]], [['select', [1, 2], [[1, 2]]]]],
+  ],
   'multi-register': [txn(['w', 'x', 4]), txn(['r', 'x', null], ['r', 'x', 4])],
   'list-append': [txn(['append', 'x', 4]), txn(['r', 'x', null], ['r', 'x', [4]])],
   consensus: [

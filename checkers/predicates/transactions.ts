@@ -32,7 +32,16 @@ export function transactionsIn(table: OpTable): (readonly Statement[])[] {
       transactions.push([]);
     }
   }
+  if (transactions.some(({ length }) => length > 0) && transactions.every((each) => each.every(isOfRegister)))
+    throw new FaultlineError('model-operation', 'the history has no query by a predicate, and inserts no row', {
+      kind: 'usage',
+    });
   return transactions;
+}
+
+/** Whether a statement is Elle's read or write of a single row, which the model multi-register has too. */
+function isOfRegister(statement: Statement): boolean {
+  return isQuery(statement) ? statement.predicate.id !== undefined : statement.mayCreate === true;
 }
 
 /** Returns a function that reads the statements of an event. Equal steps share one statement. */
