@@ -33,7 +33,8 @@ start_runtime() {
   mkdir -p /etc/cni/net.d
   cat > /etc/cni/net.d/pods.conflist << END
 { "cniVersion": "0.4.0", "name": "pods", "plugins": [{ "type": "ptp", "ipam": {
-  "type": "host-local", "subnet": "$NET.$NUMBER.0/24", "routes": [{ "dst": "$NET.0.0/16" }, { "dst": "$services" }] } }] }
+  "type": "host-local", "subnet": "$NET.$NUMBER.0/24",
+  "routes": [{ "dst": "$NET.0.0/16" }, { "dst": "$services" }] } }] }
 END
   cat > /run/containerd.toml << END
 version = 2
