@@ -131,7 +131,8 @@ export function lossBrief({ elements, example, node }: Loss): Brief {
   if (example.step !== undefined) {
     const { value, name, isList, isTable } = example.step;
     const target = SHORT_WORD.test(String(name)) ? String(name) : '{1}';
-    const change = isTable === true ? String(value) : `${isList ? 'append' : 'write'} of {0} to ${target}`;
+    const verb = isList ? 'append' : 'write';
+    const change = isTable === true ? String(value) : `${verb} of {0} to ${target}`;
     const more = isOne ? ', but it is' : ` and ${plural(elements.length - 1, 'more write')}, but they are`;
     return brief(example.add, `${subject} committed the ${change} {in key}${more} lost.`, value, name);
   }

@@ -155,7 +155,8 @@ export function edgeOf(s: QueryScene, dependency: Dependency): AnomalyEdge {
 
 /** A clause that completes "T1 must come before T2: ". */
 function reasonBetween(s: QueryScene, why: Dependency['why'], fromStep: number, toStep: number): string {
-  const [earlier, later] = [s.scene.who(fromStep), s.scene.who(toStep)];
+  const earlier = s.scene.who(fromStep);
+  const later = s.scene.who(toStep);
   if (why === 'ww') return `${earlier} inserted ${s.rowName(fromStep)}, and ${later} ${s.deed(toStep, 'it')}`;
   if (why === 'wr') {
     if (s.isAbsent(toStep) && s.isInsert(fromStep)) return `${later} saw the rows that ${earlier} inserted`;

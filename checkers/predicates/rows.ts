@@ -176,7 +176,8 @@ export class Rows {
 
   #changedTwice(first: Write, second: Write): FaultlineError {
     const row = `row ${showValue(first.row.id)}`;
-    const [one, other] = [this.#name(first.txn), this.#name(second.txn)];
+    const one = this.#name(first.txn);
+    const other = this.#name(second.txn);
     const problem = first.txn === second.txn ? `${one} writes ${row} twice` : `both ${one} and ${other} write ${row}`;
     return usageError(problem, ONE_CHANGE);
   }

@@ -40,9 +40,10 @@ export function* samples(seed: number | string, count: number): Generator<Sample
 function sampleOf(random: Random): Sample {
   const isTrusted = random.int(3) === 0;
   const plans = plansOf(random, isTrusted);
-  const isOverlapping = random.int(2) === 0;
+  // In half of the samples, the transactions begin so close together that most overlap.
+  const spacing = random.int(2) === 0 ? 0.1 : 1;
   const timed = plans.map((steps, at): Txn => {
-    const begins = at === 0 ? -2 : at * random.float() * (isOverlapping ? 0.1 : 1) + at / 1000;
+    const begins = at === 0 ? -2 : at * random.float() * spacing + at / 1000;
     const outcome = at === 0 || random.int(8) > 0 ? 'ok' : random.pick(['fail', 'info'] as const);
     const ends = at === 0 ? -1 : begins + random.pick([0.5, 2, 9]) * (0.01 + random.float());
     return { steps, process: 0, outcome, begins, ends };
