@@ -54,7 +54,7 @@ describe('check of range queries', () => {
     ['a missed row', MISSED, 'snapshot-isolation', 'did not find row 3, which only moved', 'read-committed'],
     ['a row in two versions', TWICE, 'repeatable-read', 'Duplicate row', 'read-committed'],
     ['a row that is there twice', after(inTurn([select(2, 2, 22, 22)])), 'read-committed', 'found row 2 twice', ''],
-    ['a row that nobody wrote', after(inTurn([select(2, 2, 22, 92)])), 'read-uncommitted', 'Foreign row', ''],
+    ['a row that was never written', after(inTurn([select(2, 2, 22, 92)])), 'read-uncommitted', 'Foreign row', ''],
     ['a row outside the range', after(inTurn([select(2, 2, 22, 11)])), 'read-committed', 'does not meet', ''],
     [
       'a delete that failed',

@@ -55,7 +55,7 @@ describe.skipIf(obstacle !== undefined)(`runs on three machines${skipped}`, { ti
       expect(replay.exitCode).toBe(254);
     });
 
-    it('goes on if somebody else replaces a pod, also with a client file', async () => {
+    it('goes on if an administrator deletes a pod, also with a client file', async () => {
       await whenReady('db');
       const flags = '--client examples/clients/etcd.mjs --nemesis slow,pause --time 25s';
       const { child, latest } = start('tester', `test --kube db/etcd ${HARM} ${flags}`);
