@@ -1,4 +1,3 @@
-// @module-tag long
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,11 +18,12 @@ type Item = Readonly<Record<string, unknown>>;
 
 /** What the manual says is ignored, in its own words. */
 const IGNORED: Readonly<Record<string, (before: Item, after: Item) => boolean>> = {
-  '`index`, apart from its order': (a, b) => a.index !== b.index,
+  '`index`, apart from the order of events': (a, b) => a.index !== b.index,
   'the value of a `fail` event': (a, b) => a.value !== b.value && a.type === 'fail',
   "the value of an `info` event, unless a write's value differs": (a, b) =>
     a.value !== b.value && a.type === 'info' && !(a.f === 'write' && typeof b.value === 'number'),
   'the `result` of an operation that did not succeed': (a, b) => a.result !== b.result && a.type !== 'ok',
+  'an `error` that is `false`': (a, b) => 'start' in a && a.error === undefined && b.error === false,
 };
 
 function eventsOf(random: Random): Item[] {
@@ -107,7 +107,7 @@ it.each<[string, (items: Item[]) => string, () => Promise<OpTable>, string[]]>([
     COLUMNS,
   ],
   ['operations', ndjson, parsed, WHOLE],
-])('gives another history or refuses %s if one field changes', async (name, write, read, fields) => {
+])('gives another history or refuses %s if one field changes', { tags: 'long' }, async (name, write, read, fields) => {
   async function contentOf(items: Item[]): Promise<string> {
     writeFileSync(file, write(items));
     try {
