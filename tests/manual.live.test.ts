@@ -21,8 +21,8 @@ describe('a command on the other pages', () => {
   });
 
   const tests = [...new Set(commands)].filter((command) => wordsOf(command)[0] === 'test');
-  // Even a dry run contacts the engine or the hosts.
-  const localTests = tests.filter((command) => !/--cluster (docker|ssh)|--(compose|attach|at) /.test(command));
+  // Even a dry run contacts the engine, the hosts or the Kubernetes cluster.
+  const localTests = tests.filter((command) => !/--cluster (docker|ssh)|--(compose|attach|at|kube) /.test(command));
 
   it.each(localTests)('passes a dry run: %s', { tags: 'long' }, async (command) => {
     const words = wordsOf(command);
