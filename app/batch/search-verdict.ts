@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { idOf, mergeGroups } from '../search/tally.js';
-import { plural, showCount } from '../shared/text.js';
+import { plural } from '../shared/text.js';
 import type { KeptLine } from '../store/kept-failures.js';
 import type { FailureGroup, Tally } from '../store/searches.js';
 
@@ -15,7 +15,7 @@ export function verdictWithoutFailure(tally: Tally, isInterrupted: boolean) {
 
 export function searchHeadline({ groups, runs, lost }: Tally): string {
   const first = groups[0]?.kept[0];
-  if (first === undefined) return lost ?? `${showCount(runs)} simulated runs found nothing.`;
+  if (first === undefined) return lost ?? `${plural(runs, 'simulated run')} found nothing.`;
   if (groups[0]?.verdict === 'failed') return first.headline;
   const origin =
     first.chunk < 0 ? 'Found by an earlier search, and still there' : `Found by a search of ${plural(runs, 'run')}`;
