@@ -182,15 +182,17 @@ longerRuns(serverObstacle('Redis'), () => {
   });
 
   it.for([
-    ['its budget', 'budget: 3s', EXIT.valid],
-    ['its first failure', 'option: { careless: true }', EXIT.invalid],
-  ] as const)('a campaign of a million runs ends with %s', async ([, option, code], { expect }) => {
+    // On a slow machine, the budget may allow only one run, which may test too little to pass.
+    ['its budget', 'budget: 3s', [EXIT.valid, EXIT.unknown]],
+    ['its first failure', 'option: { careless: true }', [EXIT.invalid]],
+  ] as const)('a campaign of a million runs ends with %s', async ([, option, codes], { expect }) => {
     await using drill = await Drill.create(`\n  - { name: long, seed: 0, runs: 1000000, ${option} }`);
     await drill.server.startEmpty();
     const worker = drill.start('worker', `worker --jobs 1 --idle 10s --queue ${drill.server.url}`);
     const runs = expect.toSatisfy((count: number) => count > 0 && count < 1e6) as number;
     const sums = sumsOf(await drill.campaign('campaign').ended);
-    expect(sums, drill.story()).toMatchObject({ code, entries: [{ runs, planned: 1e6 }] });
+    expect(codes, drill.story()).toContain(sums.code);
+    expect(sums, drill.story()).toMatchObject({ entries: [{ runs, planned: 1e6 }] });
     expect((await worker.ended).code, drill.story()).toBe(0);
   });
 });
