@@ -160,7 +160,7 @@ describe('a slow system', () => {
     expect(text).toContain(
       'FAILED leader unaware did not report its leader within 500 ms (raise statusMs in the adapter',
     );
-    expect(quick.text).toMatch(/ok leader the system reports n[12] as the leader/);
+    expect(quick.text).toContain('ok leader the system reports n1 and n2 as leaders');
   }, 90_000);
 
   it('gets one warning if its status is too slow', async () => {
