@@ -48,6 +48,6 @@ longerRuns(obstacle, () => {
   it('Patroni with synchronous_mode is valid through a failover', { timeout: 900_000 }, async () => {
     const { exitCode, output } = await test(`${CUT_PRIMARY} --rate 30`, SHORT_LEASE);
     expect(exitCode, output).toBe(0);
-    expect(output).toMatch(/ VALID .* \d+ failovers? ·/);
+    expect(output).toMatch(/ VALID .* \d+ failovers? /);
   });
 });
