@@ -18,12 +18,10 @@ services:
     healthcheck: { test: redis-cli ping, interval: 1s, retries: 30 }
   replica:
     <<: *service
-    # When a container restarts, Docker gives its tmpfs the mode of the mount point, which only root can write to.
-    user: root
     command: >-
-      redis-server --dir /srv/data --replicaof ${COMPOSE_PROJECT_NAME}-main 6379
+      redis-server --replicaof ${COMPOSE_PROJECT_NAME}-main 6379
       --requirepass ${REDIS_PASSWORD} --masterauth ${REDIS_PASSWORD}
-    tmpfs: ['/srv/data:mode=1777']
+    tmpfs: ['/tmp:mode=1777']
     deploy: { replicas: 2 }
     depends_on:
       fill: { condition: service_completed_successfully }
