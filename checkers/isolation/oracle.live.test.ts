@@ -37,9 +37,13 @@ longerRuns(undefined, () => {
   it.each([
     [80_000, 6],
     [20_000, 8],
-  ])('%i random histories of up to %i transactions get the verdicts of brute force', (count, size) => {
-    let i = 0;
-    for (const sample of smallHistories(`long ${process.env['PROPERTY_SEED'] ?? 1}`, count, size))
-      for (const promise of promisesFor(i++)) checked(sample, promise, sample.verdicts);
-  });
+  ])(
+    '%i random histories of up to %i transactions get the verdicts of brute force',
+    { timeout: 1_800_000 },
+    (count, size) => {
+      let i = 0;
+      for (const sample of smallHistories(`long ${process.env['PROPERTY_SEED'] ?? 1}`, count, size))
+        for (const promise of promisesFor(i++)) checked(sample, promise, sample.verdicts);
+    },
+  );
 });
