@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { realClock, type Node, type Run } from '../../src/index.js';
 import * as mysql from '../mariadb/known.js';
 import * as postgres from '../postgres/known.js';
@@ -92,8 +92,10 @@ describe('topology', () => {
 describe('inspect', () => {
   /** Inspects a primary and a standby that accept these passwords. */
   async function inspect(...passwords: readonly string[]) {
+    const accounts = vi.fn(postgres.accounts);
     const database = knownSqlDatabase({
       ...postgres.POSTGRES,
+      accounts,
       dialect: {
         ...postgres.POSTGRES.dialect,
         driver:
@@ -107,7 +109,7 @@ describe('inspect', () => {
     });
     const nodes = nodesWith([{ POSTGRES_PASSWORD: 'ignored' }, { POSTGRES_PASSWORD: 'secret' }]);
     const facts = await database.inspect(nodes, new AbortController().signal);
-    return { facts, system: database.system(facts, (workload) => workload === 'register') };
+    return { facts, nodes, accounts, system: database.system(facts, (workload) => workload === 'register') };
   }
 
   it("logs in to a standby with its primary's password, which it does not store", async () => {
@@ -116,6 +118,16 @@ describe('inspect', () => {
     expect(system.workloads.map((name) => system.promise?.(name))).toEqual(['monotonic-reads', undefined, undefined]);
     expect(system).toMatchObject({ failover: false });
     expect(system.onlyIfNamed?.['kill']).toContain('a crash may lose data');
+  });
+
+  it('looks up the account once for all nodes, and again if that failed', async () => {
+    const { system, nodes, accounts } = await inspect('secret', 'secret');
+    const complete = async () => system.complete?.(nodes, new AbortController().signal);
+    accounts.mockClear().mockRejectedValueOnce(new Error('no such file'));
+    await expect(complete()).rejects.toThrow('no such file');
+    await complete();
+    await complete();
+    expect(accounts).toHaveBeenCalledTimes(2);
   });
 
   it('runs transactions only on request, at the default level unless an option names another', async () => {

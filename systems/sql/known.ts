@@ -306,6 +306,7 @@ class Reads {
 /** Logs in with the account that `inspect` found. The plan has only its position, so it is looked up once more. */
 class Logins {
   #account: Account | undefined;
+  #lookup: Promise<readonly Account[]> | undefined;
 
   constructor(
     private readonly database: SqlDatabase<Server>,
@@ -313,9 +314,15 @@ class Logins {
   ) {}
 
   async at(node: Node, nodes: readonly Node[]): Promise<Login> {
-    this.#account ??= (await accountsOf(this.database, nodes))[this.position];
+    this.#account ??= (await this.#lookUp(nodes))[this.position];
     if (this.#account === undefined) throw new Error('the variables for the login have changed since the first run');
     return { ...node.endpoint('client'), ...this.#account };
+  }
+
+  /** A lookup reads files on every node, which is slow on Kubernetes. Concurrent logins therefore share one. */
+  #lookUp(nodes: readonly Node[]): Promise<readonly Account[]> {
+    this.#lookup ??= accountsOf(this.database, nodes).finally(() => (this.#lookup = undefined));
+    return this.#lookup;
   }
 }
 
