@@ -38,7 +38,8 @@ describe.concurrent('MariaDB Galera Cluster', { timeout: 240_000 }, () => {
 
   it('serves stale reads with wsrep_sync_wait=0', async () => {
     // Many writers outrun the single thread that applies their changes on the other nodes.
-    const load = '--workload set --concurrency 30 --rate 1000 --time 5s';
+    // Without --time, the run ends at the first violation, which takes longer on a slow machine.
+    const load = '--workload set --concurrency 30 --rate 1000';
     const { exitCode, stdout, stderr } = await test('stale', `-o syncWait=0 --nemesis none ${load}`);
     expect(exitCode, stdout + stderr).toBe(1);
     expect(stderr).toMatch(/stale read/i);
