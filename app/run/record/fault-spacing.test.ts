@@ -106,6 +106,11 @@ describe('nemeses that take turns', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(2);
   });
 
+  it('each get a turn before any gets another, even if the service recovers slowly', () => {
+    const order = faultsOf(3).map(({ name }) => name);
+    for (const first of [0, 3, 6, 9]) expect(new Set(order.slice(first, first + 3))).toEqual(new Set(NAMES));
+  });
+
   it('wait for the service to recover, but not forever', () => {
     expect(Math.min(...gaps(faultsOf(3)))).toBeGreaterThanOrEqual(3);
     const late = faultsOf(0.2, 10).filter(({ from }) => from > 15);

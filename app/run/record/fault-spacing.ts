@@ -110,7 +110,7 @@ export interface Turns {
  * recovered. At their own pace, they would keep the node down and the run would show nothing.
  */
 export function inTurn(name: string, faults: Generator, turns: Turns): Generator {
-  return new InTurn(name, faults, turns, { begun: new Map(), endedNs: turns.startNs, served: false });
+  return new InTurn(name, faults, turns, { begun: new Map(), endedNs: turns.startNs });
 }
 
 interface TurnState {
@@ -120,8 +120,8 @@ interface TurnState {
   readonly whose?: string | undefined;
   /** The end of the latest fault, or the start of the load phase. */
   readonly endedNs: number;
-  /** Whether an operation has succeeded since. */
-  readonly served: boolean;
+  /** The first success of an operation since then. */
+  readonly servedNs?: number | undefined;
 }
 
 class InTurn implements Generator {
@@ -150,24 +150,25 @@ class InTurn implements Generator {
   }
 
   #fromNs(): number {
-    const { begun, endedNs, served } = this.state;
+    const { begun, endedNs, servedNs } = this.state;
     const { names, timeMs, patienceMs } = this.turns;
-    if (!served) return endedNs + patienceMs * NS_PER_MS;
+    if (servedNs === undefined) return endedNs + patienceMs * NS_PER_MS;
+    const restMs = Math.max(MIN_REST_MS, Math.min(1, timeMs / USUAL_MS) * REST_MS);
+    const freeNs = Math.max(endedNs + restMs * NS_PER_MS, servedNs);
     const ahead = (begun.get(this.name) ?? 0) - Math.min(...names.map((name) => begun.get(name) ?? 0));
-    return (
-      endedNs + (Math.max(MIN_REST_MS, Math.min(1, timeMs / USUAL_MS) * REST_MS) + ahead * COURTESY_MS) * NS_PER_MS
-    );
+    return freeNs + ahead * COURTESY_MS * NS_PER_MS;
   }
 }
 
 /** Applies an event. A fault is active from the invocation of its start to the completion of its stop. */
 function after(state: TurnState, event: Op, names: readonly string[]): TurnState {
-  if (event.type === 'ok' && !state.served && isClientOp(event)) return { ...state, served: true };
+  if (event.type === 'ok' && state.servedNs === undefined && isClientOp(event))
+    return { ...state, servedNs: event.time };
   const name = names.find((each) => event.process === `nemesis/${each}`);
   if (name === undefined) return state;
   if (event.f === 'start' && event.type === 'invoke')
     return { ...state, whose: name, begun: new Map(state.begun).set(name, (state.begun.get(name) ?? 0) + 1) };
   if (event.f === 'stop' && event.type !== 'invoke' && state.whose === name)
-    return { ...state, whose: undefined, endedNs: event.time, served: false };
+    return { ...state, whose: undefined, endedNs: event.time, servedNs: undefined };
   return state;
 }
