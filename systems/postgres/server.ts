@@ -44,9 +44,9 @@ echo 'host ${NAME} ${NAME} all password' >pg/pg_hba.conf
 const INSTALL_STANDBY = `${PROLOGUE}
 end=$(($(date +%s) + 90))
 until pg_isready -q -d "$2" || [ "$(date +%s)" -gt $end ]; do sleep 0.2; done
-# On a busy machine, the copy may stall for longer than the primary's short wal_sender_timeout.
-copy() { $as pg_basebackup -D pg -d "$2" --slot "$1" --write-recovery-conf --checkpoint fast --no-sync; }
-copy "$@" || copy "$@" || copy "$@"
+# The log is fetched, because on a busy machine a stream may stall for longer than the short wal_sender_timeout.
+$as pg_basebackup -D pg -d "$2" --wal-method fetch --write-recovery-conf --checkpoint fast --no-sync
+echo "primary_slot_name = '$1'" >>pg/postgresql.auto.conf
 `;
 
 const START = `${PROLOGUE}
@@ -67,7 +67,7 @@ const replicationSettings = (standbys: number): string => `
 synchronous_standby_names = 'ANY 1 (*)'
 hot_standby_feedback = on
 max_replication_slots = ${standbys}
-# A base backup takes two senders, and a broken connection keeps one until it times out.
+# A broken connection keeps its sender until it times out.
 max_wal_senders = ${4 * standbys}
 # With the defaults, replication may resume only a minute after a partition.
 wal_sender_timeout = 5s
