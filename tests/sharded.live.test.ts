@@ -15,6 +15,8 @@ const BUGS_MODULE = './sharded/bugs.mjs';
 const { BUGS } = (await import(BUGS_MODULE)) as { readonly BUGS: readonly BugInfo[] };
 /** A run has only a few failovers of each shard, and most bugs need a transaction to be under way at one. */
 const SEEDS = [1, 2, 3, 4, 5];
+/** A default run that finds nothing takes about five minutes. */
+const RUN_MS = 420_000;
 /** It needs a read between two prepares, and a failover so quick that the second is the new leader's first request. */
 const OUT_OF_REACH = ['read-timestamps-lost-at-failover'];
 const VIRTUAL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
@@ -71,7 +73,7 @@ describe('a sharded store', { timeout: 300_000 }, () => {
       ...withoutGroups.map(({ name }) => [name, 'buggy=s2 groups=false']),
     ];
 
-    it.each(cases)('shows %s with %s in default runs', { timeout: 1_500_000 }, async (bug, options) => {
+    it.each(cases)('shows %s with %s in default runs', { timeout: SEEDS.length * RUN_MS }, async (bug, options) => {
       const finds = async (seed: number): Promise<boolean> =>
         (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
       expect(await isFoundByAny(SEEDS, finds)).toBe(true);
