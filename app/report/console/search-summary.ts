@@ -77,6 +77,8 @@ function answerOf({
 }: SearchOutcome): Answer {
   const minutes = `${(virtualMs / 60_000).toFixed(1)} simulated minutes`;
   const extent = [plural(operations, 'operation'), plural(faults, 'fault'), minutes];
+  if (runs === 0)
+    return { verdict: 'unknown', sentence: 'No run was finished.', extent, advice: 'If you set --budget, raise it.' };
   if (valid === 0) {
     const advice = 'Run longer (--time), or with fewer kinds of fault at once (--nemesis).';
     return { verdict: 'unknown', sentence: 'No run tested enough to count as a pass.', extent, advice };

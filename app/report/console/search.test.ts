@@ -114,4 +114,10 @@ describe('the summary of a search', () => {
   it.each([{}, { unknown: 5 }])('does not pass without a valid run: %j', (verdicts) => {
     expect(summary({ verdicts, found: [] })).toContain('? UNKNOWN');
   });
+
+  it('does not advise longer runs if none was finished', () => {
+    const text = summary({ runs: 0, verdicts: {}, found: [] });
+    expect(text).toMatch(/UNKNOWN +No run was finished.*--budget/s);
+    expect(text).not.toContain('--time');
+  });
 });
