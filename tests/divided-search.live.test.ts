@@ -47,7 +47,8 @@ describe('a search in two shards', () => {
   it('adds up to the result of one machine, as one line, one JUnit case and one row', async () => {
     expect([alone.code, collected.code], collected.text).toEqual([1, 1]);
     expect(collected.runs.map(sumsOf)).toEqual(alone.runs.map(sumsOf));
-    expect(collected.runs).toMatchObject([{ verdict: 'invalid', search: { runs: 512, groups: { length: 3 } } }]);
+    const groups = [{ anomaly: 'stale-read' }, { anomaly: 'phantom-value' }];
+    expect(collected.runs).toMatchObject([{ verdict: 'invalid', search: { runs: 512, groups } }]);
     expect(readFileSync(at('all.xml'), 'utf8').match(/<testcase/g)).toHaveLength(1);
     for (const root of ['alone', 'all'])
       expect(indexRows(at(root)).filter(({ entry }) => entry === 'a')).toMatchObject([{ verdict: 'invalid' }]);
