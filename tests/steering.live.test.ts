@@ -214,7 +214,7 @@ describe('steered rounds among others', async () => {
   it('extend the load by a bounded time, and are then skipped', () => {
     expect(results.rounds?.loadMs).toBeGreaterThan(plan.timeMs + RACES_MS / 2);
     expect(results.rounds?.loadMs).toBeLessThan(plan.timeMs + 15_000);
-    expect(sequences.slice(1, 4)).toEqual(['second-winner', 'depose', 'stale-votes']);
+    expect(sequences.slice(1, 4)).toEqual(rounds.slice(1, 4).map(({ sequence }) => sequence));
     expect(sequences.join()).toContain('depose,depose');
   });
 
@@ -232,8 +232,10 @@ describe('steered rounds among others', async () => {
   it('are shrunk as they were played', async () => {
     const tried: StoredPlan[] = [];
     await fewerRounds(plan, ops, async (plans) => (tried.push(...plans), -1), true);
-    const alone = tried.slice(0, sequences.length).flatMap((each) => each.rounds ?? []);
-    expect(alone.map(({ sequence }) => sequence)).toEqual(sequences);
+    // All turns of the probe count as one round.
+    const played = sequences.filter((sequence, i) => i === 0 || sequence !== 'probe');
+    const alone = tried.slice(0, played.length).flatMap((each) => each.rounds ?? []);
+    expect(alone.map(({ sequence }) => sequence)).toEqual(played);
     expect(alone.filter(({ optional }) => optional)).toEqual([]);
   });
 });
