@@ -4,6 +4,9 @@ defaults:
   workload: consensus
 entries:
   - name: unsafe
+    # The bug needs this sequence, and a default run plays it only once.
+    schedule: longest-pause
+    time: 5m
     expect: invalid
     finding: two-decisions
   - name: safe
