@@ -1,6 +1,8 @@
 name: postgres-patroni-leader-key
 defaults:
   compose: compose.yaml
+  # The bug needs this sequence, and a default run plays it too rarely to find the bug every time.
+  schedule: stale-arbiter
 entries:
   - name: unsafe
     expect: invalid
