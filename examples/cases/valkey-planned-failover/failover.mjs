@@ -1,4 +1,4 @@
-// Replaces faultline's own resharding by planned failovers.
+// Adds planned failovers to faultline's own administrative call, which moves slots.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineAdmin } from 'faultline';
 import Redis from 'ioredis';
@@ -12,7 +12,7 @@ async function ask({ host, port }, ...command) {
   return db.call(...command).finally(() => db.disconnect());
 }
 
-/** Tells a replica to take over if it is connected to its primary. Returns whether it was told to. */
+/** Starts a failover if the node is a replica with a working link to its primary. Returns true if it started one. */
 async function promote(node) {
   const info = await ask(node, 'INFO', 'replication');
   return info.includes('master_link_status:up') && (await ask(node, 'CLUSTER', 'FAILOVER')) === 'OK';
