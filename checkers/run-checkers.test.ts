@@ -377,6 +377,16 @@ describe('stats', () => {
     expect((await stats.check(history(...nemesis(0, 'start', cut), ...doubtful), CONTEXT)).anomalies).toEqual([]);
   });
 
+  it('does not blame the adapter for unknown outcomes in a run with administrative calls', async () => {
+    const call = nemesis(0, 'start', { kind: 'failover', isAdminCall: true, seed: 1 });
+    const events = call.map((event) => ({ ...event, process: 'nemesis/admin' }));
+    const operations = [...op(3, 0, 'write', 'ok'), ...op(5, 1, 'write', 'info')];
+    expect(await stats.check(history(...events, ...operations), CONTEXT)).toMatchObject({
+      summary: '2 operations: 1 ok, 0 failed, 1 unknown',
+      anomalies: [],
+    });
+  });
+
   it('is unknown if a frequent operation never succeeded, if nothing did, or if nothing was tried', async () => {
     const tried = (times: number) =>
       stats.check(

@@ -11,7 +11,15 @@ import {
   type Operation,
   type UnknownReason,
 } from '../../src/index.js';
-import { isQueryStep, isRunnerNote, plural, rangeStepsOf, stepsOf, transactionTable } from '../../src/internal.js';
+import {
+  isAdminEvent,
+  isQueryStep,
+  isRunnerNote,
+  plural,
+  rangeStepsOf,
+  stepsOf,
+  transactionTable,
+} from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
 import { groupByName, latenciesOf, outcomesOf, reasonOf, type Latencies, type Outcomes } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
@@ -46,7 +54,9 @@ function check(history: History, { models = [], nodes }: CheckContext): CheckRes
   const total = figures(operations);
   // While a quorum is left alone, the other nodes are under a fault.
   const hadCore = history.ops.some((op) => isRunnerNote(op, 'core'));
-  const isCalm = faults.length === 0 && failed.length === 0 && !hadCore;
+  // A planned failover can end a connection, just as a fault can.
+  const hadAdminCalls = history.ops.some(isAdminEvent);
+  const isCalm = faults.length === 0 && failed.length === 0 && !hadCore && !hadAdminCalls;
   const doubtful = isCalm ? operations.filter(isDoubtful) : [];
   const headline = missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : showTotal(total, doubtful));
   return {
