@@ -161,6 +161,12 @@ describe('a system with groups', () => {
     expect(page).not.toContain('id="tiers"');
   });
 
+  it('says nothing about failovers if leaders changed without a fault', async () => {
+    const groups = note(1, 'monitor', 'groups', { rs0: ['n1', 'n2'], rs1: ['n3', 'n4'] });
+    const run = await judgedRun(4, [call(0, 'write', 1), groups, leads(1, 'n1', 'rs0'), leads(2, 'n2', 'rs0')]);
+    expect(summaryOf(run)).toContain('groups   0 of 2 got faults');
+  });
+
   it('tells a round by the leaders of its own group', async () => {
     expect((await manyGroups(3)).results.rounds?.list[0]?.text).toBe(
       'n1, the leader of rs0, was killed and down for 3.0 s; n2 led after 1.0 s.',

@@ -41,7 +41,11 @@ export function groupsLine({ groups }: Reach): string | undefined {
     groups.length > MAX_LISTED
       ? `${share((group) => group.failovers > 0)} failed over`
       : `failovers: ${groups.map(({ name, failovers }) => `${failovers || 'none'} in ${name}`).join(', ')}`;
-  return [failovers, `${share(({ faults }) => totalOf(faults) > 0)} got faults`, ...dataWords(groups)].join(' · ');
+  const gotFaults = ({ faults }: GroupReach): boolean => totalOf(faults) > 0;
+  const received = [`${share(gotFaults)} got faults`, ...dataWords(groups)];
+  // Only a fault forces a failover. Without one, "none" would contradict the planned changes of leader.
+  const couldFailOver = groups.some((group) => gotFaults(group) || group.failovers > 0);
+  return (couldFailOver ? [failovers, ...received] : received).join(' · ');
 }
 
 export function totalOf(faults: FaultCounts): number {
