@@ -31,15 +31,6 @@ async function test({ compose, images }: typeof NODE_SHOP, fixed: string, option
 }
 
 describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout: 600_000 }, () => {
-  it('oversells without faults, and loses a job when a connection to its database breaks', async () => {
-    const options = '--tests stock,orders --nemesis request/cut --time 12s --liveness-bound 6s --seed 1';
-    const { failed, all } = await test(NODE_SHOP, '', options);
-    const [stock, orders] = failed;
-    expect(stock?.text, all).toContain('breaks always');
-    expect(orders?.text, all).toContain('breaks eventually');
-    expect(orders?.cause).toMatch(/During the round, .*(connection to \w+ broke|were cut)/);
-  });
-
   it('passes under faults once it is fixed', async () => {
     const { exitCode, all, faults } = await test(NODE_SHOP, 'all', '--time 20s --seed 1');
     expect(exitCode, all).toBe(EXIT.valid);
@@ -49,6 +40,16 @@ describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout:
 });
 
 longerRuns(obstacle, () => {
+  it('oversells without faults, and loses a job when a connection to its database breaks', async () => {
+    // About one round in twenty loses a job. A load of the default length has hundreds of rounds.
+    const options = '--tests stock,orders --nemesis request/cut --liveness-bound 6s --seed 1';
+    const { failed, all } = await test(NODE_SHOP, '', options);
+    const [stock, orders] = failed;
+    expect(stock?.text, all).toContain('breaks always');
+    expect(orders?.text, all).toContain('breaks eventually');
+    expect(orders?.cause).toMatch(/During the round, .*(connection to \w+ broke|were cut)/);
+  });
+
   describe.each([
     ['Node.js', NODE_SHOP],
     ['Python', PYTHON_SHOP],
