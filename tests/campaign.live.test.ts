@@ -74,7 +74,7 @@ function needs(kind: ServerKind): void {
   beforeEach(({ skip }) => skip(serverObstacle(kind) !== undefined, serverObstacle(kind)));
 }
 
-it('a small campaign on Redis has the sums of one machine', async ({ expect, skip }) => {
+it('a small campaign on Redis has the sums of one machine', { tags: 'long' }, async ({ expect, skip }) => {
   skip(serverObstacle('Redis') !== undefined, serverObstacle('Redis'));
   await using drill = await Drill.create('\n  - { name: careful, seed: 0, runs: 260 }');
   await drill.server.startEmpty();

@@ -26,15 +26,6 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     expect(all).toMatch(/valid +safe.* failover/);
   });
 
-  it('finds half a transaction in a sharded MongoDB with readConcern=local, and names the shards', async () => {
-    const test = 'test --compose examples/cases/mongodb-sharded-local/compose.yaml --workload list-append';
-    const argv = `${test} -o readConcern=local --promise snapshot-isolation --nemesis none --seed 1`.split(' ');
-    const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv}`;
-    expect(exitCode, all).toBe(1);
-    expect(all).toMatch(/These transactions span shards: (east|west) held/);
-    expect(all).toMatch(/Use\s+readConcern=snapshot/);
-  });
-
   it('finds that Redis Cluster loses writes at one cut, and none without failover', { tags: 'long' }, async () => {
     const argv = 'test --suite examples/cases/redis-cluster/suite.yaml --nemesis partition/leader'.split(' ');
     const env = await imageVariables(redis);
@@ -45,6 +36,15 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
 });
 
 longerRuns(obstacle, () => {
+  it('finds half a transaction in a sharded MongoDB with readConcern=local, and names the shards', async () => {
+    const test = 'test --compose examples/cases/mongodb-sharded-local/compose.yaml --workload list-append';
+    const argv = `${test} -o readConcern=local --promise snapshot-isolation --nemesis none --seed 1`.split(' ');
+    const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv}`;
+    expect(exitCode, all).toBe(1);
+    expect(all).toMatch(/These transactions span shards: (east|west) held/);
+    expect(all).toMatch(/Use\s+readConcern=snapshot/);
+  });
+
   it.each(COMPOSE_CASES)('the case %s', { timeout: 1_800_000 }, async (name) => {
     const { exitCode, all } = await node`node dist/bench/cases.js ${name}`;
     expect(exitCode, all).toBe(0);

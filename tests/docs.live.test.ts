@@ -20,7 +20,12 @@ const RUN_PAGES = ['README.md', ...PAGES.filter((page) => /^docs\/(use|start)\/(
 );
 
 /** These pages are slow, and other tests cover their features. */
-const LONG_PAGES = ['docs/use/containers.md', 'docs/use/replay-and-shrink.md', 'docs/use/schedules.md'];
+const LONG_PAGES = [
+  'docs/use/containers.md',
+  'docs/use/replay-and-shrink.md',
+  'docs/use/schedules.md',
+  'docs/use/windows.md',
+];
 
 /** Options that name the reader's own system. Other tests run them on systems that they start. */
 const READERS_SYSTEM = / --(compose|attach|at|client) /;

@@ -38,7 +38,7 @@ async function test(name: string, ...flags: string[]) {
 }
 
 describe('a real run without --time', () => {
-  it('ends early for a checker that opts in, and can be replayed', async () => {
+  it('ends early for a checker that opts in, and can be replayed', { tags: 'long' }, async () => {
     const { exitCode, stderr, results, dir } = await test('in', '--plugin', plugin('in', 'stands: () => true,'));
     expect(exitCode, stderr).toBe(EXIT.invalid);
     expect(stderr).toContain('saw a partial history');

@@ -53,8 +53,8 @@ describe('a store that names no leader and reacts after 12 s', () => {
     expect(await play({ kind, broken: true })).toMatchObject({ verdict: 'invalid', kind: 'safety' });
   }
 
-  it.each(['routed', 'fixed', 'leaderless'])('is invalid if it is %s and broken', expectInvalid);
-  it.each(['stubborn', 'forwarding', 'lonely', 'wary'])(
+  it.each(['routed', 'leaderless'])('is invalid if it is %s and broken', expectInvalid);
+  it.each(['fixed', 'stubborn', 'forwarding', 'lonely', 'wary'])(
     'is invalid if it is %s and broken',
     { tags: 'long' },
     expectInvalid,
@@ -69,7 +69,7 @@ describe('a store that names no leader and reacts after 12 s', () => {
     expect(evidenceOf(await play({ kind }))).toMatch(evidence);
   });
 
-  it('is cut off a minority at a time, and the pause in its writes is measured', async () => {
+  it('is cut off a minority at a time, and the pause in its writes is measured', { tags: 'long' }, async () => {
     const results = await play({ kind: 'forwarding' }, { nodes: 5, rate: 30 });
     expect(cutsOf(results, 3)).toEqual(['n1,n4 3x s', 'n2,n5 3x s', 'n3 3x s']);
     const probe = results.rounds?.list.find(({ sequence }) => sequence === 'probe');

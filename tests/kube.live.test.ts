@@ -29,7 +29,7 @@ describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeou
     expect(text).toMatch(/cannot get the helper image absent:1 .* Run faultline image helper/);
   });
 
-  it('fails over if its leader is cut off, with only the Role that doctor prints', async () => {
+  it('fails over if its leader is cut off, with only the Role that doctor prints', { tags: 'long' }, async () => {
     const faults = '--nemesis partition/leader --fault-length 8s --time 14s';
     const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --seed 1`);
     expect(run.exitCode, run.text).toBe(0);

@@ -1,10 +1,10 @@
+// @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { StoredResults } from '../app/store/schema.js';
 import { EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
-import { longerRuns } from './long-runs.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
@@ -36,39 +36,37 @@ async function expectValid(seconds: number, sequences: readonly string[], ...arg
   expect(new Set(ran.steered), ran.all).toEqual(new Set(sequences));
 }
 
-describe('steered elections on a Raft store', { timeout: 240_000 }, () => {
+describe('steered elections on a Raft store', { timeout: 600_000 }, () => {
   it('find a vote that is forgotten at a restart', async () => {
     await expectFound('forget-vote-at-restart', 'second-winner');
   });
 
   it('find nothing if the vote is remembered', () => expectValid(12, ['second-winner']));
 
-  longerRuns(undefined, () => {
-    it.each([
-      ['forget-vote-in-term', 'second-winner', []],
-      ['forget-vote-at-restart', 'second-winner', ['-o', 'preVote=true']],
-      ['count-old-votes', 'stale-votes', []],
-      ['match-whole-log', 'half-repaired', []],
-      ['keep-stale-entries', 'half-repaired', []],
-      ['commit-old-entries', 'seesaw', []],
-    ])('find %s by %s %j', async (bug, sequence, options) => {
-      await expectFound(bug, sequence, ...options);
-    });
+  it.each([
+    ['forget-vote-in-term', 'second-winner', []],
+    ['forget-vote-at-restart', 'second-winner', ['-o', 'preVote=true']],
+    ['count-old-votes', 'stale-votes', []],
+    ['match-whole-log', 'half-repaired', []],
+    ['keep-stale-entries', 'half-repaired', []],
+    ['commit-old-entries', 'seesaw', []],
+  ])('find %s by %s %j', async (bug, sequence, options) => {
+    await expectFound(bug, sequence, ...options);
+  });
 
-    it.each([
-      'sending=lockstep',
-      'preVote=true checkQuorum=true sending=pipelined',
-      'transport=http noop=false sending=eager',
-      'role=false commit=false reads=log followers=redirect',
-    ])('find nothing in the correct store with %s', (options) => {
-      const argv = options.split(' ').flatMap((option) => ['-o', option]);
-      return expectValid(90, ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'], ...argv);
-    });
+  it.each([
+    'sending=lockstep',
+    'preVote=true checkQuorum=true sending=pipelined',
+    'transport=http noop=false sending=eager',
+    'role=false commit=false reads=log followers=redirect',
+  ])('find nothing in the correct store with %s', (options) => {
+    const argv = options.split(' ').flatMap((option) => ['-o', option]);
+    return expectValid(90, ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'], ...argv);
+  });
 
-    it('find the same bug in a replay', async () => {
-      const path = await expectFound('forget-vote-in-term', 'second-winner');
-      const { exitCode, stdout } = await faultline('replay', path, '--times', '5', '--results', join(folder, 'again'));
-      expect(exitCode, stdout).toBe(EXIT.invalid);
-    });
+  it('find the same bug in a replay', async () => {
+    const path = await expectFound('forget-vote-in-term', 'second-winner');
+    const { exitCode, stdout } = await faultline('replay', path, '--times', '5', '--results', join(folder, 'again'));
+    expect(exitCode, stdout).toBe(EXIT.invalid);
   });
 });

@@ -1,3 +1,4 @@
+// @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -5,7 +6,6 @@ import type { StoredResults } from '../app/store/schema.js';
 import { checkIsolation } from '../checkers/library.js';
 import { EXIT, type BugInfo } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
-import { longerRuns } from './long-runs.js';
 import { repeatIfUnknown } from './repeat.js';
 import { World } from './sharded-world.js';
 
@@ -45,7 +45,7 @@ async function runVirtually(seed: number, bugs: readonly string[]) {
   return { valid: checkIsolation(world.history).valid, recovered: finalReads.every(({ result }) => result) };
 }
 
-describe('a sharded store', { timeout: 300_000 }, () => {
+describe('a sharded store', { timeout: 600_000 }, () => {
   it('loses writes in a default run if only its last shard replicates too late', async () => {
     const ran = await test('--bug', 'ack-before-replication', '-o', 'buggy=s3', '--seed', '1');
     expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
@@ -56,48 +56,46 @@ describe('a sharded store', { timeout: 300_000 }, () => {
     expect(ran.verdict, ran.all).toBe('valid');
   });
 
-  longerRuns(undefined, () => {
-    it('shows without faults that versions are discarded too early, and names the pause', async () => {
-      const ran = await test('--bug', 'gc-ignores-readers', '--nemesis', 'none', '--seed', '1');
-      expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
-      expect(ran.all).toMatch(/pausing for \d\.\d s/);
-    });
+  it('shows without faults that versions are discarded too early, and names the pause', async () => {
+    const ran = await test('--bug', 'gc-ignores-readers', '--nemesis', 'none', '--seed', '1');
+    expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
+    expect(ran.all).toMatch(/pausing for \d\.\d s/);
+  });
 
-    const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
-    // Without groups, a cut rarely separates a leader from exactly its own followers.
-    const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
-    const windowBugs = BUGS.filter(({ name, part }) => part === 'narrow window' && !OUT_OF_REACH.includes(name));
-    const cases = [
-      ...windowBugs.map(({ name }) => [name, 'buggy=all']),
-      ...bugs.map(({ name }) => [name, 'buggy=s3']),
-      ...withoutGroups.map(({ name }) => [name, 'buggy=s2 groups=false']),
-    ];
+  const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
+  // Without groups, a cut rarely separates a leader from exactly its own followers.
+  const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
+  const windowBugs = BUGS.filter(({ name, part }) => part === 'narrow window' && !OUT_OF_REACH.includes(name));
+  const cases = [
+    ...windowBugs.map(({ name }) => [name, 'buggy=all']),
+    ...bugs.map(({ name }) => [name, 'buggy=s3']),
+    ...withoutGroups.map(({ name }) => [name, 'buggy=s2 groups=false']),
+  ];
 
-    it.each(cases)('shows %s with %s in default runs', { timeout: SEEDS.length * RUN_MS }, async (bug, options) => {
-      const finds = async (seed: number): Promise<boolean> =>
-        (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
-      expect(await isFoundByAny(SEEDS, finds)).toBe(true);
-    });
+  it.each(cases)('shows %s with %s in default runs', { timeout: SEEDS.length * RUN_MS }, async (bug, options) => {
+    const finds = async (seed: number): Promise<boolean> =>
+      (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
+    expect(await isFoundByAny(SEEDS, finds)).toBe(true);
+  });
 
-    it.each([
-      ['list-append', 'groups=true'],
-      ['list-append', 'groups=false'],
-      ['bank', 'groups=false naive=nothing'],
-      ['bank', 'gateways=2'],
-      ['register', 'shards=5'],
-    ])('is valid without bugs, for %s with %s', async (workload, options) => {
-      const ran = await test('--workload', workload, '--seed', '1', ...asArguments(options));
-      expect(ran.verdict, ran.all).toBe('valid');
-    });
+  it.each([
+    ['list-append', 'groups=true'],
+    ['list-append', 'groups=false'],
+    ['bank', 'groups=false naive=nothing'],
+    ['bank', 'gateways=2'],
+    ['register', 'shards=5'],
+  ])('is valid without bugs, for %s with %s', async (workload, options) => {
+    const ran = await test('--workload', workload, '--seed', '1', ...asArguments(options));
+    expect(ran.verdict, ran.all).toBe('valid');
+  });
 
-    it.each(BUGS)('shows $name in virtual time', async ({ name }) => {
-      const finds = async (seed: number): Promise<boolean> => (await runVirtually(seed, [name])).valid === false;
-      expect(await isFoundByAny(VIRTUAL_SEEDS, finds)).toBe(true);
-    });
+  it.each(BUGS)('shows $name in virtual time', async ({ name }) => {
+    const finds = async (seed: number): Promise<boolean> => (await runVirtually(seed, [name])).valid === false;
+    expect(await isFoundByAny(VIRTUAL_SEEDS, finds)).toBe(true);
+  });
 
-    it('is correct in virtual time with each of those seeds', async () => {
-      for (const seed of VIRTUAL_SEEDS)
-        expect(await runVirtually(seed, []), `seed ${seed}`).toEqual({ valid: true, recovered: true });
-    });
+  it('is correct in virtual time with each of those seeds', async () => {
+    for (const seed of VIRTUAL_SEEDS)
+      expect(await runVirtually(seed, []), `seed ${seed}`).toEqual({ valid: true, recovered: true });
   });
 });

@@ -130,7 +130,7 @@ describe.skipIf(obstacle !== undefined)(
       expect(await hosts.leftovers(await idOf('requests'))).toEqual([]);
     });
 
-    it('show that the local reads of etcd are stale', async () => {
+    it('show that the local reads of etcd are stale', { tags: 'long' }, async () => {
       await using hosts = await TestHosts.start();
       const { exitCode, stderr } = await test(
         hosts,

@@ -64,17 +64,17 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
     }
   }
 
-  it.each([
-    ['valid', syntheticRun({ seed: 1, operations: 3000, clocks: true }), 'VALID'],
-    ['invalid', syntheticRun({ seed: 2, operations: 3000, verdict: 'invalid' }), 'INVALID'],
-  ])('is accessible and error-free for a %s run, in both themes and widths', expectAccessible, TIMEOUT_MS);
+  it('is accessible and error-free for a run that is invalid, in both themes and widths', { timeout: TIMEOUT_MS }, () =>
+    expectAccessible('invalid', syntheticRun({ seed: 2, operations: 3000, verdict: 'invalid' }), 'INVALID'),
+  );
 
   const empty = { ...syntheticRun({ seed: 3, operations: 10, verdict: 'unknown' }), ops: [] };
   it.each([
+    ['valid', syntheticRun({ seed: 1, operations: 3000, clocks: true }), 'VALID'],
     ['unknown', syntheticRun({ seed: 3, operations: 500, verdict: 'unknown' }), 'UNKNOWN'],
     ['empty', { ...empty, results: { ...empty.results, operations: [], faults: [], events: 0 } }, 'UNKNOWN'],
   ])(
-    'is accessible and error-free for an %s run, in both themes and widths',
+    'is accessible and error-free for a run that is %s, in both themes and widths',
     { tags: 'long', timeout: TIMEOUT_MS },
     expectAccessible,
   );
