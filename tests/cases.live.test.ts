@@ -1,3 +1,4 @@
+// @module-tag long
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
@@ -8,7 +9,6 @@ import { standIn as nomad } from '../clusters/docker/testing/stand-ins/nomad.js'
 import { standIn as redis } from '../clusters/docker/testing/stand-ins/redis.js';
 import { BIN, scratchFolder } from './command.js';
 import { COMPOSE_CASES, ROOT } from './doc-commands.js';
-import { longerRuns } from './long-runs.js';
 
 const obstacle = (await composeObstacle()) ?? (await condaObstacle());
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
@@ -26,16 +26,14 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     expect(all).toMatch(/valid +safe.* failover/);
   });
 
-  it('finds that Redis Cluster loses writes at one cut, and none without failover', { tags: 'long' }, async () => {
+  it('finds that Redis Cluster loses writes at one cut, and none without failover', async () => {
     const argv = 'test --suite examples/cases/redis-cluster/suite.yaml --nemesis partition/leader'.split(' ');
     const env = await imageVariables(redis);
     const { exitCode, all } = await node({ env })`node ${BIN} ${argv} --fault-length 10s --time 15s --seed 1`;
     expect(exitCode, all).toBe(0);
     expect(all).toMatch(/invalid, as expected +unsafe/);
   });
-});
 
-longerRuns(obstacle, () => {
   it('finds half a transaction in a sharded MongoDB with readConcern=local, and names the shards', async () => {
     const test = 'test --compose examples/cases/mongodb-sharded-local/compose.yaml --workload list-append';
     const argv = `${test} -o readConcern=local --promise snapshot-isolation --nemesis none --seed 1`.split(' ');

@@ -24,7 +24,12 @@ const LONG_PAGES = [
   'docs/use/containers.md',
   'docs/use/replay-and-shrink.md',
   'docs/use/schedules.md',
+  'docs/use/suites.md',
   'docs/use/windows.md',
+  'docs/use/your-own-cluster.md',
+  'docs/use/your-own-nemesis.md',
+  'docs/use/your-own-system.md',
+  'docs/use/your-own-workload.md',
 ];
 
 /** Options that name the reader's own system. Other tests run them on systems that they start. */

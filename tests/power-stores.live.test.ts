@@ -1,3 +1,4 @@
+// @module-tag long
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,22 +37,22 @@ async function test(context: TestContext, system: keyof typeof PROGRAMS, flags: 
 }
 
 describe.concurrent('a power failure', { timeout: 300_000 }, () => {
-  it('costs Redis the last second of writes by default', { tags: 'long' }, async (context) => {
+  it('costs Redis the last second of writes by default', async (context) => {
     const output = await test(context, 'redis', '--nodes 1 --nemesis power', EXIT.invalid);
     context.expect(output).toContain('with appendfsync everysec, Redis may lose the last second of writes; use -o');
   });
 
-  it('costs Redis nothing with appendfsync always', { tags: 'long' }, async (context) => {
+  it('costs Redis nothing with appendfsync always', async (context) => {
     await test(context, 'redis', '--nodes 1 --nemesis power -o fsync=always', EXIT.valid);
   });
 
-  it('keeps Redis from starting if it leaves zeros', { tags: 'long' }, async (context) => {
+  it('keeps Redis from starting if it leaves zeros', async (context) => {
     const output = await test(context, 'redis', '--nodes 1 --nemesis power/zero-tail -o fsync=always', EXIT.invalid);
     context.expect(output).toMatch(/Bad file format.* did not start .* zero bytes at the end of \S+\.aof/);
     context.expect(output).toContain('aof-load-corrupt-tail-max-size');
   });
 
-  it('costs etcd nothing if it leaves zeros', { tags: 'long' }, async (context) => {
+  it('costs etcd nothing if it leaves zeros', async (context) => {
     await test(context, 'etcd', '--nodes 3 --nemesis power/zero-tail', EXIT.valid);
   });
 
@@ -72,7 +73,7 @@ describe.concurrent('a power failure', { timeout: 300_000 }, () => {
     await test(context, 'nats', `--nodes 1 --workload log ${faults}`, EXIT.valid);
   });
 
-  it('costs etcd nothing, even if it hits all members', { tags: 'long' }, async (context) => {
+  it('costs etcd nothing, even if it hits all members', async (context) => {
     await test(context, 'etcd', '--nodes 3 --nemesis power/all', EXIT.valid);
   });
 });

@@ -1,9 +1,7 @@
 // A program that makes the stand-in images of `npm run test:live`. Otherwise the first test to need one makes it.
 import { composeImages } from './compose-images.js';
-import { condaObstacle, imageVariables } from './stand-in.js';
-import { standIn as mongo } from './stand-ins/mongo.js';
+import { imageVariables } from './stand-in.js';
 import { standIn as patroni } from './stand-ins/patroni.js';
 
 await composeImages();
 await imageVariables(patroni);
-if ((await condaObstacle()) === undefined) await imageVariables(mongo);
