@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
 import { ProcessClock } from './process-clock.js';
 
@@ -15,7 +16,8 @@ const DAY_MS = 86_400_000;
 it.skipIf(!canRun)('shifts the clock of a program that uses io_uring (needs x86-64, Python and io_uring)', async () => {
   const program = spawn('python3', ['-c', WITH_RING]);
   onTestFinished(() => void program.kill('SIGKILL'));
-  await once(program.stdout, 'data');
+  const lines = createInterface({ input: program.stdout });
+  await once(lines, 'line');
   using clock = ProcessClock.of(program.pid as number);
 
   program.kill('SIGSTOP');
@@ -23,6 +25,6 @@ it.skipIf(!canRun)('shifts the clock of a program that uses io_uring (needs x86-
   program.kill('SIGCONT');
 
   program.stdin.write('\n');
-  const [shown] = (await once(program.stdout, 'data')) as [Buffer];
-  expect(Math.round((Number(String(shown)) - Date.now()) / DAY_MS)).toBe(1);
+  const [shown] = (await once(lines, 'line')) as [string];
+  expect(Math.round((Number(shown) - Date.now()) / DAY_MS)).toBe(1);
 });
