@@ -84,7 +84,6 @@ const safetyOf = ({ checkers }: Awaited<ReturnType<typeof earlyRun>>) =>
   new Set(checkers.filter(({ judges }) => judges !== 'coverage').map(({ valid }) => valid));
 
 describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
-  const tags = schedule === 'rounds' ? [] : ['long'];
   const planOf = (workload: string, promise?: string): StoredPlan => ({
     ...earlyPlan(options),
     workload,
@@ -122,20 +121,20 @@ describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
     });
   });
 
-  it('wait until the system has settled', { tags }, async () => {
+  it('wait until the system has settled', { tags: 'long' }, async () => {
     const rejoined = (): Promise<void> => Promise.reject(new Error('two primaries'));
     const run = await runOn(queue(), true, planOf('queue'), { rejoined });
     expect(run.ops.some(isAudit)).toBe(false);
     expect(run.kinds).toContain('lost-acknowledged');
   });
 
-  it('give up on nodes that are only slow', { tags }, async () => {
+  it('give up on nodes that are only slow', { tags: 'long' }, async () => {
     const run = await runOn(lists(12_000), false, planOf('append', 'eventual'));
     expect(safetyOf(run)).toEqual(new Set([true]));
     expect(run.msOf(({ f }) => f === 'audit-end') - run.msOf(isAudit)).toBeLessThan(4000);
   });
 
-  it('give up on a drain that takes long, and leave the rest of the load to the faults', { tags }, async () => {
+  it('give up on a drain that takes long, and leave the rest of the load to the faults', { tags: 'long' }, async () => {
     const store = queue();
     const plan = planOf('queue');
     let first: unknown;
@@ -152,7 +151,7 @@ describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
     expect(run.msOf(({ f }) => f === 'audit-end') - run.msOf(isAudit)).toBeCloseTo(5000, -3);
   });
 
-  it('look for a loss that a suite expects, once a stale read suggests one', { tags }, async () => {
+  it('look for a loss that a suite expects, once a stale read suggests one', { tags: 'long' }, async () => {
     const plan = { ...planOf('append'), finding: 'lost-acknowledged' };
     const run = await runOn(lists(), true, plan);
     expect(run.kinds).toContain('lost-acknowledged');
@@ -160,7 +159,7 @@ describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
     expect((await runOn(lists(), false, plan)).ops.some(isAudit)).toBe(false);
   });
 
-  it('do not count as the drain of a node that is stuck at the end', { tags }, async () => {
+  it('do not count as the drain of a node that is stuck at the end', { tags: 'long' }, async () => {
     const store = queue();
     const plan = planOf('queue');
     const hiding: Store = {

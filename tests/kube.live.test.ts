@@ -1,3 +1,4 @@
+// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest';
 import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
 import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
@@ -29,7 +30,7 @@ describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeou
     expect(text).toMatch(/cannot get the helper image absent:1 .* Run faultline image helper/);
   });
 
-  it('fails over if its leader is cut off, with only the Role that doctor prints', { tags: 'long' }, async () => {
+  it('fails over if its leader is cut off, with only the Role that doctor prints', async () => {
     const faults = '--nemesis partition/leader --fault-length 8s --time 14s';
     const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --seed 1`);
     expect(run.exitCode, run.text).toBe(0);

@@ -17,9 +17,9 @@ const CORRECT = 'answer(200, values.get(key) ?? null)';
 const BROKEN = 'answer(200, -4711)';
 
 const SERVICES = [
-  { name: 'GitHub', service: github, file: '.github/workflows/faultline.yml', stop: 'SIGINT', tags: [] },
-  { name: 'GitLab', service: gitlab, file: '.gitlab/faultline.yml', stop: 'SIGTERM', tags: ['long'] },
-  { name: 'Jenkins', service: jenkins, file: 'Jenkinsfile', stop: 'SIGTERM', tags: ['long'] },
+  { name: 'GitHub', service: github, file: '.github/workflows/faultline.yml', stop: 'SIGINT' },
+  { name: 'GitLab', service: gitlab, file: '.gitlab/faultline.yml', stop: 'SIGTERM' },
+  { name: 'Jenkins', service: jenkins, file: 'Jenkinsfile', stop: 'SIGTERM' },
 ] as const;
 
 beforeAll(async () => {
@@ -88,7 +88,7 @@ function reports({ results }: Morning): readonly string[] {
 describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_000 }, (row) => {
   const isGithub = row.name === 'GitHub';
 
-  it('is green, turns red with a bug, and is green again after the fix', { tags: [...row.tags] }, async () => {
+  it('is green, turns red with a bug, and is green again after the fix', { tags: 'long' }, async () => {
     const { edit, night } = project(row, [1, 2]);
     const green = await night('aaaaaaa', 0);
     expect(cases(green)).toEqual(['no faults: passed', 'one fault: passed']);

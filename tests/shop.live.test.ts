@@ -1,3 +1,4 @@
+// @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -6,7 +7,6 @@ import type { StoredResults } from '../app/store/schema.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { EXIT } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
-import { longerRuns } from './long-runs.js';
 import { PYTHON_SHOP_COMPOSE, pythonShopImages, SHOP_COMPOSE, SHOP_TESTS, shopImages } from './shop.js';
 
 const obstacle = await composeObstacle();
@@ -37,9 +37,7 @@ describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout:
     expect(all).toContain('7 tests passed');
     expect(faults.map(({ nemesis }) => nemesis)).toContain('request');
   });
-});
 
-longerRuns(obstacle, () => {
   it('oversells without faults, and loses a job when a connection to its database breaks', async () => {
     // About one round in twenty loses a job. A load of the default length has hundreds of rounds.
     const options = '--tests stock,orders --nemesis request/cut --liveness-bound 6s --seed 1';

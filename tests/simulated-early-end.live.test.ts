@@ -94,7 +94,7 @@ describe.each(SCHEDULES)('a load with %s', (_, options) => {
   it('of register is no longer or shorter for a correct system', () => expectSameLength('register'));
   it('of append is no longer or shorter for a correct system', { tags: 'long' }, () => expectSameLength('append'));
 
-  it('goes on until it has the finding that a suite expects', async () => {
+  it('goes on until it has the finding that a suite expects', { tags: 'long' }, async () => {
     const plan = { ...earlyPlan(options), finding: 'duplicate' };
     const run = await earlyRun(plan, ({ system }) => ({ system: forgetful(system, 0) }));
     expect(run.verdict).toBe('invalid');

@@ -186,7 +186,6 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
     ['light', DESKTOP],
     ['dark', PHONE],
   ] as const)('%s, at %j', (colorScheme, viewport) => {
-    const tags = viewport === PHONE ? ['long'] : [];
     // `keys`: what Tab must reach, where a page has too many similar controls to try them all.
     it.each([
       { name: 'runs', path: '/?q=invalid', first: ['.action', 'tbody:first-of-type td'] },
@@ -207,7 +206,7 @@ describe.skipIf(chromiumPath === undefined)(`the results browser${skipReason}`, 
       { name: 'folder', path: '/files/latest', first: [] },
     ])(
       'the $name page starts with the answer, and is legible and accessible',
-      { tags },
+      { tags: 'long' },
       async ({ name, path, first, keys }) => {
         await withPage(
           async (page) => {

@@ -73,7 +73,7 @@ describe.each(SYNTAXES)('scanning transactions in %s', (syntax) => {
           '{"process":1,"type":"fail","f":"txn","value":[["append",-1,0]],"error":{"code":"c","message":"m"}}',
         ];
 
-  it('agrees with the parser if one character is lost or replaced', async () => {
+  it('agrees with the parser if one character is lost or replaced', { tags: 'long' }, async () => {
     const text = textOf(syntax, events).replace('é', 'e');
     expect(await agrees(textOf(syntax, events), syntax)).toBe(true);
     const others = ['0', ' ', ',', ']', '"', '.', '-', '\n', ':', '}', '\\'];

@@ -1,7 +1,4 @@
 // A program that makes the stand-in images of `npm run test:live`. Otherwise the first test to need one makes it.
 import { composeImages } from './compose-images.js';
-import { imageVariables } from './stand-in.js';
-import { standIn as patroni } from './stand-ins/patroni.js';
 
 await composeImages();
-await imageVariables(patroni);
