@@ -83,7 +83,7 @@ const isAudit = ({ f }: Op): boolean => f === 'audit';
 const safetyOf = ({ checkers }: Awaited<ReturnType<typeof earlyRun>>) =>
   new Set(checkers.filter(({ judges }) => judges !== 'coverage').map(({ valid }) => valid));
 
-describe.each(SCHEDULES)('audits between %s', (schedule, options) => {
+describe.each(SCHEDULES)('audits between %s', (_, options) => {
   const planOf = (workload: string, promise?: string): StoredPlan => ({
     ...earlyPlan(options),
     workload,
