@@ -1,13 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tableOf, type Op, type Random } from '../../../src/index.js';
+import { realClock } from '../../../src/time/clock.js';
 import { BOTH_TIERS, cases } from '../../../tests/long-runs.js';
 import { historyOf, operationsOf, type Machine } from '../../testing/arbitrary.js';
 import { bruteObject } from '../../testing/brute-force.js';
 import { longRun, type Service } from '../../testing/long-run.js';
 import { wildHistoryOf } from '../../testing/machines.js';
 import { script } from '../../testing/script.js';
-import { checkOperations } from '../check.js';
+import { checkOperations, checkTable } from '../check.js';
 import type { KeyFinding } from '../judge.js';
 import { modelOf } from '../models/index.js';
 import { objectsOf } from '../object-history.js';
@@ -15,6 +16,8 @@ import { objectsOf } from '../object-history.js';
 /** The number of histories of each kind. Set QUICK_RUNS for a longer run. */
 const RUNS = Number(process.env.QUICK_RUNS ?? cases(1500));
 const LIMITS = { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 29 };
+/** Shrinking a counterexample has a short time limit, which a busy machine would reach. */
+const STOPPED_CLOCK = { ...realClock(), now: () => 0 };
 
 type Micro = readonly [f: string, key: string, value: unknown];
 type Store = Readonly<Record<string, unknown>>;
@@ -165,7 +168,7 @@ describe.each([
           ? { ...op, value: (op.value as readonly Micro[]).map((micro, at) => (at === 0 ? old : micro)) }
           : op,
       );
-      const { valid, anomalies, details } = checkOperations(operationsOf(stale), name, LIMITS);
+      const { valid, anomalies, details } = checkTable(tableOf(operationsOf(stale)), name, LIMITS, STOPPED_CLOCK);
       expect(valid).toBe(false);
       expect(anomalies[0]?.ops).toContain(wrong);
       expect((details!.findings as readonly KeyFinding[])[0]?.counterexample?.length).toBeLessThan(10);
