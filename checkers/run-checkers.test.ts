@@ -378,8 +378,8 @@ describe('stats', () => {
   });
 
   it('does not blame the adapter for unknown outcomes in a run with administrative calls', async () => {
-    const call = nemesis(0, 'start', { kind: 'failover', isAdminCall: true, seed: 1 });
-    const events = call.map((event) => ({ ...event, process: 'nemesis/admin' }));
+    const value = { kind: 'failover', isAdminCall: true, seed: 1 };
+    const events = nemesis(0, 'start', value, 'admin').map((event) => ({ ...event, value }));
     const operations = [...op(3, 0, 'write', 'ok'), ...op(5, 1, 'write', 'info')];
     expect(await stats.check(history(...events, ...operations), CONTEXT)).toMatchObject({
       summary: '2 operations: 1 ok, 0 failed, 1 unknown',
