@@ -52,8 +52,19 @@ it('gives up on a call that ignores its signal, and heals only then', async () =
   const { ops, calls } = await record(() => ({ hang: () => new Promise(() => undefined) }), ['none']);
   const [{ invoke, completion } = {}] = calls;
   expect(calls).toHaveLength(1);
-  expect(completion?.error?.message).toContain(`not done within ${ADMIN_CALL_MS} ms`);
+  expect(completion?.error?.message).toBe(`not done within ${ADMIN_CALL_MS} ms (--admin-timeout)`);
   expect(phaseStart(ops, 'heal')?.time).toBeGreaterThanOrEqual((invoke?.time ?? 0) + ADMIN_CALL_MS * NS_PER_MS);
+});
+
+it('lets a call take minutes with --admin-timeout', async () => {
+  const slow: Calls = (clock) => ({
+    async reshard(_nodes, _random, signal) {
+      await clock().sleep(200_000, signal);
+      return 'resharded';
+    },
+  });
+  const { calls } = await record(slow, ['pause'], { adminTimeoutMs: 300_000 });
+  expect(calls.map(({ invoke, completion = invoke }) => adminWords(completion))).toEqual(['admin reshard: resharded']);
 });
 
 it('starts no call while one that has outlasted its limit is still running', async () => {

@@ -140,7 +140,7 @@ export const TIME_LIMITS: readonly (readonly string[])[] = [
   ['A fault lasts', TEST_OPTIONS.faultLength.defaultText, '`detectionMs`, `--fault-length`'],
   ['A nemesis starts or stops a fault', formatDuration(CALL_MS), 'grows with `startMs`'],
   ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
-  ['An administrative call returns', formatDuration(ADMIN_CALL_MS), 'fixed'],
+  ['An administrative call returns', formatDuration(ADMIN_CALL_MS), '`--admin-timeout`'],
   ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
   ['A checker decides', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
 ];

@@ -68,6 +68,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   bug: [['local-read']],
   option: [{ q1: 4, reads: 'lease' }],
   callTimeout: ['700ms'],
+  adminTimeout: ['5m'],
   livenessBound: [40],
   damage: ['majority'],
   image: ['debian:12', { cluster: 'docker' }],

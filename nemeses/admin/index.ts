@@ -1,7 +1,7 @@
 import { gen, Random, type Nemesis, type Run } from '../../src/index.js';
 import { ADMIN, adminCallsOf, heeding, isAdminValue, type AdminValue } from '../../src/internal.js';
 
-/** The time limit of a call, in milliseconds. It is long enough to outlast most faults. */
+/** The default time limit of a call, in milliseconds. It is long enough to outlast most faults. */
 export const ADMIN_CALL_MS = 30_000;
 /** The bounds of the pause before a call, in milliseconds. It is short, so that many faults meet a call. */
 const PAUSE_MS = { least: 100, most: 900 };
@@ -11,14 +11,14 @@ const MAX_DESCRIPTION_LENGTH = 300;
  * Makes the system's administrative calls of these names, one at a time. Its kinds depend on the system, so unlike
  * the other nemeses it is not registered, and a plan has it in a field of its own.
  */
-export function adminNemesis(names: readonly string[]): Nemesis {
+export function adminNemesis(names: readonly string[], timeoutMs = ADMIN_CALL_MS): Nemesis {
   return {
     name: ADMIN,
     description: 'Makes the administrative calls that the system offers, such as moving a shard.',
     needs: [],
     kinds: Object.fromEntries(names.map((name) => [name, `Calls ${name}.`])),
     create: (run) => {
-      const caller = new Caller(run);
+      const caller = new Caller(run, timeoutMs);
       return {
         generator: (random) => gen.fromIterable(steps(names, random)),
         invoke: ({ value }, signal) => caller.perform(value, signal),
@@ -45,7 +45,10 @@ class Caller {
   /** A call that ignores its signal is still running after its time limit. */
   #isCalling = false;
 
-  constructor(private readonly run: Run) {}
+  constructor(
+    private readonly run: Run,
+    private readonly timeoutMs: number,
+  ) {}
 
   async perform(value: unknown, signal: AbortSignal) {
     const { system, clock, cluster } = this.run;
@@ -53,11 +56,14 @@ class Caller {
     const call = adminCallsOf(system)[value.kind];
     if (call === undefined) throw new Error(`${system.name} no longer offers this call`);
     if (this.#isCalling) throw new Error('the previous call is still running');
-    const limit = clock.within(ADMIN_CALL_MS, signal);
+    const limit = clock.within(this.timeoutMs, signal);
     const calling = Promise.resolve(call(cluster.nodes, Random.fromSeed(value.seed), limit));
     this.#isCalling = true;
     const settled = calling.finally(() => (this.#isCalling = false));
-    const answer: unknown = await heeding(limit, settled);
+    const answer: unknown = await heeding(limit, settled).catch((error: unknown) => {
+      const isLate = limit.aborted && !signal.aborted;
+      throw isLate ? new Error(`not done within ${this.timeoutMs} ms (--admin-timeout)`) : error;
+    });
     // A function in JavaScript may return nothing, or a server's whole response.
     const description = typeof answer === 'string' && answer !== '' ? answer.slice(0, MAX_DESCRIPTION_LENGTH) : 'done';
     return { ...value, description };

@@ -219,6 +219,14 @@ export const TEST_OPTIONS = {
     ...timeSpan(10),
     plan: planField('callTimeoutMs', z.number(), 2000),
   },
+  adminTimeout: {
+    flag: '--admin-timeout <duration>',
+    group: 'Load',
+    help: 'timeout for each administrative call',
+    defaultText: '30s',
+    ...timeSpan(10),
+    plan: planField('adminTimeoutMs', z.number().exactOptional()),
+  },
   livenessBound: {
     flag: '--liveness-bound <duration>',
     group: 'Load',

@@ -73,3 +73,21 @@ it('says that a valid simulation has made none of the administrative calls', asy
   expect(await adviceOf({ world, system: 'paxos' })).not.toContain('administrative');
   expect(await adviceOf({ world: undefined })).not.toContain('administrative');
 });
+
+describe('a named administrative call that never succeeded', () => {
+  const move = { process: 'nemesis/admin', f: 'start', value: { kind: 'move', isAdminCall: true, seed: 1 } };
+  const FAILED: Event[] = [
+    { ...move, time: 1e9, type: 'invoke' },
+    { ...move, time: 2e9, type: 'info', error: { code: 'exception', message: 'not done within 1000 ms' } },
+  ];
+
+  it.each<[string, Event[], RegExp]>([
+    ['a longer timeout if it failed', FAILED, /raise --admin-timeout/],
+    ['a longer run if it was never made', [], /--time \d/],
+  ])('needs %s', async (_, calls, expected) => {
+    const events = [...call(1, 'write', 'ok'), ...calls, note(2, 'runner', 'phase', 'final'), ...call(3, 'read', 'ok')];
+    const { headline, advice } = await judged(events, { progress: false, admin: { calls: ['move'], named: 'all' } });
+    expect(headline).toContain('No call of admin succeeded');
+    expect(advice).toMatch(expected);
+  });
+});

@@ -54,7 +54,7 @@ export function partsOf(plan: StoredPlan): RunParts {
     workload: workloadIn(plan),
     nemeses: [
       ...plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
-      ...(plan.admin === undefined ? [] : [adminNemesis(plan.admin.calls)]),
+      ...(plan.admin === undefined ? [] : [adminNemesis(plan.admin.calls, plan.adminTimeoutMs)]),
     ],
   };
 }

@@ -143,7 +143,8 @@ export class Recording {
         this.#shardNotes.observe(event);
         return this.recorder.record(marks === undefined ? event : { ...event, ...marks });
       },
-      nemesisTimeoutMs: CALL_MS + this.slowStartsMs,
+      // An administrative call has its own timeout, which must expire first.
+      nemesisTimeoutMs: CALL_MS + this.slowStartsMs + (this.plan.adminTimeoutMs ?? 0),
       signal: this.halted,
     });
     this.run.cluster.lost?.throwIfAborted();
