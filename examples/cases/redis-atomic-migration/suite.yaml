@@ -6,7 +6,8 @@ defaults:
   faultLength: 1s
 entries:
   - name: unsafe
-    time: 4m
+    # A fault meets the right moment of a migration about once in 75 s.
+    time: 6m
     expect: invalid
     finding: lost-acknowledged
   - name: safe
