@@ -1,4 +1,4 @@
-// Adds planned failovers to faultline's own administrative call, which moves slots.
+// Starts planned failovers during the load.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineAdmin } from 'faultline';
 import Redis from 'ioredis';

@@ -2,11 +2,12 @@ name: valkey-planned-failover
 defaults:
   compose: compose.yaml
   client: failover.mjs
-  nemesis: pause,partition,admin
+  nemesis: pause,admin/failover
   faultLength: 1s
 entries:
   - name: unsafe
-    time: 2m
+    # A pause meets the right moment of a failover about once in 80 s.
+    time: 7m
     expect: invalid
     finding: lost-acknowledged
   - name: safe
