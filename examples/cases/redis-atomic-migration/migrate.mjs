@@ -4,6 +4,7 @@ import { defineAdmin } from 'faultline';
 import Redis from 'ioredis';
 
 const BUSY_MS = 2000;
+const PATIENCE_MS = 10_000;
 
 async function ask({ host, port }, ...command) {
   const db = new Redis({ host, port, lazyConnect: true, retryStrategy: null, commandTimeout: 3000 });
@@ -24,7 +25,17 @@ async function moveLargestRange(nodes, random, signal) {
   // A primary that loses its last slot becomes a replica, so the source keeps one.
   const task = await ask(target, 'CLUSTER', 'MIGRATION', 'IMPORT', first + 1, last);
   const isDone = async () => (await ask(target, 'CLUSTER', 'MIGRATION', 'STATUS', 'ID', task))[0].includes('completed');
-  while (!(await isDone())) await sleep(5, undefined, { signal });
+  const deadline = Date.now() + PATIENCE_MS;
+  try {
+    while (!(await isDone())) {
+      if (Date.now() > deadline) throw new Error('the migration did not finish');
+      await sleep(5, undefined, { signal });
+    }
+  } catch (error) {
+    // Redis retries an import forever, and two imports of the same slots can block each other.
+    await ask(target, 'CLUSTER', 'MIGRATION', 'CANCEL', 'ID', task);
+    throw error;
+  }
 }
 
 export const admin = defineAdmin({
