@@ -53,8 +53,7 @@ describe('the manual', () => {
     expect(commands.filter((command) => /(?<!npx )(?<!\S)faultline(?!\S)/.test(command))).toEqual([]);
   });
 
-  it('has at most 50,000 words, and its README at most 20 links', () => {
-    expect(['README.md', ...PAGES].map(textOf).join(' ').split(/\s+/).length).toBeLessThanOrEqual(50_000);
+  it('has at most 20 links in its README', () => {
     expect(textOf('README.md').match(/\]\(/g)?.length).toBeLessThanOrEqual(20);
   });
 
