@@ -91,7 +91,7 @@ it('replays the calls with the same random choices', async () => {
 
 it.each<[NonNullable<StoredPlan['admin']>, boolean | 'unknown', RegExp]>([
   [{ calls: ['move', 'broken'] }, true, /^\d+ of \d+ calls succeeded \(\d+ × move\); broken failed .*: no such shard$/],
-  [{ calls: ['move', 'broken'], named: 'all' }, true, /calls succeeded/],
+  [{ calls: ['move', 'broken'], named: 'all' }, 'unknown', /^admin\/broken failed in \d+ calls/],
   [{ calls: ['move', 'broken'], named: 'each' }, 'unknown', /^admin\/broken failed in \d+ calls/],
   [{ calls: ['broken'] }, true, /^0 of \d+ calls succeeded; broken failed/],
   [{ calls: ['broken'], named: 'all' }, 'unknown', /^admin failed in \d+ calls, first with: no such shard$/],

@@ -94,7 +94,7 @@ export const planSchema = z.object({
   admin: z
     .object({
       calls: z.array(z.string()),
-      /** Set if `--nemesis` names `each` of them, or `all` together as `admin`. What it names must succeed once. */
+      /** Set if `--nemesis` names `each` of them, or `all` together as `admin`. Each of them must then succeed. */
       named: z.enum(['each', 'all']).exactOptional(),
     })
     .exactOptional(),

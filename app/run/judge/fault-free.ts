@@ -3,15 +3,13 @@ import { isAdminEvent } from '../../../src/history/admin.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
 import type { Anomaly, CheckContext, Checker } from '../../../src/plugin/checker.js';
-import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { judge, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import { simplestFirst } from '../../shared/findings.js';
+import { isCalm } from './calm.js';
 import type { FaultFree } from './evidence.js';
 import { standing, takesPartialHistories } from './interim.js';
 
-/** Nodes get this long to recover from a fault before the time counts as free of faults. */
-const RECOVERY_NS = 2 * NS_PER_S;
 /** Puts a finding ahead of the others of its rank, but not of a lower one. */
 const HEAD_START = 0.5;
 
@@ -90,10 +88,7 @@ function isBetweenFaults({ finding, position }: Placed, checkers: readonly Check
   const from = history.byKey.get(finding.key)?.[0]?.invoke.time;
   const to = history.ops[finding.ops.at(-1) ?? -1]?.time;
   if (from === undefined || to === undefined) return false;
-  return history.faults.every((fault) => {
-    const began = history.ops[fault.startIndex]?.time ?? 0;
-    return to < began || fault.to + RECOVERY_NS < from;
-  });
+  return isCalm(history, from, to);
 }
 
 function isSame(one: Anomaly, other: Anomaly): boolean {

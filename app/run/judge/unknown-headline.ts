@@ -28,7 +28,6 @@ const CHECK_THE_WRITES = 'If writes also fail with --nemesis none, fix their err
 const CHECK_THE_REFUSALS =
   'Find out why the system refuses them, and let the client return false only if a write was refused.';
 
-const FIX_THE_CALL = 'Fix the call, or raise --admin-timeout if it only needs more time.';
 const SPREAD_THE_KEYS =
   'Let the client spread its keys over the shards, or raise --time if the run used only a few. ' +
   'If a group is not meant to get data, let status return no gauges for it.';
@@ -86,7 +85,7 @@ function asSentence(text: string): string {
 function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCount: number): string {
   const gap = finding?.kind;
   if (gap === 'one-shard') return SPREAD_THE_KEYS;
-  if (gap === ADMIN_UNTESTED) return finding?.ops.length === 0 ? runLonger(plan) : FIX_THE_CALL;
+  if (gap === ADMIN_UNTESTED) return finding?.advice ?? runLonger(plan);
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
