@@ -11,6 +11,7 @@ export interface Evidence {
   /** Absent if the run keeps no logs. */
   readonly readLogs?: (() => Promise<readonly LogFile[]>) | undefined;
   readonly faultFree?: FaultFree | undefined;
+  readonly cleanStart?: CleanStart | undefined;
   /** The abandoned writes that bear on the leading finding. */
   readonly abandonment?: Abandonment | undefined;
   /** Whether a violation would be none under eventual consistency, which the system may really promise. */
@@ -22,6 +23,14 @@ export type FaultFree =
   | { readonly when: 'before'; readonly followsAdminCalls: boolean }
   | { readonly when: 'between' }
   | { readonly when: 'other-before'; readonly other: Anomaly };
+
+/** The part of a run before its first fault, if it was checked and has no violation. */
+export interface CleanStart {
+  /** The number of operations that succeeded. */
+  readonly operations: number;
+  /** False if a finding like the leading one may need the final reads, as a loss does. */
+  readonly wouldShowFinding: boolean;
+}
 
 /** The likely cause of a verdict, and what to do about it. */
 export interface Diagnosis {

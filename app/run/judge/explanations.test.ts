@@ -103,6 +103,30 @@ describe('a finding that needs no fault', () => {
   });
 });
 
+describe('a finding that may need a fault', () => {
+  const CLEAN = { 1: 'n1 write 1 early', 2: 'n2 read 1 early', 3: 'n2 write 2 early fail busy' };
+  const DURING = 'The time of this finding overlaps with 1 fault (partition).';
+  const NONE_BEFORE = 'No violation showed in the 2 operations before the first fault';
+
+  it.each([
+    ['during a fault', { ...CLEAN, ...staleAt(12, 'k') }, `${DURING} ${NONE_BEFORE}.`],
+    ['without any operation before the fault', staleAt(12, 'k'), DURING],
+    [
+      'after a fault',
+      { ...CLEAN, ...staleAt(20.5, 'k') },
+      `The operations of this finding came after 1 fault, while none was active. ${NONE_BEFORE}.`,
+    ],
+    [
+      'that only the final reads show',
+      { ...CLEAN, 12: 'n1 write 1 k', 61: 'n1 read null k', 62: 'n2 read null k' },
+      `${DURING} ${NONE_BEFORE}, but one of this kind may show only at the end.`,
+    ],
+  ])('comes with what the run shows: one %s', async (_, calls, shown) => {
+    const { advice } = await judged(calls, { plugins: ['store.mjs'] });
+    expect(advice).toBe(`${shown} To see whether it also happens without faults, run it again with --nemesis none.`);
+  });
+});
+
 describe('a lost write', () => {
   const FINAL = { 61: 'n1 read 1 k', 62: 'n2 read null k' };
 
@@ -182,7 +206,7 @@ describe('eventual consistency', () => {
   ])('is not offered for %s', async (_, final) => {
     const { verdict, advice } = await judged({ ...LAGS, ...final }, usersCounter);
     expect(verdict).toBe('invalid');
-    expect(advice).toMatch(/^It is not known whether this needs a fault/);
+    expect(advice).toMatch(/run it again with --nemesis none\.$/);
   });
 });
 

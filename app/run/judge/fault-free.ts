@@ -7,7 +7,7 @@ import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { judge, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import { simplestFirst } from '../../shared/findings.js';
 import { isCalm } from './calm.js';
-import type { FaultFree } from './evidence.js';
+import type { CleanStart, Evidence, FaultFree } from './evidence.js';
 import { standing, takesPartialHistories } from './interim.js';
 
 /** Puts a finding ahead of the others of its rank, but not of a lower one. */
@@ -19,6 +19,14 @@ interface Placed {
   readonly position: number;
 }
 
+/** What the beginning of a history shows. */
+interface CheckedStart {
+  /** The findings that it proves, whatever follows. */
+  readonly violations: readonly Placed[];
+  /** The positions of the checkers that accept it. */
+  readonly accepting: readonly number[];
+}
+
 /**
  * If the leading kind of violation also occurs without faults, makes such an example lead. `checkers` are the
  * workload's, and `judgement` begins with their outcomes.
@@ -28,7 +36,7 @@ export async function preferFaultFree(
   checkers: readonly Checker[],
   history: AnalyzedHistory,
   context: CheckContext,
-): Promise<{ readonly judgement: Judgement; readonly faultFree?: FaultFree }> {
+): Promise<{ readonly judgement: Judgement } & Pick<Evidence, 'faultFree' | 'cleanStart'>> {
   if (context.nemeses.length === 0) return { judgement };
   const firstFault = history.ops.findIndex(isFaultEvent);
   if (firstFault < 0) return { judgement, faultFree: beforeFaults(history, history.ops.length) };
@@ -37,7 +45,8 @@ export async function preferFaultFree(
   if (lead === undefined) return { judgement };
 
   const ofKind = all.filter(({ finding }) => finding.kind === lead.kind);
-  const early = await violationsOf(History.from(history.ops.slice(0, firstFault)), checkers, context);
+  const start = History.from(history.ops.slice(0, firstFault));
+  const { violations: early, accepting } = await checkStart(start, checkers, context);
   const earlyOfKind = early.filter(({ finding }) => finding.kind === lead.kind);
   // The full check has drawn its own findings, so one of those is the better example.
   const drawn = ofKind.filter((one) => earlyOfKind.some((other) => isSame(one.finding, other.finding)));
@@ -51,7 +60,16 @@ export async function preferFaultFree(
   if (between !== undefined) return { judgement: ledBy(between, lead, judgement), faultFree: { when: 'between' } };
 
   const other = simplest(early)?.finding;
-  return other === undefined ? { judgement } : { judgement, faultFree: { when: 'other-before', other } };
+  if (other !== undefined) return { judgement, faultFree: { when: 'other-before', other } };
+
+  const position = all.find(({ finding }) => finding === lead)?.position ?? -1;
+  if (!accepting.includes(position)) return { judgement };
+  return { judgement, cleanStart: cleanStartOf(start, checkers[position]?.stands?.(lead) === true) };
+}
+
+function cleanStartOf(start: History, wouldShowFinding: boolean): CleanStart | undefined {
+  const operations = start.clientOperations().filter(({ completion }) => completion?.type === 'ok').length;
+  return operations === 0 ? undefined : { operations, wouldShowFinding };
 }
 
 /** Describes a finding from before the first fault, whose proof ends at the index `end`. */
@@ -67,18 +85,20 @@ function violationsIn(outcomes: readonly CheckerOutcome[], checkers: readonly Ch
   });
 }
 
-/** The findings that the beginning of a history proves, whatever follows. */
-async function violationsOf(start: History, checkers: readonly Checker[], context: CheckContext): Promise<Placed[]> {
+async function checkStart(start: History, checkers: readonly Checker[], context: CheckContext): Promise<CheckedStart> {
   const violations: Placed[] = [];
+  const accepting: number[] = [];
   for (const [position, checker] of checkers.entries()) {
     if (checker.judges !== 'safety' || !takesPartialHistories(checker)) continue;
     // A checker may refuse a history that has hardly begun.
     const judgement = await judge([checker], start, context).catch(() => undefined);
     const outcome = judgement?.outcomes[0];
-    if (outcome?.status !== 'judged' || outcome.result.valid !== false) continue;
+    if (outcome?.status !== 'judged') continue;
+    if (outcome.result.valid === true) accepting.push(position);
+    if (outcome.result.valid !== false) continue;
     for (const finding of standing(checker, outcome.result, start)) violations.push({ finding, position });
   }
-  return violations;
+  return { violations, accepting };
 }
 
 /** Whether no fault was active from the first use of a finding's key to the end of its proof. */

@@ -1,5 +1,3 @@
-import { ABANDON } from '../../../src/history/abandoned.js';
-import { isAdminEvent } from '../../../src/history/admin.js';
 import { answeredBy } from '../../../src/history/op.js';
 import { adminCallsOf } from '../../../src/plugin/admin.js';
 import { until, type Deadline } from '../../../src/time/deadline.js';
@@ -19,6 +17,7 @@ import { isInUse } from '../../store/deployed.js';
 import { isUsersSystem, type StoredAnomaly, type StoredChecker, type StoredPlan } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
 import { withEmptiedTmpfs } from './emptied-tmpfs.js';
+import { faultAdvice } from './fault-need.js';
 import { LAG_ADVICE } from './lag-advice.js';
 import { LOGGED } from './log-findings.js';
 import { powerAdvice } from './power-advice.js';
@@ -51,14 +50,6 @@ const BEFORE_FAULTS = 'This needs no fault: it happened before any was injected.
 const AFTER_ADMIN_CALLS = 'This needs no fault: only administrative calls came before it.';
 const BETWEEN_FAULTS =
   'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
-const TRY_WITHOUT = 'It is not known whether this needs a fault. To find out, run it again with --nemesis none.';
-const TRY_ADMIN_ALONE =
-  'It is not known whether this needs a fault, or only the administrative calls. To find out, run it again with ' +
-  '--nemesis admin.';
-const TRY_WITHOUT_ADMIN =
-  'It is not known whether this needs the administrative calls. To find out, run it again with --nemesis none.';
-const TRY_ABANDON_ALONE = `To confirm that abandoned writes are enough, run it again with --nemesis ${ABANDON}.`;
-const TRY_WITHOUT_ABANDON = 'To confirm that this needs abandoned writes, run it again with --nemesis none.';
 const DECLARE_SHARDS =
   'If the system has shards, the faulty nodes may have been a majority of one shard, and this is no bug: ' +
   'let status return groups, or set quorum in the adapter.';
@@ -235,19 +226,6 @@ function vanishingCause({ kind, key, culprit }: StoredAnomaly, { history }: Evid
   if (read === undefined) return undefined;
   const before = `${answeredBy(read)} itself had returned ${showValue(read.completion?.value, 40)} before`;
   return `${before} (#${read.invoke.index}). If it is a single server, that suggests a loss rather than lag.`;
-}
-
-/** The bugs that can be switched on in the bundled systems are known already. */
-function faultAdvice(plan: StoredPlan, { faultFree, abandonment, results, history }: Evidence): string | undefined {
-  if (abandonment?.isOnlyFault === true) {
-    const hasOnlyAbandoned =
-      results.faults.every(({ nemesis }) => nemesis === ABANDON) && !history.ops.some(isAdminEvent);
-    return hasOnlyAbandoned ? TRY_WITHOUT_ABANDON : TRY_ABANDON_ALONE;
-  }
-  if (faultFree?.when === 'before') return faultFree.followsAdminCalls ? TRY_WITHOUT_ADMIN : undefined;
-  const hasFaults = results.faults.length > 0;
-  if (history.ops.some(isAdminEvent)) return hasFaults ? TRY_ADMIN_ALONE : TRY_WITHOUT_ADMIN;
-  return faultFree !== undefined || (isUsersSystem(plan) && hasFaults) ? TRY_WITHOUT : undefined;
 }
 
 /** Suspects a client file first, then asks the checker, then the system about each finding in turn. */

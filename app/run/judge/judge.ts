@@ -43,7 +43,7 @@ export type RunFacts = RunOutcome &
   Pick<LogFacts, 'nodeLogs'>;
 
 /** What the checkers made of a history. */
-interface Checked extends Pick<Evidence, 'faultFree' | 'onlyLags'> {
+interface Checked extends Pick<Evidence, 'faultFree' | 'cleanStart' | 'onlyLags'> {
   readonly history: AnalyzedHistory;
   readonly judgement: Judgement;
   readonly livenessBoundMs: number;
@@ -65,8 +65,8 @@ export async function judgeRun(
   const checked = await runCheckers(plan, ops, facts, limits);
   if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
   const results = { ...resultsOf(plan, facts, checked, limits.deadline), checkMs: Math.round(clock.now() / NS_PER_MS) };
-  const { history, faultFree, onlyLags } = checked;
-  const evidence = { results, history, readLogs: facts.readLogs, faultFree, onlyLags };
+  const { history, faultFree, cleanStart, onlyLags } = checked;
+  const evidence = { results, history, readLogs: facts.readLogs, faultFree, cleanStart, onlyLags };
   const usual = await headlineOf(plan, evidence, limits.deadline);
   const headline = plan.app === undefined ? usual : applicationAnswer(plan, evidence, usual);
   // The answer comes first in results.json.
