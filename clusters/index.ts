@@ -38,7 +38,4 @@ export { inputsOf as composeInputs, type Variable as ComposeVariable } from './d
 
 /** Exports for `faultline bundle`. */
 export { ingredientsOf } from './docker/compose/copy/ingredients.js';
-export { publicCopies, STAND_IN, type PublicFile, type UserFile } from './docker/compose/copy/public-copies.js';
-
-export { PasswordList } from './shared/password-list.js';
-export { redactor } from './shared/secrets.js';
+export { publicCopies, type PublicFile, type UserFile } from './docker/compose/copy/public-copies.js';

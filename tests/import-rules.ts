@@ -20,6 +20,7 @@ const DATA = [
   'src/log-tail.ts',
   'src/history/',
   'src/random/',
+  'src/secrets/',
   'src/time/',
 ];
 /** What built-in plug-ins may use: the public interface, and the tools that the package does not export. */
@@ -49,6 +50,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'src/log-tail.ts', to: ['src/text.ts'], pure: [] },
   { from: 'src/history/', to: DATA },
   { from: 'src/random/', to: ['src/errors.ts'] },
+  { from: 'src/secrets/', to: ['src/history/'] },
   { from: 'src/time/', to: ['src/errors.ts'] },
   { from: 'src/generator/', to: ['src/history/', 'src/random/', 'src/errors.ts'] },
   { from: 'src/explore/', to: ['src/errors.ts'], pure: [] },

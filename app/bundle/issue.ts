@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { groupBy } from '../../src/history/group-by.js';
-import { STAND_IN } from '../registry/built-ins.js';
+import { STAND_IN } from '../../src/secrets/password-list.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { answerOf } from '../report/answer.js';
 import { testLines } from '../report/console/app-tests.js';

@@ -1,7 +1,8 @@
 import { appendFileSync, createReadStream, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { redactor, STAND_IN } from '../registry/built-ins.js';
+import { STAND_IN } from '../../src/secrets/password-list.js';
+import { redactor } from '../../src/secrets/passwords.js';
 import { MESSAGES_FILE } from '../report/messages/render.js';
 import { defined } from '../shared/defined.js';
 import { packageFolder } from '../shared/package-folder.js';

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { format } from 'node:util';
 import type { Node } from '../../src/control/cluster.js';
-import { PasswordList, redactor } from '../registry/built-ins.js';
+import { PasswordList } from '../../src/secrets/password-list.js';
+import { redactor } from '../../src/secrets/passwords.js';
 
 type Hider = (text: string) => string;
 

@@ -1,7 +1,5 @@
 import type Docker from 'dockerode';
-import { isSecretName } from '../shared/secret-names.js';
-import { secretsIn } from '../shared/secret-search.js';
-import { redactor } from '../shared/secrets.js';
+import { isSecretName, secretsIn, redactor } from '../../src/internal.js';
 import { readText } from './program/files.js';
 
 type Container = Pick<Docker.ContainerInspectInfo, 'Config'>;

@@ -1,8 +1,7 @@
 import type { Capability, ClusterContext, ClusterParts, ProvisionRequest } from '../../src/index.js';
-import { formatDuration } from '../../src/internal.js';
+import { formatDuration, redactor } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { needsLinks } from '../shared/links/means.js';
-import { redactor } from '../shared/secrets.js';
 import { survey, type Survey } from './examine.js';
 import { Helpers } from './helper/containers.js';
 import { refusal } from './kubectl.js';

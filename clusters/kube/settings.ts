@@ -1,7 +1,7 @@
 /** What the containers get from the Secrets and ConfigMaps of their pods: variables, arguments and files. */
 import { posix } from 'node:path';
+import { secretsIn } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
-import { secretsIn } from '../shared/secret-search.js';
 import { isRefused, type Kubectl } from './kubectl.js';
 import type { Container, Pod, Ref, Variable } from './objects.js';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { STAND_IN } from '../../../../src/internal.js';
 import { scratchFolder } from '../../../../tests/command.js';
-import { publicCopies, STAND_IN, type UserFile } from './public-copies.js';
+import { publicCopies, type UserFile } from './public-copies.js';
 
 const { file } = scratchFolder();
 const KINDS: Record<string, UserFile['kind']> = { 'c.yaml': 'compose', '.env': 'env', declared: 'secret' };

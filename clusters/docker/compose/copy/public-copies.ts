@@ -12,12 +12,9 @@ import {
   type Pair,
   type YAMLMap,
 } from 'yaml';
-import { PasswordList, STAND_IN } from '../../../shared/password-list.js';
-import { isSecretName } from '../../../shared/secret-names.js';
+import { PasswordList, STAND_IN, isSecretName } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, textOf } from '../read/env-file.js';
-
-export { STAND_IN };
 
 export interface UserFile {
   readonly path: string;

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { isSecretName } from '../../../shared/secret-names.js';
+import { isSecretName } from '../../../../src/internal.js';
 
 /** A setting of `.env` or an `env_file`. */
 export interface Entry {

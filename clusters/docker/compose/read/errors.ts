@@ -1,8 +1,6 @@
 import { relative } from 'node:path';
 import type { FaultlineError } from '../../../../src/index.js';
-import { isOrdinary, isSecretName } from '../../../shared/secret-names.js';
-import { secretsIn } from '../../../shared/secret-search.js';
-import { HIDDEN, redactor, type Program } from '../../../shared/secrets.js';
+import { isOrdinary, isSecretName, secretsIn, HIDDEN, redactor, type Program } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, textOf } from './env-file.js';
 import { refusal, unescaped, type ComposeFile } from './project.js';

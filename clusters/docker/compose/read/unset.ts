@@ -1,5 +1,4 @@
-import { andList } from '../../../../src/internal.js';
-import { isSecretName } from '../../../shared/secret-names.js';
+import { andList, isSecretName } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, QUOTE_IT, textOf, type Entry } from './env-file.js';
 import { shown } from './errors.js';

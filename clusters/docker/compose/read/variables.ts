@@ -1,8 +1,7 @@
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
-import { isSecretName } from '../../../shared/secret-names.js';
-import { secretsIn } from '../../../shared/secret-search.js';
+import { isSecretName, secretsIn } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, textOf } from './env-file.js';
 import { composeFiles } from './files.js';

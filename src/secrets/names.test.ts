@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isSecretName } from './secret-names.js';
+import { isSecretName } from './names.js';
 
 const names = (list: string): string[] => list.trim().split(/\s+/);
 

@@ -1,4 +1,4 @@
-import { isSecretName } from './secret-names.js';
+import { isSecretName } from './names.js';
 
 /** Where a password stands in a text. */
 export type Span = readonly [start: number, end: number];

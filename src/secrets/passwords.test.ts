@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { secretsIn } from './secret-search.js';
-import { redactor } from './secrets.js';
+import { secretsIn } from './search.js';
+import { redactor } from './passwords.js';
 
 const hiderOf = (env: Record<string, string>, ...argv: string[]) => redactor([{ env, commands: [argv] }]);
 

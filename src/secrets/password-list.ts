@@ -1,6 +1,6 @@
-import { isSecretName } from './secret-names.js';
-import { secretsIn, standsAsPassword } from './secret-search.js';
-import { finderOf, replaceSpans, secretsOf } from './secrets.js';
+import { isSecretName } from './names.js';
+import { secretsIn, standsAsPassword } from './search.js';
+import { finderOf, replaceSpans, secretsOf } from './passwords.js';
 
 /** It needs no quoting anywhere, and is also valid base64, as MongoDB's key file must be. */
 export const STAND_IN = 'StandInPassword0StandInPassword0';

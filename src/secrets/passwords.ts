@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring';
-import { isOrdinary, isSecretName } from './secret-names.js';
-import { evidentIn, secretsIn, standsAsPassword, type Span } from './secret-search.js';
+import { isOrdinary, isSecretName } from './names.js';
+import { evidentIn, secretsIn, standsAsPassword, type Span } from './search.js';
 
 export const HIDDEN = '***';
 /** The values of switches such as ALLOW_EMPTY_PASSWORD, and the paths in variables such as TLS_KEY. */
