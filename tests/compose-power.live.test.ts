@@ -10,6 +10,7 @@ import { dockerProvider } from '../clusters/docker/index.js';
 import { LABEL } from '../clusters/docker/labels.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { docker } from '../clusters/docker/testing/running-project.js';
+import { findBase, SERVERS } from '../clusters/docker/testing/stand-in.js';
 import { EXIT, Random, realClock, type Node } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 import { repeatIfUnknown } from './repeat.js';
@@ -38,9 +39,9 @@ function project(file: object): string {
   return folder;
 }
 
-function redis(appendfsync: string): string {
+function redis(appendfsync: string, more = {}): string {
   const command = `redis-server --protected-mode no --appendonly yes --appendfsync ${appendfsync}`;
-  return project({ services: { redis: { image: env['REDIS_IMAGE'], command } } });
+  return project({ services: { redis: { image: env['REDIS_IMAGE'], command, ...more } } });
 }
 
 const faultline = (cwd: string, line: string) =>
@@ -85,6 +86,15 @@ describe.skipIf(obstacle !== undefined)(
 
     it('takes none from Redis with always', { tags: 'long' }, async () => {
       await expectVerdict(redis('always'), EXIT.valid, '--compose compose.yaml');
+    });
+
+    it.for([
+      ['everysec', EXIT.invalid],
+      ['always', EXIT.valid],
+    ] as const)('reaches Redis with %s in an image without a volume', { tags: 'long' }, async ([appendfsync, exit]) => {
+      const bare = { image: await findBase(SERVERS), user: 'redis', working_dir: '/data' };
+      const output = await expectVerdict(redis(appendfsync, bare), exit, '--compose compose.yaml');
+      expect(output).toContain('On a volume in the copy: /data');
     });
 
     it('works on the Docker cluster', { tags: 'long' }, async () => {

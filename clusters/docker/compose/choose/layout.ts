@@ -3,6 +3,7 @@ import { instanceOf } from '../../../../src/internal.js';
 import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Service } from '../read/project.js';
 import { chooseApplication } from './application/choose.js';
 import { asApplication } from './application/parts.js';
+import { bareDataFolder } from './bare-folder.js';
 import { withHints } from './candidate.js';
 import { factsOf, healthMs } from './facts.js';
 import { classifyProject, type Group } from './kinds.js';
@@ -14,6 +15,8 @@ import { stoppable, whyNotStopped } from './tmpfs.js';
 /** One container of a node service. `name` is `n1`, `n2` and so on. */
 export interface CopiedNode extends NodeService, Instance {
   readonly name: string;
+  /** Its data folder, if only the copy has a volume there. */
+  readonly addedVolume?: string;
 }
 
 export interface CopyLayout extends Layout {
@@ -47,6 +50,7 @@ export function layoutOf(
   for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted, choice);
   const nodes = chosen.nodes
     .flatMap((node) => containersOf(node, kept))
+    .map((node) => (isApplication ? node : { ...node, ...addedVolumeOf(node, services, kept) }))
     .map((node, i) => ({ ...node, name: `n${i + 1}` }));
 
   const lines = [...chosen.lines];
@@ -69,6 +73,17 @@ export function layoutOf(
     lines,
     startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}, project.images[service]?.startMs))),
   };
+}
+
+/** Power failures and disk faults reach only volumes. */
+function addedVolumeOf(
+  node: NodeService,
+  services: Group,
+  kept: Record<string, Service>,
+): Pick<CopiedNode, 'addedVolume'> {
+  const service = services.find(({ name }) => name === node.service);
+  const addedVolume = service && bareDataFolder(service, kept[node.service] ?? {});
+  return addedVolume === undefined ? {} : { addedVolume };
 }
 
 function sparedIfVolatile(node: CopiedNode): Instance {

@@ -17,8 +17,12 @@ type Level = keyof typeof BEFORE_KEY;
 
 /** The value of an `--option`, a variable or a key, with the variables in it expanded. Empty if it is not set. */
 export function settingOf(service: Server, setting: string, level: Level = 'top level'): string {
-  const value = valueOf(service, setting, level) ?? '';
-  return value.replaceAll(VARIABLE, (_, name: string) => service.env[name] ?? '');
+  return expanded(valueOf(service, setting, level) ?? '', service);
+}
+
+/** Replaces the variables in a text with a service's values. */
+export function expanded(text: string, { env }: Pick<ServiceFacts, 'env'>): string {
+  return text.replaceAll(VARIABLE, (_, name: string) => env[name] ?? '');
 }
 
 function valueOf(service: Server, setting: string, level: Level): string | undefined {

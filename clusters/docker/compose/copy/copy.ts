@@ -78,7 +78,7 @@ class Copier {
   /** A node becomes two services: a holder that keeps its network through any fault, and the program itself. */
   addNode(node: CopiedNode): PlacedNode {
     const replica = this.nodes.filter(({ service }) => service === node.service).indexOf(node) + 1;
-    const { network, program } = splitNetwork(this.#rewritten(node.service, replica, node.label));
+    const { network, program } = splitNetwork(this.#rewritten(node.service, replica, node));
     const volumes = this.mounts.writable(program.volumes ?? []);
     const supplied = literal(this.options.holder(node));
     const holder = holderOf(node, this.#kept);
@@ -127,6 +127,7 @@ class Copier {
     const isExternal = (network: string): boolean => Boolean(this.project.file.networks?.[network]?.['external']);
     const changes = {
       'Empty in the copy': [...this.mounts.emptied],
+      'On a volume in the copy': [...new Set(this.nodes.flatMap(({ addedVolume }) => addedVolume ?? []))],
       'Read-only in the copy': [...this.mounts.frozen],
       'Removed from the copy': [...this.#removals],
       'External networks, replaced in the copy': Object.keys(networks).filter(isExternal),
@@ -137,14 +138,14 @@ class Copier {
   }
 
   /** The changes that every service gets. Only a node has a `label`. */
-  #rewritten(name: string, replica: number, label?: string): Service {
+  #rewritten(name: string, replica: number, { label, addedVolume }: Partial<CopiedNode> = {}): Service {
     const original = this.#kept[name] ?? {};
     const { service, removed } = confine(original, this.#hasInternet);
     if (removed.length > 0) this.#removals.add(`${removed.join(', ')} (${name})`);
     const aliased = withAliases(service, aliasesOf(this.project, name, replica, label));
     return {
       ...redirect(aliased, this.nodes, this.#kept),
-      volumes: this.mounts.of(name, original, label),
+      volumes: this.mounts.of(name, original, label, addedVolume),
       image: imageOf(this.project, name),
       pull_policy: 'never',
       // Many services exit until another one is up. The provider turns this off for nodes once they run.

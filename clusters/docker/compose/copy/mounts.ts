@@ -33,8 +33,9 @@ export class Mounts {
   }
 
   /** The mounts of a service. Those of a node, which has a `label`, get names so that its holder can share them. */
-  of(name: string, service: Service, label?: string): Mount[] {
+  of(name: string, service: Service, label?: string, addedVolume?: string): Mount[] {
     const mounts = [...(service.volumes ?? []), ...(label === undefined ? [] : this.#implied(name, service))];
+    if (addedVolume !== undefined) mounts.push({ type: 'volume', target: addedVolume });
     return mounts.map((mount) => {
       if (mount.type === 'bind') return this.#replaceBind(mount);
       const isAnonymous = mount.type === 'volume' && (mount.source ?? '') === '';

@@ -34,21 +34,21 @@ export async function seedVolumes(
 }
 
 /**
- * Gives a container's user the volumes that replace folders of the host. The user could write to those folders, but a
- * new volume belongs to root or to the image's default user.
+ * Gives a container's user the volumes that replace folders of the host, and the one that the copy has added for its
+ * data. The user could write to those folders, but a new volume belongs to root or to the image's default user.
  */
 export async function handOverVolumes(
   docker: Docker,
   { Id, Config, Mounts }: Docker.ContainerInspectInfo,
   { volumes = [] }: Service,
+  addedVolume: string | undefined,
   { runId, image }: Helper,
 ): Promise<void> {
   const [user = ''] = Config.User.split(':');
+  const binds = volumes.filter(({ type }) => type === 'bind').map(({ target }) => target.replace(/\/$/, ''));
   const mounts = Mounts.filter(
     ({ Name, RW, Destination }) =>
-      Name?.startsWith('faultline-') === true &&
-      RW &&
-      volumes.some(({ type, target }) => type === 'bind' && target.replace(/\/$/, '') === Destination),
+      Name?.startsWith('faultline-') === true && RW && [...binds, addedVolume].includes(Destination),
   ).map(({ Name = '' }, i) => ({ Type: 'volume', Source: Name, Target: `/volumes/${i}` }) as const);
   if (mounts.length === 0 || ['', '0', 'root'].includes(user)) return;
   const accounts = await readText(docker.getContainer(Id), '/etc/passwd').catch(() => '');

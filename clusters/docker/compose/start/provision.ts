@@ -61,8 +61,9 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   const services = await starter.services();
   await allOf(
     services.map((info) => {
-      const name = copy.nodes.find(({ program }) => program === serviceOf(info))?.service ?? serviceOf(info);
-      return handOverVolumes(docker, info, source.project.file.services[name] ?? {}, { runId, image });
+      const node = copy.nodes.find(({ program }) => program === serviceOf(info));
+      const original = source.project.file.services[node?.service ?? serviceOf(info)] ?? {};
+      return handOverVolumes(docker, info, original, node?.addedVolume, { runId, image });
     }),
   );
   const logs = new ServiceLogs(docker, services, starter.redact, request);

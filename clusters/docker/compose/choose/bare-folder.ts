@@ -1,0 +1,58 @@
+/** Finds the data folder of a known database whose image declares no VOLUME, so that a copy can mount one there. */
+import { posix } from 'node:path';
+import { plainPath } from '../../inspect.js';
+import { tmpfsOf, type Service } from '../read/project.js';
+import type { Candidate } from './candidate.js';
+import { callsIn, lineOf } from './command.js';
+import { expanded, settingOf } from './settings.js';
+import { configuredFolder, mayHoldData } from './tmpfs.js';
+
+/** A path without a list, a pattern or a substitution in it, and outside the kernel's file systems. */
+const MOUNTABLE = /^(?!\/(dev|proc|sys)\/)(\/[\w.@+-]+)+$/;
+/** The commands that work on a mount point as on any other folder. */
+const HARMLESS = /^(mkdir -p|chown|chmod|cd|echo) /;
+
+/** Undefined if the service has a place for its data, if the folder is in doubt, or if a mount could break its start. */
+export function bareDataFolder(service: Candidate, written: Service): string | undefined {
+  const { database, isKnownByPort, watches, tier, storage } = service;
+  if (database === undefined || isKnownByPort || watches !== undefined || tier?.isStateless === true) return undefined;
+  const hasDataMount = storage?.mounts.some(({ target }) => mayHoldData(target, service)) === true;
+  if (hasDataMount || written.volumes_from !== undefined) return undefined;
+  const folder = configuredFolder(service) ?? defaultFolder(service);
+  if (folder === undefined || !MOUNTABLE.test(folder) || mayReplace(folder, service)) return undefined;
+  const mounts = [...(written.volumes ?? []), ...(storage?.mounts ?? [])].map(({ target }) => target);
+  const isCovered = [...mounts, ...tmpfsOf(written)].some((target) => overlap(plainPath(target), folder));
+  return isCovered ? undefined : folder;
+}
+
+function defaultFolder(service: Candidate): string | undefined {
+  const { database, tier, image, main, hasUnreadFiles, storage } = service;
+  // Such hints stand for several products, each with a folder of its own.
+  if (database?.isLastResort === true) return undefined;
+  const mayBeSetElsewhere = hasUnreadFiles || /(?<!entrypoint)\.sh$/.test(main?.program ?? '');
+  if (mayBeSetElsewhere) return undefined;
+  const folders = tier?.dataFolders ?? database?.dataFolders ?? [];
+  const usual = folders.find((folder) => folder.startsWith('/bitnami/') === image.includes('bitnami'));
+  const folder = usual === 'default.etcd' ? `${memberName(service)}.etcd` : usual;
+  return folder && posix.resolve('/', storage?.workingDir ?? '', folder);
+}
+
+/** etcd names its default folder after the member. */
+function memberName(service: Candidate): string {
+  const names = ['--name', '-name', 'ETCD_NAME', 'name'].map((setting) => settingOf(service, setting));
+  return names.find(Boolean) ?? 'default';
+}
+
+/** A mount point always exists, and cannot be removed or renamed. That can break a script, or Patroni. */
+function mayReplace(folder: string, service: Candidate): boolean {
+  const { argv, main, usesCoordinator } = service;
+  if (usesCoordinator) return true;
+  const others = callsIn(argv)
+    .filter(({ program }) => program !== main?.program)
+    .map((call) => expanded(lineOf(call), { env: { ...service.storage?.imageEnv, ...service.env } }));
+  return others.some((line) => !HARMLESS.test(line) && line.includes(folder));
+}
+
+function overlap(one: string, other: string): boolean {
+  return `${one}/`.startsWith(`${other}/`) || `${other}/`.startsWith(`${one}/`);
+}
