@@ -44,6 +44,7 @@ const ENTRIES = {
   'link-agent': 'dist/clusters/shared/helpers/agent-program.js',
   'power-layer': 'dist/clusters/shared/power/layer-program.js',
   'docker-clocks': 'dist/clusters/docker/clocks/clock-program.js',
+  'container-files': 'dist/clusters/docker/attach/survival/files-program.js',
   'name-filter': 'dist/clusters/docker/compose/names/filter-program.js',
   tunnel: 'dist/clusters/shared/tunnel/tunnel-program.js',
   'pod-processes': 'dist/clusters/kube/helper/process-program.js',

@@ -157,6 +157,7 @@ export abstract class EngineNode {
   }
 
   async exhaustMemory(signal: AbortSignal): Promise<void> {
+    this.#spec.beforeSignal?.('SIGKILL');
     await this.turns.take(async () => {
       const program = this.program;
       if (program?.alive !== true) return;

@@ -26,9 +26,9 @@ it.each([
   ['arm64', true],
 ])('clock faults on %s are limited: %s', async (architecture, isLimited) => {
   const engine = engineOn(architecture);
-  const project = { name: 'shop', containers: [], targets: [], lines: [], details: [] };
+  const project = { name: 'shop', containers: [], targets: [], stopped: [], lines: [], details: [] };
   expect('libcOnly' in (capabilitiesOf(kernel, engine.facts).get('clock') ?? {})).toBe(isLimited);
-  expect((await refusedIn({ engine, project, all: [] })).has('clock')).toBe(isLimited);
+  expect((await refusedIn({ engine, project, all: [] }, undefined)).has('clock')).toBe(isLimited);
 });
 
 it('refuses clock faults for an emulated image', async () => {

@@ -78,7 +78,13 @@ function shortNote(count: string, leftOut: readonly LeftOut[], host: HostReport)
   const couldFillDisk = host.capabilities.get('full-disk')?.ok === true;
   const sparesFullDisk = couldFillDisk && leftOut.some(({ why }) => why === FULL_DISK_SPARED);
   const fullDisk = sparesFullDisk ? `The full disk is skipped: ${FULL_DISK_SPARED}\n` : '';
-  return `${count}; ${more}\n${fullDisk}`;
+  return `${count}; ${more}\n${fullDisk}${noKillsNote(host)}`;
+}
+
+/** The request for consent has announced kills. */
+function noKillsNote({ provider, capabilities }: HostReport): string {
+  const kill = capabilities.get('kill');
+  return provider === 'attach' && kill?.ok === false ? `No node is stopped: ${kill.why}\n` : '';
 }
 
 function doctorCommand({ provider }: HostReport): string {

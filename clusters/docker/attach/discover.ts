@@ -1,15 +1,17 @@
 import type Docker from 'dockerode';
-import type { Deployment } from '../../../src/index.js';
+import type { DatabaseHints, Deployment } from '../../../src/index.js';
+import { withHints } from '../compose/choose/candidate.js';
 import { explainServices } from '../compose/choose/explain.js';
 import type { ServiceFacts, StorageFacts } from '../compose/choose/facts.js';
-import { classifyServices } from '../compose/choose/kinds.js';
+import { classifyServices, type Group } from '../compose/choose/kinds.js';
 import { hintsFor } from '../compose/choose/last-resort.js';
 import { chooseNodes, type NodeService } from '../compose/choose/nodes.js';
+import { isStatelessTier } from '../compose/choose/tiers.js';
 import { withDeadline } from '../deadline.js';
 import { argvOf, environmentOf } from '../secrets.js';
 import { inspect, nameOf, plainPath, refersTo, serviceOf, tcpPorts, upSince, type Inspected } from '../inspect.js';
 import { refuseLocked, type Lock } from './lock.js';
-import type { Project, Target } from './project.js';
+import type { Project, Stopped, Target } from './project.js';
 import { refusal, refuseManaged, refuseUnwell } from './refusals.js';
 
 const PROJECT = 'com.docker.compose.project';
@@ -47,7 +49,9 @@ export function projectOf(
   const { nodes, lines } = chooseNodes(services, { ...choice, attach });
   const targets = nodes.flatMap((node) => targetsOf(node, replicasOf(node.service), all));
   targets.forEach(refuseUnwell);
-  return { name, containers, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
+  const sidecars = targets.flatMap((target) => target.sidecars).map((info) => stoppedSidecar(info, choice.databases));
+  const stopped = [...stoppedNodes(targets, services), ...sidecars];
+  return { name, containers, targets, stopped, lines, details: explainServices(services, nodes, () => 'not a node') };
 }
 
 function labelOf(selector: string): readonly [key: string, value: string] {
@@ -96,6 +100,23 @@ function targetsOf(node: NodeService, replicas: readonly Inspected[], all: reado
     networkOwner: all.find((other) => refersTo(info.HostConfig.NetworkMode, other)) ?? info,
     sidecars: all.filter((other) => isSidecar(other, info)),
   }));
+}
+
+function stoppedNodes(targets: readonly Target[], services: Group): readonly Stopped[] {
+  const serving = services.filter(({ name }) => targets.some((node) => node.hasClients && node.service === name));
+  const gateways = isStatelessTier(serving, services) ? serving : [];
+  return services.flatMap((service) => {
+    const keepsNone = gateways.includes(service) || service.watches !== undefined;
+    const replicas = targets.filter((target) => target.service === service.name);
+    return replicas.map(({ info, isStateless }) => ({ info, service, mayKeepData: !keepsNone && !isStateless }));
+  });
+}
+
+/** A sidecar may belong to another project, so it is judged on its own. */
+function stoppedSidecar(info: Inspected, databases: readonly DatabaseHints[] | undefined): Stopped {
+  const service = withHints(factsOf(info, [info], [info]), databases);
+  const isBystander = service.isAccessory || service.sleeps || service.watches !== undefined;
+  return { info, service, mayKeepData: !isBystander };
 }
 
 function isSidecar(other: Inspected, node: Inspected): boolean {

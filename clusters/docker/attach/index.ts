@@ -1,6 +1,7 @@
 import { defineCluster, realClock } from '../../../src/index.js';
 import { instanceOf } from '../../../src/internal.js';
 import { examineDocker } from '../examine.js';
+import { findImage } from '../image/ensure.js';
 import { dockerProvider } from '../index.js';
 import { startMsOf } from '../inspect.js';
 import { findProject, provisionAttached, refusedIn } from './provision.js';
@@ -31,9 +32,10 @@ export const attachProvider = defineCluster({
     };
   },
   examine: async (options) => {
-    const refused = options.deployment === undefined ? [] : await refusedIn(await findProject(options.deployment));
+    const found = options.deployment && (await findProject(options.deployment));
     // The nodes already have their memory and their programs.
     const { facts, capabilities } = await examineDocker({ ...options, nodeCount: 0, packages: [], power: NO_POWER });
+    const refused = found === undefined ? [] : await refusedIn(found, await findImage(found.engine));
     return { provider: 'attach', facts, capabilities: new Map([...capabilities, ...refused]) };
   },
 });

@@ -19,10 +19,13 @@ const stateSchema = z.object({
   /** Whether the run may leave rules, and clock offsets. */
   links: z.boolean(),
   clocks: z.boolean(),
+  /** Whether the run may tell a node to stop. The locks of older versions do not say. */
+  stops: z.boolean().default(true),
   /** All of these were running and healthy. */
   nodes: z.array(
     z.object({
       id: z.string(),
+      /** Those that may be restarted. */
       sidecars: z.array(z.string()),
       /** Set if the run may change them. */
       limits: z.object({ Memory: z.number(), MemorySwap: z.number() }).optional(),
@@ -66,12 +69,17 @@ export function refuseLocked({ name, containers }: Pick<Project, 'name' | 'conta
       );
 }
 
+export interface LockRequest extends ProvisionRequest {
+  /** Whether the data of the nodes and their sidecars is shown to survive a stop. */
+  readonly mayStop: boolean;
+}
+
 /** Records the project's state. Throws a usage error if another run was faster. */
 export async function takeLock(
   docker: Docker,
   project: Project,
   image: string,
-  { runId, needs }: ProvisionRequest,
+  { runId, needs, mayStop }: LockRequest,
 ): Promise<void> {
   const state: z.infer<typeof stateSchema> = {
     project: project.name,
@@ -80,10 +88,11 @@ export async function takeLock(
     folder: process.cwd(),
     links: needsLinks(needs),
     clocks: needs.includes('clock'),
+    stops: needs.includes('kill') || needs.includes('terminate'),
     nodes: project.targets.map(({ info, sidecars }) => {
       const { Memory = 0, MemorySwap = 0 } = info.HostConfig;
       const limits = needs.includes('out-of-memory') ? { Memory, MemorySwap } : undefined;
-      return { id: info.Id, sidecars: sidecars.map(({ Id }) => Id), limits };
+      return { id: info.Id, sidecars: mayStop ? sidecars.map(({ Id }) => Id) : [], limits };
     }),
   };
   const name = `faultline-attached-${project.name}`;

@@ -1,4 +1,5 @@
 import type { Instance } from '../../../src/index.js';
+import type { Candidate } from '../compose/choose/candidate.js';
 import type { NodeService } from '../compose/choose/nodes.js';
 import type { Inspected } from '../inspect.js';
 
@@ -11,11 +12,20 @@ export interface Target extends NodeService, Instance {
   readonly sidecars: readonly Inspected[];
 }
 
+/** A container that faults would stop: a node, or a sidecar of one. */
+export interface Stopped {
+  readonly info: Inspected;
+  readonly service: Candidate;
+  /** False for a gateway, a sentinel or an exporter, which need not show any data. */
+  readonly mayKeepData: boolean;
+}
+
 /** What `--attach` selects. */
 export interface Project {
   readonly name: string;
   readonly containers: readonly Inspected[];
   readonly targets: readonly Target[];
+  readonly stopped: readonly Stopped[];
   readonly lines: readonly string[];
   readonly details: readonly string[];
 }

@@ -6,7 +6,7 @@ import { allOf } from '../../shared/async.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { inspect, startMsOf, upSince } from '../inspect.js';
 import type { Project, Target } from './project.js';
-import { takeLock } from './lock.js';
+import { takeLock, type LockRequest } from './lock.js';
 import { restoreRun } from './restore.js';
 
 /** The time that a restored node gets to become healthy, in addition to what its health check allows. */
@@ -17,7 +17,7 @@ export async function protect(
   docker: Docker,
   project: Project,
   image: string,
-  request: ProvisionRequest,
+  request: LockRequest,
   { defer }: ClusterContext,
 ): Promise<void> {
   const guard = await startGuard(request.runId);

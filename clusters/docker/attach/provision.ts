@@ -22,11 +22,12 @@ import { closedEndpoint, movedWarnings, NodeAddress } from './addresses.js';
 import { isInMemory, networksOf, type Inspected } from '../inspect.js';
 import type { Project } from './project.js';
 import { inspectAll, projectOf } from './discover.js';
-import { locksOn } from './lock.js';
+import { locksOn, type LockRequest } from './lock.js';
 import { AttachedNet } from './net.js';
 import { protect } from './protect.js';
 import { refusal, refusedFaults, refuseRemote, refuseSignal } from './refusals.js';
 import { reviveSidecars } from './restore.js';
+import { whyDataMayBeLost } from './survival/look.js';
 import { watchEngine, type EngineEvent } from './watch.js';
 
 interface Found {
@@ -53,17 +54,16 @@ export async function findProject(deployment: Deployment = {}): Promise<Found> {
   return { engine, project, all };
 }
 
-export async function refusedIn({
-  engine: { docker, facts },
-  project,
-}: Found): Promise<ReadonlyMap<Capability, Support>> {
+/** `image` is faultline's node image. Without it, no container's data can be shown to survive a stop. */
+export async function refusedIn(
+  { engine: { docker, facts }, project }: Found,
+  image: string | undefined,
+): Promise<ReadonlyMap<Capability, Support>> {
   const { Volumes } = await withDeadline('listing volumes', docker.listVolumes());
-  const inMemory = (Volumes ?? []).filter(({ Options }) => isInMemory(Options));
+  const inMemory = (Volumes ?? []).filter(({ Options }) => isInMemory(Options)).map(({ Name }) => Name);
+  const lossInFiles = await whyDataMayBeLost(project.stopped, { docker, image, inMemory });
+  const refused = refusedFaults(project.targets, inMemory, lossInFiles);
   const clocks = projectClocks(facts);
-  const refused = refusedFaults(
-    project.targets,
-    inMemory.map(({ Name }) => Name),
-  );
   return clocks.ok ? refused : new Map([...refused, ['clock', clocks]]);
 }
 
@@ -122,7 +122,7 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
   };
 }
 
-interface Faults extends Pick<ClusterParts, 'capabilities'> {
+interface Faults extends Pick<ClusterParts, 'capabilities'>, Pick<LockRequest, 'mayStop'> {
   readonly image: string;
   readonly net?: AttachedNet;
 }
@@ -138,12 +138,13 @@ async function prepareFaults(found: Found, request: ProvisionRequest, context: C
   request.waiting?.('the helper containers that inject faults');
   const image = await helperImage(engine, request);
   const report = await reportOf(engine, image, signal);
-  const capabilities = new Map([...report.capabilities, ...(await refusedIn(found))]);
+  const capabilities = new Map([...report.capabilities, ...(await refusedIn(found, image))]);
   // The request also lists the needs of kinds that the run will skip.
   const needs = request.needs.filter((need) => capabilities.get(need)?.ok === true);
+  const mayStop = capabilities.get('kill')?.ok === true;
   signal.throwIfAborted();
-  await protect(docker, project, image, { ...request, needs }, context);
-  if (!needsLinks(needs)) return { image, capabilities };
+  await protect(docker, project, image, { ...request, needs, mayStop }, context);
+  if (!needsLinks(needs)) return { image, capabilities, mayStop };
   const net = new AttachedNet(
     { docker, runId, image, log, onLost: context.onLost },
     project.targets,
@@ -151,7 +152,7 @@ async function prepareFaults(found: Found, request: ProvisionRequest, context: C
     report.means,
   );
   context.defer('release', () => net.close());
-  return { image, capabilities, net };
+  return { image, capabilities, mayStop, net };
 }
 
 /** Keeps up with ends and starts, whether a fault, a restart policy or a person caused them. */
@@ -181,7 +182,7 @@ function handlerOf(
       await allOf([address.refresh(docker), faults?.net?.announce()]);
       return;
     }
-    const sidecars = faults === undefined ? [] : address.target.sidecars.map(({ Id }) => Id);
+    const sidecars = faults?.mayStop === true ? address.target.sidecars.map(({ Id }) => Id) : [];
     // This fails if the node ends again meanwhile. Its next start retries it, and so does the end of the run.
     const revived = revivals.take(() => reviveSidecars(docker, ID, sidecars)).catch(() => undefined);
     await allOf([address.refresh(docker), node.notice(), faults?.net?.follow(node.index), revived]);

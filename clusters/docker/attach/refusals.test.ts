@@ -76,10 +76,23 @@ test('the nodes are the replicas, without jobs, proxies, one-off containers or o
   expect(targets.map(({ label, port }) => `${label}:${port}`)).toEqual(['db-2:6379', 'db-10:6379']);
 });
 
+test('nodes and sidecars must show their data, except for sentinels and exporters', () => {
+  const { stopped } = shop(
+    container('db-1'),
+    container('sentinel-1', { Config: { Cmd: ['redis-sentinel', 'sentinel.conf'] } }),
+    sidecar(),
+    container('cache-1', { Labels: { [PROJECT]: 'other' }, HostConfig: { NetworkMode: 'container:shop-db-1' } }),
+  );
+  const keepers = Object.fromEntries(stopped.map(({ info, mayKeepData }) => [info.Id, mayKeepData]));
+  expect(keepers).toEqual({ 'db-1': true, 'sentinel-1': false, 'exporter-1': false, 'cache-1': true });
+});
+
 describe('refuses', () => {
   test.each<[string, Changes]>([
     ['managed by Swarm', { Labels: { 'com.docker.swarm.task.id': 'x' } }],
     ['managed by Kubernetes', { Labels: { 'io.kubernetes.pod.name': 'x' } }],
+    ['managed by Nomad', { Labels: { 'com.hashicorp.nomad.alloc_id': 'x' } }],
+    ['managed by ECS', { Labels: { 'com.amazonaws.ecs.task-arn': 'x' } }],
     ["one of faultline's own", { Labels: { 'faultline.run': 'x' } }],
     ['already unhealthy', { State: { Health: { Status: 'unhealthy' } } }],
     ['still starting', { State: { Health: { Status: 'starting' } } }],
@@ -194,6 +207,7 @@ test('says what is at risk', () => {
     'It has been up for 41 days and has 2 connections from outside the project.',
     'Ports published on all addresses: 7000.',
     'Restarting a node also restarts its sidecars: shop-exporter-1.',
+    expect.stringContaining('that is only in memory'),
   ]);
 });
 

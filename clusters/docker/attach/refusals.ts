@@ -20,6 +20,8 @@ const USE_PODS = 'Test its pod with --kube NAMESPACE/NAME.';
 const MANAGED = [
   ['com.docker.swarm.task.id', 'is managed by Swarm, which would replace it during a fault', USE_ADDRESSES],
   ['io.kubernetes.pod.name', 'is managed by Kubernetes, which would replace it during a fault', USE_PODS],
+  ['com.hashicorp.nomad.alloc_id', 'is managed by Nomad, which would replace it during a fault', USE_ADDRESSES],
+  ['com.amazonaws.ecs.task-arn', 'is managed by ECS, which would replace it during a fault', USE_ADDRESSES],
   [LABEL.run, "is one of faultline's own containers", 'Name a project of yours. faultline clean removes leftovers.'],
 ] as const;
 
@@ -62,10 +64,14 @@ export function refuseSignal(signal: NodeSignal, capabilities: ClusterParts['cap
   if (!support.ok) throw refusal(`cannot send ${signal}: ${support.why}`, `Add '${need}' to the needs of the nemesis.`);
 }
 
-/** The faults that could not be undone or would reach beyond the nodes. `inMemory` names the tmpfs volumes. */
+/**
+ * The faults that could not be undone or would reach beyond the nodes. `inMemory` names the tmpfs volumes, and
+ * `lossInFiles` is what the containers' files say against a stop.
+ */
 export function refusedFaults(
   targets: readonly Target[],
   inMemory: readonly string[],
+  lossInFiles?: string,
 ): ReadonlyMap<Capability, Support> {
   const refused = new Map<Capability, Support>();
   const refuse = (capabilities: readonly Capability[], why: string | undefined): void => {
@@ -88,6 +94,7 @@ export function refusedFaults(
     if ((info.HostConfig.RestartPolicy?.Name || 'no') !== 'no')
       refuse(['out-of-memory'], `the restart policy of ${label} would start it again while its memory is short`);
   }
+  refuse(ENDING, lossInFiles);
   return refused;
 }
 

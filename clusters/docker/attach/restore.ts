@@ -93,6 +93,8 @@ async function revive(docker: Docker, lock: Lock, id: string): Promise<'survived
   if (info === undefined) return 'gone';
   if (info.State.Paused) await withDeadline(`resuming ${nameOf(info)}`, docker.getContainer(id).unpause());
   const since = upSince(info);
+  // A signal of the owner's, such as one that rotates the logs, is no reason for a restart.
+  if (since !== undefined && !lock.stops) return 'survived';
   if (since !== undefined && !(await isStopping(docker, id, Math.max(Date.parse(since) / 1000, lock.createdAt))))
     return 'survived';
   await restart(docker, id);

@@ -15,6 +15,9 @@ const LISTENING = '0A';
 const SOCKET = /^ *\d+: \w+:(\w{4}) (\w+):\w{4} (\w\w) /gm;
 /** Plain, or mapped into IPv6. */
 const IPV4_ADDRESS = /^(0{16}FFFF0000)?\w{8}$/;
+/** What no look at a container can rule out. */
+const UNSEEN_LOSSES =
+  'A kill empties any table, queue or stream that is only in memory, and a clock jump expires keys and leases early.';
 
 /** Signs that somebody depends on the nodes, as sentences. */
 export function risksOf(project: Project, nowMs: number, socketsOf = readSockets): readonly string[] {
@@ -27,7 +30,7 @@ export function risksOf(project: Project, nowMs: number, socketsOf = readSockets
   if (ports.length > 0) risks.push(`Ports published on all addresses: ${ports.join(', ')}.`);
   const sidecars = targets.flatMap((target) => target.sidecars.map(nameOf));
   if (sidecars.length > 0) risks.push(`Restarting a node also restarts its sidecars: ${sidecars.join(', ')}.`);
-  return risks;
+  return [...risks, UNSEEN_LOSSES];
 }
 
 function countOutsideCallers({ containers, targets }: Project, socketsOf: (info: Inspected) => string): number {

@@ -12,7 +12,7 @@ const MOUNTABLE = /^(?!\/(dev|proc|sys)\/)(\/[\w.@+-]+)+$/;
 /** The commands that work on a mount point as on any other folder. */
 const HARMLESS = /^(mkdir -p|chown|chmod|cd|echo) /;
 
-/** Undefined if the service has a place for its data, if the folder is in doubt, or if a mount could break its start. */
+/** Undefined if the service has a place for its data, if the folder is in doubt, or if a mount may break its start. */
 export function bareDataFolder(service: Candidate, written: Service): string | undefined {
   const { database, isKnownByPort, watches, tier, storage } = service;
   if (database === undefined || isKnownByPort || watches !== undefined || tier?.isStateless === true) return undefined;

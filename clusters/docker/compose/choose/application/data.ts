@@ -1,4 +1,5 @@
 /** Tells which services of an application keep data, and whether that data outlasts a kill. */
+import type { Candidate } from '../candidate.js';
 import type { Classified, Group } from '../kinds.js';
 import { settingOf } from '../settings.js';
 
@@ -38,18 +39,22 @@ function mayFailOver({ database, usesCoordinator, image }: Classified, all: Grou
   return isWatched || usesCoordinator || /repmgr/.test(image);
 }
 
-function whyRedisLosesData(service: Classified): string | undefined {
+/** Whether the settings with which a Redis starts turn its append-only file on. */
+export function startsWithAppendOnly(service: Candidate): boolean {
   const { REDIS_AOF_ENABLED, VALKEY_AOF_ENABLED } = service.env;
   const byDefault = service.image.includes('bitnami') ? (REDIS_AOF_ENABLED ?? VALKEY_AOF_ENABLED ?? 'yes') : 'no';
-  if ((redisSetting(service, 'appendonly') ?? byDefault) !== 'yes')
-    return 'it has no appendonly, so it would lose data';
+  return (redisSetting(service, 'appendonly') ?? byDefault) === 'yes';
+}
+
+function whyRedisLosesData(service: Classified): string | undefined {
+  if (!startsWithAppendOnly(service)) return 'it has no appendonly, so it would lose data';
   // With `everysec`, Redis answers a write but holds it back in memory for as long as an fsync is under way.
   if (redisSetting(service, 'appendfsync') !== 'always') return 'without appendfsync always, it may lose data';
   return undefined;
 }
 
 /** Some images take the server's options from a variable. */
-function redisSetting(service: Classified, key: string): string | undefined {
+function redisSetting(service: Candidate, key: string): string | undefined {
   const options = Object.entries(service.env).filter(([name]) => /^(REDIS|VALKEY)_(ARGS|EXTRA_FLAGS)$/.test(name));
   const inVariable = RegExp(`--${key} (\\S+)`).exec(options.map(([, value]) => value).join(' '))?.[1];
   const value = [settingOf(service, `--${key}`), inVariable, settingOf(service, key)].find(Boolean);
