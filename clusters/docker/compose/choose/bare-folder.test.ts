@@ -39,3 +39,12 @@ it.each([
 it('each replica gets its own volume', () => {
   expect(new Set(volumesIn('image: etcd, deploy: { replicas: 3 }').map(({ source }) => source)).size).toBe(3);
 });
+
+it.each([
+  ['', undefined],
+  [disk('/data'), '/default.etcd'],
+])('a coordinator gets a volume only if the store has one: { %s }', (volumes, added) => {
+  const project = projectOf(`{ db: { image: store, expose: ["80"], ${volumes} }, dcs: { image: etcd } }`);
+  const { nodes } = hintedLayout(project, { nodes: ['db'], withoutClients: ['dcs'] });
+  expect(nodes.map(({ addedVolume }) => addedVolume)).toEqual([undefined, added]);
+});

@@ -4,6 +4,7 @@ import { plainPath } from '../../inspect.js';
 import { tmpfsOf, type Service } from '../read/project.js';
 import type { Candidate } from './candidate.js';
 import { callsIn, lineOf } from './command.js';
+import type { NodeService } from './nodes.js';
 import { expanded, settingOf } from './settings.js';
 import { configuredFolder, mayHoldData } from './tmpfs.js';
 
@@ -12,8 +13,28 @@ const MOUNTABLE = /^(?!\/(dev|proc|sys)\/)(\/[\w.@+-]+)+$/;
 /** The commands that work on a mount point as on any other folder. */
 const HARMLESS = /^(mkdir -p|chown|chmod|cd|echo) /;
 
+/**
+ * Power failures and disk faults reach only volumes. None is added if a node with the clients' data would still lack
+ * one, because those faults would then seem available, and miss that data.
+ */
+export function withAddedVolumes(
+  nodes: readonly NodeService[],
+  services: readonly Candidate[],
+  written: Readonly<Record<string, Service>>,
+): readonly NodeService[] {
+  const serviceOf = (node: NodeService) => services.find(({ name }) => name === node.service);
+  const equipped = nodes.map((node) => {
+    const service = serviceOf(node);
+    const addedVolume = service && bareDataFolder(service, written[node.service] ?? {});
+    return addedVolume === undefined ? node : { ...node, addedVolume };
+  });
+  const stores = equipped.filter(({ hasClients, isStateless }) => hasClients && !isStateless);
+  const areCovered = stores.every((node) => node.addedVolume !== undefined || serviceOf(node)?.hasVolume === true);
+  return areCovered ? equipped : nodes;
+}
+
 /** Undefined if the service has a place for its data, if the folder is in doubt, or if a mount may break its start. */
-export function bareDataFolder(service: Candidate, written: Service): string | undefined {
+function bareDataFolder(service: Candidate, written: Service): string | undefined {
   const { database, isKnownByPort, watches, tier, storage } = service;
   if (database === undefined || isKnownByPort || watches !== undefined || tier?.isStateless === true) return undefined;
   const hasDataMount = storage?.mounts.some(({ target }) => mayHoldData(target, service)) === true;

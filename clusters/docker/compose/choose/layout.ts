@@ -3,7 +3,7 @@ import { instanceOf } from '../../../../src/internal.js';
 import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Service } from '../read/project.js';
 import { chooseApplication } from './application/choose.js';
 import { asApplication } from './application/parts.js';
-import { bareDataFolder } from './bare-folder.js';
+import { withAddedVolumes } from './bare-folder.js';
 import { withHints } from './candidate.js';
 import { factsOf, healthMs } from './facts.js';
 import { classifyProject, type Group } from './kinds.js';
@@ -15,8 +15,6 @@ import { stoppable, whyNotStopped } from './tmpfs.js';
 /** One container of a node service. `name` is `n1`, `n2` and so on. */
 export interface CopiedNode extends NodeService, Instance {
   readonly name: string;
-  /** Its data folder, if only the copy has a volume there. */
-  readonly addedVolume?: string;
 }
 
 export interface CopyLayout extends Layout {
@@ -48,10 +46,8 @@ export function layoutOf(
     ? chooseApplication(candidates, new Mentions(project, services), choice)
     : chooseNodes(candidates, choice);
   for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted, choice);
-  const nodes = chosen.nodes
-    .flatMap((node) => containersOf(node, kept))
-    .map((node) => (isApplication ? node : { ...node, ...addedVolumeOf(node, services, kept) }))
-    .map((node, i) => ({ ...node, name: `n${i + 1}` }));
+  const equipped = isApplication ? chosen.nodes : withAddedVolumes(chosen.nodes, services, kept);
+  const nodes = equipped.flatMap((node) => containersOf(node, kept)).map((node, i) => ({ ...node, name: `n${i + 1}` }));
 
   const lines = [...chosen.lines];
   const leftOut = [...omitted].map(([name, reason]) => `${name} (${reason})`);
@@ -73,17 +69,6 @@ export function layoutOf(
     lines,
     startMs: Math.max(...nodes.map(({ service }) => healthMs(kept[service] ?? {}, project.images[service]?.startMs))),
   };
-}
-
-/** Power failures and disk faults reach only volumes. */
-function addedVolumeOf(
-  node: NodeService,
-  services: Group,
-  kept: Record<string, Service>,
-): Pick<CopiedNode, 'addedVolume'> {
-  const service = services.find(({ name }) => name === node.service);
-  const addedVolume = service && bareDataFolder(service, kept[node.service] ?? {});
-  return addedVolume === undefined ? {} : { addedVolume };
 }
 
 function sparedIfVolatile(node: CopiedNode): Instance {

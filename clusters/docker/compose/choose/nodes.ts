@@ -20,6 +20,8 @@ export interface NodeService
   readonly guessed?: 'likely' | 'doubtful';
   /** Set if it has no clients, but would get them if the tier that has them did not answer. */
   readonly mayServe?: true;
+  /** Its data folder, if only the copy has a volume there. */
+  readonly addedVolume?: string;
 }
 
 export interface Choice {
