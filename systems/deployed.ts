@@ -140,7 +140,7 @@ export function withClients(nodes: readonly Node[]): readonly Node[] {
 
 /** Whether the node is a container, rather than an address of `--at`. */
 export function isContainer({ instance }: Node): boolean {
-  return (instance?.argv.length ?? 0) > 0;
+  return instance?.isContainer ?? (instance?.argv.length ?? 0) > 0;
 }
 
 /** Returns what a command prints in the node's container, or nothing if it cannot run there. */

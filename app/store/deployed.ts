@@ -11,6 +11,7 @@ const instanceSchema = z.object({
   isImplied: z.literal(true).exactOptional(),
   isBehindProxy: z.literal(true).exactOptional(),
   whyNotStopped: z.string().exactOptional(),
+  operator: z.string().exactOptional(),
   tmpfs: names.exactOptional(),
 });
 

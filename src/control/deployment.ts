@@ -171,6 +171,8 @@ export interface Instance {
   readonly isBehindProxy?: true;
   /** Set if a stop would destroy its data. Faults that can end a program then spare its whole tier. */
   readonly whyNotStopped?: string;
+  /** The operator or custom resource that manages it on Kubernetes, which is expected to replace a lost primary. */
+  readonly operator?: string;
   /** Its tmpfs mounts, if it is not known whether they hold data. */
   readonly tmpfs?: readonly string[];
 }
@@ -178,7 +180,9 @@ export interface Instance {
 /** An instance during a run. It is never stored, because its environment contains passwords. */
 export interface LiveInstance extends Instance {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The container's entry point and command. */
+  /** Whether it is a container, rather than an address. By default, it is one if it has an `argv`. */
+  readonly isContainer?: boolean;
+  /** The container's entry point and command. A pod shows only those in its manifest. */
   readonly argv: readonly string[];
   /** The name of the container's image. */
   readonly image?: string;

@@ -10,6 +10,7 @@ export function instanceOf({
   isImplied,
   isBehindProxy,
   whyNotStopped,
+  operator,
   tmpfs,
 }: Instance): Instance {
   const place = { ...(tier !== undefined && { tier }), ...(isStateless && { isStateless }) };
@@ -21,6 +22,7 @@ export function instanceOf({
     ...(isImplied && { isImplied }),
     ...(isBehindProxy && { isBehindProxy }),
     ...(whyNotStopped !== undefined && { whyNotStopped }),
+    ...(operator !== undefined && { operator }),
     ...(tmpfs && { tmpfs }),
   };
 }

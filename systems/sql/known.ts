@@ -187,7 +187,12 @@ function originalFacts(
   login: WorkingAccount,
 ): DatabaseFacts {
   const { version, extension } = servers[0] as Server;
-  const { summary, durable: comesBack = true, clusterRisk, ...topology } = database.topology(servers);
+  const {
+    summary,
+    durable: comesBack = true,
+    clusterRisk,
+    ...topology
+  } = underOperator(database.topology(servers), nodes, servers);
   const failover = topology.failover ?? (topology.needsBootstrap === true || nodes.some(isManaged));
   const failoverRisk = failover && servers.length > 1 ? clusterRisk : undefined;
   const survivesPower = whyUnsafe(servers) ?? failoverRisk ?? true;
@@ -210,6 +215,22 @@ function originalFacts(
   const caveat = volatile === undefined ? '' : ` With ${volatile}, a crash may lose data, so ${stops}.`;
   const sentences = [`${version}, ${summary}${caveat}`, extension?.untested];
   return { summary: sentences.filter(Boolean).join(' '), settings };
+}
+
+/** An operator is expected to promote a replica, unless the servers themselves tell whether something does. */
+function underOperator(topology: Topology, nodes: readonly Node[], servers: readonly Server[]): Topology {
+  const operator = withClients(nodes)
+    .map(({ instance }) => instance?.operator)
+    .find(Boolean);
+  if (operator === undefined || !topology.hasPrimary || topology.failover !== undefined) return topology;
+  // As under Patroni, a deposed primary can serve old data unless its reads wait for a standby too.
+  const waitsForStandby = servers[0]?.product === 'PostgreSQL' && topology.lossCure === undefined;
+  return {
+    ...topology,
+    ...(waitsForStandby && { showsEarly: true }),
+    failover: true,
+    summary: `${topology.summary} An operator manages the servers (${operator}), so a failover is expected.`,
+  };
 }
 
 function isManaged({ instance }: Node): boolean {
