@@ -70,7 +70,7 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   electionTimeoutMs:
     '`(options)` returns the longest election timeout. A cut of this length counts as a test. Independent ' +
     'cuts of real nodes last that long, if it is at most a third of the load phase. Other faults keep their length.',
-  failover: '`false` if no other node can replace the primary. The verdict then needs no failover.',
+  failover: '`false` if no other node can replace the primary. With `true`, VALID needs a failover.',
   oneLeaderPerTerm:
     'Set if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` ' +
     '[shows otherwise](../use/adapters.md#one-leader-for-each-term). It may be a function of the options.',

@@ -5,6 +5,7 @@ export const timingSchema = z.object({
   failover: z.boolean(),
   isPrimaryFixed: z.literal(true).exactOptional(),
   isFailoverHidden: z.literal(true).exactOptional(),
+  needsFailover: z.literal(true).exactOptional(),
   namesLeader: z.boolean(),
   quietMs: z.number(),
   declared: z

@@ -119,6 +119,31 @@ describe('a failover', () => {
     });
   });
 
+  describe('that the system is known to have', () => {
+    const declared = { ms: 2000, by: '--fault-length' } as const;
+    const known = { declared, needsFailover: true } as const;
+
+    it.each([
+      ['partition', 'n1'],
+      ['partition', 'n3'],
+      ['pause', 'n1'],
+      ['terminate', 'n1'],
+    ])('must be seen after a %s of %s, except in an older run', async (nemesis, node) => {
+      const events = [led, fault(nemesis, node, 2, 70)];
+      const { valid, briefs } = await judge(events, known);
+      expect([valid, briefs[0]]).toEqual(['unknown', 'The system is expected to fail over, but no failover was seen.']);
+      expect((await judge(events, { declared })).valid).toBe(true);
+    });
+
+    it.each([
+      ['it was seen', [fault('partition', 'n1', 2, 9), leads(6, 'n2')]],
+      ['only a follower was killed', [fault('kill', 'n2', 2, 9)]],
+      ['no node was left to take over', [fault('kill', 'n1', 2, 9, { targets: ['n1', 'n2', 'n3'] })]],
+    ])('is not missed if %s', async (_, events) => {
+      expect((await judge([led, ...events], known)).valid).toBe(true);
+    });
+  });
+
   it('is not ruled out by long cuts that spare a node', async () => {
     const cuts = [fault('partition', 'n1', 2, 32), fault('partition', 'n2', 33, 63)];
     expect((await judge(cuts)).summary).toContain('n3 had no long cut');

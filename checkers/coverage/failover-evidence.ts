@@ -8,12 +8,12 @@ import {
 } from '../../src/index.js';
 import { namesNodes, plural, STEERED } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
-import { emptyGroups, isDivided, replicasOf, type Layout } from '../shared/layout.js';
+import { emptyGroups, isDivided, peersOf, replicasOf, type Layout } from '../shared/layout.js';
 import { listOf, showShards } from '../shared/words.js';
 import { electoratesOf, isolates, leaderCuts } from './cut-off.js';
 import { isAimed, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
-import { isCut, successionsOf, type Failover, type Reign } from './failovers.js';
+import { isCut, isPause, successionsOf, type Failover, type Reign } from './failovers.js';
 
 /** What a run did, as far as it bears on failover. `faults` are those that took effect. */
 export interface Course {
@@ -42,7 +42,10 @@ export function lasted(fault: RecordedFault, ms: number): boolean {
   return lengthMs(fault) >= TOLERANCE * ms;
 }
 
-/** A system that was to be partitioned must have failed over during a cut, or have had the time to. */
+/**
+ * A system that was to be partitioned must have failed over during a cut, or have had the time to. If it is
+ * known to fail over, time alone is not enough.
+ */
 export function failoverEvidence(course: Course, timing: Timing, context: CheckContext): FailoverEvidence {
   const { failovers } = course;
   if (timing.isPrimaryFixed === true)
@@ -55,15 +58,44 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
   const withData = withoutEmptyGroups(course);
   const needsLongCuts = canFailOver && cutters(context).length > 0 && !withData.failovers.some(isForcedByCut);
   const trial = needsLongCuts ? trialOf(withData, context) : undefined;
-  if (trial === undefined) return { words: seen };
+  const isMissing = canFailOver && timing.needsFailover === true && failovers.length === 0;
+  const missing = isMissing ? missingFailover(withData, trial) : undefined;
+  if (trial === undefined) return { words: seen, ...(missing && { gap: missing }) };
 
   const long = longCuts(trial, timing);
   if (long !== undefined) {
     const caveat = sparesLeader(trial) ? 'the leader was never fully cut off; ' : '';
-    return { words: `${long}; ${caveat}${seen}` };
+    return { words: `${long}; ${caveat}${seen}`, ...(missing && { gap: missing }) };
   }
   const gap = onlyEmptyGroups(course) ?? lacksGrudge(course, timing, context) ?? tooShort(trial, withData, timing);
   return { words: seen, gap };
+}
+
+/** Reports a run without any failover, unless none of its faults called for one. */
+function missingFailover(course: Course, trial: Trial | undefined): Anomaly | undefined {
+  const { faults, reigns, layout } = course;
+  const cuts = trial === undefined || sparesLeader(trial) ? [] : trial.cuts;
+  const hits = [...leaderCuts(cuts, reigns, layout), ...faults.filter((fault) => stopsLeader(fault, course))];
+  if (cuts.length === 0 && hits.length === 0) return undefined;
+  const finding = {
+    kind: 'failover-missing',
+    brief: 'The system is expected to fail over, but no failover was seen.',
+    ops: hits.map(({ startIndex }) => startIndex),
+  };
+  if (hits.length === 0) return { ...finding, message: 'no fault is known to have taken the leader away' };
+  const attempts = `${plural(hits.length, 'fault')} of up to ${showLongest(hits)}`;
+  return { ...finding, message: `no other node took over, although ${theLeader(layout)} got ${attempts}` };
+}
+
+/** Whether a fault has paused or stopped a leader, and has left enough of its peers to replace it. */
+function stopsLeader(fault: RecordedFault, { reigns, layout }: Course): boolean {
+  if (!isPause(fault) && fault.harm.state !== 'killed') return false;
+  const leaders = successionsOf(reigns).flatMap((all) => all.findLast(({ time }) => time <= fault.from) ?? []);
+  return leaders.some(({ node, group }) => {
+    const peers = peersOf(layout, node, group);
+    const stopped = peers.filter((peer) => fault.targets.includes(peer));
+    return stopped.includes(node) && 2 * stopped.length <= peers.length;
+  });
 }
 
 /** Gateways in front of single servers have no failover. A leader's standby may be in a tier of its own, though. */

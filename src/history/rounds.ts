@@ -41,6 +41,8 @@ export interface Timing {
   readonly isPrimaryFixed?: true;
   /** Set if `failover` is false only because nothing but the protocol of the system is known, as with S3. */
   readonly isFailoverHidden?: true;
+  /** Set if the system is known to fail over. No fault is then long enough to stand in for a failover. */
+  readonly needsFailover?: true;
   /** Whether the system can be asked for its leader. */
   readonly namesLeader: boolean;
   /** How long each node must be cut off if no failover is seen. A known leader gets twice as long. */

@@ -156,7 +156,8 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly startMs?: number;
   /**
    * How long the system takes to detect a lost member, in milliseconds. Faults are lengthened to outlast it, and a cut
-   * of this length counts as a test even if no failover is seen. If omitted, rounds of faults measure it.
+   * of this length counts as a test even if no failover is seen, unless `failover` is true. If omitted, rounds of
+   * faults measure it.
    */
   readonly detectionMs?: number;
   /**
@@ -166,7 +167,7 @@ export interface System<Options = unknown> extends LogPatterns {
   electionTimeoutMs?(options: unknown): number;
   /**
    * False if no other node can replace the primary. Rounds of faults then do not wait for elections, and
-   * the verdict does not require a failover.
+   * the verdict does not require a failover. If true, a run that should have caused one is valid only if it saw one.
    */
   readonly failover?: boolean;
   /**

@@ -100,6 +100,7 @@ function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCo
   if (gap === 'empty-shards') return `Run longer, so that more shards get their turn: ${longerTime(plan)}.`;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
+  if (gap === 'failover-missing') return remedyForNoFailover(plan);
   if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
   return runLonger(plan);
 }
@@ -115,6 +116,14 @@ function doctorCommand({ plugins = [], system, cluster, client, deployed, system
     ...(cluster === 'docker' ? ['--cluster docker'] : []),
     ...TEST_OPTIONS.option.format(options).map((setting) => `-o ${shellWord(setting)}`),
   ].join(' ');
+}
+
+function remedyForNoFailover({ client, deployed }: StoredPlan): string {
+  const where = (client ?? deployed) === undefined ? 'the adapter' : 'a client file';
+  return (
+    'Take the leader away for longer, with --nemesis partition/leader or pause/leader and a higher --fault-length. ' +
+    `If no node can replace the primary, set failover: false in ${where}.`
+  );
 }
 
 /** For faults that ended before the system could react. */

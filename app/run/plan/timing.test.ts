@@ -20,6 +20,12 @@ it("requires a cut of a known database's leader, also in the command that repeat
   expect(plan.command).not.toContain('--fault-length');
 });
 
+it('requires a failover under an operator', () => {
+  const instances = deployed.instances.map((each) => ({ ...each, operator: 'EtcdCluster/shop' }));
+  expect(planRun({ ...options, deployed: { ...deployed, instances } }, 1, 0).timing?.needsFailover).toBe(true);
+  expect(planRun(options, 1, 0).timing?.needsFailover).toBeUndefined();
+});
+
 it('accepts any cut of a length that the user has named', () => {
   const plan = planRun({ ...options, faultLength: 7000 }, 1, 0);
   expect(plan.timing?.needsLeaderCut).toBeUndefined();

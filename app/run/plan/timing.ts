@@ -36,8 +36,12 @@ export function timingOf(plan: StoredPlan, options: Partial<TestOptions>, system
     declared?.by === 'detectionMs' &&
     plan.deployed?.database !== undefined &&
     loadedTraits(plan.client).detectionMs === undefined;
+  const failover = hasElections(plan, system) && mayFailOver(system, plan.promise);
+  const hasOperator = plan.deployed?.instances.some(({ operator }) => operator !== undefined) === true;
+  const isPromised = system.failover === true || (hasOperator && namesLeader);
   return {
-    failover: hasElections(plan, system) && mayFailOver(system, plan.promise),
+    failover,
+    ...(failover && isPromised ? { needsFailover: true } : {}),
     ...(hasPeers && hasFixedPrimary(plan.client) ? { isPrimaryFixed: true } : {}),
     ...(hasPeers && hidesFailover ? { isFailoverHidden: true } : {}),
     namesLeader,
