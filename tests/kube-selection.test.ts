@@ -2,10 +2,10 @@ import { chmodSync, readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { databaseHints } from '../app/registry/built-ins.js';
-import { memoryWarnings } from '../clusters/kube/memory.js';
 import { Seat } from '../clusters/kube/seat.js';
 import { select } from '../clusters/kube/selection.js';
 import { run, scratchFolder } from './command.js';
+import { CONFIG, pod, POSTGRES } from './kube-pods.js';
 
 const { folder, file } = scratchFolder();
 const KUBECTL = `#!${process.execPath}
@@ -20,26 +20,6 @@ else console.error(answer ?? 'Error from server (Forbidden): no'), (process.exit
 chmodSync(file('kubectl', KUBECTL), 0o755);
 file('package.json', '{}');
 beforeEach(() => void vi.stubEnv('PATH', `${folder}${delimiter}${process.env['PATH']}`));
-
-const CONFIG = { 'current-context': 'staging', clusters: [{ cluster: { server: 'https://me:secret@api.test:6443' } }] };
-const DATA = { name: 'data', persistentVolumeClaim: {} };
-const POSTGRES = {
-  name: 'db',
-  image: 'postgres:17',
-  volumeMounts: [{ name: 'data', mountPath: '/var/lib/postgresql/data' }],
-};
-
-function pod(name: string, owner: string | undefined, spec: object = {}, state: object = { running: {} }) {
-  const [kind, ownerName] = owner?.split('/') ?? [];
-  const ownerReferences = owner === undefined ? [] : [{ kind, name: ownerName, uid: owner, controller: true }];
-  const full = { containers: [POSTGRES], volumes: [DATA], ...spec };
-  const containerStatuses = full.containers.map((each) => ({ name: each.name, containerID: 'c://1', state }));
-  return {
-    metadata: { name, uid: name, ownerReferences, labels: { 'pod-template-hash': '5f' }, generateName: owner },
-    spec: full,
-    status: { phase: 'Running', podIP: '10.0.0.1', containerStatuses },
-  };
-}
 
 function serve(pods: readonly object[], more: object = {}): void {
   file('calls', '');
@@ -95,42 +75,13 @@ describe('the nodes of --kube', () => {
   });
 });
 
-describe('a pod is spared', () => {
-  const elsewhere = { ...POSTGRES, env: [{ name: 'PGDATA', value: '/srv/pg' }] };
-  const backups = { ...POSTGRES, volumeMounts: [{ name: 'data', mountPath: '/backups' }] };
-  const web = { name: 'web', image: 'shop', ports: [{ containerPort: 8080 }] };
-
-  it.each([
-    ['nothing with a claim', 'StatefulSet/db', {}, undefined, undefined],
-    ['deletions without a controller', undefined, {}, undefined, 'has no controller'],
-    [
-      'deletions with an emptyDir',
-      'StatefulSet/db',
-      { volumes: [{ name: 'data', emptyDir: {} }] },
-      undefined,
-      'emptyDir',
-    ],
-    ['both without a volume', 'ReplicaSet/db-5f', { volumes: [] }, 'has no volume', 'has no volume'],
-    ['both with data beside its volume', 'StatefulSet/db', { containers: [elsewhere] }, '/srv/pg', '/srv/pg'],
-    ['both with a volume for backups', 'StatefulSet/db', { containers: [backups] }, 'has no volume', 'has no volume'],
-    ['both if it is a lone Deployment', 'ReplicaSet/db-5f', { containers: [web] }, 'has no volume', 'has no volume'],
-  ])('%s', async (_, owner, spec, kills, deletions) => {
-    serve([pod('db', owner, spec)]);
-    const { whyNotKilled, whyNotDeleted } = (await chosen()).targets[0]!;
-    expect([whyNotKilled, whyNotDeleted]).toEqual(
-      [kills, deletions].map((why): unknown => why && expect.stringContaining(why)),
-    );
-  });
-});
-
-it('a pod without a controller has no successor, and a small memory limit gets a warning', async () => {
-  const small = { ...POSTGRES, resources: { limits: { memory: '192Mi' } } };
-  const lone = pod('db', undefined, { containers: [small] });
+it('a pod without a controller has no successor, and is not deleted', async () => {
+  const lone = pod('db', undefined);
   serve([{ ...lone, metadata: { ...lone.metadata, generateName: 'db-' } }]);
   const { targets } = await chosen();
   const watch = { pod: () => undefined, pods: [pod('stranger', undefined)] };
   expect(new Seat(targets[0]!, watch as never, new Set()).pod).toBeUndefined();
-  expect(memoryWarnings(targets).join()).toContain('is limited to 192 MiB');
+  expect(targets[0]?.whyNotDeleted).toContain('has no controller');
 });
 
 it('no other cluster takes the faults of pods', async () => {
@@ -157,7 +108,7 @@ describe('test --kube refuses', () => {
     const { code, err } = await run(['test', '--kube', kube, '--results', folder]);
     expect(err.replace(/\s+/g, ' ')).toContain(said);
     expect(code).toBe(254);
-    expect(readFileSync(`${folder}/calls`, 'utf8')).not.toMatch(/ (create|replace|delete|exec) /);
+    expect(readFileSync(`${folder}/calls`, 'utf8')).not.toMatch(/ (create|replace|delete|exec --stdin) /);
   });
 
   it('pods that only a variable names, even with consent', async () => {

@@ -19,13 +19,15 @@ const DRY_RUN = '?dryRun=All';
 const GET_ROLE = 'Ask for the Role that faultline doctor prints with the same --kube.';
 const POD_SECURITY = /violates PodSecurity "(\w+)/;
 const USE_A_COPY = 'Test a private copy with --compose.';
+const KEEP_THE_DATA = "Keep that pod's data on a persistent volume, or leave the pod out of --kube.";
+const MAKE_ROOM = "Raise the container's memory limit. In a Bitnami chart, that is resources or resourcesPreset.";
 
 export interface Survey extends HostReport {
   readonly means: LinkMeans;
   /** Whether a helper may trace the programs as root. Otherwise it must run as their user. */
   readonly tracesAsRoot: boolean;
   readonly mayLock: boolean;
-  /** The faults that are skipped although the pods' data would allow them, with the reasons, as lines. */
+  /** The faults that no pod gets, apart from those in `sparingLines`, with the reasons, as lines. */
   readonly forbidden: readonly string[];
 }
 
@@ -42,23 +44,27 @@ export async function survey(selection: Selection, deployment?: Deployment): Pro
     const rights = purposes.flatMap((purpose) => missing.get(purpose) ?? []);
     return rights.length === 0 ? undefined : no(`you may not ${rights.join(', ')}`, GET_ROLE);
   };
+  const noRoom = firstOf(targets, (each) => each.whyNoHelpers, MAKE_ROOM);
+  const needsPeers = targets.length > 1 ? firstOf(targets, (each) => each.whyNotCutOff, KEEP_THE_DATA) : undefined;
+  const mustAnswer = firstOf(targets, (each) => each.whyNotPaused, KEEP_THE_DATA);
   const tryHelper = async (securityContext: SecurityContext): Promise<Obstacle | undefined> => {
     const container = helperContainer({ purpose: 'trial', undo: [], securityContext }, 'trial', deployment);
-    return lacks('lock', 'helpers') ?? whyRefused(addContainer(kubectl, pod, container, DRY_RUN));
+    return lacks('lock', 'helpers') ?? noRoom ?? whyRefused(addContainer(kubectl, pod, container, DRY_RUN));
   };
   const [tunnel, links, rootTracing] = await Promise.all([
     lacks('clients') ?? whyRefused(kubectl.send('create', `pods${DRY_RUN}`, tunnelPod(pod, 'trial', deployment))),
-    firstOf(targets, whyNoRules) ?? tryHelper(LINK_ACCESS),
+    firstOf(targets, whyNoRules) ?? needsPeers ?? tryHelper(LINK_ACCESS),
     tryHelper(TRACER_ACCESS),
   ]);
   const tracing = firstOf(targets, whyNoTracer) ?? (rootTracing && (await tryHelper(asUser(NOBODY, NOBODY))));
-  const deleting = lacks('lock') ?? ifNone(targets, ({ whyNotDeleted }) => whyNotDeleted);
+  const killing = ifNoneStops(targets, (each) => each.whyNotKilled) ?? needsPeers;
+  const deleting = lacks('lock') ?? ifNoneStops(targets, (each) => each.whyNotDeleted) ?? needsPeers;
   const means = meansUnless(links);
   const capabilities = new Map<ClusterCapability, Support>([
     ['addresses', { ok: true, by: 'a pod for each node' }],
     ...linkCapabilities(means),
-    ['pause', unless(tracing, 'ptrace')],
-    ['kill', unless(tracing ?? whyNoKills(targets), 'ptrace')],
+    ['pause', unless(tracing ?? mustAnswer, 'ptrace')],
+    ['kill', unless(tracing ?? killing, 'ptrace')],
     ['clock', unless(tracing, 'vDSO')],
     ['terminate', deleting ?? { ok: true, by: 'deleting the pod', evicts: lacks('eviction') ?? true }],
     ...IMPOSSIBLE.map(
@@ -69,6 +75,7 @@ export async function survey(selection: Selection, deployment?: Deployment): Pro
   const forbidden = skippedLines({
     'link faults': links,
     'pauses, kills or clock faults': tracing,
+    pauses: tracing === undefined ? mustAnswer : undefined,
     deletions: lacks('lock'),
     evictions: lacks('lock', 'eviction'),
   });
@@ -112,13 +119,18 @@ async function whyRefused(request: Promise<unknown>): Promise<Obstacle | undefin
   }
 }
 
-function firstOf(targets: readonly Target[], why: (target: Target) => string | undefined): Obstacle | undefined {
+type Why = (target: Target) => string | undefined;
+
+function firstOf(targets: readonly Target[], why: Why, remedy?: string): Obstacle | undefined {
   const target = targets.find(why);
-  return target && no(`${target.label} ${why(target)}`);
+  return target && no(`${target.label} ${why(target)}`, remedy);
 }
 
-function ifNone(targets: readonly Target[], why: (target: Target) => string | undefined): Obstacle | undefined {
-  return targets.every(why) ? firstOf(targets, why) : undefined;
+/** The obstacle to a way of stopping pods, if each pod is spared it, either by itself or together with its tier. */
+function ifNoneStops(targets: readonly Target[], why: Why): Obstacle | undefined {
+  const instances = targets.map(withSparing);
+  if (!stoppable(instances).every(why)) return undefined;
+  return firstOf(targets, why) ?? no(instances.map(({ whyNotStopped }) => whyNotStopped).find(Boolean) ?? '');
 }
 
 function whyNoRules({ pod }: Target): string | undefined {
@@ -136,16 +148,14 @@ export function withSparing(target: Target): Target {
   return whyNotKilled === undefined ? target : { ...target, whyNotStopped: `${label} ${whyNotKilled}` };
 }
 
-function whyNoKills(targets: readonly Target[]): Obstacle | undefined {
-  return stoppable(targets.map(withSparing)).length > 0 ? undefined : firstOf(targets, (each) => each.whyNotKilled);
-}
-
 /** Says which pods are spared which faults, and why. */
 export function sparingLines(targets: readonly Target[]): readonly string[] {
-  const line = (faults: string, why: (target: Target) => string | undefined): readonly string[] => {
+  const line = (faults: string, why: Why): readonly string[] => {
     const spared = targets.filter(why).map(({ label }) => label);
     return spared.length === 0 ? [] : [`No ${faults} for ${andList(spared, 8)}: ${firstOf(targets, why)?.why}`];
   };
+  const haveSameReasons = targets.every(({ whyNotKilled, whyNotDeleted }) => whyNotKilled === whyNotDeleted);
+  if (haveSameReasons) return line('kills, deletions or evictions', ({ whyNotKilled }) => whyNotKilled);
   return [
     ...line('kills', ({ whyNotKilled }) => whyNotKilled),
     ...line('deletions or evictions', ({ whyNotDeleted }) => whyNotDeleted),

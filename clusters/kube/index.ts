@@ -2,7 +2,6 @@ import { defineCluster, type Deployment, type Layout } from '../../src/index.js'
 import { andList, instanceOf } from '../../src/internal.js';
 import { sparingLines, survey, withSparing } from './examine.js';
 import { refuseLocked } from './lock.js';
-import { memoryWarnings } from './memory.js';
 import { provisionPods } from './provision.js';
 import { cleanNamespace } from './restore.js';
 import { roleOf } from './rights.js';
@@ -10,7 +9,8 @@ import { parseKube, select, type Selection } from './selection.js';
 
 /** A new pod has to be scheduled, get its volume and be found by its peers. */
 const START_MS = 60_000;
-const STAYS_BEHIND = [
+const AT_RISK = [
+  'A clock that is set ahead makes your data expire early, and any fault can make a program exit by itself.',
   'A pod that is deleted or evicted is replaced by a new one, and so is a killed pod that has restarted twice.',
   "The other pods keep their restart counts, and faultline's ended helper containers stay in their descriptions.",
 ];
@@ -45,12 +45,11 @@ async function layoutOf(deployment: Deployment): Promise<Layout> {
       ...lines,
       `Pods: ${targets.map(({ pod }) => pod.metadata.name).join(', ')}`,
       ...sparingLines(targets),
-      ...memoryWarnings(targets),
       ...(caveat === undefined ? [] : [`warning: ${caveat}`]),
     ],
     details,
     caveat,
-    atRisk: STAYS_BEHIND,
+    atRisk: AT_RISK,
     startMs: START_MS,
   };
 }
@@ -63,6 +62,6 @@ function caveatOf({ settings }: Selection): string | undefined {
 
 /** The manifest of the Role that a test needs. If the pods cannot be read, it names none of their Secrets. */
 export async function kubeRole(deployment: Deployment): Promise<string> {
-  const selection = await select(deployment).catch(() => undefined);
+  const selection = await select(deployment, { forFaults: false }).catch(() => undefined);
   return roleOf(parseKube(deployment.kube ?? '')[0], selection?.settings);
 }

@@ -2,11 +2,19 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { FaultlineError, type ExecResult } from '../../src/index.js';
+import type { List, Pod } from './objects.js';
 
 const CALL_MS = 30_000;
 /** kubectl reports an answer such as `Error from server (NotFound): pods "db-0" not found`. */
 const SERVER_ERROR = /^Error from server(?: \((\w+)\))?: (.*)/ms;
 const INVALID = /^The \w+ ".*" is invalid/m;
+/** The API groups of the resources outside the core group. */
+export const GROUPS = {
+  leases: 'coordination.k8s.io',
+  statefulsets: 'apps',
+  networkpolicies: 'networking.k8s.io',
+  clusters: 'postgresql.cnpg.io',
+} as const;
 
 /** An answer of the API server that refuses a request. `reason` is a word such as `Forbidden` or `Conflict`. */
 export class Refused extends FaultlineError {
@@ -73,12 +81,29 @@ export class Kubectl {
 
   /** The path of a resource of the namespace, such as `pods/db-0/eviction`. */
   path(resource: string): string {
-    const group = resource.startsWith('leases') ? 'apis/coordination.k8s.io' : 'api';
-    return `/${group}/v1/namespaces/${this.namespace}/${resource}`;
+    const [, group] = Object.entries(GROUPS).find(([kind]) => resource.startsWith(kind)) ?? [];
+    return `/${group === undefined ? 'api' : `apis/${group}`}/v1/namespaces/${this.namespace}/${resource}`;
   }
 
   get<T>(resource: string): Promise<T> {
     return this.ask(['get', '--raw', this.path(resource)]);
+  }
+
+  /** Returns undefined for a resource that does not exist, or that the user may not read. */
+  getIfAllowed<T>(resource: string): Promise<T | undefined> {
+    return this.get<T>(resource).catch((error: unknown) => {
+      if (isRefused(error, 'Forbidden', 'NotFound')) return undefined;
+      throw error;
+    });
+  }
+
+  async listIfAllowed<T>(kind: string): Promise<readonly T[]> {
+    return (await this.getIfAllowed<List<T>>(kind))?.items ?? [];
+  }
+
+  /** Runs a command without input in a container. */
+  exec({ metadata }: Pod, container: string, argv: readonly string[]): Promise<ExecResult> {
+    return this.run(['exec', metadata.name, '-c', container, '--', ...argv]);
   }
 
   send<T>(verb: 'create' | 'replace' | 'delete', resource: string, body: object = {}): Promise<T> {

@@ -98,6 +98,7 @@ export class PodNode extends ForeignNode implements Node {
     });
     this.instance = {
       ...instanceOf(seat.target),
+      isContainer: true,
       image: container.image,
       env: settings.envOf(pod, container),
       argv: settings.argvOf(pod, container),

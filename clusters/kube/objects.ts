@@ -15,6 +15,7 @@ export interface Metadata {
 }
 
 export interface Owner {
+  readonly apiVersion?: string;
   readonly kind: string;
   readonly name: string;
   readonly uid: string;
@@ -30,6 +31,8 @@ export interface Pod {
   readonly metadata: Metadata;
   readonly spec: {
     readonly containers: readonly Container[];
+    readonly initContainers?: readonly Container[];
+    readonly resources?: Resources;
     readonly ephemeralContainers?: readonly Container[];
     readonly volumes?: readonly Volume[];
     readonly securityContext?: SecurityContext;
@@ -64,12 +67,19 @@ export interface Container {
   readonly envFrom?: readonly { readonly prefix?: string; readonly secretRef?: Ref; readonly configMapRef?: Ref }[];
   readonly volumeMounts?: readonly Mount[];
   readonly readinessProbe?: object;
-  readonly livenessProbe?: object;
+  readonly livenessProbe?: { readonly tcpSocket?: object };
   readonly startupProbe?: object;
-  readonly resources?: { readonly limits?: { readonly memory?: string } };
+  readonly lifecycle?: { readonly preStop?: { readonly exec?: { readonly command: readonly string[] } } };
+  /** `Always` makes a sidecar of an init container. */
+  readonly restartPolicy?: string;
+  readonly resources?: Resources;
   readonly securityContext?: SecurityContext;
   /** The container whose processes an ephemeral container sees. */
   readonly targetContainerName?: string;
+}
+
+interface Resources {
+  readonly limits?: { readonly memory?: string };
 }
 
 export interface SecurityContext {
@@ -102,14 +112,13 @@ export interface Mount {
   readonly name: string;
   readonly mountPath: string;
   readonly subPath?: string;
+  readonly subPathExpr?: string;
   readonly readOnly?: boolean;
 }
 
 export interface Volume {
   readonly name: string;
-  readonly emptyDir?: object;
-  readonly ephemeral?: object;
-  readonly downwardAPI?: object;
+  readonly persistentVolumeClaim?: { readonly claimName: string };
   readonly configMap?: Ref;
   readonly secret?: { readonly secretName: string; readonly items?: Ref['items'] };
   readonly projected?: { readonly sources?: readonly { readonly secret?: Ref; readonly configMap?: Ref }[] };
@@ -142,6 +151,12 @@ export function controllerOf({ metadata }: Pod): Owner | undefined {
 /** Whether a pod's successor has another name, as in a Deployment. */
 export function hasRandomName(pod: Pod): boolean {
   return pod.metadata.generateName !== undefined && controllerOf(pod)?.kind !== 'StatefulSet';
+}
+
+/** The containers that keep running beside this one. */
+export function sidecarsOf({ spec }: Pod, main: Container): readonly Container[] {
+  const early = spec.initContainers?.filter(({ restartPolicy }) => restartPolicy === 'Always') ?? [];
+  return [...spec.containers, ...early].filter(({ name }) => name !== main.name);
 }
 
 export function statusOf(pod: Pod | undefined, container: string): ContainerStatus | undefined {

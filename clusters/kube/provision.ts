@@ -6,7 +6,9 @@ import { survey, type Survey } from './examine.js';
 import { Helpers } from './helper/containers.js';
 import { refusal } from './kubectl.js';
 import { lock, refuseLocked } from './lock.js';
+import { watchRoom } from './memory.js';
 import { PodNet } from './net.js';
+import { requireProbes } from './network-policy.js';
 import { PodNode } from './node.js';
 import { Tracers } from './processes.js';
 import { isEndedTunnel, restore } from './restore.js';
@@ -20,7 +22,7 @@ const TRACING: readonly Capability[] = ['pause', 'kill', 'clock'];
 /** Makes nodes of running pods. A run without faults only adds the pod of its tunnel. */
 export async function provisionPods(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { runId, deployment, nodeCount, signal } = request;
-  const selection = await select(deployment);
+  const selection = await select(deployment, { forFaults: request.needs.length > 0 });
   const { kubectl, targets, settings } = selection;
   const labels = targets.map(({ label }) => label).join(', ');
   const planned = deployment?.planned?.map(({ label }) => label).join(', ') ?? labels;
@@ -66,10 +68,20 @@ export async function provisionPods(request: ProvisionRequest, context: ClusterC
     }),
   );
   await allOf([net?.open(), ...nodes.map((node) => node.open())]);
+  if (net !== undefined) await requireProbes(net, selection);
+  if (net !== undefined || traces) guardMemory(seats, selection, context, stopping.signal);
   return { nodes, capabilities, warnings: () => remarks.warnings(), ...(net && { net }) };
 }
 
 const ADDRESSES = { ok: true, by: 'a pod for each node' } as const;
+
+/** Ends the run, and with it the helpers, before a pod runs out of memory because of them. */
+function guardMemory(seats: readonly Seat[], { kubectl }: Selection, { onLost }: ClusterContext, signal: AbortSignal) {
+  for (const seat of seats) {
+    const { pod, container } = seat.target;
+    watchRoom(kubectl, () => ({ pod: seat.pod ?? pod, container }), signal).catch(onLost);
+  }
+}
 
 /** Locks the pods, after undoing what a dead run has left in them. */
 async function prepareFaults(

@@ -1,10 +1,13 @@
 /** What faultline asks of the API server. All of it stays within one namespace. */
 import { groupBy } from '../../src/internal.js';
-import type { Kubectl } from './kubectl.js';
+import { GROUPS, type Kubectl } from './kubectl.js';
 import type { Settings } from './settings.js';
 
-/** `clients` is needed for every run, and `lock` for every fault. Without `logs`, the report only says less. */
-export type Purpose = 'clients' | 'lock' | 'helpers' | 'eviction' | 'logs';
+/**
+ * `clients` is needed for every run, and `lock` for every fault. Without `logs`, the report only says less. Without
+ * `surroundings`, faultline judges by the pods alone.
+ */
+export type Purpose = 'clients' | 'lock' | 'helpers' | 'eviction' | 'logs' | 'surroundings';
 
 const RIGHTS: readonly (readonly [purpose: Purpose, group: string, resource: string, verbs: readonly string[]])[] = [
   ['clients', '', 'pods', ['get', 'list', 'watch', 'create', 'delete']],
@@ -13,7 +16,10 @@ const RIGHTS: readonly (readonly [purpose: Purpose, group: string, resource: str
   ['eviction', '', 'pods/eviction', ['create']],
   ['logs', '', 'pods/log', ['get']],
   ['logs', '', 'events', ['list']],
-  ['lock', 'coordination.k8s.io', 'leases', ['list', 'create', 'update', 'delete']],
+  ['surroundings', '', 'persistentvolumeclaims', ['list']],
+  ['surroundings', GROUPS.statefulsets, 'statefulsets', ['list']],
+  ['surroundings', GROUPS.networkpolicies, 'networkpolicies', ['list']],
+  ['lock', GROUPS.leases, 'leases', ['list', 'create', 'update', 'delete']],
 ];
 
 /** Returns what the user may not do for each purpose, such as "create pods/eviction". Asking changes nothing. */
@@ -42,9 +48,11 @@ export async function missingRights(kubectl: Kubectl): Promise<ReadonlyMap<Purpo
 /** A manifest of the Role. With `settings`, it also lets faultline read what the pods themselves refer to. */
 export function roleOf(namespace: string, settings?: Settings): string {
   const sources = [...(settings?.sources.keys() ?? [])].map((resource) => resource.split('/'));
-  const readable = [...groupBy(sources, ([kind]) => kind)].map(([kind, all]) => {
+  const clusters = [...(settings?.logins.keys() ?? [])].map((name) => ['clusters', name]);
+  const readable = [...groupBy([...sources, ...clusters], ([kind]) => kind)].map(([kind, all]) => {
     const names = all.map(([, name]) => `'${name}'`).join(', ');
-    return `  - { apiGroups: [''], resources: [${kind}], verbs: [get], resourceNames: [${names}] }`;
+    const group = kind === 'clusters' ? GROUPS.clusters : '';
+    return `  - { apiGroups: ['${group}'], resources: [${kind}], verbs: [get], resourceNames: [${names}] }`;
   });
   return [
     'apiVersion: rbac.authorization.k8s.io/v1',

@@ -11,19 +11,29 @@ import { hintsFor } from '../docker/compose/choose/last-resort.js';
 import { Mentions } from '../docker/compose/choose/mentions.js';
 import { chooseNodes, type NodeService } from '../docker/compose/choose/nodes.js';
 import type { Service } from '../docker/compose/read/project.js';
+import { fragilityOf, type Fragility, type Namespace, type Occupant } from './data/fragility.js';
+import { writableMounts } from './data/volumes.js';
 import { isOurs } from './helper/containers.js';
 import { isRefused, Kubectl, refusal } from './kubectl.js';
-import { controllerOf, hasRandomName, isStaying, runningId, whyNotRunning } from './objects.js';
-import type { Container, List, Pod } from './objects.js';
+import { whyNoRoom } from './memory.js';
+import { controllerOf, hasRandomName, isStaying, runningId, sidecarsOf, whyNotRunning } from './objects.js';
+import type { Container, List, Metadata, Pod } from './objects.js';
+import { Owners } from './owners.js';
 import { Settings } from './settings.js';
-import { fragilityOf, writableMounts, type Fragility } from './storage.js';
 
 /** A pod that becomes a node. */
-export interface Target extends Instance, Fragility, Pick<NodeService, 'port'> {
+interface Chosen extends Instance, Pick<NodeService, 'port'> {
   readonly pod: Pod;
   /** The container whose program gets the faults. */
   readonly container: Container;
 }
+
+interface Limits extends Fragility {
+  /** Set if it has too little memory to share with helpers. The reason follows its name. */
+  readonly whyNoHelpers: string | undefined;
+}
+
+export type Target = Chosen & Limits;
 
 export interface Selection {
   readonly kubectl: Kubectl;
@@ -38,6 +48,14 @@ export interface Selection {
 const NAMESPACE = /^[a-z\d][a-z\d-]*$/;
 const NAME = /^[a-z\d][a-z\d.-]*$/;
 const FORMS = 'Write NAMESPACE/NAME for a StatefulSet, such as db/etcd, or a label selector, such as db/app=etcd.';
+const NO_LOOK = 'has not been examined';
+const UNEXAMINED: Limits = {
+  whyNotKilled: NO_LOOK,
+  whyNotDeleted: NO_LOOK,
+  whyNotPaused: NO_LOOK,
+  whyNotCutOff: NO_LOOK,
+  whyNoHelpers: NO_LOOK,
+};
 
 /** Splits `NAMESPACE/NAME`. The second part may be empty. Throws a usage error if the first is no namespace. */
 export function parseKube(kube: string): readonly [namespace: string, what: string] {
@@ -46,8 +64,11 @@ export function parseKube(kube: string): readonly [namespace: string, what: stri
   return [namespace, what];
 }
 
-/** Changes nothing. Throws a usage error if the pods cannot be tested. */
-export async function select({ kube = '', server, ...choice }: Deployment = {}): Promise<Selection> {
+/** Changes nothing. Throws a usage error if the pods cannot be tested. Only faults need a look into the pods. */
+export async function select(
+  { kube = '', server, ...choice }: Deployment = {},
+  { forFaults = true } = {},
+): Promise<Selection> {
   const [namespace, what] = parseKube(kube);
   if (what === '') throw refusal(`--kube ${kube} names no pods`, FORMS);
   const kubectl = await Kubectl.current(namespace);
@@ -68,11 +89,21 @@ export async function select({ kube = '', server, ...choice }: Deployment = {}):
     choice.isApplication === true
       ? chooseApplication(services, mentionsAmong(services), choice)
       : chooseNodes(services, { ...choice, attach: kube });
-  const targets = nodes.flatMap((node) => {
+  const chosen = nodes.flatMap((node) => {
     const container = described.find((each) => each.facts.name === node.service)?.container;
-    return targetsOf(node, services, groups.get(node.service) ?? [], container);
+    return podsOf(node, groups.get(node.service) ?? [], container);
   });
-  targets.forEach(refuseUnwell);
+  chosen.forEach(refuseUnwell);
+  const owners = await Owners.read(kubectl);
+  const claims = forFaults ? await claimsIn(kubectl) : [];
+  const surroundings = { kubectl, owners, claims, settings, services, databases: choice.databases };
+  const targets = await Promise.all(
+    chosen.map(async (each): Promise<Target> => {
+      const operator = owners.operatorOf(each.pod);
+      const limits = forFaults ? await limitsOf(each, surroundings) : UNEXAMINED;
+      return { ...each, ...limits, ...(operator !== undefined && { operator }) };
+    }),
+  );
   return { kubectl, pods, settings, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
 }
 
@@ -167,20 +198,59 @@ export function hostNamesOf({ metadata, spec }: Pod): readonly string[] {
   return parts.map((_, i) => parts.slice(0, i + 1).join('.'));
 }
 
-function targetsOf(node: NodeService, all: Group, replicas: readonly Pod[], container?: string): Target[] {
-  const service = all.find(({ name }) => name === node.service) as Classified;
+function podsOf(node: NodeService, replicas: readonly Pod[], container?: string): Chosen[] {
   // A tmpfs of a container stands for an emptyDir here, about which the fragility says more.
   const { dataOnTmpfs: _data, tmpfs: _tmpfs, ...instance } = node;
   return replicas.map((pod, i) => ({
     ...instance,
-    ...fragilityOf(pod, service, node.isStateless === true, all),
     label: hasRandomName(pod) ? `${node.service}-${i + 1}` : pod.metadata.name,
     pod,
     container: pod.spec.containers.find(({ name }) => name === container) ?? (pod.spec.containers[0] as Container),
   }));
 }
 
-function refuseUnwell({ pod, container }: Target): void {
+async function claimsIn(kubectl: Kubectl): Promise<readonly Metadata[]> {
+  const claims = await kubectl.listIfAllowed<{ readonly metadata: Metadata }>('persistentvolumeclaims');
+  return claims.map(({ metadata }) => metadata);
+}
+
+interface Surroundings extends Namespace {
+  readonly settings: Settings;
+  readonly services: Group;
+  readonly databases: Deployment['databases'];
+}
+
+/** Looks into a pod to see which faults it can bear. */
+async function limitsOf(chosen: Chosen, surroundings: Surroundings): Promise<Limits> {
+  const { pod, container } = chosen;
+  const { kubectl, settings, services } = surroundings;
+  const service = services.find(({ name }) => name === chosen.service) as Classified;
+  // The settings may differ from one replica to the next.
+  const program = { ...service, ...factsOf(service.name, [pod], container, settings) };
+  const isStateless = !service.hasVolume && (chosen.isStateless === true || isInterchangeable(pod, service, services));
+  const sidecars = sidecarsOf(pod, container).map((sidecar) => asSidecar(pod, sidecar, surroundings));
+  const [fragility, whyNoHelpers] = await Promise.all([
+    fragilityOf(pod, { container, program, isStateless }, sidecars, surroundings),
+    whyNoRoom(kubectl, chosen),
+  ]);
+  return { ...fragility, whyNoHelpers };
+}
+
+/** The pods of a Deployment are interchangeable by convention, but the data must be somewhere. */
+function isInterchangeable(pod: Pod, service: Classified, all: Group): boolean {
+  const hasStore = all.some((other) => other !== service && (other.hasVolume || other.database !== undefined));
+  return controllerOf(pod)?.kind === 'ReplicaSet' && service.database === undefined && hasStore;
+}
+
+function asSidecar(pod: Pod, container: Container, { settings, databases }: Surroundings): Occupant {
+  const program = withHints(factsOf(container.name, [pod], container, settings), databases);
+  // A script often borrows the image of a database.
+  const startsServer = program.runsDatabase || container.command === undefined;
+  const isDatabase = program.database !== undefined && program.watches === undefined && startsServer;
+  return { container, program, isStateless: !isDatabase };
+}
+
+function refuseUnwell({ pod, container }: Chosen): void {
   if (isStaying(pod, pod.metadata.uid) && runningId(pod, container.name) !== undefined) return;
   throw refusal(
     `${pod.metadata.name} is not running (${whyNotRunning(pod, container.name)})`,

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { secretsIn } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
+import { clusterOf, loginsOf, loginVariables, type Login } from './cloudnative-pg.js';
 import { isRefused, type Kubectl } from './kubectl.js';
 import type { Container, Pod, Ref, Variable } from './objects.js';
 
@@ -22,13 +23,17 @@ export class Settings {
   private constructor(
     /** The entries of each Secret and ConfigMap. They are undefined if the user may not read it. */
     readonly sources: ReadonlyMap<Resource, Entries | undefined>,
+    /** The logins that an operator keeps, by the name of its resource. */
+    readonly logins: ReadonlyMap<string, Login>,
   ) {}
 
   static async read(kubectl: Kubectl, pods: readonly Pod[]): Promise<Settings> {
     const used = pods.flatMap((pod) => pod.spec.containers.flatMap((container) => sourcesOf(pod, container)));
-    const resources = [...new Set(used.map(({ resource }) => resource))];
+    const logins = await loginsOf(kubectl, pods);
+    const ofLogins = [...logins.values()].map(({ secret }): Resource => `secrets/${secret}`);
+    const resources = [...new Set([...used.map(({ resource }) => resource), ...ofLogins])];
     const read = resources.map(async (resource) => [resource, await entriesOf(kubectl, resource)] as const);
-    return new Settings(new Map(await allOf(read)));
+    return new Settings(new Map(await allOf(read)), logins);
   }
 
   /** Everything in the Secrets that may be a password. */
@@ -38,9 +43,9 @@ export class Settings {
     return values.flatMap((value) => (value.trim().includes('\n') ? secretsIn(value) : [value, ...secretsIn(value)]));
   }
 
-  /** The variables that the pod sets. Those of the image are not known. */
+  /** The variables that the pod sets, and the login that its operator keeps. Those of the image are not known. */
   envOf(pod: Pod, { env = [], envFrom = [] }: Container): Entries {
-    const variables = new Map<string, string>();
+    const variables = new Map(Object.entries(this.#loginOf(pod)));
     for (const { prefix = '', secretRef, configMapRef } of envFrom) {
       const entries = sourceOf(secretRef, configMapRef).flatMap((source) => Object.entries(this.#entries(source)));
       for (const [name, value] of entries) variables.set(prefix + name, value);
@@ -69,6 +74,11 @@ export class Settings {
       });
     });
     return Object.fromEntries(files);
+  }
+
+  #loginOf(pod: Pod): Entries {
+    const login = this.logins.get(clusterOf(pod) ?? '');
+    return login === undefined ? {} : loginVariables(login, this.#entries({ resource: `secrets/${login.secret}` }));
   }
 
   #entries({ resource }: Source): Entries {

@@ -47,7 +47,8 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
-          volumeMounts: [{ name: data, mountPath: /data }]
+          # The image has no shell, so only a volume exactly at the data folder shows that the data survives a kill.
+          volumeMounts: [{ name: data, mountPath: /data/etcd }]
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

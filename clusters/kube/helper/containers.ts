@@ -27,8 +27,10 @@ const WARDEN = `
 trap 'exit 0' TERM
 timeout 120 sh -c 'until [ -e /tmp/taken ]; do sleep 0.2; done' & wait $! || exit 0
 flock /tmp/lease "$@" & wait $!`;
+/** If the pod runs out of memory, the kernel should rather kill a helper than the user's program. */
+const TAKE_OVER = 'echo 1000 2> /dev/null > /proc/self/oom_score_adj; touch /tmp/taken && exec "$@"';
 /** Runs a program that holds the lock for which the warden waits. */
-const UNDER_WARDEN = ['flock', '--no-fork', '/tmp/lease', 'sh', '-c', 'touch /tmp/taken && exec "$@"', 'sh'];
+const UNDER_WARDEN = ['flock', '--no-fork', '/tmp/lease', 'sh', '-c', TAKE_OVER, 'sh'];
 
 const CONFINED = { allowPrivilegeEscalation: false, seccompProfile: { type: 'RuntimeDefault' } } as const;
 export const NOBODY = 65_534;
@@ -44,8 +46,10 @@ export function asUser(runAsUser: number, runAsGroup: number): SecurityContext {
   return runAsUser === 0 ? user : { ...user, capabilities: { drop: ['ALL'] } };
 }
 
-export function isOurs({ metadata }: Pod): boolean {
-  return Object.entries(OUR_LABEL).every(([key, value]) => metadata.labels?.[key] === value);
+/** Whether a run has created this pod. The label is not enough, because users may give it to pods of their own. */
+export function isOurs({ metadata, spec }: Pod): boolean {
+  const hasLabel = Object.entries(OUR_LABEL).every(([key, value]) => metadata.labels?.[key] === value);
+  return hasLabel && spec.containers.some((each) => each.name === metadata.name && runOf(each) !== undefined);
 }
 
 /** The run that a helper container belongs to. Undefined for any other container. */

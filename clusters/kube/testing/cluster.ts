@@ -39,6 +39,8 @@ export class TestCluster implements AsyncDisposable {
   /** It holds the keys, the kubeconfigs and the logs of the machines. Its name is also that of their network. */
   readonly folder: string;
   readonly #machines: readonly string[];
+  /** The stand-in for each published image that has one of its own. */
+  readonly #images = new Map([['node:22', helperImageName()]]);
   #volumes = 0;
 
   constructor(folder: string, machines: number) {
@@ -79,13 +81,20 @@ export class TestCluster implements AsyncDisposable {
     const image = await makeImage(patroni, await findBase(patroni.base));
     const documents = parseAllDocuments(manifests);
     const replaceImage = (_: unknown, map: YAMLMap): void => {
-      if (map.has('image')) map.set('image', map.get('image') === 'node:22' ? helperImageName() : image);
+      if (map.has('image')) map.set('image', this.#images.get(String(map.get('image'))) ?? image);
     };
     for (const document of documents) visit(document, { Map: replaceImage });
     await this.#addVolumes(pods);
     await this.kubectl(['create', 'namespace', namespace]);
     await this.kubectl(['-n', namespace, 'apply', '-f', '-'], documents.map((each) => each.toString()).join('\n'));
     await waitUntil(`the pods of ${namespace}`, async () => (await this.readyPods(namespace)) >= pods, WAIT);
+  }
+
+  /** Makes stand-ins for the published images with these names, for `deploy`. */
+  async addImages(standIns: Readonly<Record<string, StandIn>>): Promise<void> {
+    for (const [name, standIn] of Object.entries(standIns))
+      this.#images.set(name, await makeImage(standIn, await findBase(standIn.base)));
+    await this.loadImages(...this.#images.values());
   }
 
   async readyPods(namespace: string): Promise<number> {

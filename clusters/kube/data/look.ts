@@ -1,0 +1,115 @@
+/** Looks at the files of a running container. It only reads, and needs a shell there. */
+import { lastLine, type Kubectl } from '../kubectl.js';
+import type { Container, Pod } from '../objects.js';
+
+/** What a container shows. No path has a symbolic link in it, except for the keys of the maps. */
+export interface Sight {
+  /** The mount points of its mountinfo. */
+  readonly mounts: readonly string[];
+  /** Where each `mountPath` of its manifest leads. */
+  readonly mountPaths: ReadonlyMap<string, string>;
+  /** Those of the folders in question that exist and are not empty. */
+  readonly folders: readonly string[];
+  /** The symbolic links within them that lead to other folders. */
+  readonly links: ReadonlyMap<string, string>;
+  /** The regular files that its processes have open for writing. */
+  readonly openFiles: readonly string[];
+}
+
+export interface NoSight {
+  readonly why: string;
+  readonly lacksShell: boolean;
+}
+
+/** Folders that may hold data, and variables of the image that may name others. */
+export interface Question {
+  readonly folders: readonly string[];
+  readonly variables: readonly string[];
+}
+
+/** A pod's containers may share their processes, but not their root. The descriptors 1 and 2 carry only the log. */
+const OPEN_FILES = `
+for process in /proc/[0-9]*; do
+  [ "$process/root" -ef / ] || continue
+  files=
+  for file in "$process"/fd/[3-9] "$process"/fd/??*; do [ -f "$file" ] && files="$files $file"; done
+  [ -z "$files" ] || ls -ldn $files
+done
+true`;
+
+/** In a container, root cannot see the open files of another user, so it becomes that user as entry points do. */
+const SCRIPT = String.raw`
+exec 2> /dev/null
+resolve() (cd -P "$2" && printf '%s\t%s\t%s\n' "$1" "$2" "$PWD")
+folder() (
+  [ -n "$1" ] && cd -P "$1" && [ "$PWD" != / ] || exit 0
+  filled=
+  for entry in * .[!.]*; do
+    [ -e "$entry" ] && [ "$entry" != lost+found ] && filled=yes
+    [ -L "$entry" ] && resolve link "$PWD/$entry"
+  done
+  [ -n "$filled" ] && resolve folder "$PWD"
+  timeout 5 find "$PWD" -mindepth 2 -maxdepth 4 -type l | while read -r link; do resolve link "$link"; done
+)
+open_files=$1
+shift
+while [ $# -gt 0 ]; do
+  case $1 in
+    mount) resolve mount "$2" ;;
+    folder) folder "$2" ;;
+    variable) folder "$(printenv "$2")" ;;
+  esac
+  shift 2
+done
+sh -c "$open_files"
+[ "$(id -u)" = 0 ] && for user in $(stat -c %u:%g /proc/[0-9]* | sort -u | grep -v ^0:); do
+  chroot --userspec="$user" / sh -c "$open_files" || gosu "$user" sh -c "$open_files" ||
+    su-exec "$user" sh -c "$open_files"
+done
+cat /proc/self/mountinfo`;
+
+const MOUNT_POINT = /^\d+ \d+ \d+:\d+ \S+ (\S+) /gm;
+/** The mode of a descriptor's link tells how the file was opened. */
+const WRITTEN_FILE = /^l.w.*? -> (\/.*)$/gm;
+const NO_SHELL = /executable file.* not found|"sh".*no such file/i;
+
+export async function lookInside(
+  kubectl: Kubectl,
+  pod: Pod,
+  container: Container,
+  question: Question,
+): Promise<Sight | NoSight> {
+  const { exitCode, stdout, stderr } = await kubectl.exec(pod, container.name, lookCommand(container, question));
+  const sight = parseSight(stdout);
+  if (exitCode === 0 && sight.mounts.length > 0) return sight;
+  if (NO_SHELL.test(stderr + stdout)) return { why: 'its image has no shell', lacksShell: true };
+  return { why: lastLine(stderr) || 'its mounts could not be read', lacksShell: false };
+}
+
+function lookCommand({ volumeMounts = [] }: Container, question: Question): string[] {
+  const requests = [
+    ...volumeMounts.map(({ mountPath }) => ['mount', mountPath]),
+    ...question.folders.map((folder) => ['folder', folder]),
+    ...question.variables.map((variable) => ['variable', variable]),
+  ];
+  return ['sh', '-c', SCRIPT, 'sh', OPEN_FILES, ...requests.flat()];
+}
+
+function parseSight(output: string): Sight {
+  const rows = output.split('\n').map((line) => line.split('\t'));
+  const resolved = (tag: string): ReadonlyMap<string, string> =>
+    new Map(rows.filter(([first]) => first === tag).map(([, path = '', real = '']) => [path, real]));
+  const captured = (pattern: RegExp): string[] => [...output.matchAll(pattern)].map(([, path = '']) => path);
+  return {
+    mounts: captured(MOUNT_POINT).map(unescaped),
+    mountPaths: resolved('mount'),
+    folders: [...resolved('folder').values()],
+    links: resolved('link'),
+    openFiles: [...new Set(captured(WRITTEN_FILE))].filter((path) => !path.endsWith(' (deleted)')),
+  };
+}
+
+/** mountinfo has octal escapes for white space. */
+function unescaped(path: string): string {
+  return path.replace(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+}
