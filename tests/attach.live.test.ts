@@ -126,6 +126,7 @@ describe.skipIf(obstacle !== undefined)(`etcd with an exporter, attached${skippe
 /** From its first moment on, calls every node's possible address in every network, and logs each new caller. */
 const CALLER = `
 import os, signal, socket, sys, time
+data = open("/data/state", "a")  # A node without a data file is never stopped.
 signal.signal(signal.SIGUSR1, lambda *_: os._exit(1))
 me, heard = f"{sys.argv[1]} {time.time()}".encode(), set()
 routes = [line.split()[1] for line in open("/proc/net/route")][1:]
