@@ -55,7 +55,10 @@ export interface DeployedSystem extends Pick<
   /** Completes the sentence "It writes ...": where a run's data goes, and whether it is removed afterward. */
   footprint?(
     runId: string,
-    plan?: Pick<Run, 'rate' | 'timeMs' | 'systemOptions'> & { readonly cluster: string },
+    plan?: Pick<Run, 'rate' | 'timeMs' | 'systemOptions'> & {
+      readonly cluster: string;
+      readonly admin?: { readonly calls: readonly string[] } | undefined;
+    },
   ): string;
   /** Rejects until the cluster is complete. */
   complete?(nodes: readonly Node[], signal: AbortSignal): Promise<void>;

@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { FaultlineError, messageOf, type Endpoint } from '../../src/index.js';
 import type { StreamParser } from '../shared/stream-parser.js';
-import { encodeCommand, replyParser, type Reply } from './resp.js';
+import { encodeCommand, replyParser, type Command, type Encoding, type Reply } from './resp.js';
 
 /**
  * The result of a pipeline of commands. With `not-sent`, nothing was written. With `lost`, any of them may have
@@ -24,17 +24,19 @@ interface Waiting {
 export class RedisConnection implements Disposable {
   readonly #endpoint: Endpoint;
   readonly #login: readonly string[] | undefined;
+  readonly #encoding: Encoding;
   #socket: Socket | undefined;
   #waiting: Waiting | undefined;
 
   /** `login` is the AUTH command, if the server needs one. */
-  constructor(endpoint: Endpoint, login?: readonly string[]) {
+  constructor(endpoint: Endpoint, login?: readonly string[], encoding: Encoding = 'utf8') {
+    this.#encoding = encoding;
     this.#login = login;
     this.#endpoint = endpoint;
   }
 
   /** Pipelines the commands and waits for all replies, or until the signal aborts. Never rejects. */
-  async exchange(commands: readonly (readonly string[])[], signal: AbortSignal): Promise<Exchange> {
+  async exchange(commands: readonly Command[], signal: AbortSignal): Promise<Exchange> {
     if (this.#waiting !== undefined)
       return { kind: 'not-sent', code: 'busy', message: 'the connection is waiting for another answer' };
     const socket = this.#socket ?? (await this.#dial(signal));
@@ -50,7 +52,7 @@ export class RedisConnection implements Disposable {
       signal.addEventListener('abort', late, { once: true });
       if (signal.aborted)
         return settle({ kind: 'not-sent', code: codeOf(signal.reason), message: messageOf(signal.reason) });
-      socket.write(commands.map(encodeCommand).join(''));
+      socket.write(Buffer.concat(commands.map(encodeCommand)));
     });
   }
 
@@ -75,7 +77,7 @@ export class RedisConnection implements Disposable {
       socket.destroy();
       return { kind: 'not-sent', code: codeOf(failure), message: messageOf(failure) };
     }
-    const parser = replyParser();
+    const parser = replyParser(this.#encoding);
     socket.on('data', (bytes) => this.#take(socket, parser, bytes));
     socket.on('error', (error) => this.#ended(socket, codeOf(error), messageOf(error)));
     socket.on('close', () => this.#ended(socket, 'connection-closed', 'the server closed the connection'));

@@ -62,7 +62,12 @@ describe('replies', () => {
 });
 
 describe('a command', () => {
+  it('keeps bytes that are not UTF-8', () => {
+    const bytes = encodeCommand([Buffer.from([0xac, 0xed, 0, 13, 10])]);
+    expect(replyParser('latin1').feed(bytes)).toEqual([['\xac\xed\0\r\n']]);
+  });
+
   it('counts bytes, not characters', () => {
-    expect(encodeCommand(['SET', 'é', ''])).toBe('*3\r\n$3\r\nSET\r\n$2\r\né\r\n$0\r\n\r\n');
+    expect(encodeCommand(['SET', 'é', '']).toString()).toBe('*3\r\n$3\r\nSET\r\n$2\r\né\r\n$0\r\n\r\n');
   });
 });

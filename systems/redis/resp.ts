@@ -22,15 +22,24 @@ export function listIn(reply: Reply | undefined): readonly Reply[] {
   return Array.isArray(reply) ? (reply as readonly Reply[]) : [];
 }
 
+/** The words of a command. Text is sent as UTF-8. */
+export type Command = readonly (string | Buffer)[];
+
+/** How the strings of replies are decoded. Latin-1 keeps every byte. */
+export type Encoding = 'utf8' | 'latin1';
+
 /** Encodes a command as a RESP2 array of strings. */
-export function encodeCommand(words: readonly string[]): string {
-  return `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
+export function encodeCommand(words: Command): Buffer {
+  const parts = words.flatMap((word) => [`$${Buffer.byteLength(word)}\r\n`, word, '\r\n']);
+  return Buffer.concat([`*${words.length}\r\n`, ...parts].map((part) => Buffer.from(part)));
 }
 
 /** Parses a byte stream into replies, however it is split. Throws a TypeError if the input is not RESP2. */
-export const replyParser = (): StreamParser<Reply> => new StreamParser(replyAt);
+export function replyParser(encoding: Encoding = 'utf8'): StreamParser<Reply> {
+  return new StreamParser((bytes, start) => replyAt(bytes, start, encoding));
+}
 
-function replyAt(bytes: Buffer, start: number): Read<Reply> {
+function replyAt(bytes: Buffer, start: number, encoding: Encoding): Read<Reply> {
   const lineEnd = bytes.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
   const kind = String.fromCharCode(bytes[start] ?? 0);
@@ -44,27 +53,27 @@ function replyAt(bytes: Buffer, start: number): Read<Reply> {
     case ':':
       return { item: wholeNumber(line), end };
     case '$':
-      return bulkAt(bytes, end, wholeNumber(line));
+      return bulkAt(bytes, end, wholeNumber(line), encoding);
     case '*':
-      return arrayAt(bytes, end, wholeNumber(line));
+      return arrayAt(bytes, end, wholeNumber(line), encoding);
     default:
       throw new TypeError(`unknown reply type ${JSON.stringify(kind)}`);
   }
 }
 
 /** A length of -1 means null. */
-function bulkAt(bytes: Buffer, start: number, length: number): Read<Reply> {
+function bulkAt(bytes: Buffer, start: number, length: number, encoding: Encoding): Read<Reply> {
   if (length < 0) return { item: null, end: start };
   const end = start + length + 2;
-  return bytes.length < end ? undefined : { item: bytes.toString('utf8', start, start + length), end };
+  return bytes.length < end ? undefined : { item: bytes.toString(encoding, start, start + length), end };
 }
 
-function arrayAt(bytes: Buffer, start: number, length: number): Read<Reply> {
+function arrayAt(bytes: Buffer, start: number, length: number, encoding: Encoding): Read<Reply> {
   if (length < 0) return { item: null, end: start };
   const items: Reply[] = [];
   let end = start;
   while (items.length < length) {
-    const read = replyAt(bytes, end);
+    const read = replyAt(bytes, end, encoding);
     if (read === undefined) return undefined;
     items.push(read.item);
     end = read.end;

@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { realClock, type Node, type Run } from '../../../src/index.js';
-import { encodeCommand } from '../resp.js';
-import { FakeServer } from '../testing/fake-server.js';
+import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 import { Resharder } from './reshard.js';
 import { slotOf } from './slots.js';
@@ -39,10 +38,9 @@ async function memberOf(name: string, lines: Lines) {
   server.behaviour = (words) => {
     const [command = '', part, setting = ''] = words;
     if (command === 'PING') return '+PONG\r\n';
-    if (command === 'ROLE') return encodeCommand(['master']);
+    if (command === 'ROLE') return arrayReply(['master']);
     if (command === 'INFO') return bulk(`redis_version:8.0.0\nredis_mode:cluster\naof_enabled:1\n${member.info}`);
-    if (command === 'CONFIG')
-      return encodeCommand(Object.entries(member.config).find(([key]) => key === setting) ?? []);
+    if (command === 'CONFIG') return arrayReply(Object.entries(member.config).find(([key]) => key === setting) ?? []);
     if (command === 'CLUSTER')
       return bulk(part === 'INFO' ? member.state : Object.entries(member.lines).map(lineOf).join(''));
     member.got.push(command);
@@ -63,7 +61,16 @@ async function clusterOf(lines: Lines = REPLICATED) {
     const facts = await knownRedis.inspect(nodes, signal);
     const system = knownRedis.system(facts, () => true);
     await system.complete?.(nodes, signal);
-    const run = { id: 'x', seed: 0, workload: 'set', clock: realClock(), cluster: { nodes }, ...options } as Run;
+    const run = {
+      id: 'x',
+      seed: 0,
+      workload: 'set',
+      clock: realClock(),
+      nemeses: [],
+      needs: [],
+      cluster: { nodes },
+      ...options,
+    } as Run;
     await system.client.setup?.(run, signal);
     const client = await system.client.open({ node: home.node, process: 0, thread: 0 }, run, signal);
     const call = (f = 'add', key = 'k') => client.invoke({ f, key, value: 1 }, signal);
@@ -280,8 +287,8 @@ describe('a client', () => {
 
   it('reads at a replica only if reads may lag', async () => {
     const { b, d, start } = await clusterOf();
-    b.reply = () => encodeCommand(['1']);
-    d.reply = () => (d.got.includes('READONLY') ? encodeCommand([]) : MOVED);
+    b.reply = () => arrayReply(['1']);
+    d.reply = () => (d.got.includes('READONLY') ? arrayReply([]) : MOVED);
     expect(await (await start({}, d)).call('read')).toEqual({ type: 'ok', value: [1], node: 'b' });
     expect(await (await start({ promise: 'eventual' }, d)).call('read')).toEqual({ type: 'ok', value: [], node: 'd' });
   });

@@ -1,8 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { realClock, type Node, type Run } from '../../../src/index.js';
 import { NeedsClient } from '../../../src/internal.js';
-import { encodeCommand } from '../resp.js';
-import { FakeServer } from '../testing/fake-server.js';
+import { arrayReply, FakeServer } from '../testing/fake-server.js';
 import { knownRedis } from './index.js';
 
 // No time limit is reached, however slow the machine is.
@@ -10,10 +9,10 @@ vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
 
 const { signal } = new AbortController();
 const ACTIVE = 'mvcc_depth:0\nrole:active-replica\nmaster_global_link_status:up';
-const ACTIVE_ROLE = encodeCommand(['active-replica']);
+const ACTIVE_ROLE = arrayReply(['active-replica']);
 
 /** A server with these lines in its INFO, and this reply to ROLE. */
-async function nodeWith(name: string, lines: string, role = encodeCommand(['master'])): Promise<Node> {
+async function nodeWith(name: string, lines: string, role = arrayReply(['master'])): Promise<Node> {
   const server = new FakeServer();
   await server.listen();
   onTestFinished(() => server[Symbol.asyncDispose]());

@@ -94,13 +94,22 @@ function deployed(settings: Settings): DeployedSystem {
           recoveryMs: SENTINEL_RECOVERY_MS + group.downAfterMs + 2 * group.failoverMs,
         }),
     ...(hasOnePrimary && { primaries: (run, signal) => spaces.primaries(run, signal) }),
-    footprint: (id) => `keys that start with ${namespaceOf({ id })}/, and removes them afterward`,
+    footprint,
     complete: (nodes, signal) => new Topology(nodes, settings).complete(signal),
     client: spaces.client,
     ...(cluster === undefined ? {} : clusterTraits(cluster, spaces)),
     ...(mayReshard(settings) && { admin: reshardingOf(spaces) }),
   };
 }
+
+const footprint: NonNullable<DeployedSystem['footprint']> = (id, plan) => {
+  const keys = `keys that start with ${namespaceOf({ id })}/, and removes them afterward`;
+  if (plan?.admin?.calls.includes('reshard') !== true) return keys;
+  return (
+    `${keys}. The built-in reshard moves their slots to other shards, and the empty ones back at the end. ` +
+    'If a shard has no empty slot, small keys of yours may move too'
+  );
+};
 
 function adviceOf({ cluster, failover, appendOnly, syncsWrites = false, survivesPower }: Settings): Advice | undefined {
   // The other risks of a power failure keep a server from starting, and lose nothing.

@@ -6,22 +6,28 @@ import {
   type Node,
   type Run,
 } from '../../../src/index.js';
-import { retry } from '../../../src/internal.js';
+import { ADMIN, retry } from '../../../src/internal.js';
 import { namespaceOf, removeData } from '../../deployed.js';
 import { operationOf, OPERATIONS } from '../operations.js';
 import { RedisClient } from '../redis-client.js';
 import { redisOptions } from '../redis-options.js';
 import { EvictionWatch } from './eviction.js';
-import { Placement } from './placement.js';
+import { Placement, type Surroundings } from './placement.js';
 import { Resharder } from './reshard.js';
 import { ask, serverOf } from './servers.js';
 import type { Settings } from './settings.js';
 import { Shards } from './shards.js';
+import { occupiedSlots } from './slot-keys.js';
+import { slotOf, SLOTS } from './slots.js';
 import { Topology } from './topology.js';
 
 const LOOKUP_MS = 1000;
-/** Two attempts to finish a move, and two to remove the keys, must fit into the time limit of a teardown. */
-const FINISHING = { withinMs: 4000, pauseMs: 200 };
+const PAUSE_MS = 200;
+/** The time limits for closing a slot. After a fault, the members take two node timeouts to trust a primary again. */
+const CLOSING_MS = { usual: 4000, afterFaults: 45_000 };
+const MOVING_BACK_MS = 15_000;
+/** Enough for all steps of the teardown in a cluster. */
+const TEARDOWN_MS = 180_000;
 
 /** What a run knows about a Redis Cluster. */
 interface ClusterState {
@@ -39,6 +45,7 @@ export class Keyspaces {
     this.client = {
       operations: OPERATIONS,
       routes: () => settings.cluster !== undefined,
+      ...(settings.cluster !== undefined && { setupMs: TEARDOWN_MS }),
       setup: (run, signal) => this.#spaceOf(run).setUp(signal),
       open: async (context, run) => this.#spaceOf(run).open(context, run),
       teardown: async (run) => {
@@ -114,28 +121,45 @@ class Keyspace {
   }
 
   async remove(): Promise<void> {
-    await this.#finishMove();
-    const isOpen = this.cluster?.resharder.openSlot !== undefined;
-    await (isOpen ? this.#removeAroundOpenSlot() : this.#removeKeys());
+    if (this.cluster === undefined) return this.#removeKeys();
+    const { resharder } = this.cluster;
+    const limitMs = this.#hasFaultsOnUsersNodes ? CLOSING_MS.afterFaults : CLOSING_MS.usual;
+    await this.#tryFor(limitMs, (signal) => resharder.finish(signal));
+    if (resharder.openSlot !== undefined) await this.#closeSlot(resharder);
+    await this.#removeKeys();
+    if (this.#run.cluster.provider !== 'compose') await this.#moveBack(resharder);
   }
 
-  async #finishMove(): Promise<void> {
+  get #hasFaultsOnUsersNodes(): boolean {
+    return this.#run.cluster.provider !== 'compose' && this.#run.needs.length > 0;
+  }
+
+  /** Repeats an attempt, and only logs a failure, because the caller checks what is left to do. */
+  async #tryFor(limitMs: number, attempt: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { clock } = this.#run;
-    const signal = clock.within(FINISHING.withinMs);
-    const attempt = async () => this.cluster?.resharder.finish(signal);
-    // The slot stays open then, which the caller checks.
-    await retry(attempt, { clock, signal, pauseMs: FINISHING.pauseMs }).catch(() => undefined);
+    const signal = clock.within(limitMs);
+    await retry(() => attempt(signal), { clock, signal, pauseMs: PAUSE_MS }).catch((error: unknown) =>
+      this.#run.log(messageOf(error)),
+    );
   }
 
-  /** The run's own keys may be what blocks the move. A key that both primaries have takes two removals. */
-  async #removeAroundOpenSlot(): Promise<void> {
+  /** The run's own keys may be what blocks the move. A key that both primaries have needs another removal afterward. */
+  async #closeSlot(resharder: Resharder): Promise<void> {
     const problems: string[] = [];
     await this.#removeKeys().catch((error: unknown) => problems.push(messageOf(error)));
-    await this.#finishMove();
-    const slot = this.cluster?.resharder.openSlot;
-    if (slot === undefined) return this.#removeKeys();
+    await this.#tryFor(CLOSING_MS.usual, (signal) => resharder.finish(signal));
+    await this.#tryFor(CLOSING_MS.usual, (signal) => resharder.cancel(signal));
+    const slot = resharder.openSlot;
+    if (slot === undefined) return;
     problems.push(`slot ${slot} is still open, and may hold keys of the run. Close it with redis-cli --cluster fix`);
     throw new Error(problems.join('; '));
+  }
+
+  async #moveBack(resharder: Resharder): Promise<void> {
+    await this.#tryFor(MOVING_BACK_MS, (signal) => resharder.moveBack(signal));
+    if (resharder.openSlot !== undefined) await this.#closeSlot(resharder);
+    const slots = resharder.movedSlots;
+    if (slots.length > 0) this.#run.log(`these slots stay on their new shards: ${slots.join(', ')}`);
   }
 
   async #removeKeys(): Promise<void> {
@@ -162,9 +186,16 @@ class Keyspace {
 
   async #readCluster(signal: AbortSignal): Promise<ClusterState> {
     const shards = await Shards.read(this.topology.servers, signal);
-    const placement = new Placement(shards);
-    const resharder = new Resharder(shards, placement, this.#run.clock, `${namespaceOf(this.#run)}/`);
-    return { shards, placement, resharder };
+    const movesSlots = this.#run.nemeses.includes(ADMIN);
+    const placement = new Placement(shards, movesSlots ? await this.#surroundings(signal) : undefined);
+    const ownership = { prefix: `${namespaceOf(this.#run)}/`, movesOnlyOwn: this.#hasFaultsOnUsersNodes };
+    return { shards, placement, resharder: new Resharder(shards, placement, this.#run.clock, ownership) };
+  }
+
+  async #surroundings(signal: AbortSignal): Promise<Surroundings> {
+    // The account may not count keys. Each move looks into its slot anyway.
+    const occupied = await occupiedSlots(this.topology.servers, signal).catch(() => new Set<number>());
+    return { occupied, firstTag: SLOTS * slotOf(this.#run.id) };
   }
 
   /** Returns the name under which a key of the workload is stored, and in a cluster also its shard. */

@@ -1,14 +1,15 @@
 import { labelOf, messageOf, type Node } from '../../../src/index.js';
-import type { Reply } from '../resp.js';
+import type { Command, Reply } from '../resp.js';
 import { infoIn } from '../status.js';
 import { serverOf } from './servers.js';
+import { hasPrefix, showKey } from './slot-keys.js';
 import type { View } from './slots.js';
 
 /** MIGRATE blocks its server, which must not look as if it had failed. */
 const MIGRATE_MS = 500;
 
 /** Sends a command within a time limit, after those of `preface`. */
-export type Send = (node: Node, command: readonly string[], preface?: readonly (readonly string[])[]) => Promise<Reply>;
+export type Send = (node: Node, command: Command, preface?: readonly Command[]) => Promise<Reply>;
 
 /** The primaries between which a slot moves. */
 export interface Ends {
@@ -23,37 +24,52 @@ export class KeyConflict extends Error {}
 export class Migration {
   /** The process and epoch of the source that got the first MIGRATE. */
   #firstSource: string | undefined;
-  /** The keys whose MIGRATE has ended without a clear answer. */
+  /** The keys whose MIGRATE has ended without a clear answer, as Latin-1. */
   readonly #inDoubt = new Set<string>();
+  /** The user's keys whose DEL got no answer. It could still arrive, and delete the key after its move. */
+  readonly #beingDeleted = new Set<string>();
 
   /** `prefix` is the start of the run's own keys. */
   constructor(private readonly prefix: string) {}
+
+  /** Returns whether anything has changed. */
+  async move(keys: readonly Buffer[], ends: Ends, send: Send, signal: AbortSignal): Promise<boolean> {
+    const { source } = ends;
+    const migrate = await migrateCommand(ends, signal);
+    const identity = await identityOf(source, send);
+    this.#firstSource ??= identity;
+    let hasChanged = false;
+    for (const key of keys) {
+      const name = key.toString('latin1');
+      if (this.#beingDeleted.has(name)) throw conflictOver(key, ends);
+      try {
+        if ((await send(source.node, [...migrate, key])) !== 'NOKEY') hasChanged = true;
+        this.#inDoubt.delete(name);
+      } catch (error) {
+        if (isInconclusive(error)) this.#inDoubt.add(name);
+        if (!messageOf(error).includes('BUSYKEY')) throw error;
+        if (!this.#hasStaleCopy(name, identity)) throw conflictOver(key, ends);
+        await this.#deleteCopy(key, ends, send);
+        hasChanged = true;
+      }
+    }
+    return hasChanged;
+  }
+
+  /** After a failover or a restart, the source may have recreated a key that had already moved. */
+  #hasStaleCopy(name: string, source: string): boolean {
+    return this.#inDoubt.has(name) && source === this.#firstSource;
+  }
 
   /**
    * An interrupted MIGRATE may have left a copy at the target, while clients went on using the key at the source. The
    * option REPLACE would be unsafe: a cut can delay the command until the key has newer writes at the target.
    */
-  async move(keys: readonly string[], ends: Ends, send: Send, signal: AbortSignal): Promise<void> {
-    const { source, target } = ends;
-    const migrate = await migrateCommand(ends, signal);
-    const identity = await identityOf(source, send);
-    this.#firstSource ??= identity;
-    for (const key of keys) {
-      try {
-        await send(source.node, [...migrate, key]);
-        this.#inDoubt.delete(key);
-      } catch (error) {
-        if (isInconclusive(error)) this.#inDoubt.add(key);
-        if (!messageOf(error).includes('BUSYKEY')) throw error;
-        if (!this.#hasStaleCopy(key, identity)) throw conflictOver(key, ends);
-        await send(target.node, ['DEL', key], [['ASKING']]);
-      }
-    }
-  }
-
-  /** After a failover or a restart, the source may have recreated a key that had already moved. */
-  #hasStaleCopy(key: string, source: string): boolean {
-    return key.startsWith(this.prefix) && this.#inDoubt.has(key) && source === this.#firstSource;
+  async #deleteCopy(key: Buffer, { target }: Ends, send: Send): Promise<void> {
+    const name = key.toString('latin1');
+    if (!hasPrefix(key, this.prefix)) this.#beingDeleted.add(name);
+    await send(target.node, ['DEL', key], [['ASKING']]);
+    this.#beingDeleted.delete(name);
   }
 }
 
@@ -75,9 +91,9 @@ function isInconclusive(error: unknown): boolean {
   return !/rejects MIGRATE: (?!IOERR)/.test(messageOf(error));
 }
 
-function conflictOver(key: string, { source, target }: Ends): KeyConflict {
+function conflictOver(key: Buffer, { source, target }: Ends): KeyConflict {
   return new KeyConflict(
-    `both ${labelOf(source.node)} and ${labelOf(target.node)} have the key ${key}. ` +
+    `both ${labelOf(source.node)} and ${labelOf(target.node)} have the key ${showKey(key)}. ` +
       'Like redis-cli without --cluster-replace, faultline keeps both copies and leaves the slot open',
   );
 }

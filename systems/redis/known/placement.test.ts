@@ -37,3 +37,10 @@ it('lists the keys that were written last', () => {
   placement.placeOf('only read');
   expect(placement.latest(2).map(({ key }) => key)).toEqual(['c', 'a']);
 });
+
+it('uses an occupied slot only in a shard that has no other', () => {
+  const occupied = new Set(Array.from({ length: 16_384 }, (_, slot) => slot).filter((slot) => slot !== 5));
+  const shards = { names: ['wide', 'tiny'], ownerOf: (slot: number) => (slot === 77 ? 'tiny' : 'wide') };
+  const placement = new Placement(shards, { occupied, firstTag: 900 });
+  expect(['a', 'b', 'c'].map((key) => slotOf(placement.placeOf(key).tag))).toEqual([5, 77, 5]);
+});

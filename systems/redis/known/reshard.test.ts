@@ -21,7 +21,7 @@ const STEPS = [
 const DATA = { x: 'new', y: 'new' };
 
 /** By default, all keys are the run's own. */
-async function start(prefix = '') {
+async function start(prefix = '', movesOnlyOwn = false) {
   const cluster = await FakeCluster.start();
   cluster.a.keys = new Map(Object.entries(DATA));
   const shards = await Shards.read(cluster.nodes, signal);
@@ -29,7 +29,7 @@ async function start(prefix = '') {
   // Pauses take no time, but the wait for the members to agree uses up its limit.
   const sleep: Clock['sleep'] = async (ms) => void vi.advanceTimersByTime(ms === 50 ? 3000 : 0);
   const clock = Object.assign(Object.create(realClock()) as Clock, { sleep });
-  const resharder = new Resharder(shards, placement, clock, prefix);
+  const resharder = new Resharder(shards, placement, clock, { prefix, movesOnlyOwn });
   const picksFirst = Object.assign(Random.fromSeed(1), { pick: <T>(items: readonly T[]) => items[0] as T });
   const reshard = () => resharder.reshard(picksFirst, signal);
   const breakAt = async (step: number): Promise<void> => {
@@ -44,6 +44,11 @@ function expectMoved({ a, b, r }: FakeCluster): void {
   expect(Object.fromEntries(b.keys)).toEqual(DATA);
   expect([a, b, r].map(({ owner }) => owner)).toEqual(['b', 'b', 'b']);
   expect([b.importing, a.follows ?? a.migrating, r.migrating]).toEqual([undefined, a.follows, undefined]);
+}
+
+function expectUnmoved({ a, b }: FakeCluster): void {
+  expect(Object.fromEntries(a.keys)).toEqual(DATA);
+  expect([a.owner, a.migrating, b.importing]).toEqual(['a', undefined, undefined]);
 }
 
 it('moves a slot with the steps of redis-cli', async () => {
@@ -80,14 +85,19 @@ describe('a key that both primaries have', () => {
     expect([cluster.b.keys.get('x'), cluster.b.importing, resharder.openSlot]).toEqual([before, true, 0]);
   }
 
-  it("keeps the source's value if a broken MIGRATE has copied it", async () => {
-    const { cluster, resharder } = await afterBrokenMigrate();
+  it.each(['', 'faultline-1/'])("keeps the source's value after a broken MIGRATE (prefix %j)", async (prefix) => {
+    const { cluster, resharder } = await afterBrokenMigrate(prefix);
     await resharder.finish(signal);
     expectMoved(cluster);
   });
 
-  it("is not deleted if it is the user's", async () => {
-    await expectBothKept(await afterBrokenMigrate('faultline-1/'));
+  it("stays at the source if it is the user's, and a DEL may still reach the target", async () => {
+    const { cluster, resharder, reshard } = await afterBrokenMigrate('faultline-1/');
+    cluster.breaks = () => cluster.changes.at(-1) === 'b: DEL x';
+    await expect(reshard()).rejects.toThrow('has not finished');
+    await resharder.finish(signal);
+    await resharder.cancel(signal);
+    expectUnmoved(cluster);
   });
 
   it('is not deleted after a restart of the source', async () => {
@@ -186,4 +196,50 @@ it('changes nothing while the target cannot reach the source', async () => {
   await expect(reshard()).rejects.toThrow(/^could not begin moving .*: b cannot reach a$/);
   await resharder.finish(signal);
   expect(cluster.changes).toEqual([]);
+});
+
+it('stops and closes the slot if a batch moves nothing', async () => {
+  const { cluster, resharder, reshard } = await start();
+  Object.assign(cluster.a, { keys: new Map(), phantoms: ['z'] });
+  await expect(reshard()).rejects.toThrow('a lists keys that MIGRATE does not find');
+  expect([cluster.a.migrating, cluster.b.importing, resharder.openSlot]).toEqual([undefined, undefined, undefined]);
+});
+
+it('goes on if all keys of a batch have expired', async () => {
+  const { cluster, reshard } = await start();
+  cluster.refusal = (command) => void (command.endsWith('KEYS x') && cluster.a.keys.clear());
+  expect(await reshard()).toContain('moved slot 0');
+});
+
+it.each(['OOM command not allowed', 'ERR DUMP payload version or checksum are wrong'])(
+  'closes the slot at once if the target answers %s',
+  async (error) => {
+    const { cluster, reshard } = await start();
+    cluster.refusal = (command) => (command.endsWith('KEYS x') ? `ERR Target instance replied: ${error}` : undefined);
+    await expect(reshard()).rejects.toThrow(error);
+    expectUnmoved(cluster);
+  },
+);
+
+describe("a slot with the user's keys is not opened", () => {
+  const MANY = Array.from({ length: 1000 }, (_, i) => `key${i}`);
+
+  it.each<[string, (cluster: FakeCluster) => unknown]>([
+    ['take more than 4 MiB', ({ a }) => a.keys.set('x', 'x'.repeat(5e6))],
+    ['more than 1,000 keys', ({ a }) => (a.phantoms = MANY)],
+    ['keys of another run', ({ a }) => a.keys.set('faultline-fl-2/{0}/x', '1')],
+    ['someone else is moving it', ({ c }) => (c.importing = true)],
+    ['NOPERM', (cluster) => (cluster.refusal = (command) => (command.endsWith(' y') ? 'NOPERM this key' : undefined))],
+  ])('with the reason "%s"', async (reason, prepare) => {
+    const { cluster, reshard } = await start('faultline-fl-1/');
+    prepare(cluster);
+    await expect(reshard()).rejects.toThrow(reason);
+    expect(cluster.changes).toEqual([]);
+  });
+
+  it('in a run with faults', async () => {
+    const { cluster, reshard } = await start('faultline-fl-1/', true);
+    await expect(reshard()).rejects.toThrow('a fault during the move could lose');
+    expect(cluster.changes).toEqual([]);
+  });
 });

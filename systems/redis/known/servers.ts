@@ -3,7 +3,7 @@ import { heeding, labelOf, within, type Endpoint, type Node } from '../../../src
 import { flag, loginRefused, perNode, refusal, unquoted, variable, wordAfter } from '../../deployed.js';
 import { askOnce, RedisConnection } from '../connection.js';
 import type { Server } from '../redis-client.js';
-import { listIn, ReplyError, type Reply } from '../resp.js';
+import { listIn, ReplyError, type Command, type Encoding, type Reply } from '../resp.js';
 import { infoIn, pairsIn } from '../status.js';
 
 const LOGIN_MS = 5000;
@@ -65,19 +65,32 @@ export function behind(sentinel: Node, endpoint: Endpoint): Node {
 /** Sends one command on a new connection, after those of `preface`. Rejects if it gets no reply, or an error reply. */
 export async function ask(
   node: Node,
-  command: readonly string[],
+  command: Command,
   signal: AbortSignal,
-  preface: readonly (readonly string[])[] = [],
+  preface: readonly Command[] = [],
 ): Promise<Reply> {
+  const replies = await askAll(node, [...preface, command], signal);
+  return replies.at(-1) ?? null;
+}
+
+/** Like `ask`, for a pipeline of one or more commands. */
+export async function askAll(
+  node: Node,
+  commands: readonly Command[],
+  signal: AbortSignal,
+  encoding?: Encoding,
+): Promise<readonly Reply[]> {
   // The requests to all nodes share this signal.
   setMaxListeners(0, signal);
   const { endpoint, login } = await serverOf(node, signal);
-  using connection = new RedisConnection(endpoint, login);
-  const exchange = await connection.exchange([...preface, command], signal);
+  using connection = new RedisConnection(endpoint, login, encoding);
+  const exchange = await connection.exchange(commands, signal);
   if (exchange.kind !== 'answered') throw new Error(`${labelOf(node)}: ${exchange.message}`);
-  const reply = exchange.replies.at(-1) ?? null;
-  if (!(reply instanceof ReplyError)) return reply;
-  const message = `${labelOf(node)} rejects ${command[0]}: ${reply.message.replace(ECHO, '')}`;
+  const { replies } = exchange;
+  const reply = replies.find((each) => each instanceof ReplyError);
+  if (reply === undefined) return replies;
+  const [name] = commands[replies.indexOf(reply)] ?? [];
+  const message = `${labelOf(node)} rejects ${String(name)}: ${reply.message.replace(ECHO, '')}`;
   if (!/^NOPERM|unknown command/.test(reply.message)) throw new Error(message);
   throw refusal(message, 'Allow the command, or use your own client file (--client).');
 }

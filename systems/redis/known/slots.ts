@@ -18,6 +18,8 @@ export interface Member {
   readonly ranges: readonly (readonly [number, number])[];
   /** The slots that it is handing over, with the ID of each one's recipient. A node reports only its own. */
   readonly migrating: ReadonlyMap<number, string>;
+  /** The slots that it is receiving. */
+  readonly importing: readonly number[];
 }
 
 /** The cluster as one node sees it. */
@@ -57,6 +59,7 @@ function memberIn(line: string): Member {
       .map((range) => range.split('-').map(Number))
       .map(([first = 0, last = first]) => [first, last]),
     migrating: new Map(migrations.map(([, slot, to = '']) => [Number(slot), to])),
+    importing: [...line.matchAll(/\[(\d+)-<-/g)].map(([, slot]) => Number(slot)),
   };
 }
 

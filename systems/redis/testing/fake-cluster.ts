@@ -1,7 +1,6 @@
 import { onTestFinished } from 'vitest';
 import type { Node } from '../../../src/index.js';
-import { encodeCommand } from '../resp.js';
-import { FakeServer } from './fake-server.js';
+import { arrayReply, FakeServer } from './fake-server.js';
 
 const OK = '+OK\r\n';
 
@@ -20,6 +19,8 @@ export interface FakeMember {
   suspects: string[];
   /** The keys of the slot, with their values. */
   keys: Map<string, string>;
+  /** Keys that it lists, but does not have. */
+  phantoms: string[];
 }
 
 /** The slots that never move, by primary. Only a and its replica have no entry. */
@@ -66,7 +67,8 @@ export class FakeCluster {
     if (command === 'INFO') return `+run_id:${member.runId}\r\n`;
     if (command === 'MIGRATE' && !member.keys.has(words.at(-1) ?? '')) return '+NOKEY\r\n';
     if (command === 'PING' || command === 'ASKING') return OK;
-    if (part === 'GETKEYSINSLOT') return encodeCommand([...member.keys.keys()]);
+    if (part === 'GETKEYSINSLOT') return arrayReply([...member.keys.keys(), ...member.phantoms]);
+    if (command === 'MEMORY') return `:${member.keys.get(words[2] ?? '')?.length ?? 0}\r\n`;
     if (part !== 'NODES') return undefined;
     const text = this.#members.map((other) => this.#lineOf(other, member)).join('\n');
     return `$${text.length}\r\n${text}\r\n`;
@@ -75,7 +77,8 @@ export class FakeCluster {
   #lineOf({ id, follows, epoch }: FakeMember, viewer: FakeMember): string {
     const flags = [id === viewer.id && 'myself', viewer.suspects.includes(id) && 'fail?', 'member'].filter(Boolean);
     const others = OTHER_SLOTS[id] ?? '1-99';
-    const slots = [viewer.owner === id && '0', follows === undefined && others].filter(Boolean);
+    const open = id === viewer.id && viewer.importing === true && '[0-<-a]';
+    const slots = [viewer.owner === id && '0', follows === undefined && others, open].filter(Boolean);
     return `${id} ${id}:6379@16379 ${flags.join()} ${follows ?? '-'} 0 0 ${epoch} connected ${slots.join(' ')}`;
   }
 
@@ -123,5 +126,5 @@ export class FakeCluster {
 }
 
 function memberOf(id: string): FakeMember {
-  return { id, epoch: 1, runId: 1, owner: 'a', suspects: [], keys: new Map() };
+  return { id, epoch: 1, runId: 1, owner: 'a', suspects: [], keys: new Map(), phantoms: [] };
 }

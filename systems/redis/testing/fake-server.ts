@@ -1,8 +1,12 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { replyParser } from '../resp.js';
+import { encodeCommand, replyParser } from '../resp.js';
 
 /** Returns the raw reply to a command, or the word `silence` or `break`. */
 type Behaviour = (words: readonly string[]) => string;
+
+export function arrayReply(words: readonly string[]): string {
+  return encodeCommand(words).toString();
+}
 
 /** A scripted server that records its commands. */
 export class FakeServer implements AsyncDisposable {
