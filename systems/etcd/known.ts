@@ -17,7 +17,6 @@ import {
   CHOOSE_NODES,
   firstBytes,
   flag,
-  httpUrlOf,
   loginRefused,
   namespaceOf,
   refusal,
@@ -26,11 +25,13 @@ import {
   unrelated,
   withClients,
 } from '../deployed.js';
+import { heedingQuota } from '../shared/quota.js';
 import { etcdClientsWith } from './etcd-client.js';
 import { etcdOptions } from './etcd-options.js';
 import { Gateway } from './gateway.js';
 import { etcdSystem } from './index.js';
 import { ASKS_FOR_LOGIN, exchangerAt } from './login.js';
+import { BACKEND_QUOTA, metricsAt } from './metrics.js';
 import { survivesPower } from './power.js';
 import { nodeStatusOf, raftStatusAt, type RaftStatus } from './raft-status.js';
 import { get, removeAll } from './store.js';
@@ -133,10 +134,11 @@ async function checkRead(node: Node, nodes: readonly Node[], signal: AbortSignal
 }
 
 function deployed({ electionMs, hasRaftStatus, hasOutsiders }: z.infer<typeof settingsSchema>): DeployedSystem {
-  const clients = etcdClientsWith(({ node }, run) => ({
+  const unwatched = etcdClientsWith(({ node }, run) => ({
     http: exchangerAt(node, run.cluster.nodes),
     prefix: namespaceOf(run),
   }));
+  const clients = heedingQuota(unwatched, BACKEND_QUOTA);
   const status = hasRaftStatus ? statusFromRaft : statusFromApi;
   return {
     workloads: etcdSystem.workloads,
@@ -160,7 +162,9 @@ function deployed({ electionMs, hasRaftStatus, hasOutsiders }: z.infer<typeof se
         .filter((each) => each?.role === 'leader')
         .sort((a, b) => Number(b?.term) - Number(a?.term))
         .flatMap((each) => each?.leader ?? []),
-    footprint: (id) => `keys that start with ${namespaceOf({ id })}/, and removes them afterward`,
+    footprint: (id) =>
+      `keys that start with ${namespaceOf({ id })}/, and removes them afterward. ` +
+      'Their old revisions take space until you compact',
     complete: (nodes, signal) => checkReads(withClients(nodes), signal),
     client: {
       ...clients,
@@ -223,9 +227,7 @@ function statusAt(node: Node, nodes: readonly Node[], signal: AbortSignal): Prom
     // Only root may ask in 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11. A local read and the metrics tell almost as much.
     const { header } = await gateway.post('/v3/kv/range', { key: btoa(KEY), serializable: true }, signal);
     const { member_id: id, raft_term: raftTerm } = isRecord(header) ? header : {};
-    const metrics = await fetch(`${httpUrlOf(node.endpoint('client'))}/metrics`, { signal })
-      .then((response) => response.text())
-      .catch(() => '');
+    const metrics = await metricsAt(node, signal);
     const version = /^etcd_server_version\{server_version="(.*?)"/m.exec(metrics)?.[1] ?? '3';
     const leader = /^etcd_server_is_leader 1$/m.test(metrics) ? id : undefined;
     return statusSchema.parse({ header, version, leader, raftTerm });

@@ -25,6 +25,7 @@ import {
   unrelated,
   withClients,
 } from '../deployed.js';
+import { heedingQuota, type Quota } from '../shared/quota.js';
 import { adviceOf } from './advice.js';
 import { NatsConnection, type Target } from './connection.js';
 import { natsSystem, RECOVERY_MS } from './index.js';
@@ -45,6 +46,15 @@ const greetingSchema = z.object({
   jetstream: z.boolean().default(false),
   tls_required: z.boolean().default(false),
 });
+const accountSchema = z.object({ storage: z.number(), limits: z.object({ max_storage: z.number() }) });
+
+const ACCOUNT_QUOTA: Quota = {
+  setting: "the account's max_file",
+  async usageAt(node, signal) {
+    const { storage, limits } = accountSchema.parse(await askAt(node, 'INFO', signal));
+    return { used: storage, limit: limits.max_storage };
+  },
+};
 
 export const knownNats = builtIn(natsSystem, {
   name: 'nats',
@@ -69,7 +79,10 @@ export const knownNats = builtIn(natsSystem, {
     footprint: (id) => `to a new stream, ${namespaceOf({ id })}, and removes it afterward`,
     complete: (nodes, signal) => checkJetStream(withClients(nodes), signal),
     client: {
-      ...natsClientsWith((node, run) => targetOf(node, namespaceOf(run))),
+      ...heedingQuota(
+        natsClientsWith((node, run) => targetOf(node, namespaceOf(run))),
+        ACCOUNT_QUOTA,
+      ),
       teardown: (run) =>
         removeData(run, (node, signal) =>
           askAt(node, `STREAM.DELETE.${namespaceOf(run)}`, signal).catch((error: unknown) => {

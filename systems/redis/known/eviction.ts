@@ -1,5 +1,6 @@
 import { labelOf, NS_PER_MS, type Node, type Run } from '../../../src/index.js';
 import { refusal } from '../../deployed.js';
+import type { Quota } from '../../shared/quota.js';
 import { infoOf, type Fields } from './servers.js';
 
 const MIB = 2 ** 20;
@@ -15,6 +16,16 @@ export function evictedBy(info: Fields): 'allkeys' | 'volatile' | undefined {
   if (!(Number(info.get('maxmemory')) > 0)) return undefined;
   return (['allkeys', 'volatile'] as const).find((kind) => info.get('maxmemory_policy')?.startsWith(kind));
 }
+
+/** A full server with nothing to evict rejects writes. */
+export const MEMORY_QUOTA: Quota = {
+  setting: 'maxmemory',
+  async usageAt(node, signal) {
+    const info = await infoOf(node, signal);
+    if (evictedBy(info) === 'allkeys') return undefined;
+    return { used: Number(info.get('used_memory')), limit: Number(info.get('maxmemory')) };
+  },
+};
 
 const freeIn = (info: Fields): number => Number(info.get('maxmemory')) - Number(info.get('used_memory'));
 const megabytes = (bytes: number): string => `${Number((bytes / MIB).toFixed(1))} MB`;

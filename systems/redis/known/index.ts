@@ -4,10 +4,12 @@ import { builtIn, firstBytes, namespaceOf, PINGS, storedSurvival } from '../../d
 import type { Advice } from '../../shared/advice.js';
 import { unknownSurvival, untestedAdvice } from '../../shared/compatible.js';
 import { DAMAGE } from '../../shared/databases.js';
+import { heedingQuota } from '../../shared/quota.js';
 import { redisSystem } from '../index.js';
 import { ZERO_TAIL_ADVICE } from '../power.js';
 import { clusterAdvice, diskAdvice, failoverAdvice, promiseFor } from '../promises.js';
 import { requireWhole } from './cluster.js';
+import { MEMORY_QUOTA } from './eviction.js';
 import { inspect } from './inspect.js';
 import { Keyspaces } from './keyspaces.js';
 import { settingsSchema, type Settings } from './settings.js';
@@ -96,7 +98,7 @@ function deployed(settings: Settings): DeployedSystem {
     ...(hasOnePrimary && { primaries: (run, signal) => spaces.primaries(run, signal) }),
     footprint,
     complete: (nodes, signal) => new Topology(nodes, settings).complete(signal),
-    client: spaces.client,
+    client: heedingQuota(spaces.client, MEMORY_QUOTA),
     ...(cluster === undefined ? {} : clusterTraits(cluster, spaces)),
     ...(mayReshard(settings) && { admin: reshardingOf(spaces) }),
   };
