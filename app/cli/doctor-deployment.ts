@@ -65,7 +65,6 @@ export async function checkDeployment(
   const next = hangCommand('Next:   ', runCommand({ ...asked, plugin: pluginsInUse() }), width);
   if (asked.app !== undefined) {
     showApplicationFaults(options, host, output);
-    if (asked.at !== undefined) notice(context, 'The trial writes data to the server, and that data stays behind.');
     const findings = await tryClient(plansFor(options), verbose, output, context);
     const tests = applicationOf(asked)?.file.tests.map(({ name }) => name) ?? [];
     const hasFailed = findings.some(isFailure);
@@ -151,7 +150,8 @@ async function tryClient(
   const dir = newFolder();
   try {
     using display = showWaits(context);
-    for await (const finding of examineDeployment(plans, dir, context.signal, display.waiting)) {
+    const listeners = { waiting: display.waiting, announce: (text: string) => notice(context, text) };
+    for await (const finding of examineDeployment(plans, dir, context.signal, listeners)) {
       showProgress(context, '');
       if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, false);
       output.json(finding);

@@ -4,6 +4,7 @@ import type { Workload } from '../../src/plugin/workload.js';
 import { partsOf } from '../run/plan/target.js';
 import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
+import { footprintOf } from '../run/report.js';
 import type { StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import { checkClosing, checkOperations } from './checks.js';
@@ -11,6 +12,12 @@ import { examinationOf, hasLeader } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
 import { checkLeader } from './leaders.js';
 import { DoctorTrial } from './trial.js';
+
+interface Listeners {
+  readonly waiting: (what: string) => void;
+  /** Tells the user what will be written to a system that is not a copy. */
+  readonly announce: (text: string) => void;
+}
 
 /**
  * Checks the client of a deployment with one plan per workload, until one fails. The plans share the nodes, which are
@@ -20,9 +27,10 @@ export async function* examineDeployment(
   plans: readonly StoredPlan[],
   runDir: string,
   signal: AbortSignal,
-  waiting: (what: string) => void,
+  { waiting, announce }: Listeners,
 ): AsyncGenerator<DoctorFinding> {
   const { plan: first, runId } = examinationOf(plans[0] as StoredPlan, runDir);
+  if (first.deployed?.deployment.compose === undefined) announce(footprintText(first, runId, plans.length));
   const shared = await provision(first, partsOf(first), { runId, runDir, waiting }, signal);
   await using _cluster = shared.cluster;
   for (const [index, plan] of plans.entries()) {
@@ -34,6 +42,12 @@ export async function* examineDeployment(
     yield* findings.map((finding) => ({ workload: plan.workload, ...finding }));
     if (findings.some(isFailure)) return;
   }
+}
+
+function footprintText(plan: StoredPlan, runId: string, workloads: number): string {
+  if (plan.app !== undefined) return 'The trial writes data to the server, and that data stays behind.';
+  const others = workloads > 1 ? ' Each further workload does the same, with the next number in place of the 0.' : '';
+  return `The check writes ${footprintOf(plan, `${runId}-0`)}.${others}`;
 }
 
 /** The setup of an application's client is the trial of its tests. */

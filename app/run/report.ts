@@ -153,11 +153,17 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
   const length = isOpenEnded(plan)
     ? `${formatDuration(leastTimeMs ?? timeMs)} or more`
     : `${leastTimeMs === undefined ? '' : 'up to '}${formatDuration(timeMs)}`;
-  const data = describedSystem(deployed, plan).footprint?.(runId, plan) ?? `data that is named after the run, ${runId}`;
+  const data = footprintOf(plan, runId);
   const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
   const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
   const abandons = hitsClients ? ' The clients abandon some writes midway, and reconnect.' : '';
   return [...nodes, load + abandons];
+}
+
+/** Completes the sentence "It writes ..." for a run on a deployment. */
+export function footprintOf(plan: StoredPlan, runId: string): string {
+  const described = plan.deployed && describedSystem(plan.deployed, plan);
+  return described?.footprint?.(runId, plan) ?? `data that is named after the run, ${runId}`;
 }
 
 /** The settings of a known database from which the run's promise follows. */
