@@ -42,6 +42,14 @@ export class Bucket {
     return headers['x-amz-delete-marker'] === 'true';
   }
 
+  /** Whether Object Lock keeps every new object for a time. False if the store does not tell. */
+  async retainsObjects(signal: AbortSignal): Promise<boolean> {
+    const request = this.#request('GET', '', { 'object-lock': '' });
+    const lock = await this.connection.ask(request, 'ObjectLockConfiguration', signal).catch(() => ({}));
+    const retentions = childrenOf(lock, 'Rule').flatMap((rule) => childrenOf(rule, 'DefaultRetention'));
+    return retentions.some((retention) => Boolean(textOf(retention, 'Mode')));
+  }
+
   /** Begins a multipart upload, and sends its parts. The object does not change yet. */
   async uploadParts(upload: Upload, body: Buffer, partBytes: number, signal: AbortSignal): Promise<void> {
     const { key, etags } = upload;

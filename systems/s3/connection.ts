@@ -47,6 +47,7 @@ export class S3Error extends Error {
   constructor(
     readonly status: number,
     readonly details: Xml,
+    readonly headers: http.IncomingHttpHeaders = {},
   ) {
     const code = textOf(details, 'Code') ?? `status-${status}`;
     super([`${status} ${code}`, textOf(details, 'Message')].filter(Boolean).join(': '));
@@ -78,7 +79,7 @@ export class S3Connection implements Disposable {
     if (response.status < 300) return response;
     // Some servers close the connection after an error without saying so, and the next write would be in doubt.
     if (request.body !== undefined) this.#agent?.destroy();
-    throw new S3Error(response.status, (await parseXml(response.body)).root);
+    throw new S3Error(response.status, (await parseXml(response.body)).root, response.headers);
   }
 
   /** Like `send`, for an answer that is a document called `name`. An error may come after the status 200. */

@@ -15,7 +15,7 @@ import { budgetSentence, meterFor } from './budget.js';
 import { S3Client } from './client.js';
 import { NotSent, S3Connection } from './connection.js';
 import { DEFAULT_REGION, findLogin } from './login.js';
-import { HINTS, powerRisk, productIn, SOME_STORE } from './products.js';
+import { AMAZON, HINTS, powerRisk, productIn, SOME_STORE } from './products.js';
 import { removeObjects } from './removal.js';
 import { s3Options, Session } from './session.js';
 import { setUp } from './setup.js';
@@ -25,6 +25,7 @@ const WORKLOADS = { usual: ['object-store'], ifNamed: ['plain-objects', 'deleted
 const LIKE_S3 = /^x-amz-request-id:|<Error\b[^>]*>\s*<Code>|<ListAllMyBucketsResult\b/im;
 /** Azure's storage has the same errors. */
 const LIKE_AZURE = /^x-ms-request-id:/m;
+const NAME_VERSIONED = 'add -o bucket=NAME for an existing bucket that has kept versions for at least 15 minutes';
 const NO_COPY = 'a store need not have a second copy of every file';
 /** Stores rebuild their connections slowly, and the final phase reads hundreds of objects at every server. */
 const RECOVERY_MS = 60_000;
@@ -90,6 +91,7 @@ function deployed(product: string): DeployedSystem {
     mayHaveLeases: true,
     recoveryMs: RECOVERY_MS,
     kindsIfNamed: { 'disk/misdirected-write': NO_COPY, 'disk/lost-write': NO_COPY },
+    promise: (_, options) => void refuseNewVersioning(product, options),
     advice: (workload, options) => adviceFor(workload, options, product),
     footprint,
     complete: async (nodes, signal) => {
@@ -99,6 +101,8 @@ function deployed(product: string): DeployedSystem {
     client: {
       setupMs: Infinity,
       setup: async (run, signal) => {
+        // A replay is not planned again.
+        refuseNewVersioning(product, run.systemOptions);
         const login = await findLogin(withClients(run.cluster.nodes), signal);
         const session = new Session(run, login, run.cluster.provider === 'at' ? meterFor(run) : undefined);
         sessions.set(run.cluster, session);
@@ -111,6 +115,15 @@ function deployed(product: string): DeployedSystem {
       },
     },
   };
+}
+
+/** Amazon promises nothing for a bucket whose versioning has just been turned on. */
+function refuseNewVersioning(product: string, options: unknown): void {
+  if (product !== AMAZON || !s3Options.parse(options ?? {}).versioning) return;
+  throw refusal(
+    `-o versioning=true: after versioning is turned on, ${AMAZON} may answer NoSuchKey for objects that exist`,
+    `Instead, ${NAME_VERSIONED}.`,
+  );
 }
 
 async function requireAnswer(node: Node, login: Session['login'], signal: AbortSignal): Promise<void> {
@@ -134,8 +147,8 @@ function adviceFor(workload: string, options: unknown, product: string): Readonl
     `Do not use ${store} for commits or locks that rely on conditional writes. ` +
     'To test only its other promises, add --workload plain-objects.';
   const { bucket, versioning } = s3Options.parse(options ?? {});
-  const versions =
-    bucket === undefined && !versioning ? ' To test a bucket with versions, add -o versioning=true.' : '';
+  const how = product === AMAZON ? NAME_VERSIONED : 'add -o versioning=true';
+  const versions = bucket === undefined && !versioning ? ` To test a bucket with versions, ${how}.` : '';
   const valid = `To test If-Match on deleted objects too, add --workload deleted-objects.${versions}`;
   const repeated = 'If a proxy stands in front of the store, check whether it repeats a PUT, as nginx does by default.';
   return {

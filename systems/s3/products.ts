@@ -3,6 +3,7 @@ import type { DatabaseHints, Node, TierHints } from '../../src/index.js';
 import { flag, isContainer } from '../deployed.js';
 
 export const SOME_STORE = 'An S3 store';
+export const AMAZON = 'Amazon S3';
 
 /** Each pattern matches a word of the header `Server`, of an error, or of a container's image or program. */
 const PRODUCTS: Readonly<Record<string, RegExp>> = {
@@ -12,7 +13,7 @@ const PRODUCTS: Readonly<Record<string, RegExp>> = {
   Ceph: /\b(ceph|radosgw)\b/i,
   RustFS: /\brustfs\b/i,
   'Versity Gateway': /\bversitygw\b/i,
-  'Amazon S3': /\bAmazonS3\b/,
+  [AMAZON]: /\bAmazonS3\b/,
 };
 
 /** The first text that names a product decides. */

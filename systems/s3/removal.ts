@@ -1,4 +1,5 @@
 /** Removes what a run has written, and nothing else. */
+import { setMaxListeners } from 'node:events';
 import type { Node, Run } from '../../src/index.js';
 import { removeData } from '../deployed.js';
 import type { Bucket } from './bucket.js';
@@ -12,10 +13,13 @@ const LIMIT_MS = { least: 20_000, perKey: 20 };
 export async function removeObjects(session: Session, run: Run): Promise<void> {
   // The volumes of a private copy are removed with it.
   if (run.cluster.provider === 'compose') return;
+  if (!session.mayHaveWritten) return;
   const { bucketName, prefix, options, written } = session;
   if (!session.hasLogin) throw new Error(`cannot remove ${bucketName}/${prefix}: the key no longer works`);
   const limitMs = LIMIT_MS.least + LIMIT_MS.perKey * written.size;
   const limit = run.clock.within(limitMs);
+  // The parallel requests share this signal.
+  setMaxListeners(0, limit);
   const attempt = async (node: Node): Promise<void> => {
     const bucket = session.bucketAt(node, false);
     using _connection = bucket.connection;

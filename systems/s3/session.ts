@@ -37,6 +37,8 @@ export class Session {
   readonly uploads = new Set<Upload>();
   /** Set once a delete has left a marker, which shows that the bucket keeps versions. */
   isVersioned = false;
+  /** False as long as the store has refused every change, so that there is nothing to remove. */
+  mayHaveWritten = false;
   /** False once the store has said that the key no longer works. */
   hasLogin = true;
   readonly #etags = new Map<string, string>();

@@ -3,8 +3,9 @@ import { labelOf, messageOf, type Node, type Run } from '../../src/index.js';
 import { retry } from '../../src/internal.js';
 import { isContainer, refusal, unrelated, withClients } from '../deployed.js';
 import type { Bucket } from './bucket.js';
-import { S3Error } from './connection.js';
+import { NotSent, S3Error } from './connection.js';
 import { DEFAULT_REGION } from './login.js';
+import { bucketElsewhere } from './redirect.js';
 import type { Session } from './session.js';
 import { buildXml } from './xml.js';
 
@@ -31,17 +32,22 @@ export async function setUp(session: Session, run: Run, signal: AbortSignal): Pr
 
   if (options.bucket === undefined) {
     await step(first, 'create a bucket', (bucket, limit) => create(bucket, session, limit)).catch((error: unknown) => {
-      throw refusal(
-        `${labelOf(first)} does not create the bucket ${bucketName}: ${messageOf(error)}`,
-        'Name an existing bucket with -o bucket=NAME. The run then writes only under its own prefix.',
+      throw (
+        bucketElsewhere(error, bucketName) ??
+        refusal(
+          `${labelOf(first)} does not create the bucket ${bucketName}: ${messageOf(error)}`,
+          'Name an existing bucket with -o bucket=NAME. The run then writes only under its own prefix.',
+        )
       );
     });
+  } else if (cluster.provider !== 'compose') {
+    await refuseRetention(session, first, clock.within(ATTEMPT_MS, signal));
   }
 
   const markOf = (node: Node): string => `${session.prefix}setup/${node.name}`;
   const exchangeMarks = (node: Node) => async (bucket: Bucket, limit: AbortSignal) => {
     session.written.add(markOf(node));
-    await bucket.put(markOf(node), MARK, limit);
+    await noteChange(session, bucket.put(markOf(node), MARK, limit));
     if ((await bucket.get(markOf(first), limit)) === undefined) throw new S3Error(404, { Code: 'NoSuchKey' });
     await bucket.list(`${session.prefix}setup/`, nodes.length, limit);
     // A key that cannot delete would fill the bucket for good.
@@ -51,11 +57,36 @@ export async function setUp(session: Session, run: Run, signal: AbortSignal): Pr
     await step(node, 'serve the bucket', exchangeMarks(node)).catch((error: unknown) => {
       if (node !== first && error instanceof S3Error && error.status === 404)
         throw unrelated([first, node], `${labelOf(node)} does not show what was written at ${labelOf(first)}`);
-      throw refusal(
-        `${labelOf(node)} does not serve the bucket ${bucketName}: ${messageOf(error)}`,
-        `The bucket must exist at this address, and the key must write, read, list and delete under ${session.prefix}.`,
+      throw (
+        bucketElsewhere(error, bucketName) ??
+        refusal(
+          `${labelOf(node)} does not serve the bucket ${bucketName}: ${messageOf(error)}`,
+          `The bucket must exist at this address, and the key must write, read, list and delete under ${session.prefix}.`,
+        )
       );
     });
+  }
+}
+
+async function refuseRetention(session: Session, node: Node, signal: AbortSignal): Promise<void> {
+  const bucket = session.bucketAt(node);
+  using _connection = bucket.connection;
+  if (!(await bucket.retainsObjects(signal))) return;
+  throw refusal(
+    `the bucket ${bucket.name} locks every new object, so the run could not remove its own. Nothing was written`,
+    'Name a bucket without a default retention, or leave out -o bucket.',
+  );
+}
+
+/** Waits for a request, and notes that there is something to remove unless it has certainly had no effect. */
+async function noteChange(session: Session, request: Promise<unknown>): Promise<void> {
+  try {
+    await request;
+    session.mayHaveWritten = true;
+  } catch (error) {
+    const isRefused = error instanceof S3Error && error.status < 500;
+    if (!isRefused && !(error instanceof NotSent)) session.mayHaveWritten = true;
+    throw error;
   }
 }
 
@@ -69,9 +100,10 @@ async function create({ connection, name: path }: Bucket, session: Session, sign
   const { region } = session.login;
   const location = await buildXml('CreateBucketConfiguration', { LocationConstraint: region });
   const request = { method: 'PUT', path, ...(region !== DEFAULT_REGION && { body: location }) } as const;
-  await connection.send(request, signal).catch((error: unknown) => {
+  await noteChange(session, connection.send(request, signal)).catch((error: unknown) => {
     // The name is the run's own, so an earlier attempt has created it.
     if (!(error instanceof S3Error && error.code.startsWith('BucketAlready'))) throw error;
+    session.mayHaveWritten = true;
   });
   if (!session.options.versioning) return;
   const body = await buildXml('VersioningConfiguration', { Status: 'Enabled' });

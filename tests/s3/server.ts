@@ -15,6 +15,10 @@ export interface ServerSettings {
   readonly refuses?: 'conditions' | 'multipart conditions';
   /** Whether the key may list and create buckets. */
   readonly isAdmin?: boolean;
+  /** The headers of every error. */
+  readonly errorHeaders?: Readonly<Record<string, string>>;
+  /** Whether Object Lock has a default retention. */
+  readonly retains?: boolean;
   readonly tls?: { readonly key: string; readonly cert: string };
   /** Called before and after each request takes effect. It may throw a Refusal, or any other error to hang up. */
   readonly interfere?: (request: Asked, hasTakenEffect: boolean) => void;
@@ -94,7 +98,7 @@ export class S3Server implements AsyncDisposable {
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const details = [element('Code', error.code), element('Resource', '/'), element('Region', region)];
-      response.writeHead(error.status).end(document('Error', ...details).body);
+      response.writeHead(error.status, this.settings.errorHeaders).end(document('Error', ...details).body);
     }
   }
 
@@ -109,11 +113,18 @@ export class S3Server implements AsyncDisposable {
     this.#refuseConditions(asked);
     if (key !== '')
       return query.has('uploads') || query.has('uploadId') ? onUpload(bucket, asked) : onObject(bucket, asked);
+    if (query.has('object-lock')) return this.#lockConfiguration();
     if (method === 'GET') return listing(bucket, query);
     if (query.has('versioning')) bucket.isVersioned = true;
     if (method === 'DELETE' && bucket.versions.size > 0) throw new Refusal(409, 'BucketNotEmpty');
     if (method === 'DELETE') this.buckets.delete(name);
     return {};
+  }
+
+  #lockConfiguration(): Answer {
+    if (this.settings.retains !== true) throw new Refusal(404, 'ObjectLockConfigurationNotFoundError');
+    const retention = element('DefaultRetention', element('Mode', 'COMPLIANCE'), element('Years', '7'));
+    return document('ObjectLockConfiguration', element('Rule', retention));
   }
 
   #refuseConditions({ conditions, method }: Asked): void {
