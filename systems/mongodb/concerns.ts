@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { capitalized, EVENTUAL } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
-import { forKinds, forLosses, type Advice } from '../shared/advice.js';
+import { forKinds, forLosses, LAGS, type Advice } from '../shared/advice.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { spansShards, type Settings } from './settings.js';
 
@@ -12,6 +12,12 @@ const MIXED_SNAPSHOTS = [
   ...['fractured-read', 'read-skew', 'non-monotonic-view', 'causality-violation'],
   ...['long-fork', 'conflicting-snapshots', 'wrong-total'],
 ];
+/** What a read can cause by missing a document. `invalid` stands for the kinds without advice of their own. */
+const MISSED_DOCUMENT = [...LAGS, 'monotonic-writes', 'invalid'];
+const EARLY_DELETION =
+  'If a read missed a document during move-chunk, the cause may be that faultline moves chunks with _waitForDelete. ' +
+  'That skips the grace period (orphanCleanupDelaySecs) that reads at secondaries need before MongoDB 8.2. ' +
+  'To rule it out, repeat the run with a --nemesis that leaves out admin.';
 /** The promises under which a read may lag. */
 const LAGGING = [EVENTUAL, 'sequential', 'cache'];
 const W = 'expected majority, or a number of members that is at least 1';
@@ -121,6 +127,18 @@ export function lossOf(settings: Settings, { w, j }: Concerns['write']): string 
 }
 
 export function adviceOf(settings: Settings, concerns: Concerns): Advice {
+  const usual = usualAdvice(settings, concerns);
+  if (!mayMissMovedDocuments(settings, concerns)) return usual;
+  const withCaveat = (kind: string) => [kind, `${usual[kind] ?? ''} ${EARLY_DELETION}`.trim()] as const;
+  return { ...usual, ...Object.fromEntries(MISSED_DOCUMENT.map(withCaveat)) };
+}
+
+function mayMissMovedDocuments(settings: Settings, { readPreference }: Concerns): boolean {
+  const readsAtSecondaries = settings.copies > 1 && readPreference !== 'primary';
+  return readsAtSecondaries && spansShards(settings) && settings.sharding?.guardsSecondaryReads !== true;
+}
+
+function usualAdvice(settings: Settings, concerns: Concerns): Advice {
   const { write, readConcern, isCausal, promise } = concerns;
   const loss = lossOf(settings, write);
   const cure = loss && `${capitalized(loss)}.`;

@@ -9,6 +9,7 @@ import { primaryOf, type Member } from './members.js';
 import { transaction } from './operations.js';
 import { Roles } from './roles.js';
 import type { Settings } from './settings.js';
+import { settingsOf } from './sharded/inspect.js';
 
 const SET: Settings = { account: 0, database: 'd', isReplicaSet: true, copies: 3, failover: true, w: 'majority' };
 const ALONE: Settings = { ...SET, isReplicaSet: false, copies: 1, failover: false, w: 1 };
@@ -199,4 +200,19 @@ it.each([
   );
   expect(await ended.catch((error: unknown) => error instanceof Failed)).toBe(isDefinite);
   expect(sent).toEqual(commands);
+});
+
+it.each([
+  ['8.0.17', 'secondary', 2, true],
+  ['6.0.1', 'primaryPreferred', 2, true],
+  ['8.0.17', 'primary', 2, false],
+  ['8.0.17', 'secondary', 1, false],
+  ['8.2.0', 'secondary', 2, false],
+  ['10.0.0', 'nearest', 2, false],
+])('on %s with %s and %i shards, a missed document may be due to a move: %s', (version, readPreference, count, may) => {
+  const shards = [EAST, { ...EAST, name: 'west' }].slice(0, count);
+  const settings = { ...SET, ...settingsOf({ version, routers: ['n1'], shards, sets: [] }) };
+  const advice = adviceOf(settings, concernsOf(settings, 'register', { readPreference }));
+  for (const kind of ['stale-read', 'monotonic-reads', 'read-your-writes', 'invalid'])
+    expect(advice[kind]?.includes('_waitForDelete') ?? false).toBe(may);
 });

@@ -17,6 +17,8 @@ const shardingSchema = z.object({
   /** The names of the nodes that run mongos. */
   routers: z.array(z.string()),
   shards: z.array(shardSchema),
+  /** Whether a secondary ends a read before it deletes a chunk that has moved, as it does since 8.2. */
+  guardsSecondaryReads: z.boolean().optional(),
   /** Why the cluster cannot run transactions across its shards. */
   transactionObstacle: z.string().optional(),
 });

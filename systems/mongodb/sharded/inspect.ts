@@ -81,15 +81,26 @@ async function shardsAt(router: Node, send: Send): Promise<readonly ListedShard[
   return shards.sort((a, b) => a.name.localeCompare(b.name, 'en'));
 }
 
-export function settingsOf({ routers, shards: listed, sets }: Findings): Omit<Settings, 'account' | 'database' | 'w'> {
+export function settingsOf({
+  version,
+  routers,
+  shards: listed,
+  sets,
+}: Findings): Omit<Settings, 'account' | 'database' | 'w'> {
   const shards = listed.map((shard) => ({ ...shard, copies: (setOf(shard, sets) ?? shard).copies }));
   const electionTimeoutMillis = longestTimeout(sets);
+  const guardsSecondaryReads = version.localeCompare('8.2', 'en', { numeric: true }) >= 0;
   const obstacle = transactionObstacle(shards, sets);
   return {
     isReplicaSet: true,
     copies: Math.max(...shards.map(({ copies }) => copies)),
     failover: sets.some(({ failover }) => failover),
-    sharding: { routers: [...routers], shards, ...(obstacle !== undefined && { transactionObstacle: obstacle }) },
+    sharding: {
+      routers: [...routers],
+      shards,
+      ...(guardsSecondaryReads && { guardsSecondaryReads }),
+      ...(obstacle !== undefined && { transactionObstacle: obstacle }),
+    },
     ...(electionTimeoutMillis !== undefined && { electionTimeoutMillis }),
     ...(sets.some(skipsJournal) && { writeConcernMajorityJournalDefault: false }),
   };
