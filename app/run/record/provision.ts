@@ -20,6 +20,7 @@ import { FULL_DISK } from '../../store/deployed.js';
 import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import { reviveNodes } from './run-nodes.js';
 
 /** The objects that the names in a plan refer to. */
 export interface RunParts {
@@ -200,10 +201,23 @@ export function isBorrowed({ provider }: Pick<Cluster, 'provider'>): boolean {
 /** Starts the log lines about what a run has left behind. A run that fails has no results to list it in. */
 export const LEFTOVER_MARK = 'left behind: ';
 
+const REVIVAL_MS = 30_000;
+
+/** A run that is cut short may end in the middle of a fault, but its client needs the nodes to remove its data. */
+async function reviveBorrowed(run: Run): Promise<void> {
+  const { cluster, clock, needs } = run;
+  if (!isBorrowed(cluster) || needs.length === 0) return;
+  cluster.lost?.throwIfAborted();
+  await cluster.net.heal();
+  for (const failure of await reviveNodes(run, clock.within(REVIVAL_MS)))
+    run.log(`not up for the teardown: ${failure}`);
+}
+
 /** Lets the client clean up and removes the cluster. Logs and returns a message for each thing that is left behind. */
 export async function tearDown(run: Run): Promise<readonly string[]> {
   const { cluster, system } = run;
   const left: string[] = [];
+  await reviveBorrowed(run).catch((error: unknown) => run.log(`before the teardown: ${messageOf(error)}`));
   await tearDownClient(system.client, run).catch((error: unknown) => {
     run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`);
     // On other clusters, the data goes with the nodes.
