@@ -31,8 +31,8 @@ async function startCluster(seed: Seed) {
   await eventually(() => viewsAt(nodes, soon()));
   await execa({ env })`redis-cli --cluster create ${addresses} --cluster-yes`;
   for (const { node, self } of await viewsAt(nodes, soon())) {
-    const own = [...TAG_BY_SLOT].filter(([slot]) => owns(self, slot));
-    const commands = own.flatMap(([slot, tag]) => seed(Buffer.from(`\xac\xed\0\r\n{${tag}}`, 'latin1'), slot));
+    const tags = [...TAG_BY_SLOT].filter(([slot]) => owns(self, slot));
+    const commands = tags.flatMap(([slot, tag]) => seed(Buffer.from(`\xac\xed\0\r\n{${tag}}`, 'latin1'), slot));
     await eventually(async () => expect(await ask(node, ['CLUSTER', 'INFO'], soon())).toContain('state:ok'));
     await askAll(node, commands, soon());
   }

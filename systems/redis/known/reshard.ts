@@ -133,8 +133,8 @@ export class Resharder {
     if (inUse.length === 0) throw new Error('no key has been written yet');
     const views = await this.#views(signal);
     const areOwn = await Promise.all(inUse.map(({ slot }) => this.#hasOnlyOwnKeys(slot, views, signal)));
-    const own = inUse.filter((_, i) => areOwn[i]);
-    const place = random.pick(own.length > 0 ? own : inUse);
+    const unshared = inUse.filter((_, i) => areOwn[i]);
+    const place = random.pick(unshared.length > 0 ? unshared : inUse);
     const from = this.shards.ownerOf(place.slot) ?? '';
     return this.#moveOf(place, from, random.pick(this.shards.names.filter((name) => name !== from)));
   }
