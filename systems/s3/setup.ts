@@ -61,7 +61,8 @@ export async function setUp(session: Session, run: Run, signal: AbortSignal): Pr
         bucketElsewhere(error, bucketName) ??
         refusal(
           `${labelOf(node)} does not serve the bucket ${bucketName}: ${messageOf(error)}`,
-          `The bucket must exist at this address, and the key must write, read, list and delete under ${session.prefix}.`,
+          'The bucket must exist at this address, ' +
+            `and the key must write, read, list and delete under ${session.prefix}.`,
         )
       );
     });

@@ -1,7 +1,15 @@
 /** A server that reaches its quota rejects everyone's writes, so a run on a user's servers stops before that. */
-import { labelOf, NS_PER_MS, type Client, type ClientAdapter, type Node, type Run } from '../../src/index.js';
+import {
+  clientNodes,
+  FaultlineError,
+  labelOf,
+  NS_PER_MS,
+  type Client,
+  type ClientAdapter,
+  type Node,
+  type Run,
+} from '../../src/index.js';
 import { MEBIBYTE } from '../../src/internal.js';
-import { refusal, withClients } from '../deployed.js';
 
 /** In bytes. Only a positive limit counts. */
 export interface Usage {
@@ -53,7 +61,7 @@ class QuotaWatch {
 
   async start(signal: AbortSignal): Promise<void> {
     const limit = () => this.run.clock.within(ANSWER_MS, signal);
-    await Promise.all(withClients(this.run.cluster.nodes).map((node) => this.#look(node, limit())));
+    await Promise.all(clientNodes(this.run.cluster).map((node) => this.#look(node, limit())));
     if (this.#refusal !== undefined) throw this.#refusal;
   }
 
@@ -82,10 +90,11 @@ class QuotaWatch {
     this.#limited.add(node);
     if (!isNearlyFull(usage)) return;
     const { setting } = this.quota;
-    this.#refusal ??= refusal(
+    this.#refusal ??= new FaultlineError(
+      'cannot-test',
       `the run was stopped, because it could make ${labelOf(node)} reject your writes: ` +
         `${mebibytes(usage.used)} of ${mebibytes(usage.limit)} MiB are in use (${setting})`,
-      `Make room, raise ${setting}, or test a private copy with --compose.`,
+      { kind: 'usage', hint: `Make room, raise ${setting}, or test a private copy with --compose.` },
     );
   }
 }
