@@ -1,4 +1,5 @@
 // @module-tag long
+import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -71,6 +72,19 @@ describe.skipIf(obstacle !== undefined)(`a MinIO server in use (${obstacle ?? 'f
     const { exitCode, all } = await test(`${option} --time 20s --nemesis abandon`);
     expect(exitCode, all).toBe(EXIT.valid);
     expect(await contentsOf(bucket)).toEqual(before);
+  });
+
+  it('gets no object in a bucket with a default retention', async () => {
+    const bucket = new Bucket(connection, 'locked');
+    const put = { method: 'PUT', path: bucket.name } as const;
+    await connection.send({ ...put, headers: { 'X-Amz-Bucket-Object-Lock-Enabled': 'true' } }, signal);
+    expect(await bucket.retainsObjects(signal)).toBe(false);
+    const rule = { DefaultRetention: { Mode: 'COMPLIANCE', Days: 1 } };
+    const body = await buildXml('ObjectLockConfiguration', { ObjectLockEnabled: 'Enabled', Rule: rule });
+    const headers = { 'Content-MD5': createHash('md5').update(body).digest('base64') };
+    await connection.send({ ...put, query: { 'object-lock': '' }, headers, body }, signal);
+    expect((await test('-o bucket=locked')).all).toContain('locks every new object');
+    expect(await bucket.listVersions('', signal)).toEqual([]);
   });
 
   it('keeps exactly its objects if the run is interrupted', async () => {
