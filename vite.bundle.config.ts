@@ -83,6 +83,7 @@ const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.in
  */
 const CHUNKS = [
   { name: 'base', test: /\/dist\/src\/(errors\.js|text\.js|history\/|time\/)/ },
+  { name: 'secrets', test: /\/dist\/src\/secrets\// },
   { name: 'cli', test: /\/node_modules\/commander\/|\/dist\/app\/(shared\/(?!entropy)|cli\/options\.js)/ },
   {
     name: 'models',

@@ -102,7 +102,7 @@ export default defineConfig({
     ],
     tags: [{ name: 'long', skip: !isLongRun }],
     exclude: ['dist/**', 'node_modules/**', 'results/**'],
-    setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],
+    setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/forget-secrets.ts'],
     // A larger young generation means fewer garbage collections.
     execArgv: ['--max-semi-space-size=64'],
     // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.

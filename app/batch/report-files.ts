@@ -1,4 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
+import { hideInRecord } from '../../src/secrets/hide.js';
 import type { ReportedBatch } from '../report/batch.js';
 import { junitXml } from '../report/ci/junit.js';
 import { stepSummary } from '../report/ci/step-summary.js';
@@ -26,7 +27,8 @@ export class ReportFiles {
   }
 
   /** Writes GitHub's summary and the JUnit file. A pipe or device cannot be rewritten, and gets the final text only. */
-  writeReport(report: ReportedBatch, isFinal: boolean): void {
+  writeReport(batch: ReportedBatch, isFinal: boolean): void {
+    const report = hideInRecord(batch);
     const write = (what: string, path: string, text: string, replace: typeof replaceFile): void =>
       this.#orWarn(what, () => {
         if (!isStream(path)) replace(path, text);

@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import yazl from 'yazl';
 import { messageOf } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { hide } from '../../src/secrets/hide.js';
 import { readHistory } from '../formats/read-history.js';
 import { setupFacts } from '../report/setup.js';
 import { writePages } from '../run/report-pages.js';
@@ -12,10 +13,12 @@ import { sourcesOf } from '../run/sources/sources.js';
 import { temporaryFolder } from '../shared/temporary-folder.js';
 import { andList } from '../shared/text.js';
 import { readLogs } from '../store/node-logs.js';
+import { learnSecretsOfPlan } from '../store/plan-secrets.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredSources } from '../store/sources.js';
 import { namedResults } from '../report/named-results.js';
 import { excerptOf } from './excerpt.js';
+import { learnSecretsOfHistory } from './history-copy.js';
 import { issueText } from './issue.js';
 import { projectOf, type Entry } from './project.js';
 import { copyRun } from './run-copy.js';
@@ -23,6 +26,8 @@ import { copyRun } from './run-copy.js';
 /** Writes the archive of a run, and returns its text, the user's files in it, and what its reader must know. */
 export async function writeBundle(folder: RunFolder, out: string, asIs: boolean, signal: AbortSignal) {
   const { sources, doubts } = await recordedSources(folder, asIs, signal);
+  learnSecretsOfPlan(folder.plan());
+  await learnSecretsOfHistory(folder);
   const project = projectOf(folder.plan(), sources);
   if (project.changed.length > 0 && !asIs)
     throw usageError(
@@ -42,7 +47,7 @@ export async function writeBundle(folder: RunFolder, out: string, asIs: boolean,
   await writePages(copy, judged);
   const excerpt = await excerptOf(copy, judged);
   const facts = setupFacts(judged.plan, judged.run, judged.results, await readLogs(copy));
-  const text = issueText({ ...judged, facts, project, excerpt, caveats });
+  const text = hide(issueText({ ...judged, facts, project, excerpt, caveats }));
   const logs = excerpt === undefined ? [] : [{ name: 'logs.txt', bytes: Buffer.from(excerpt.full) }];
   await writeZip(out, [{ name: 'README.md', bytes: Buffer.from(text) }, ...logs, ...project.entries], copy, signal);
   return { text, caveats, files: project.entries.map(({ name }) => name) };

@@ -1,6 +1,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { hide, hideInCode } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
+import { STAND_IN } from '../../src/secrets/password-list.js';
+import { HIDDEN } from '../../src/secrets/passwords.js';
+import { keysInCode } from '../../src/secrets/tokens.js';
 import { publicCopies } from '../registry/built-ins.js';
 import { digestOf, valuesOf } from '../run/sources/sources.js';
 import { foldersUp, isInside } from '../shared/paths.js';
@@ -35,19 +40,20 @@ export function projectOf(plan: StoredPlan, sources: StoredSources) {
   const cwd = existsSync(sources.folder) ? resolve(sources.folder) : process.cwd();
   const originals = sources.files.map(({ path, kind }) => ({ path: resolve(cwd, path), kind }));
   const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
-  const { files, scrub } = publicCopies(originals, sources.used, environment, plan.systemOptions);
+  const { files, list } = publicCopies(originals, sources.used, environment, plan.systemOptions);
+  knownSecrets().addNames([...list.names, ...files.map(({ path }) => path)]);
+  knownSecrets().addPasswords([...list.passwords, ...files.flatMap(({ text = '' }) => keysInCode(text))]);
   const layout = layoutOf(files, cwd, plan.plugins !== undefined);
   const { root, start, nameOf } = layout;
   const needsInstall = hasOwnCode(plan) && Object.keys(sources.packages).length > 0;
   return {
     entries: [...files.flatMap((file) => entryOf(file, layout)), ...manifestOf(files, sources, needsInstall)],
     needsInstall,
-    scrub,
     root,
     /** The folder of the bundle in which the run is repeated. */
     start: files.some(({ text }) => text !== undefined) ? nameOf(start) : '.',
     variables: Object.entries(sources.variables).map(
-      ([name, value]) => [name, portable(value, root, layout.anchor)] as const,
+      ([name, value]) => [name, portable(withWorkingStandIn(value), root, layout.anchor)] as const,
     ),
     changed: files.filter((file, i) => digestOf(file) !== sources.files[i]?.digest).map(({ path }) => nameOf(path)),
     lacking: [...files.flatMap(({ path, lack }) => (lack ? `${nameOf(path)}: ${lack}` : [])), ...sources.lacking],
@@ -80,7 +86,18 @@ function layoutOf(files: readonly PublicFile[], cwd: string, hasPlugins: boolean
 function entryOf({ path, kind, text, encoding }: PublicFile, { root, start, nameOf }: Layout): Entry[] {
   if (text === undefined) return [];
   const base = kind === 'other' ? start : dirname(path);
-  return [{ name: nameOf(path), bytes: Buffer.from(portable(text, root, base), encoding), mode: statSync(path).mode }];
+  return [
+    {
+      name: nameOf(path),
+      bytes: Buffer.from(portable(hideInCode(text), root, base), encoding),
+      mode: statSync(path).mode,
+    },
+  ];
+}
+
+/** Replaces the secrets in a setting, and those that are hidden already, by the stand-in that the files get. */
+export function withWorkingStandIn(setting: string): string {
+  return hide(setting).replaceAll(HIDDEN, STAND_IN);
 }
 
 /** Makes the absolute paths below `root` relative to `base`. */
@@ -105,7 +122,7 @@ function manifestOf(files: readonly PublicFile[], { packages }: StoredSources, n
 
 /** Replaces a path wherever it stands alone or begins a longer one. */
 export function withPath(text: string, path: string, replacement: string): string {
-  if (path.length < 2) return text;
+  if (path.length < 2 || !text.includes(path)) return text;
   const pattern = path.replace(/[^\w/]/g, '\\$&');
   return text.replace(
     new RegExp(String.raw`(?<=^|[^\w./]|file://|\\n)${pattern}(?![\w-]|\.\w)`, 'g'),

@@ -1,18 +1,20 @@
-import { appendFileSync, createReadStream, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, createReadStream, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { STAND_IN } from '../../src/secrets/password-list.js';
-import { redactor } from '../../src/secrets/passwords.js';
+import { hide, hideInCode, hideInRecord } from '../../src/secrets/hide.js';
+import { mapStrings } from '../../src/secrets/map-data.js';
 import { MESSAGES_FILE } from '../report/messages/render.js';
 import { defined } from '../shared/defined.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { shellWord } from '../shared/text.js';
 import { SIZES_FILE } from '../store/log-growth.js';
-import { logFilesOf } from '../store/node-logs.js';
+import { allLogsOf, logFilesOf } from '../store/node-logs.js';
+import { publicPlan } from '../store/plan-secrets.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { StoredSources } from '../store/sources.js';
-import { withPath, type BundledProject } from './project.js';
+import { copyHistory } from './history-copy.js';
+import { withPath, withWorkingStandIn, type BundledProject } from './project.js';
 
 /** Copies a run without its passwords, the paths of this machine, its nodes' data, and the pages that can be redone. */
 export async function copyRun(from: RunFolder, to: string, project: BundledProject, sources: StoredSources) {
@@ -25,21 +27,18 @@ export async function copyRun(from: RunFolder, to: string, project: BundledProje
   ];
   const longestFirst = places.toSorted(([a], [b]) => b.length - a.length);
   const clean = (text: string): string =>
-    project.scrub(longestFirst.reduce((rest, [path, short]) => withPath(rest, path, short), text));
-  // Only the logs of a deployment were filtered when they were stored.
-  const hide = redactor([]);
-  const writeJson = (name: string, value: unknown, edit: (text: string) => string): void => {
-    const json = JSON.stringify(value, (_, part: unknown) => (typeof part === 'string' ? edit(part) : part), 2);
-    writeFileSync(join(to, name), `${json}\n`);
-  };
-  const run = { ...from.run(), argv: [], sources: { ...sources, folder: '.', files: [] } };
-  writeJson(FILES.run, run, clean);
-  writeJson(FILES.plan, movedPlan(from.fullPlan(), project), clean);
-  writeJson(FILES.results, from.results(), (text) => hide(clean(text)));
-  const services = existsSync(from.path('services')) ? readdirSync(from.path('services')) : [];
-  const logs = [FILES.log, ...logFilesOf(from.dir).map(({ path }) => path), ...services.map((it) => `services/${it}`)];
-  for (const name of [FILES.history, MESSAGES_FILE, ...logs].filter((each) => from.has(each)))
-    await copyLines(from.path(name), join(to, name), logs.includes(name) ? (text) => hide(clean(text)) : clean);
+    longestFirst.reduce((rest, [path, short]) => withPath(rest, path, short), text);
+  const writeJson = (name: string, value: unknown): void =>
+    writeFileSync(join(to, name), `${JSON.stringify(mapStrings(value, clean), null, 2)}\n`);
+  const plan = from.fullPlan();
+  const hadSecrets = await copyHistory(from, join(to, FILES.history), clean);
+  writeJson(FILES.run, hideInRecord({ ...from.run(), argv: [], sources: { ...sources, folder: '.', files: [] } }));
+  writeJson(FILES.plan, movedPlan(publicPlan(plan), project));
+  writeJson(FILES.results, { ...hideInRecord(from.results()), ...(hadSecrets && { sawSecrets: true }) });
+  for (const name of allLogsOf(from.dir).filter((each) => from.has(each)))
+    await copyLines(from.path(name), join(to, name), (text) => clean(hide(hideInCode(text))));
+  if (from.has(MESSAGES_FILE))
+    await copyLines(from.path(MESSAGES_FILE), join(to, MESSAGES_FILE), (text) => clean(hideInCode(text)));
   // The sizes that place a line among the faults no longer fit an edited log.
   const edited = logFilesOf(to).filter(({ path }) => statSync(from.path(path)).size !== statSync(join(to, path)).size);
   for (const { name } of from.results().nodes) {
@@ -50,17 +49,14 @@ export async function copyRun(from: RunFolder, to: string, project: BundledProje
   return RunFolder.open(to);
 }
 
-function movedPlan(plan: StoredPlan, { moved, start, scrub }: BundledProject): object {
+function movedPlan(plan: StoredPlan, { moved, start }: BundledProject): object {
   const { deployed, client, plugins } = plan;
   const app = plan.app && moved(plan.app);
   const compose = deployed?.deployment.compose?.map(moved);
   const file = client?.includes('.') === true ? moved(client) : client;
   const paths = Object.entries({ plugin: plugins?.map(moved), compose: compose?.join(), client: file, app });
   const flags = paths.flatMap(([flag, value = []]) => [value].flat().map((it) => ` --${flag} ${shellWord(it)}`));
-  const rest = plan.command.replace(/ --(plugin|compose|client|app) ('[^']*'|\\.|[^\s'])+/g, '');
-  const options = Object.entries(plan.systemOptions).map(
-    ([name, value]) => [name, scrub(`${name}=${String(value)}`) === `${name}=${STAND_IN}` ? STAND_IN : value] as const,
-  );
+  const rest = withWorkingStandIn(plan.command).replace(/ --(plugin|compose|client|app) ('[^']*'|\\.|[^\s'])+/g, '');
   return {
     ...plan,
     origin: undefined,
@@ -68,7 +64,7 @@ function movedPlan(plan: StoredPlan, { moved, start, scrub }: BundledProject): o
     app,
     plugins: plugins?.map(moved),
     deployed: deployed && { ...deployed, deployment: { ...deployed.deployment, ...defined({ compose }) } },
-    systemOptions: Object.fromEntries(options),
+    systemOptions: mapStrings(plan.systemOptions, withWorkingStandIn),
     command: rest.startsWith('faultline test') ? rest + flags.join('') : `faultline replay ${relative(start, 'run')}`,
   };
 }

@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { phaseStart } from '../../src/history/notes.js';
 import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { readHistory } from '../formats/journal.js';
@@ -17,6 +18,7 @@ import { promisesOf, type TimedLimits } from '../registry/models.js';
 import { choicesAmong, knows, promiseName } from '../registry/promises.js';
 import { judgedPromise } from '../registry/promised.js';
 import { defined } from '../shared/defined.js';
+import { learnSecretsOfPlan } from '../store/plan-secrets.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
@@ -27,7 +29,8 @@ import { beforePage, writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
 import { earlierRun, type EarlierRun } from './earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
-import { hasTestFileChanged, withProjectFound, withTestsOfRun } from './stored-tests.js';
+import { unlessDueToHiding } from './stored-secrets.js';
+import { hasCodeChanged, hasTestFileChanged, withProjectFound, withTestsOfRun } from './stored-tests.js';
 import { printable, showCount } from '../shared/text.js';
 import { namedResults } from '../report/named-results.js';
 
@@ -53,6 +56,7 @@ export async function checkRun(
   const folder = RunFolder.open(path);
   assertOfRuns(options, path);
   const stored = folder.fullPlan();
+  learnSecretsOfPlan(stored);
   await useStoredPlugins(stored, context);
   const file = folder.path(FILES.history);
   const timer = new ReadTimer(limits.deadline);
@@ -70,10 +74,13 @@ export async function checkRun(
   const interrupted = wasInterrupted(read?.ops, earlier, context);
   const facts = factsOf(folder, earlier, interrupted);
   const deadline = beforePage(options.explain, limits.deadline);
-  const results =
+  const fresh =
     read === undefined
       ? unjudgedRun(facts, unreadResult(timer))
       : await judgeRun(plan, ops, facts, { ...limits, deadline });
+  const ofRun = earlier.isIntact && earlier.results !== undefined ? folder.results() : undefined;
+  const isSameQuestion = (): boolean => options.level === undefined && !hasCodeChanged(stored, found, earlier);
+  const results = hideInRecord(unlessDueToHiding(fresh, ofRun, isSameQuestion, context));
 
   // The stored pages and the run's command belong to the original verdict.
   const earlierVerdict = earlier.results?.verdict ?? results.verdict;
@@ -159,7 +166,12 @@ async function writeMissingReport(
   const mayBeRunning = goesOn(controllerOf(folder.dir), folder.path(FILES.history));
   if (mayBeRunning)
     notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
-  else await reportRun(folder, { plan, run: folder.run(), results, ops, trace: [] }, context);
+  else
+    await reportRun(
+      folder,
+      { plan, run: hideInRecord(folder.run()), results, ops: ops.map(hideInEvent), trace: [] },
+      context,
+    );
 }
 
 function printResults(

@@ -7,9 +7,11 @@ import { READ, SETUP } from '../deployed/application/file.js';
 import { testNameOf, testOf } from '../deployed/application/round.js';
 import { useApplication } from '../deployed/applications.js';
 import { publicCopies } from '../registry/built-ins.js';
+import { pluginsInUse } from '../registry/registered.js';
 import { digestOf, valuesOf } from '../run/sources/sources.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
+import { importsOf } from '../shared/imports.js';
 import { foldersUp, portablePath } from '../shared/paths.js';
 import { andList, printable } from '../shared/text.js';
 import type { RunFolder } from '../store/run-folder.js';
@@ -65,15 +67,25 @@ export async function withTestsOfRun(plan: StoredPlan, ops: readonly Op[], { res
 }
 
 /** Whether the test file, as `withProjectFound` has found it, differs from the one that the run recorded. */
-export function hasTestFileChanged(stored: StoredPlan, { app }: StoredPlan, { run: { sources } }: EarlierRun): boolean {
-  if (app === undefined || sources === undefined) return false;
+export function hasTestFileChanged(stored: StoredPlan, found: StoredPlan, earlier: EarlierRun): boolean {
+  return found.app !== undefined && changedFiles(stored, found, earlier).includes(resolve(found.app));
+}
+
+/** Whether any of the user's modules differs from the one that the run recorded. */
+export function hasCodeChanged(stored: StoredPlan, found: StoredPlan, earlier: EarlierRun): boolean {
+  const { files } = importsOf([found.app ?? [], pluginsInUse()].flat());
+  return changedFiles(stored, found, earlier).some((path) => files.includes(path));
+}
+
+/** The present paths of the run's files that have changed. */
+function changedFiles(stored: StoredPlan, { app }: StoredPlan, { run: { sources } }: EarlierRun): readonly string[] {
+  if (sources === undefined) return [];
   const pathOf = (path = ''): string => resolve(sources.folder, path);
-  const place = sources.files.findIndex(({ path }) => pathOf(path) === pathOf(stored.app));
-  if (place < 0) return false;
+  const moved = (path: string): string =>
+    app === undefined ? pathOf(path) : resolve(app, relative(pathOf(stored.app), pathOf(path)));
   // The digest leaves out passwords, some of which only the other files and the variables give away.
-  const moved = (path: string): string => resolve(app, relative(pathOf(stored.app), pathOf(path)));
-  const files = sources.files.map(({ path, kind }) => ({ kind, path: moved(path) }));
+  const originals = sources.files.map(({ path, kind }) => ({ kind, path: moved(path) }));
   const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
-  const now = publicCopies(files, sources.used, environment).files[place];
-  return now !== undefined && digestOf(now) !== sources.files[place]?.digest;
+  const { files } = publicCopies(originals, sources.used, environment, stored.systemOptions);
+  return files.filter((file, i) => digestOf(file) !== sources.files[i]?.digest).map(({ path }) => path);
 }

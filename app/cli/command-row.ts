@@ -9,6 +9,8 @@ export interface CommandRow {
   readonly summary: string;
   /** The command uses nothing that a plug-in provides, so configured plug-ins are not loaded. */
   readonly withoutPlugins?: true;
+  /** Its standard output is a file for another program, which the hiding of secrets must not change. */
+  readonly isVerbatim?: true;
   /** Imports the function that builds the command. The command reports its exit code to `done`. */
   readonly load: () => Promise<(context: CliContext, done: (code: number) => void) => Command>;
 }

@@ -91,6 +91,7 @@ export const COMMANDS: readonly CommandRow[] = [
     group: 'Tools',
     summary: 'convert a history to NDJSON or EDN',
     withoutPlugins: true,
+    isVerbatim: true,
     load: async () => (await import('./convert.js')).convertCommand,
   },
   {
@@ -116,6 +117,7 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'schema',
     group: 'Tools',
     summary: 'print the JSON schema of a suite, results, plan or run file',
+    isVerbatim: true,
     load: async () => (await import('./schema.js')).schemaCommand,
   },
   {

@@ -1,11 +1,15 @@
 import { EXIT, FaultlineError } from '../../src/errors.js';
+import { hide } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
 import { NS_PER_S, realClock, type Clock } from '../../src/time/clock.js';
 import { notice, requestedColumns, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
+import { hideInOutput } from '../shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../shared/listeners.js';
 import { handleStrayError } from '../shared/stray-errors.js';
 import { isTerminal, isUnderNohup, outliveTerminal } from '../shared/terminal.js';
+import { COMMANDS } from './commands.js';
 import { main } from './main.js';
 import { StandardOutput } from './standard-output.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
@@ -36,10 +40,11 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   };
   const out = new StandardOutput('stdout', mayBlock, onLost);
   const err = new StandardOutput('stderr', mayBlock, onLost);
+  const isVerbatim = COMMANDS.some((row) => row.name === process.argv[2] && row.isVerbatim);
   const context: CliContext = {
-    out: (text) => out.write(text),
+    out: (text) => out.write(isVerbatim ? text : hideInOutput(text)),
     drained: () => out.drained(),
-    err: (text) => err.write(text),
+    err: (text) => err.write(hide(text)),
     environment: withPrivateQueue(process.env),
     get signal() {
       return stop.listen();
@@ -144,6 +149,7 @@ class Stop {
 function withPrivateQueue(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const url = environment['FAULTLINE_QUEUE'];
   if (url === undefined) return environment;
+  knownSecrets().addEnvironment();
   delete environment['FAULTLINE_QUEUE'];
   // Not a copy, because a plug-in may set variables when it is loaded.
   return new Proxy(environment, { get: (all, name: string) => (name === 'FAULTLINE_QUEUE' ? url : all[name]) });

@@ -4,6 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import type { Op } from '../../src/history/op.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { withSecretOptions } from '../check/stored-secrets.js';
 import { requireConsent } from '../deployed/consent.js';
 import { reopenTarget } from '../deployed/resolve.js';
 import { readHistory, withoutFormat } from '../formats/journal.js';
@@ -58,7 +59,10 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
-      const stored = { ...folder.fullPlan(), ...defined({ keepRunning: options.keepRunning }) };
+      const stored = {
+        ...withSecretOptions(folder.fullPlan(), context),
+        ...defined({ keepRunning: options.keepRunning }),
+      };
       const plan = stored.app === undefined ? stored : withTestFile(stored, folder, context);
       await useStoredPlugins(plan, context);
       const layout = await reopenTarget(plan, context);

@@ -4,6 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import { duration, flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
+import { withSecretOptions } from '../check/stored-secrets.js';
 import { reopenTarget } from '../deployed/resolve.js';
 import { readHistory } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
@@ -49,7 +50,7 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       const folder = RunFolder.open(path);
-      const stored = folder.fullPlan();
+      const stored = withSecretOptions(folder.fullPlan(), context);
       const results = folder.results();
       if (stored.app !== undefined)
         throw usageError(

@@ -1,5 +1,6 @@
 import { fstatSync, writeFileSync, writeSync } from 'node:fs';
 import { FaultlineError, messageOf } from '../../src/errors.js';
+import { filterWrites } from '../shared/hidden-output.js';
 import { isTerminal } from '../shared/terminal.js';
 
 /**
@@ -13,6 +14,7 @@ export class StandardOutput {
   readonly #isFile: boolean;
   readonly #onLost: (error: Error) => void;
   #stream: NodeJS.WriteStream | undefined;
+  #writeToStream: ReturnType<typeof filterWrites> | undefined;
 
   constructor(name: 'stdout' | 'stderr', mayBlock: boolean, onLost: (error: Error) => void) {
     this.#name = name;
@@ -32,8 +34,8 @@ export class StandardOutput {
     try {
       // The stream would not notice if only a part of the text fits on the disk.
       if (this.#isFile) writeFileSync(this.#fd, text);
-      else if (this.#stream === undefined) this.#writeDirectly(Buffer.from(text));
-      else this.#stream.write(text);
+      else if (this.#writeToStream === undefined) this.#writeDirectly(Buffer.from(text));
+      else this.#writeToStream(text);
     } catch (error) {
       this.#fail(error as Error);
     }
@@ -62,12 +64,14 @@ export class StandardOutput {
     } catch (error) {
       // A full pipe that another process has made non-blocking: only the stream can wait for it.
       if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
-      this.#open().write(bytes.subarray(written));
+      this.#open();
+      this.#writeToStream?.(bytes.subarray(written));
     }
   }
 
-  #open(): NodeJS.WriteStream {
-    return (this.#stream = process[this.#name].on('error', (error: Error) => this.#fail(error)));
+  #open(): void {
+    this.#stream = process[this.#name].on('error', (error: Error) => this.#fail(error));
+    this.#writeToStream = filterWrites(this.#stream);
   }
 
   #fail(cause: NodeJS.ErrnoException): void {

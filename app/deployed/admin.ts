@@ -1,10 +1,9 @@
 /** The administrative calls of known databases and client files, as a run makes them. */
-import type { Node } from '../../src/control/cluster.js';
 import { messageOf } from '../../src/errors.js';
 import { adminCallsOf, defineAdmin, type Admin, type AdminCall } from '../../src/plugin/admin.js';
 import { looksLikeTypo, messageWithPlace } from '../../src/plugin/client-errors.js';
+import { hide } from '../../src/secrets/hide.js';
 
-type Hider = (text: string) => string;
 type Calls = Admin['calls'];
 
 /** Adds calls to those of a system. They replace any of the same name. */
@@ -13,12 +12,11 @@ export function withAdminCalls<T extends { readonly admin?: Admin }>(system: T, 
   return { ...system, admin: defineAdmin({ ...adminCallsOf(system), ...calls }) };
 }
 
-/** Wraps calls so that their descriptions and errors have no passwords. */
-export function hidingSecrets(calls: Calls, hiderFor: (nodes: readonly Node[]) => Hider): Calls {
+/** Wraps calls so that their descriptions and errors are plain text without secrets. */
+export function withPlainOutcomes(calls: Calls): Calls {
   const wrapped =
     (call: AdminCall): AdminCall =>
     async (nodes, random, signal) => {
-      const hide = hiderFor(nodes);
       const outcome = await attempt(() => call(nodes, random, signal));
       if ('failure' in outcome) throw new Error(hide(outcome.failure));
       return typeof outcome.answer === 'string' ? hide(outcome.answer) : '';

@@ -10,7 +10,7 @@ import { canPromise } from '../registry/built-ins.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
-import { hidingSecrets, withAdminCalls } from './admin.js';
+import { withAdminCalls, withPlainOutcomes } from './admin.js';
 import { applicationOf, type NamedTests } from './applications.js';
 import { clientPortOf } from './client-file/nodes.js';
 import {
@@ -25,7 +25,6 @@ import {
 import { notePorts, untilListening } from './listening.js';
 import { setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
-import { secretHider } from './secrets.js';
 import { requireData, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';
 
 export const PORTS = { ports: ['client', 'peer'], peerPorts: ['peer'] } as const;
@@ -84,7 +83,7 @@ export function deployedParts(deployed: StoredDeployed, code: UserCode, systemOp
   const { client } = code;
   const described = withLoadedStatus(describedSystem(deployed, code), client);
   const system = systemOf(described, deployed, detectionWith(systemOptions, described, client));
-  const adminCalls = { ...hidingSecrets(adminCallsOf(described), secretHider), ...loadedAdminCalls(client, 'client') };
+  const adminCalls = { ...withPlainOutcomes(adminCallsOf(described)), ...loadedAdminCalls(client, 'client') };
   return {
     system: withAdminCalls(system, adminCalls),
     spared: sparedKinds(deployed, described),

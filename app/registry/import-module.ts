@@ -1,5 +1,7 @@
 import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { knownSecrets } from '../../src/secrets/known.js';
+import { learnSecretsOfModule } from '../shared/code-secrets.js';
 
 /**
  * Imports a user's module by absolute path. TypeScript types are stripped without checking, in the same way on every
@@ -7,8 +9,7 @@ import { pathToFileURL } from 'node:url';
  * any error that the module throws.
  */
 export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
-  readOthersModules();
-  return (await import(/* @vite-ignore */ pathToFileURL(path).href)) as Readonly<Record<string, unknown>>;
+  return await importFile(path, '');
 }
 
 /**
@@ -16,10 +17,19 @@ export async function importModule(path: string): Promise<Readonly<Record<string
  * and the nearest package.json say.
  */
 export async function importScript(path: string): Promise<Readonly<Record<string, unknown>>> {
-  readOthersModules();
   // Keeps the line numbers in errors right.
   process.setSourceMapsEnabled(true);
-  return (await import(/* @vite-ignore */ `${pathToFileURL(path).href}?script`)) as Readonly<Record<string, unknown>>;
+  return await importFile(path, '?script');
+}
+
+async function importFile(path: string, query: string): Promise<Readonly<Record<string, unknown>>> {
+  readOthersModules();
+  learnSecretsOfModule(path);
+  try {
+    return (await import(/* @vite-ignore */ pathToFileURL(path).href + query)) as Readonly<Record<string, unknown>>;
+  } finally {
+    knownSecrets().addEnvironment();
+  }
 }
 
 let reading = false;

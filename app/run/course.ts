@@ -1,5 +1,6 @@
 import { isMonitorNote } from '../../src/history/notes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
+import { withEqualStandIns } from '../../src/secrets/stand-ins.js';
 
 /** An event as two versions of faultline would both record it. */
 export interface Step {
@@ -19,6 +20,9 @@ export function courseOf(ops: readonly Op[]): readonly Step[] {
       const { index, time, process, type, f, key, node, error } = op;
       const value =
         isClientOp(op) || type === 'invoke' ? op.value : (op.value as { targets?: unknown } | null)?.targets;
-      return { index, text: JSON.stringify([time, process, type, f, key, node, value, error?.code]) };
+      return {
+        index,
+        text: withEqualStandIns(JSON.stringify([time, process, type, f, key, node, value, error?.code])),
+      };
     });
 }

@@ -1,5 +1,6 @@
 import { answeredBy } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
+import { hideInRecord } from '../../src/secrets/hide.js';
 import { systems } from '../registry/built-ins.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { answerOf } from '../report/answer.js';
@@ -19,6 +20,7 @@ import type { Spans } from '../analysis/spans.js';
 import { defined } from '../shared/defined.js';
 import { storyTimes } from '../shared/findings.js';
 import { readLogs, type LogFile } from '../store/node-logs.js';
+import { publicPlan } from '../store/plan-secrets.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredResults } from '../store/schema.js';
 import { namedResults } from '../report/named-results.js';
@@ -31,7 +33,7 @@ export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' 
 
 /** Writes the charts and the report, and for a violation its explanation and the messages that led to it. */
 export async function writePages(folder: RunFolder, stored: JudgedRun): Promise<void> {
-  const judged = { ...stored, results: namedResults(stored.results) };
+  const judged = { ...stored, plan: publicPlan(stored.plan), results: namedResults(stored.results) };
   const { plan, run, results, ops } = judged;
   const history = AnalyzedHistory.forReport(ops, plan);
   writeCharts(folder, history);
@@ -103,7 +105,7 @@ function withLoss(explained: Explained, findings: readonly ReportFinding[]): Exp
 /** The trace is not stored, so a run that is checked again keeps the diagram that it has. */
 function writeMessages(folder: RunFolder, { plan, results, ops, trace }: JudgedRun, history: AnalyzedHistory): void {
   if (trace.length === 0) return;
-  const input = { trace, ops, anomalies: decisiveFindings(results), nodes: nodeNames(results) };
+  const input = { trace: hideInRecord(trace), ops, anomalies: decisiveFindings(results), nodes: nodeNames(results) };
   const options = { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined };
   writeIfMissing(folder, MESSAGES_FILE, messagesHtml(input, options, history));
 }

@@ -3,8 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { messageOf } from '../../src/errors.js';
+import { jsonOf, parseJson } from '../../src/history/json.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
+import { hide, hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
@@ -20,7 +23,9 @@ import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
 import { CRASH_MARK } from '../store/crash.js';
 import { logsInMemory, storedLogs, watchLogs } from '../store/log-growth.js';
+import { maskLogs } from '../store/mask-logs.js';
 import { readLogs } from '../store/node-logs.js';
+import { learnSecretsOfPlan, publicPlan } from '../store/plan-secrets.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
@@ -89,6 +94,7 @@ export interface MemoryRun {
 /** Records, checks and reports a run in a new folder. An error before the verdict is stored and then rethrown. */
 export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<HeldRun> {
   const { quietIf, silent = false, verbose, keepIf } = options;
+  learnSecretsOfPlan(draft);
   const parts = partsOf(draft);
   // The run reports a broken project itself, and a bundle says that its files were not recorded.
   const sources = await sourcesOf(draft, context.signal).catch(() => undefined);
@@ -108,7 +114,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   });
   const isVirtual = parts.provider.virtual !== undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && !isVirtual;
-  const recording = { plan, folder, disk, logLine, leftovers, isVirtual, mayKeep };
+  const originals = new Map<number, Op>();
+  const recording = { plan, folder, originals, disk, logLine, leftovers, isVirtual, mayKeep };
 
   let ops: readonly Op[];
   let results: StoredResults;
@@ -120,13 +127,19 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     ({ ops } = await readHistory(folder.path(FILES.history)));
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
-    results = await judgeRun(plan, ops, { ...recorded.outcome, runId, durationMs, ...logs });
+    // The checkers see what really happened, so that hiding cannot change the verdict.
+    const realOps = ops.map((op) => originals.get(op.index) ?? op);
+    const judged = await judgeRun(plan, realOps, { ...recorded.outcome, runId, durationMs, ...logs });
+    const wereLogsMasked = hideLogs(folder, context);
+    const sawSecrets = originals.size > 0 || (wereLogsMasked && plan.logPatterns !== undefined);
+    results = { ...hideInRecord(judged), ...(sawSecrets && { sawSecrets }) };
     await disk.confirmResults(results, logs.readLogs);
     finish(results);
   } catch (thrown) {
     const error = disk.blame(thrown);
     kept?.remove();
     await kept?.gone;
+    hideLogs(folder, context);
     warn(context, leftovers);
     const wasInterrupted = context.signal.aborted && diskError(error) === undefined;
     if (wasInterrupted) logLine(`interrupted: ${messageOf(error)}`);
@@ -158,6 +171,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
 interface FolderRecording {
   readonly plan: StoredPlan;
   readonly folder: RunFolder;
+  /** The events that were stored without their secrets, by index. */
+  readonly originals: Map<number, Op>;
   readonly disk: DiskWatch;
   readonly logLine: (line: string) => void;
   /** What the cluster could not remove, as far as the log has said so. */
@@ -169,7 +184,7 @@ interface FolderRecording {
 
 /** Records the history and the logs. If an interrupt breaks the recording, the operations so far are still checked. */
 function recordInFolder(
-  { plan, folder, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
+  { plan, folder, originals, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
   otherSinks: Pick<RunSinks, 'runId' | 'trace' | 'started'>,
   context: CliContext,
 ): Promise<Recorded> {
@@ -178,7 +193,9 @@ function recordInFolder(
     let hasOperations = false;
     const event = (op: Op): void => {
       hasOperations ||= isClientOp(op);
-      folderSinks.event?.(op);
+      const hidden = hideInEvent(op);
+      if (hidden !== op) originals.set(op.index, parseJson(jsonOf({ ...op, value: op.value ?? null })) as Op);
+      folderSinks.event?.(hidden);
       watch?.(op);
     };
     const sinks: RunSinks = { ...folderSinks, ...otherSinks, event };
@@ -198,7 +215,13 @@ function recordInFolder(
 /** Waits until kept nodes are gone, and deletes the nodes' data after a valid run. */
 async function tidyUp(run: FinishedRun, kept: KeptCluster | undefined, context: CliContext): Promise<void> {
   warn(context, await kept?.gone);
+  if (kept !== undefined) hideLogs(run.folder, context);
   if (run.results.verdict === 'valid' && !run.plan.keepData) run.folder.dropData();
+}
+
+/** Returns whether the logs had any secret. */
+function hideLogs(folder: RunFolder, context: CliContext): boolean {
+  return maskLogs(folder.dir, (trouble) => warn(context, [trouble]));
 }
 
 function warn(context: CliContext, troubles: readonly string[] = []): void {
@@ -227,18 +250,19 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
   const started = wallClock();
   const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started });
   options.onFolder?.(folder.dir);
+  knownSecrets().addNames([resolve(root)]);
   // The options of `test` cannot express a mutated or scripted plan, so it is replayed from its folder.
   const plan = { ...draft, command: draft.command || replayCommand(folder.dir) };
   const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
   const labels = defined({ batch, revision, entry, expected, links: plan.links, linksNote: plan.linksNote });
-  const run: StoredRun = { format: 1, id, ...controller, argv: [...argv], ...labels, ...setup };
+  const run = hideInRecord<StoredRun>({ format: 1, id, ...controller, argv: [...argv], ...labels, ...setup });
   folder.writeJson(FILES.run, run);
-  folder.writeJson(FILES.plan, plan);
+  folder.writeJson(FILES.plan, publicPlan(plan));
 
   const dir = relative(resolve(root), folder.dir);
   const clock = realClock();
   const log = (message: string): void =>
-    appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${message}\n`);
+    appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${hide(message)}\n`);
   const index = (row: RunRow): void => {
     if (options.isIndexed !== false) addToIndex(root, row);
     options.onRow?.(row);
@@ -248,7 +272,7 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
     index(runRow(dir, plan, run, results));
   };
   const crash = (message: string): void => {
-    index(crashedRow(runRow(dir, plan, run, undefined), message));
+    index(crashedRow(runRow(dir, plan, run, undefined), hide(message)));
     try {
       log(CRASH_MARK + message);
     } catch {

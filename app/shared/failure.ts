@@ -1,4 +1,5 @@
 import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
+import { hide } from '../../src/secrets/hide.js';
 import { notice, type CliContext } from './context.js';
 import { diskError } from './full-disk.js';
 import { printableLines } from './text.js';
@@ -16,7 +17,7 @@ export function failureText(thrown: unknown): string {
       : `${errorOrigin(error)} Set FAULTLINE_DEBUG=1 to see the stack trace.`;
   // The URL of a queue may have been typed in the place of another value.
   const message = messageOf(error).replace(/\b((?:rediss?|postgres(?:ql)?):\/+[^\s:/]*):\S+@/gi, '$1:***@');
-  return printableLines(message + (hint === undefined ? '' : `\n  ${hint}`)).join('\n');
+  return printableLines(hide(hint === undefined ? message : `${message}\n  ${hint}`)).join('\n');
 }
 
 /** Prints an error with its remedy and returns the exit code. FAULTLINE_DEBUG=1 adds the stack trace. */

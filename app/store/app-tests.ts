@@ -41,6 +41,8 @@ export const testResultSchema = z.object({
   advice: z.string().exactOptional(),
   /** Something that deserves a look, although it does not change the verdict. */
   warning: z.string().exactOptional(),
+  /** Set if it cannot be judged again, because its rules read a secret that was not stored. */
+  needsSecret: z.literal(true).exactOptional(),
 });
 
 export type TestResult = z.infer<typeof testResultSchema>;

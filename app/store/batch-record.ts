@@ -2,6 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { EXIT } from '../../src/errors.js';
+import { hideInRecord } from '../../src/secrets/hide.js';
 import { replaceFile } from './replace-file.js';
 import { runRowSchema } from './run-row.js';
 import { tallySchema } from './searches.js';
@@ -94,7 +95,7 @@ export const batchRecordSchema = z.object({
 export type BatchRecord = z.infer<typeof batchRecordSchema>;
 
 export function writeRecord(root: string, record: BatchRecord): void {
-  replaceFile(join(root, FOLDER, `${record.id}.json`), `${JSON.stringify(record, null, 2)}\n`);
+  replaceFile(join(root, FOLDER, `${record.id}.json`), `${JSON.stringify(hideInRecord(record), null, 2)}\n`);
 }
 
 export function isFolder(path: string): boolean {

@@ -47,6 +47,12 @@ export function logFilesOf(dir: string): readonly Readonly<Record<'node' | 'name
   );
 }
 
+/** The paths of all logs in a run's folder: the runner's, the nodes', and those of the other services. */
+export function allLogsOf(dir: string): readonly string[] {
+  const services = filesIn(join(dir, 'services')).map((name) => `services/${name}`);
+  return [FILES.log, ...logFilesOf(dir).map(({ path }) => path), ...services];
+}
+
 function filesIn(path: string): readonly string[] {
   return existsSync(path)
     ? readdirSync(path, { withFileTypes: true })

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { hintOf, messageOf } from '../../src/errors.js';
+import { hideInRecord } from '../../src/secrets/hide.js';
 import { isRunFolder, RunFolder } from './run-folder.js';
 import { byStart, rowOf, runRowSchema, type RunRow } from './run-row.js';
 
@@ -52,7 +53,7 @@ export function appendLines(root: string, lines: readonly object[]): void {
   try {
     const last = Buffer.from('\n');
     readSync(file, last, 0, 1, Math.max(0, fstatSync(file).size - 1));
-    const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    const text = lines.map((line) => `${JSON.stringify(hideInRecord(line))}\n`).join('');
     appendFileSync(file, last.toString() === '\n' ? text : `\n${text}`);
   } finally {
     closeSync(file);

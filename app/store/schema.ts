@@ -307,6 +307,8 @@ export const resultsSchema = z.object({
   /** Problems that did not end the run. */
   troubles: z.array(z.string()),
   interrupted: z.boolean(),
+  /** Set if the checkers saw secrets that are hidden in the stored history or logs. */
+  sawSecrets: z.literal(true).exactOptional(),
   /** The controller's wall-clock time at the run's time zero, in milliseconds since 1970. */
   zeroWallMs: z.number().exactOptional(),
   /** Set if the run ended early because this event proved a violation. */

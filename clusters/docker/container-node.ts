@@ -10,7 +10,7 @@ import {
   type LiveInstance,
   type Node,
 } from '../../src/index.js';
-import { instanceOf } from '../../src/internal.js';
+import { hide, instanceOf } from '../../src/internal.js';
 import { withDeadline } from './deadline.js';
 import { EngineNode, type EngineNodeSpec } from './engine-node.js';
 import { ProgramContainer } from './program/container.js';
@@ -28,8 +28,6 @@ export interface ContainerNodeSpec extends Omit<EngineNodeSpec, 'memoryBytes' | 
   readonly hosts: LiveInstance['hosts'];
   /** Where clients reach the node now. */
   readonly endpoint: () => Endpoint;
-  /** Hides passwords in the log; see `redactorOf`. */
-  readonly redact: (text: string) => string;
   /** Adds the result of a health check to the engine's report, if that has none yet. */
   readonly withHealth?: (info: Docker.ContainerInspectInfo) => Promise<Docker.ContainerInspectInfo>;
   /** The ISO time from which the log is collected. Defaults to the container's creation. */
@@ -49,7 +47,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
   #released = false;
 
   private constructor(name: string, index: number, spec: ContainerNodeSpec) {
-    const { docker, info, hosts, clock, redact } = spec;
+    const { docker, info, hosts, clock } = spec;
     const { label } = spec.instance;
     super(name, index, {
       ...spec,
@@ -67,13 +65,13 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
       image: info.Config.Image,
       isHealthy: () => this.#isHealthy(),
       readFile: (path) => readText(this.#container, path),
-      redact,
+      redact: hide,
     };
     const { StopSignal, Tty: tty } = info.Config as { readonly StopSignal?: string; readonly Tty: boolean };
     const logPath = join(this.logDir, `${label}.log`);
     this.program = new ProgramContainer(this.#container, clock, logPath, this.events(), StopSignal || undefined, {
       tty,
-      redact,
+      redact: hide,
     });
   }
 

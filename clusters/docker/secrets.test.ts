@@ -1,8 +1,15 @@
 import type Docker from 'dockerode';
-import { expect, it } from 'vitest';
-import { redactorOf } from './secrets.js';
+import { beforeEach, expect, it } from 'vitest';
+import { hide } from '../../src/secrets/hide.js';
+import { forgetSecrets } from '../../src/secrets/known.js';
+import { learnSecretsOf } from './secrets.js';
 
-const redactor = (Config: object) => redactorOf([{ Config } as Docker.ContainerInspectInfo]);
+beforeEach(forgetSecrets);
+
+function redactor(Config: object) {
+  learnSecretsOf([{ Config } as Docker.ContainerInspectInfo]);
+  return hide;
+}
 
 it.each([
   [{ Env: ['POSTGRES_PASSWORD=a=b$(c'] }, 'a=b$(c'],

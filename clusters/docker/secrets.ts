@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { isSecretName, secretsIn, redactor } from '../../src/internal.js';
+import { knownSecrets, namesSecretFile, secretsIn } from '../../src/internal.js';
 import { readText } from './program/files.js';
 
 type Container = Pick<Docker.ContainerInspectInfo, 'Config'>;
@@ -16,14 +16,15 @@ export function argvOf({ Config }: Container): string[] {
   return [Config.Entrypoint ?? [], Config.Cmd ?? []].flat();
 }
 
-/** Returns a function that hides the passwords in these containers' environments and commands, and those in `more`. */
-export function redactorOf(containers: readonly Container[], more: readonly string[] = []): (text: string) => string {
+/** Learns the passwords in these containers' environments and commands, and those in `more`. */
+export function learnSecretsOf(containers: readonly Container[], more: readonly string[] = []): void {
   const programs = containers.map((container) => ({
     env: environmentOf(container),
     commands: [argvOf(container), container.Config.Healthcheck?.Test ?? []],
     names: namesOf(container),
   }));
-  return redactor(programs, more);
+  knownSecrets().addPrograms(programs);
+  knownSecrets().addPasswords(more);
 }
 
 function namesOf({ Config: { Image, Labels } }: Container): string[] {
@@ -38,7 +39,7 @@ export async function secretsInFiles(
 ): Promise<string[]> {
   const found = containers.flatMap((info) => {
     const named = Object.entries(environmentOf(info))
-      .filter(([name]) => name.endsWith('_FILE') && isSecretName(name.replace(/_FILE$/, '')))
+      .filter(([name]) => namesSecretFile(name))
       .map(([, path]) => path);
     const others = [...info.Mounts.map(({ Destination }) => Destination), ...argvOf(info), ...morePaths(info)].filter(
       (path) => /^\/(run\/secrets\/|\S*\.(conf|cnf|cfg|ini|toml|ya?ml|acl|env|json|properties|sh|sql)$)/.test(path),

@@ -12,18 +12,24 @@ const SETTING = words(`MIN MAX MINIMUM MAXIMUM LENGTH LEN SIZE BITS COUNT LIMIT 
   DIR(ECTORY)? LOCATION URL URI ENDPOINT HOST PORT DOMAIN NAME HEADER PREFIX ISSUER AUDIENCE SECURE SAMESITE COMMAND`);
 /** Keys and tokens that are not secret. */
 const PUBLIC = /(PUBLIC|PUB|ROUTING|PARTITION|PRIMARY|FOREIGN|SORT|CACHE|SHARD|GPG)_KEYS?$|INITIAL_CLUSTER_TOKEN$/;
+const WORKING_FOLDER = /^(OLD)?PWD$/;
+/** The parts of a name such as `password-file.txt` that say nothing about its content. */
+const EMPTY_WORDS = /[-_.]?file|\.txt$/gi;
+const LOGIN_LISTS = ['userlist', '.netrc'];
 
 /** Whether a variable or setting of this name holds a password. Only whole parts of the name count. */
 export function isSecretName(name: string): boolean {
-  if (name === 'PWD' || name === 'OLDPWD' || name.length > 200) return false;
-  const parts =
-    name
-      .replace(/([a-z])([A-Z])/g, '$1_$2')
-      .toUpperCase()
-      .match(/[A-Z]+/g) ?? [];
+  if (WORKING_FOLDER.test(name) || name.length > 200) return false;
+  const parts = partsOf(name);
   if (PUBLIC.test(parts.join('_'))) return false;
   const at = parts.findLastIndex((part, i) => SECRET.test(part) || (i === parts.length - 1 && LAST.test(part)));
   return at >= 0 && !parts.slice(at + 1).some((part) => SETTING.test(part));
+}
+
+/** Whether a file of this name holds nothing but secrets, unless it is code or settings. */
+export function isSecretFileName(fileName: string): boolean {
+  const name = fileName.replace(EMPTY_WORDS, '');
+  return isSecretName(name) || LOGIN_LISTS.includes(name);
 }
 
 /** Words that logs contain anyway, among them the usual passwords of development setups. */
@@ -41,4 +47,36 @@ const COMMON = words(`access account admin administrator alpine application auth
 /** Whether a password is so ordinary that hiding it everywhere would garble a text, and thereby give it away. */
 export function isOrdinary(password: string): boolean {
   return /^(.{1,3}|[a-z]{4}|\d{1,8})$/i.test(password) || COMMON.test(password.toLowerCase());
+}
+
+/** A shorter value, such as `Bearer` or the number of a fencing token, is probably ordinary data. */
+export const LEAST_TOKEN_LENGTH = 12;
+const PASSWORD_FIELD = /PASS(WORD|WD|PHRASE|CODE)(?!LESS)|PWD/;
+/** These names have other meanings too, as in `pass=2`. */
+const LIKELY_PASSWORD_FIELD = /(^|_)(PASS|PW|SECRET)$/;
+const TOKEN_FIELD = new RegExp(
+  'SECRET|TOKEN(?!IZ)|JWT|COOKIE|CREDENTIAL|(^|_)(AUTH|AUTHORIZATION|SESSION_?ID|SID|SIG|SIGNATURE)$|' +
+    '(API|APP|ACCESS|ADMIN|AUTH|CLIENT|ENCRYPTION|LICEN[CS]E|MASTER|PRIVATE|SERVICE|SESSION|SIGNING)_?KEYS?(?!_ID|[A-Z])',
+);
+const SWITCH = /^(yes|no|true|false|null|undefined)\W*$/i;
+/** The name of every secret field has one of these. */
+export const FIELD_HINT = /pass|pw|secret|token|jwt|key|sess|sid|auth|cookie|cred|sig/i;
+
+/** Whether a field of data holds a secret. Unlike in a program's settings, most keys are ordinary here. */
+export function isSecretField(name: string, value: string): boolean {
+  if (value === '' || !FIELD_HINT.test(name) || SWITCH.test(value) || WORKING_FOLDER.test(name)) return false;
+  const parts = partsOf(name);
+  const last = parts.at(-1) ?? '';
+  const whole = parts.join('_');
+  // Such as `passwordChangedAt` and `token_type`.
+  if (last === 'AT' || SETTING.test(last) || PUBLIC.test(whole)) return false;
+  if (PASSWORD_FIELD.test(whole)) return true;
+  if (LIKELY_PASSWORD_FIELD.test(whole)) return !/^\d{1,3}$/.test(value);
+  return TOKEN_FIELD.test(whole) && value.length >= LEAST_TOKEN_LENGTH;
+}
+
+/** The words of a name in capitals: `API` and `KEY` for `apiKey`. */
+function partsOf(name: string): readonly string[] {
+  const separated = name.replace(/([a-z])([A-Z])/g, '$1_$2');
+  return separated.toUpperCase().match(/[A-Z]+/g) ?? [];
 }

@@ -1,6 +1,6 @@
 import { isSecretName } from './names.js';
 import { secretsIn, standsAsPassword } from './search.js';
-import { finderOf, replaceSpans, secretsOf } from './passwords.js';
+import { finderOf, namesOf, replaceSpans, secretsOf } from './passwords.js';
 
 /** It needs no quoting anywhere, and is also valid base64, as MongoDB's key file must be. */
 export const STAND_IN = 'StandInPassword0StandInPassword0';
@@ -43,7 +43,7 @@ export class PasswordList {
   static scrubComments(text: string): string {
     return text.replace(COMMENT, (comment) => {
       const found = secretsIn(comment.replace(/^\W+/, '')).filter((each) => !NO_LITERAL.test(each));
-      return replaceSpans(comment, finderOf(found, [])(comment), STAND_IN);
+      return replaceSpans(comment, finderOf(found, [])(comment), () => STAND_IN);
     });
   }
 
@@ -124,10 +124,19 @@ export class PasswordList {
   /** Returns a function that puts STAND_IN in the place of every password. */
   replacer(): (text: string) => string {
     const holders = this.#resolveCandidates();
+    const find = finderOf(this.#passwords, this.names, (text, at) => isPasswordAt(text, at, holders));
+    return (text) => replaceSpans(text, find(text), () => STAND_IN);
+  }
+
+  /** The passwords, which are complete once `replacer` has been called. */
+  get passwords(): readonly string[] {
+    return this.#passwords;
+  }
+
+  /** The names of services, users and databases. */
+  get names(): readonly string[] {
     const programs = this.#settings.map(({ name, value }) => ({ env: { [name]: value }, commands: [] }));
-    const named = { env: {}, commands: [], names: this.#names };
-    const find = finderOf(this.#passwords, [...programs, named], (text, at) => isPasswordAt(text, at, holders));
-    return (text) => replaceSpans(text, find(text), STAND_IN);
+    return [...this.#names, ...programs.flatMap(namesOf)];
   }
 
   /** Turns the candidates into passwords. Returns the variables that some of them refer to. */

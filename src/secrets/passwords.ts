@@ -4,9 +4,10 @@ import { evidentIn, secretsIn, standsAsPassword, type Span } from './search.js';
 
 export const HIDDEN = '***';
 /** The values of switches such as ALLOW_EMPTY_PASSWORD, and the paths in variables such as TLS_KEY. */
-const NO_PASSWORD = /^(yes|no|true|false|on|off|\/(run|etc|var|opt|tmp)\/\S+|\.?\/\S+\.(pem|key|crt|json|txt)|)$/i;
+export const NO_PASSWORD =
+  /^(yes|no|true|false|on|off|\/(run|etc|var|opt|tmp)\/\S+|\.?\/\S+\.(pem|key|crt|json|txt)|)$/i;
 /** A shorter password is hidden only as a whole word, because it may be part of many others. */
-const LONG_PASSWORD = 9;
+export const LONG_PASSWORD = 9;
 /** A pattern for all of a longer one might be too large to compile. */
 const PIECES = /.{1,400}(?:.{1,100}$)?/g;
 /** A word may also begin after -p, or after an escape such as \n, %3A or that of a color. */
@@ -27,13 +28,13 @@ export interface Program {
  * number, a common word or the name of a user, database or program is hidden only where it stands as a password.
  */
 export function redactor(programs: readonly Program[], more: readonly string[] = []): (text: string) => string {
-  const find = finderOf([...programs.flatMap(secretsOf), ...more], programs);
-  return (text) => replaceSpans(text, [...find(text), ...evidentIn(text)], HIDDEN);
+  const find = finderOf([...programs.flatMap(secretsOf), ...more], programs.flatMap(namesOf));
+  return (text) => replaceSpans(text, [...find(text), ...evidentIn(text)], () => HIDDEN);
 }
 
 /** Returns a function that finds these passwords in any form. `stands` decides about those that are also words. */
-export function finderOf(passwords: readonly string[], programs: readonly Program[], stands = standsAsPassword) {
-  const names = new Set(programs.flatMap(namesOf).flatMap((name) => [name, ...name.split(/[^a-z\d]+/i)]));
+export function finderOf(passwords: readonly string[], knownNames: readonly string[], stands = standsAsPassword) {
+  const names = new Set(knownNames.flatMap((name) => [name, ...name.split(/[^a-z\d]+/i)]));
   const secrets = passwords
     .flatMap((secret) => [secret, unescape(secret)])
     .flatMap((secret) => secret.split('\n'))
@@ -45,14 +46,19 @@ export function finderOf(passwords: readonly string[], programs: readonly Progra
     const isWord = !isEverywhere || secret.length < LONG_PASSWORD || /^\d+$/.test(secret);
     const before = /^\w/.test(secret) ? WORD_START : '';
     const after = /\w$/.test(secret) ? '(?!\\w)' : '';
-    return { isEverywhere, pattern: new RegExp(isWord ? before + formsOf(secret) + after : formsOf(secret), 'g') };
+    const pattern = new RegExp(isWord ? before + formsOf(secret) + after : formsOf(secret), 'g');
+    // No escaping changes letters and digits, and a search for them is much cheaper than the pattern.
+    const [anchor = ''] = secret.split(/[^A-Za-z\d]+/).sort((a, b) => b.length - a.length);
+    return { isEverywhere, pattern, anchor };
   });
   return (text: string): Span[] =>
-    known.flatMap(({ pattern, isEverywhere }) =>
-      [...text.matchAll(pattern)]
-        .filter(({ index }) => isEverywhere || stands(text, index))
-        .map((match): Span => [match.index, match.index + match[0].length]),
-    );
+    known
+      .filter(({ anchor }) => text.includes(anchor))
+      .flatMap(({ pattern, isEverywhere }) =>
+        [...text.matchAll(pattern)]
+          .filter(({ index }) => isEverywhere || stands(text, index))
+          .map((match): Span => [match.index, match.index + match[0].length]),
+      );
 }
 
 /** A pattern for a text, however its punctuation is escaped: as in URLs, JSON, SQL, HTML or a shell. */
@@ -73,22 +79,34 @@ function formsOf(secret: string): string {
       units.map((unit) => String.raw`\\{1,2}u${anyCase(unit)}`).join(''),
       bytes.map((byte) => String.raw`(?:%|\\{1,2}x)${anyCase(byte)}`).join(''),
     ];
-    const other = { ' ': '\\+', '&': '&amp;', '<': '&lt;', '>': '&gt;', $: '\\$\\$' }[found];
+    // A message may have been wrapped at a space.
+    const other = { ' ': '\\+|\\n {0,40}', '&': '&amp;', '<': '&lt;', '>': '&gt;', $: '\\$\\$' }[found];
     return `(?:${[other ?? [], forms].flat().join('|')})`;
   });
 }
 
-export function replaceSpans(text: string, spans: Span[], replacement: string): string {
+/** Spans that touch or overlap are replaced as one. */
+export function replaceSpans(text: string, spans: Span[], replace: (secret: string) => string): string {
   let result = '';
-  let done = -1;
-  for (const [start, end] of spans.sort(([a], [b]) => a - b)) {
-    if (start > done) result += text.slice(Math.max(done, 0), start) + replacement;
-    done = Math.max(done, end);
+  let done = 0;
+  for (const [start, end] of merged(spans)) {
+    result += text.slice(done, start) + replace(text.slice(start, end));
+    done = end;
   }
-  return result + text.slice(Math.max(done, 0));
+  return result + text.slice(done);
 }
 
-function namesOf({ env, commands, names = [] }: Program): string[] {
+function merged(spans: Span[]): readonly Span[] {
+  const all: [number, number][] = [];
+  for (const [start, end] of spans.sort(([a], [b]) => a - b)) {
+    const last = all.at(-1);
+    if (last === undefined || start > last[1]) all.push([start, end]);
+    else last[1] = Math.max(last[1], end);
+  }
+  return all;
+}
+
+export function namesOf({ env, commands, names = [] }: Program): string[] {
   return [
     ...names,
     ...commands.flatMap(([program = '']) => /^[\w./-]+$/.exec(program) ?? []),

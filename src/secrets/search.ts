@@ -47,7 +47,9 @@ const PREFIX_BEFORE = new RegExp(
 );
 
 export function evidentIn(text: string): Span[] {
-  return EVIDENT.flatMap((pattern) => [...text.matchAll(pattern)].map(groupOf));
+  // A search is much cheaper than `matchAll`, which copies its pattern.
+  const present = EVIDENT.filter((pattern) => text.search(pattern) >= 0);
+  return present.flatMap((pattern) => [...text.matchAll(pattern)].map(groupOf));
 }
 
 /** The passwords in a command line, script or configuration file. */
@@ -78,8 +80,8 @@ function namesPassword({ 1: name = '', 2: separator = '', 0: all, index, input }
 }
 
 /** In the log of a database, a key is data. */
-function isPasswordLabel(name: string): boolean {
-  return !/^keys?$/i.test(name) && isSecretName(name);
+export function isPasswordLabel(name: string): boolean {
+  return !/^(keys?|--keys)$/i.test(name) && isSecretName(name);
 }
 
 /** Whether the text before this position says that a password follows. */

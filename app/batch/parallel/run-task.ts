@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { FaultlineError, hintOf, isUsageError, messageOf } from '../../../src/errors.js';
+import { hide } from '../../../src/secrets/hide.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import type { ControllerTask, TaskInput } from '../../run/controller/protocol.js';
 import { isStarved, overloadAdvice, overloadText } from '../../run/judge/starvation.js';
@@ -42,12 +43,12 @@ export const storedRunTask: ControllerTask<RunInput, RunMessage, RunResult> = {
     // Loaded on demand, so that the controller's other tasks do not wait for it.
     const { runAndStore } = await import('../../run/run.js');
     setInvocation(invocation);
-    const print = (text: string): void => send({ text });
+    const print = (text: string): void => send({ text: hide(text) });
     const context: CliContext = {
       ...layout,
       out: print,
       err: print,
-      progress: (progress) => send({ progress }),
+      progress: (progress) => send({ progress: hide(progress) }),
       signal,
       stdin: Readable.from([]),
     };

@@ -11,6 +11,7 @@ import { andList, clip, formatDuration, plural, showCount } from '../../shared/t
 import { APP_WORKLOAD, type TestResult } from '../../store/app-tests.js';
 import { failureIn, sizeOfFailure, unsettledIn, type Failure } from './failure.js';
 import { READ, type AppFile, type Test } from './file.js';
+import { SecretNeeded } from './originals.js';
 import { endOf, hasWorked, isAction, isAnswered, overlapping, readsOf, statusOf, testOf } from './round.js';
 import { holds } from './rules.js';
 import { stepsOf } from './steps.js';
@@ -73,7 +74,7 @@ function check(file: AppFile, history: History, { livenessBoundMs }: CheckContex
     finalNs: phaseStart(history.ops, 'final')?.time ?? Infinity,
     settleNs: livenessBoundMs * NS_PER_MS,
   };
-  const judged = file.tests.map((test) => judgeTest(test, roundsOf(test, file, history), course));
+  const judged = file.tests.map((test) => judgeIfPossible(test, roundsOf(test, file, history), course));
   const tests = judged.map(({ result }) => result);
   const anomalies = judged.flatMap(({ result, failure }, rank) => (failure ? anomalyOf(result, failure, rank) : []));
   const facts = { anomalies, details: { tests } };
@@ -87,6 +88,18 @@ function check(file: AppFile, history: History, { livenessBoundMs }: CheckContex
   const summary = `${weak.name}: ${weak.text}`;
   const reason = { brief: clip(`${summary}.`, MAX_SENTENCE), ...defined({ advice: weak.advice }) };
   return { ...facts, valid: 'unknown', summary, reason: { kind: 'too-little-evidence', ...reason } };
+}
+
+function judgeIfPossible(test: Test, rounds: readonly Round[], course: Course): Judged {
+  try {
+    return judgeTest(test, rounds, course);
+  } catch (error) {
+    if (!(error instanceof SecretNeeded)) throw error;
+    const counts = { rounds: rounds.filter(wasPlayed).length, calmRounds: 0, failedRounds: 0 };
+    const text = 'its rules read a secret, and the stored history has only a stand-in';
+    const advice = 'Start a new run with faultline test, in which the rules see the real values.';
+    return { result: { name: test.name, verdict: 'unknown', needsSecret: true, text, advice, ...counts } };
+  }
 }
 
 function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged {

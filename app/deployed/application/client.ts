@@ -9,7 +9,6 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { closerOf, isEmitter, preventResending } from '../client-file/drivers.js';
 import { mistake } from '../client-file/mistake.js';
-import { secretHider } from '../secrets.js';
 import { Exchange, type CallSetting } from './exchange.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './http.js';
@@ -37,7 +36,6 @@ export class Session {
   readonly #subjects = new Map<Key, Subject>();
   /** How long each test's latest successful action took. */
   readonly #latenciesMs = new Map<Test, number>();
-  readonly #hide: (text: string) => string;
   #ids = 0;
   #loggingIn: Promise<Outcome> | undefined;
 
@@ -45,7 +43,6 @@ export class Session {
     readonly file: AppFile,
     readonly run: Run,
   ) {
-    this.#hide = secretHider(run.cluster.nodes);
     this.#login.add(file.headers ?? {});
   }
 
@@ -83,7 +80,7 @@ export class Session {
       signal,
       retries: false,
     });
-    return await this.#perform(exchange, async () => {
+    return await outcomeOf(exchange, async () => {
       const headers = await this.file.login?.(exchange.api);
       if (typeof headers === 'string')
         throw mistake('login returned a string', 'Return headers, such as { authorization: `Bearer ${token}` }.');
@@ -106,7 +103,7 @@ export class Session {
     const exchange = new Exchange({ ...place, identity, retries, givesUpMs });
     const api = this.file.connect === undefined ? exchange.api : driver;
     const startNs = clock.now();
-    const outcome = await this.#perform(exchange, async () => {
+    const outcome = await outcomeOf(exchange, async () => {
       if (f === READ) return test.read?.(api, id);
       if (isAction) return test.actions[f]?.(api, id, Number(value));
       const created = await test.setup?.(api, String(id));
@@ -126,10 +123,6 @@ export class Session {
     const isRefused = outcome.type === 'ok' && (last?.status ?? 0) >= 300 && last?.isExpected !== true;
     if (isRefused || outcome.type !== 'ok') this.#subjects.delete(key);
     return isRefused ? { ...outcome, type: 'fail', error: { code: `http-${last?.status}` } } : outcome;
-  }
-
-  #perform(exchange: Exchange, work: () => Promise<unknown>): Promise<Outcome> {
-    return outcomeOf(exchange, work, this.#hide);
   }
 
   /** Each attempt at a setup gets a new id. A round without a setup gets its own at its first call. */

@@ -10,8 +10,8 @@ import type { Clock } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import { clip, formatDuration, showValue } from '../../shared/text.js';
 import { mistake, show } from '../client-file/mistake.js';
-import { hiddenText } from './hiding.js';
-import { encoded, type Connections, type Message } from './http.js';
+import { learnFromBody, learnFromHeaders, learnFromPath } from './credentials.js';
+import { encoded, parsed, type Connections, type Message } from './http.js';
 import { Identity } from './identity.js';
 
 const OPTIONS: readonly string[] = ['refusedBy', 'answeredBy', 'headers'] satisfies (keyof RequestOptions)[];
@@ -24,7 +24,8 @@ const MAX_OBSCURED_ATTEMPTS = 3;
 /** How long the first attempt waits for its response, and how long the pause after it is. Both double each time. */
 const FIRST_WAIT_MS = 700;
 const FIRST_PAUSE_MS = 20;
-const SHOWN_LENGTH = 160;
+/** Far more than is shown, so that the secrets in that part are whole when they are hidden. */
+const KEPT_LENGTH = 2000;
 
 /** The error code of a call whose last request got no response. */
 export const NO_RESPONSE = 'no-response';
@@ -58,6 +59,7 @@ interface Attempt {
 export class Unanswered extends Error {}
 
 export class Exchange {
+  /** These records still have their secrets. A later request of the call may show what is one. */
   readonly requests: RecordedRequest[] = [];
   /** Whether a request other than a GET was answered, and whether the fate of any request is unknown. */
   hasChanged = false;
@@ -140,25 +142,27 @@ export class Exchange {
   }
 
   async #attempt(message: Message, options: RequestOptions, turn: number, isInDoubt: boolean): Promise<Attempt> {
-    const { nodes, identity } = this.setting;
+    const { nodes } = this.setting;
     const node = nodes[turn % nodes.length] as Node;
-    const shown = (text: string): string => clip(hiddenText(text, identity.secrets), SHOWN_LENGTH);
     const body = Buffer.from(message.content ?? []).toString();
+    learnFromHeaders(message.headers);
+    learnFromPath(message.path);
+    learnFromBody(parsed(body));
     const sent: RecordedRequest = {
       method: message.method,
-      path: shown(message.path),
-      ...(body !== '' && body !== '{}' && { body: shown(body) }),
+      path: message.path,
+      ...(body !== '' && body !== '{}' && { body: clip(body, KEPT_LENGTH) }),
       node: node.name,
       ...(turn > 0 && { isRepeat: true }),
     };
     // The record must be there even if the call is abandoned meanwhile.
     const position = this.requests.push(sent) - 1;
     const attempt = await this.#transmit(node, message, turn, (status) => fateOf(status, options, isInDoubt));
-    const { response, remark = showValue(response?.body ?? undefined, 2 * SHOWN_LENGTH) } = attempt;
+    const { response, remark = showValue(response?.body ?? undefined, KEPT_LENGTH) } = attempt;
     this.requests[position] = {
       ...sent,
       ...defined({ status: response?.status }),
-      ...(remark !== '' && (response === undefined || response.status >= 300) && { remark: shown(remark) }),
+      ...(remark !== '' && (response === undefined || response.status >= 300) && { remark }),
       ...(names(options.answeredBy, response?.status) && { isExpected: true }),
     };
     return attempt;
@@ -174,6 +178,8 @@ export class Exchange {
     if (endpoint === undefined) return { fate: 'refused', remark: 'no connection' };
     try {
       const response = await connections.send(endpoint, message, limit);
+      learnFromHeaders(response.headers);
+      learnFromBody(response.body);
       if (givesUpMs !== undefined) return gaveUp;
       identity.keepCookiesOf(response);
       const { location } = response.headers;

@@ -1,5 +1,6 @@
 /** Decides whether a round has failed. The trial, the load and the final check all ask here. */
 import type { Operation } from '../../../src/history/op.js';
+import { hide, hideInData } from '../../../src/secrets/hide.js';
 import { clip, orList, showValue } from '../../shared/text.js';
 import { READ, type Test } from './file.js';
 import { misfitIn, type Misfit } from './model.js';
@@ -44,7 +45,7 @@ export function sizeOfFailure({ calls }: Failure): number {
 }
 
 function brokenRule(test: Test, broken: 'always' | 'eventually', wrong: Operation, round: readonly Operation[]) {
-  const source = clip(sourceOf(test[broken]), VALUE_LENGTH);
+  const source = clip(hide(sourceOf(test[broken])), VALUE_LENGTH);
   const words = (length: number): string => `${answerOf(wrong, length)}, which breaks ${broken}`;
   const text = `${words(VALUE_LENGTH)}: ${source}`;
   return { broken, wrong, calls: leadingTo(wrong, round), text, brief: words(2 * BRIEF_LENGTH) };
@@ -52,7 +53,7 @@ function brokenRule(test: Test, broken: 'always' | 'eventually', wrong: Operatio
 
 function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): Failure {
   const words = (length: number, count: number): string => {
-    const answers = expected.slice(0, count).map((answer) => showValue(answer, length));
+    const answers = expected.slice(0, count).map((answer) => showValue(hideInData(answer), length));
     const allowed = orList(expected.length > count ? [...answers, 'the like'] : answers) || 'another answer';
     return `${answerOf(call, length)}, but the model expects ${allowed}`;
   };

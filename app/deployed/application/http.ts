@@ -63,7 +63,8 @@ async function textOf(response: IncomingMessage, { method, path }: Message): Pro
   return new TextDecoder().decode(Buffer.concat(chunks));
 }
 
-function parsed(text: string): unknown {
+/** The data in a body, or its text if that is not JSON. */
+export function parsed(text: string): unknown {
   if (text === '') return null;
   try {
     return JSON.parse(text);

@@ -1,9 +1,6 @@
 import type { AppResponse } from '../../../src/plugin/app-tests.js';
 import { mistake } from '../client-file/mistake.js';
 
-/** The names of the headers and cookies whose values are secrets. */
-const CREDENTIAL = /auth|token|key|secret|sess|sid\b|jwt|csrf|xsrf|remember|passw/i;
-
 /** The headers and cookies with which requests are sent. A round's are on top of those of the login. */
 export class Identity {
   readonly #headers = new Map<string, string>();
@@ -15,12 +12,6 @@ export class Identity {
     const cookies = [...this.#allCookies].map(([name, value]) => `${name}=${value}`);
     const headers = Object.fromEntries(this.#allHeaders);
     return cookies.length === 0 ? headers : { ...headers, cookie: cookies.join('; ') };
-  }
-
-  /** The words in its credentials, which an application may repeat in its answers. */
-  get secrets(): readonly string[] {
-    const credentials = [...this.#allHeaders, ...this.#allCookies].filter(([name]) => CREDENTIAL.test(name));
-    return credentials.flatMap(([, value]) => value.split(' '));
   }
 
   get #allHeaders(): ReadonlyMap<string, string> {

@@ -4,11 +4,11 @@ import { isUsageError } from '../../../src/errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
+import { knownSecrets } from '../../../src/secrets/known.js';
 import { defined } from '../../shared/defined.js';
 import { APP_WORKLOAD } from '../../store/app-tests.js';
 import { importUserFile } from '../client-file/import-file.js';
 import { mistake } from '../client-file/mistake.js';
-import { clientHider } from '../secrets.js';
 import { Session } from './client.js';
 import { readAppFile, type AppFile } from './file.js';
 import { tryTests } from './trial.js';
@@ -29,6 +29,7 @@ export interface Application {
 /** Throws a usage error that says what to change. `chosen` are the names in `--tests`. */
 export async function loadApplication(path: string, chosen: readonly string[] | undefined): Promise<Application> {
   const file = await inFile(path, async () => readAppFile(path, await importUserFile(path, 'test file'), chosen));
+  knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
   const { service, port, neverKill, leaveOut, alsoStart, internet } = file;
   return {
     file,
@@ -60,13 +61,12 @@ function systemOf(file: AppFile): DeployedSystem {
   };
 }
 
-/** Names the file in the message about a mistake, and hides its passwords. */
+/** Names the file in the message about a mistake. */
 async function inFile<T>(path: string, work: () => Promise<T>): Promise<T> {
-  const hide = clientHider(path);
   try {
     return await work();
   } catch (error) {
     if (!isUsageError(error)) throw error;
-    throw mistake(`${path}: ${hide(error.message)}`, error.hint ?? 'Correct the name.');
+    throw mistake(`${path}: ${error.message}`, error.hint ?? 'Correct the name.');
   }
 }

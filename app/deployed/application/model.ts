@@ -7,6 +7,7 @@ import type { SequentialModel } from '../../../src/plugin/model.js';
 import { checkOperations } from '../../registry/built-ins.js';
 import { mistake } from '../client-file/mistake.js';
 import { READ, SETUP, type Test } from './file.js';
+import { withOriginals } from './originals.js';
 import { asJson } from './outcome.js';
 import { endOf, hasSucceeded, isAction, isAnswered, upTo } from './round.js';
 
@@ -93,7 +94,9 @@ function next(test: Test, state: State, call: Operation, onAnswer: Listener | un
   // A method that says nothing about the answer describes a success.
   if (answer === undefined) return hasSucceeded(call) ? after : state;
   onAnswer?.(call, answer);
-  return matches(JSON.parse(asJson(answer)), call.completion?.value) ? after : undefined;
+  const expected: unknown = JSON.parse(asJson(answer));
+  const fits = withOriginals({ value: call.completion?.value }, ({ value }) => matches(expected, value));
+  return fits ? after : undefined;
 }
 
 /** Makes the calls on a new instance. Returns the last answer and the state afterward. */

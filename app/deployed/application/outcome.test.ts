@@ -33,7 +33,7 @@ async function called(responses: readonly Response[], work: (api: AppApi) => unk
   using connections = new Connections();
   const { signal } = new AbortController();
   const exchange = new Exchange({ connections, nodes, identity, clock: realClock(), signal, retries });
-  return { received, outcome: await outcomeOf(exchange, async () => work(exchange.api), String) };
+  return { received, outcome: await outcomeOf(exchange, async () => work(exchange.api)) };
 }
 
 const post = (api: AppApi) => api.post('/a');

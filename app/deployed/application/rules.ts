@@ -5,6 +5,7 @@ import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { showValue } from '../../shared/text.js';
 import { mistake } from '../client-file/mistake.js';
 import type { Test } from './file.js';
+import { SecretNeeded, withOriginals } from './originals.js';
 import { endOf, hasSucceeded, isAction, isAnswered, statusOf, upTo } from './round.js';
 import { withCalls } from './steps.js';
 
@@ -19,9 +20,9 @@ export function holds(test: Test, name: RuleName, read: Operation, round: readon
   const value = read.completion?.value;
   let verdict: unknown;
   try {
-    // The rule may sort what it gets, or change it otherwise.
-    verdict = rule(structuredClone(value), structuredClone(actions));
+    verdict = withOriginals({ value, actions }, (real) => rule(real.value, real.actions));
   } catch (error) {
+    if (error instanceof SecretNeeded) throw error;
     throw mistake(
       withCalls(`${test.name}: ${name} threw for ${showValue(value)}: ${messageWithPlace(error)}`, calls),
       'A rule returns true or false, also for the body of a 4xx. If that body is no answer, use refusedBy in read.',

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineAdmin, Random, type AdminCall, type Node } from '../../../src/index.js';
+import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { fileCalls } from './admin.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
@@ -39,13 +40,14 @@ describe('a call', () => {
     instance: { service: 'db', argv: [], env: { DB_PASSWORD: 'hunter2secret' } },
   } as unknown as Node;
   const make = (call: AdminCall<FileNode>) =>
-    fileCalls('client.mjs', defineAdmin({ call }), 'sql')['call']?.([node], Random.fromSeed(1), AbortSignal.any([]));
+    fileCalls(defineAdmin({ call }), 'sql')['call']?.([node], Random.fromSeed(1), AbortSignal.any([]));
 
   it('gets the nodes as the other functions do', async () => {
     expect(await make(([first]) => `${first?.service} ${first?.tier} ${first?.host}`)).toBe('db router sql');
   });
 
   it('has no password in its description or its error', async () => {
+    learnSecretsOfNodes([node]);
     expect(await make(() => 'used hunter2secret')).toBe('used ***');
     await expect(make(() => Promise.reject(new Error('bad hunter2secret')))).rejects.toThrow(/^bad \*\*\*$/);
   });

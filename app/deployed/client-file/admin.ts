@@ -2,8 +2,7 @@
 import { isRecord } from '../../../src/history/is-record.js';
 import { isAdmin, type Admin, type AdminCall } from '../../../src/plugin/admin.js';
 import { heeding } from '../../../src/time/within.js';
-import { hidingSecrets } from '../admin.js';
-import { clientHider } from '../secrets.js';
+import { withPlainOutcomes } from '../admin.js';
 import type { Exports } from './members.js';
 import { mistake } from './mistake.js';
 import { fileNode, type FileNode } from './nodes.js';
@@ -26,7 +25,7 @@ export function adminWarning({ admin }: Exports): string | undefined {
 }
 
 /** Adapts the calls of a file to a run. `port` names the port that its clients use. */
-export function fileCalls(path: string, { calls }: Admin<FileNode>, port: string): Admin['calls'] {
+export function fileCalls({ calls }: Admin<FileNode>, port: string): Admin['calls'] {
   const adapted =
     (call: AdminCall<FileNode>): AdminCall =>
     async (nodes, random, signal) => {
@@ -39,5 +38,5 @@ export function fileCalls(path: string, { calls }: Admin<FileNode>, port: string
       return (await heeding(signal, calling)) as string;
     };
   const all = Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, adapted(call)]));
-  return hidingSecrets(all, (nodes) => clientHider(path, nodes));
+  return withPlainOutcomes(all);
 }

@@ -3,7 +3,6 @@ import type { Admin } from '../../../src/plugin/admin.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { defined } from '../../shared/defined.js';
-import { clientHider } from '../secrets.js';
 import { fileCalls } from './admin.js';
 import { readExports, type ClientFile } from './exports.js';
 import { importUserFile } from './import-file.js';
@@ -25,14 +24,13 @@ export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'warn
  * FaultlineError `bad-client` (usage), which says what to change.
  */
 export async function loadClientFile(path: string): Promise<LoadedFile> {
-  const hide = clientHider(path);
   try {
     const file = readExports(path, await importUserFile(path, 'client file'));
     const { choice, traits, warnings, primary, admin } = file;
     const { source } = file.status;
     const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
     const status = source && new FileStatus(path, source, primary !== undefined);
-    const adminCalls = admin && ((port: string) => fileCalls(path, admin, port));
+    const adminCalls = admin && ((port: string) => fileCalls(admin, port));
     return {
       choice,
       traits,
@@ -42,6 +40,6 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
     };
   } catch (error) {
     if (!isUsageError(error)) throw error;
-    throw mistake(`${path}: ${hide(error.message)}`, error.hint ?? 'Correct the name.');
+    throw mistake(`${path}: ${error.message}`, error.hint ?? 'Correct the name.');
   }
 }

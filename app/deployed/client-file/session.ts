@@ -11,12 +11,12 @@ import { whyUnreachable } from '../../../src/plugin/reach.js';
 import { Routing } from '../../../src/plugin/routing.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { OperationForm, Workload } from '../../../src/plugin/workload.js';
+import { hide } from '../../../src/secrets/hide.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { workloads } from '../../registry/built-ins.js';
 import { clip } from '../../shared/text.js';
 import { resolveHosts } from '../resolve-hosts.js';
-import { clientHider } from '../secrets.js';
 import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
 import type { ClientFile } from './exports.js';
 import type { Functions, UserFunction } from './members.js';
@@ -65,7 +65,6 @@ export class ClientFileSession {
   readonly created = new Set<string>();
   /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
   isOnTrial = true;
-  readonly #hide: (text: string) => string;
   readonly #port: string;
   readonly #hosts: Disposable;
   readonly #logged = new Set<string>();
@@ -86,12 +85,10 @@ export class ClientFileSession {
     this.nodes = clientNodes(cluster);
     this.#port = clientPortOf(system);
     this.#mayMissCopy = cluster.provider === 'compose';
-    this.#hide = clientHider(file.path, cluster.nodes);
     this.#hosts = resolveHosts(cluster);
     this.routing = new Routing(run);
-    const log = (line: string): void => run.log(this.#hide(line));
     this.programs =
-      file.command && new ClientPrograms(file.command, { ...run, log, cluster: { nodes: this.nodes } as Cluster });
+      file.command && new ClientPrograms(file.command, { ...run, cluster: { nodes: this.nodes } as Cluster });
   }
 
   /** Whether the clients may pick their nodes. A program cannot be watched, but one that needs `primary` does not. */
@@ -137,7 +134,7 @@ export class ClientFileSession {
 
   /** Hides the passwords in an error and shortens it for the history. */
   redact({ code, message }: OpError): OpError {
-    return message === undefined ? { code } : { code, message: clip(this.#hide(message || code), MAX_MESSAGE_LENGTH) };
+    return message === undefined ? { code } : { code, message: clip(hide(message || code), MAX_MESSAGE_LENGTH) };
   }
 
   describe(error: unknown): string {

@@ -10,7 +10,7 @@ const soon = (): AbortSignal => within(20_000);
 
 const nodes = [1, 2, 3].map((n) => {
   const service = `db${n}`;
-  const instance = { service, label: service, env: { DB_PASSWORD: 'hunter22' }, argv: [], hosts: () => [service] };
+  const instance = { service, label: service, env: {}, argv: [], hosts: () => [service] };
   const endpoint = () => ({ host: '127.0.0.1', port: 7000 + n });
   return { name: `n${n}`, endpoint, state: async () => 'running', instance: { ...instance, hasClients: true } };
 }) as unknown as readonly [Node, Node, Node];
@@ -108,7 +108,7 @@ describe('the trial of status', () => {
     [() => ({ groups: { a: { role: 'leader', term: 1 } } }), 'shows every node as the leader of group a'],
     [({ port }) => ({ groups: { a: { leader: port === 7001 } } }), 'gives no term for the leader of group a'],
     [({ port }) => (port === 7003 ? Promise.reject(new Error('404')) : shards({ port })), 'status failed at db3: 404'],
-    [() => Promise.reject(new Error('wrong password hunter22')), 'status failed at db1: wrong password ***'],
+    [() => Promise.reject(new Error('wrong password')), 'status failed at db1: wrong password'],
   ])('refuses %s', async (ask, text) => {
     await expect(runOf({ ...operations, status: ask, oneLeaderPerTerm: true }).setup()).rejects.toMatchObject({
       exitCode: EXIT.usage,

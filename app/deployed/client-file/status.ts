@@ -7,7 +7,6 @@ import type { ClientAdapter, NodeStatus, Run, System } from '../../../src/plugin
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
-import { clientHider } from '../secrets.js';
 import { mistake } from './mistake.js';
 import { clientPortOf, fileNode } from './nodes.js';
 import { readAnswer } from './status-answer.js';
@@ -37,7 +36,6 @@ export class FileStatus {
   readonly #answered = new WeakSet<Node>();
   readonly #restsUntilNs = new WeakMap<Node, number>();
   readonly #programs = new WeakMap<Node, StatusProgram>();
-  readonly #hiders = new WeakMap<Run['cluster'], (text: string) => string>();
 
   constructor(
     private readonly path: string,
@@ -106,14 +104,8 @@ export class FileStatus {
       return status;
     } catch (error) {
       const why = looksLikeTypo(error) ? messageWithPlace(error) : messageOf(error);
-      throw new FaultlineError('no-status', this.#hiderOf(run)(`status failed at ${labelOf(node)}: ${why}`));
+      throw new FaultlineError('no-status', `status failed at ${labelOf(node)}: ${why}`);
     }
-  }
-
-  #hiderOf({ cluster }: Run): (text: string) => string {
-    const hide = this.#hiders.get(cluster) ?? clientHider(this.path, cluster.nodes);
-    this.#hiders.set(cluster, hide);
-    return hide;
   }
 
   async #tryOut(run: Run, signal: AbortSignal): Promise<void> {
@@ -164,8 +156,7 @@ export class FileStatus {
     // A driver's late errors are to be expected while nodes are down.
     if (typeof ask === 'function')
       return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
-    const log = (line: string): void => run.log(this.#hiderOf(run)(line));
-    const program = this.#programs.get(node) ?? new StatusProgram(ask, node, { ...run, log });
+    const program = this.#programs.get(node) ?? new StatusProgram(ask, node, run);
     this.#programs.set(node, program);
     return program.ask(signal);
   }

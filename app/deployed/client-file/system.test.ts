@@ -16,6 +16,7 @@ import {
 } from '../../../src/index.js';
 import { withDefaults } from '../../../workloads/index.js';
 import { workloads } from '../../registry/built-ins.js';
+import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { readExports } from './exports.js';
 import { nodesMatching, type FileNode } from './nodes.js';
 import { systemOf, tryFile } from './system.js';
@@ -51,6 +52,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
   const file = readExports(FILE, exports);
   const system = systemOf(file);
   const nodes = [first, second].map(nodeAt);
+  learnSecretsOfNodes(nodes);
   const parts = {
     cluster: { nodes, provider },
     system: { ports: ['client'], recoveryMs: 20 },

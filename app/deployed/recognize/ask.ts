@@ -10,6 +10,7 @@ import type { Run } from '../../../src/plugin/system.js';
 import { realClock } from '../../../src/time/clock.js';
 import { heeding, within } from '../../../src/time/within.js';
 import { isBuiltInDatabase, knownDatabases, protocolOf } from '../../registry/built-ins.js';
+import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { andList, orList } from '../../shared/text.js';
 import type { StoredDeployed } from '../../store/deployed.js';
 import { speaksTls } from '../addresses.js';
@@ -17,7 +18,6 @@ import { TO_TEST_APPLICATION } from '../applications.js';
 import { keepTrying, refuseExited, waitFor, whileForming } from './complete.js';
 import { confirmFront } from './fronts.js';
 import { identify, isServing, speaksHttp } from './handshakes.js';
-import { secretHider } from '../secrets.js';
 import { splitIntoClusters } from './split.js';
 
 export type Database = NonNullable<StoredDeployed['database']>;
@@ -117,6 +117,7 @@ async function ask<T>(
   attempt: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const { cluster, limitMs, signal } = inspection;
+  learnSecretsOfNodes(cluster.nodes);
   const attemptIfUp = async (inTime: AbortSignal): Promise<T> => {
     refuseExited(cluster);
     return attempt(inTime);
@@ -125,7 +126,7 @@ async function ask<T>(
     return await keepTrying(attemptIfUp, realClock(), within(limitMs, signal), waitFor(goal, inspection));
   } catch (error) {
     if (isUsageError(error)) throw error;
-    throw usageError(`${failure}: ${secretHider(cluster.nodes)(messageOf(error))}`, hintOf(error) ?? HELP);
+    throw usageError(`${failure}: ${messageOf(error)}`, hintOf(error) ?? HELP);
   }
 }
 

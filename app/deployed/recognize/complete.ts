@@ -15,7 +15,6 @@ import { heeding } from '../../../src/time/within.js';
 import { workloads } from '../../registry/built-ins.js';
 import { setUpClient } from '../../shared/client-hooks.js';
 import { formatDuration } from '../../shared/text.js';
-import { secretHider } from '../secrets.js';
 
 /** Long enough to try every handshake on a server that stays silent. */
 const ATTEMPT_MS = 20_000;
@@ -34,9 +33,9 @@ export function firstAnswerMs(provider: string, startMs = 0): number {
 }
 
 /** Says what the start waits for. Returns a function that adds the error of the last attempt. */
-export function waitFor(what: string, { cluster, waiting }: Pick<Run, 'cluster' | 'waiting'>) {
+export function waitFor(what: string, { waiting }: Pick<Run, 'waiting'>) {
   waiting?.(what);
-  return (error: unknown): void => waiting?.(`${what}: ${secretHider(cluster.nodes)(messageOf(error))}`);
+  return (error: unknown): void => waiting?.(`${what}: ${messageOf(error)}`);
 }
 
 /** `retry` for a deployment, which may never answer: each attempt has a time limit too. */
@@ -85,7 +84,7 @@ export function refuseExited(cluster: Pick<Cluster, 'nodes' | 'unexpectedExits'>
   const [exit] = cluster.unexpectedExits();
   const node = cluster.nodes.find(({ name }) => name === exit?.node);
   if (exit === undefined || node === undefined) return;
-  const tail = secretHider(cluster.nodes)(exit.tail);
+  const { tail } = exit;
   if (tail.endsWith('out of memory)')) {
     throw usageError(
       `${labelOf(node)} ran out of memory during startup, and the kernel killed it`,

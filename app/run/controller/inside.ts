@@ -2,9 +2,11 @@ import { EXIT } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { useClient } from '../../deployed/clients.js';
 import { usePlugins } from '../../registry/registered.js';
+import { filterWrites } from '../../shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../../shared/listeners.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
 import { outliveTerminal } from '../../shared/terminal.js';
+import { learnSecretsOfPlan } from '../../store/plan-secrets.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
 
 /** The longest time that a message is buffered. Waking the command for every event would slow the clients down. */
@@ -13,6 +15,7 @@ const BATCH_MS = 10;
 /** Runs the task that the command outside asks for, sends back its messages and its result, and exits. */
 export function serveTasks(tasks: readonly ControllerTask[]): void {
   allowListenersForAllNodes();
+  for (const stream of [process.stdout, process.stderr]) filterWrites(stream);
   const abort = new AbortController();
   const batch: string[] = [];
   let cleanUpMs: number | undefined;
@@ -23,6 +26,7 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
   const obey = async (order: ToController): Promise<void> => {
     if ('abort' in order) return abort.abort(unpackError(order.abort));
     try {
+      learnSecretsOfPlan(order.input.plan);
       await usePlugins(order.plugins);
       await useClient(order.input.plan.client);
       const task = tasks.find(({ name }) => name === order.task);

@@ -1,4 +1,5 @@
 import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { hideInRecord } from '../../../src/secrets/hide.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 /*
@@ -37,13 +38,18 @@ export interface PlainError {
   readonly ours?: Pick<FaultlineError, 'code' | 'hint' | 'exitCode'>;
 }
 
+/** The other process may not know the secrets in it, so they are hidden here. */
 export function packError(error: unknown): PlainError {
+  return hideInRecord(plainError(error));
+}
+
+function plainError(error: unknown): PlainError {
   if (!(error instanceof Error)) return { message: messageOf(error) };
   const { name, message, stack, cause } = error;
   const plain = { name, message, stack };
   if (!(error instanceof FaultlineError)) return plain;
   const { code, hint, exitCode } = error;
-  return { ...plain, ours: { code, hint, exitCode }, ...(cause === undefined ? {} : { cause: packError(cause) }) };
+  return { ...plain, ours: { code, hint, exitCode }, ...(cause === undefined ? {} : { cause: plainError(cause) }) };
 }
 
 export function unpackError({ ours, cause, ...fields }: PlainError): Error {

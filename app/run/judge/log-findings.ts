@@ -1,8 +1,8 @@
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import { hide } from '../../../src/secrets/hide.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { secretHider } from '../../deployed/secrets.js';
 import { logText } from '../../analysis/log-lines.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
@@ -129,7 +129,7 @@ function remarkOf(sighting: Sighting): Anomaly {
 
 /** Returns the line without its timestamp and passwords. A long one is cut so that the match stays. */
 function quoteOf({ text, pattern }: Sighting, width: number): string {
-  const hidden = secretHider([])(text).trim();
+  const hidden = hide(text).trim();
   const short = logText(hidden);
   // The match may have been in the part that holds the timestamp.
   const showsMatch = pattern.test(short) || hidden.startsWith('{');

@@ -10,6 +10,7 @@ import type { TargetOptions } from '../../deployed/resolve.js';
 import { askedPromise, judgedPromise } from '../../registry/promised.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 import { guess, lookUp } from '../../shared/suggest.js';
+import { learnSecretsOfOptions } from '../../store/plan-secrets.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { declaredTiers, type DeclaredTiers } from './declared-tiers.js';
 
@@ -34,6 +35,7 @@ export function configure(system: System, options: TargetOptions): Configuration
   const settings = bugs.map((bug) => lookUp(`bug of ${system.name}`, bug, known).setting);
   const option = Object.assign({}, ...settings, options.option) as Record<string, unknown>;
   const systemOptions = bugs.length === 0 ? option : { ...option, bugs };
+  learnSecretsOfOptions(options.option ?? {});
   const parsed = system.options.safeParse(systemOptions);
   const nodes = nodeCountOf(options, system.nodes);
   if (!parsed.success) throw optionError(parsed.error, system, option);

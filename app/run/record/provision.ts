@@ -16,6 +16,7 @@ import { realClock, type Clock } from '../../../src/time/clock.js';
 import { HOOK_TIMEOUT, tearDownClient } from '../../shared/client-hooks.js';
 import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
+import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { FULL_DISK } from '../../store/deployed.js';
 import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -118,6 +119,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     ...defined({ basePort, image, pull, access, links, tcpBackoff, packages, portNumbers, privateFolders }),
     ...defined({ simulation: simulationOf(plan, parts, sinks), deployment: parts.deployment }),
   });
+  learnSecretsOfNodes(cluster.nodes);
   return buildRun(plan, parts, { id: runId, clock, cluster, log, waiting: mentioningJobs(cluster, clock, waiting) });
 }
 

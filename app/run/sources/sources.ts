@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import { hinted, knownDatabase, planned } from '../../deployed/clients.js';
 import { ingredientsOf, publicCopies, type PublicFile, type UserFile } from '../../registry/built-ins.js';
+import { importsOf, packageVersion } from '../../shared/imports.js';
+import { publicPlan } from '../../store/plan-secrets.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { StoredSources } from '../../store/sources.js';
-import { importsOf, packageVersion } from './imports.js';
 
 /** These describe the machine, and another one has its own. */
 const OF_MACHINE = /^(PATH|PWD|HOME|USER|LOGNAME|SHELL|TMPDIR|HOSTNAME|DOCKER_HOST)$/;
@@ -23,7 +24,7 @@ export async function sourcesOf(plan: StoredPlan, signal: AbortSignal): Promise<
     .filter(({ path }, i, files) => files.findIndex((other) => other.path === path) === i);
   const used = [...new Set([...inProject, ...passed, ...code.used])];
   const environment = valuesOf([...inProject, ...code.used]);
-  const { files, variables } = publicCopies(all, used, environment, plan.systemOptions);
+  const { files, variables } = publicCopies(all, used, environment, publicPlan(plan).systemOptions);
   return {
     folder: process.cwd(),
     files: files.map((file) => ({ path: relative('.', file.path), kind: file.kind, digest: digestOf(file) })),

@@ -17,7 +17,7 @@ import { connectEngine, type Engine } from '../engine/connect.js';
 import { projectClocks, reportOf } from '../examine.js';
 import { ensureImage } from '../image/ensure.js';
 import { openTunnel } from '../network/tunnel.js';
-import { redactorOf, secretsInFiles } from '../secrets.js';
+import { learnSecretsOf, secretsInFiles } from '../secrets.js';
 import { closedEndpoint, movedWarnings, NodeAddress } from './addresses.js';
 import { isInMemory, networksOf, type Inspected } from '../inspect.js';
 import type { Project } from './project.js';
@@ -79,7 +79,7 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
     request.waiting?.('the tunnel to the nodes');
     return openTunnel(docker, networks, { ...request, image: await helperImage(found.engine, request) }, context);
   });
-  const redact = redactorOf(containers, await secretsInFiles(docker, containers));
+  learnSecretsOf(containers, await secretsInFiles(docker, containers));
   const closed = await closedEndpoint();
   context.defer('disconnect', closed.release);
   const faults = request.needs.length === 0 ? undefined : await prepareFaults(found, request, context);
@@ -90,7 +90,6 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
         ...request,
         ...context,
         docker,
-        redact,
         helperImage: faults?.image ?? '',
         info: address.target.info,
         instance: address.target,

@@ -87,8 +87,10 @@ export function parseName(text: string): ProcessName | undefined {
 export function noteResource(runDir: string, resource: Resource): void {
   if (resource.kind === 'process' && outerName() !== undefined) return;
   const path = join(runDir, LEDGER_FILE);
+  // A program's arguments may hold secrets, and nothing needs them.
+  const entry = resource.kind === 'process' ? { ...resource, argv: resource.argv.slice(0, 1) } : resource;
   try {
-    appendFileSync(path, `${JSON.stringify(resource)}\n`);
+    appendFileSync(path, `${JSON.stringify(entry)}\n`);
   } catch (cause) {
     throw new FaultlineError('ledger', `cannot write ${path}: ${(cause as Error).message}`, {
       hint: 'Free some space, or set --results to a writable folder.',

@@ -12,7 +12,7 @@ import {
   type Pair,
   type YAMLMap,
 } from 'yaml';
-import { PasswordList, STAND_IN, isSecretName } from '../../../../src/internal.js';
+import { isSecretFileName, isSecretName, PasswordList, STAND_IN } from '../../../../src/internal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, textOf } from '../read/env-file.js';
 
@@ -35,9 +35,6 @@ const SETTINGS = /\.(sh|sql|conf|cnf|cfg|ini|toml|ya?ml|json|env|xml|properties)
 const YAML_OR_JSON = /\.(ya?ml|json)$/;
 const ENV_FILE = /\.env(\.|$)/;
 const KEY_FILE = /\.(pem|key)$/;
-/** The parts of a name such as `password-file.txt` that say nothing about its content. */
-const EMPTY_WORDS = /[-_.]?file|\.txt$/gi;
-const LOGIN_LISTS = ['userlist', '.netrc'];
 
 /** Any but tabs and line breaks. */
 const CONTROL_CHARACTER = /(?![\t-\r])\p{Cc}/u;
@@ -77,7 +74,7 @@ export function publicCopies(
     const shown = scrub(`${name}=${value.replace(PRIVATE_KEY, 'REMOVED')}`);
     return [name, shown.slice(shown.indexOf('=') + 1)] as const;
   });
-  return { files, variables: Object.fromEntries(variables), scrub };
+  return { files, variables: Object.fromEntries(variables), scrub, list };
 }
 
 function readFile(file: UserFile): PublicFile {
@@ -132,9 +129,9 @@ function learnSettings({ path, kind }: UserFile, text: string, list: PasswordLis
 const isKey = (text: string): boolean => ENCODED_KEY.test(text.trim()) && text.trim().length >= MIN_KEY_LENGTH;
 
 function hasSecretName(path: string): boolean {
-  const name = basename(path).replace(EMPTY_WORDS, '');
+  const name = basename(path, '.txt');
   if (SCRIPT.test(name) || SETTINGS.test(name)) return false;
-  return isSecretName(name) || LOGIN_LISTS.includes(name);
+  return isSecretFileName(name);
 }
 
 /** An env file often has the keys of a whole application, also in its comments. */

@@ -110,7 +110,6 @@ async function adoptNodes(copy: StartedCopy, request: ProvisionRequest, context:
       instance: seat,
       hosts: () => [...seat.hosts, ...seat.interfaces.map(({ address }) => address)],
       endpoint: () => copy.endpoints[index] ?? seat.target,
-      redact: starter.redact,
       withHealth: (reported) => starter.withHealth(seat, reported),
     });
     copy.logs.skip(info);

@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf, type ProvisionRequest } from '../../../../src/index.js';
+import { hide } from '../../../../src/internal.js';
 import type { Inspected } from '../../inspect.js';
 import { readLog } from '../../program/log.js';
 
@@ -17,7 +18,6 @@ export class ServiceLogs {
   constructor(
     private readonly docker: Docker,
     containers: readonly Inspected[],
-    private readonly redact: (text: string) => string,
     private readonly request: Pick<ProvisionRequest, 'runId' | 'runDir' | 'log'>,
   ) {
     this.runDir = request.runDir;
@@ -34,11 +34,11 @@ export class ServiceLogs {
   }
 
   async #collect({ Id, Name, Config }: Inspected): Promise<void> {
-    const { docker, redact, request } = this;
+    const { docker, request } = this;
     const folder = join(this.runDir, 'services');
     const name = Name.slice(`/faultline-${request.runId}-`.length);
     try {
-      const text = await readLog(docker.getContainer(Id), { tty: Config.Tty, tail: LOG_LINES, redact });
+      const text = await readLog(docker.getContainer(Id), { tty: Config.Tty, tail: LOG_LINES, redact: hide });
       await mkdir(folder, { recursive: true });
       await writeFile(join(folder, `${name}.log`), `${text}\n`);
     } catch (error) {

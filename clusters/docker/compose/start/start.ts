@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
-import { lastOutput, LOOK_BACK } from '../../../../src/internal.js';
+import { hide, lastOutput, LOOK_BACK } from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import { serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
 import { readLog } from '../../program/log.js';
-import { redactorOf, secretsInFiles } from '../../secrets.js';
+import { learnSecretsOf, secretsInFiles } from '../../secrets.js';
 import { Bystanders, hintWithout } from './bystander.js';
 import type { Copy, PlacedNode } from '../copy/copy.js';
 import { containerName, projectName } from '../copy/draft.js';
@@ -75,7 +75,6 @@ export class CopyStarter {
   readonly #revivals = new Map<string, number>();
   /** A service that had failed by the end of the start. */
   #failed: string | undefined;
-  #redactor = redactorOf([]);
 
   constructor(source: Source, copy: Copy, request: ProvisionRequest) {
     this.#source = source;
@@ -111,9 +110,6 @@ export class CopyStarter {
     this.#request.signal.throwIfAborted();
   }
 
-  /** Hides the project's passwords, which are known once `start` has succeeded or failed. */
-  readonly redact = (text: string): string => this.#redactor(text);
-
   /** The container of a node's program or holder. */
   container(service: string): Docker.Container {
     return this.#docker.getContainer(containerName(this.#request.runId, service));
@@ -147,7 +143,7 @@ export class CopyStarter {
   /** What the reader of a verdict should know about the start. */
   readonly warnings = (): readonly string[] => [
     ...this.#source.warnings,
-    ...[...this.#broken].map(([name, why]) => `${name} could not be started in the copy: ${this.redact(why)}`),
+    ...[...this.#broken].map(([name, why]) => `${name} could not be started in the copy: ${hide(why)}`),
     ...this.setup.warnings,
     ...(this.#failed === undefined ? [] : [`before the test, ${this.#failed}`]),
   ];
@@ -247,7 +243,7 @@ export class CopyStarter {
     progress.noteLaunch(dependency === undefined);
     const laggard = await this.#awaitedNode(containers, progress, isOver);
     if (dependency !== undefined) return dependency;
-    if (laggard !== undefined) return `${laggard.node.label}, which ${this.redact(laggard.problem)}`;
+    if (laggard !== undefined) return `${laggard.node.label}, which ${hide(laggard.problem)}`;
     const setup = await this.setup.pending(containers, turns);
     // The setup has limits of its own, and does not use up the nodes' time.
     progress.renew();
@@ -333,10 +329,7 @@ export class CopyStarter {
       ];
     };
     const { passwords = [] } = this.#source.project;
-    this.#redactor = redactorOf(services, [
-      ...passwords,
-      ...(await secretsInFiles(this.#docker, services, copiedInto)),
-    ]);
+    learnSecretsOf(services, [...passwords, ...(await secretsInFiles(this.#docker, services, copiedInto))]);
   }
 
   async #portProblem({ name, holder, port, hasClients }: PlacedNode): Promise<string | undefined> {
@@ -364,13 +357,13 @@ export class CopyStarter {
       const isNode = info.Config.Labels[LABEL.node] !== undefined;
       return this.#failure(info, problemOf(info) ?? '', isNode ? (await this.jobs()).failure : undefined);
     }
-    return new FaultlineError('copy-start', this.redact(message), {
+    return new FaultlineError('copy-start', hide(message), {
       hint: 'Check that `docker compose up` starts the project.',
     });
   }
 
   async #logOf({ Id, Config }: Inspected, tail: number = LOOK_BACK.lines): Promise<string> {
-    return readLog(this.#docker.getContainer(Id), { tty: Config.Tty, tail, redact: this.redact }).catch(() => '');
+    return readLog(this.#docker.getContainer(Id), { tty: Config.Tty, tail, redact: hide }).catch(() => '');
   }
 
   /** `failedJob` comes first in the message, as the likely cause. */
@@ -379,7 +372,7 @@ export class CopyStarter {
     const lines = log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS));
     const output = log === '' ? '' : ['. Its last output:', ...lines].join('\n  ');
     const cause = failedJob === undefined ? '' : `${failedJob}\n  `;
-    const message = `${cause}${serviceOf(info)} did not start in the copy: it ${this.redact(problem)}${output}`;
+    const message = `${cause}${serviceOf(info)} did not start in the copy: it ${hide(problem)}${output}`;
     const remedies = [...this.#remediesForProblem(problem, log), ...this.#remediesForService(info)];
     return new FaultlineError('copy-start', message, { hint: remedies.join('\n  ') });
   }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { foldersUp } from '../../shared/paths.js';
+import { foldersUp } from './paths.js';
 
 const COMMENT_LINE = /^\s*(\/\/|\/?\*(?!.*\*\/.)).*/gm;
 const IMPORT = /(?:\bfrom|\bimport\s*\(?|\brequire\s*\()\s*["']([^"'\n]+)["']/g;

@@ -1,0 +1,35 @@
+/** Keeps secrets out of standard output and standard error. */
+import { isUtf8 } from 'node:buffer';
+import { hide, hideInRecord } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
+
+/** Hides the secrets in what a command prints. A JSON document remains one. */
+export function hideInOutput(text: string): string {
+  const document = documentIn(text);
+  if (document === undefined) return hide(text);
+  const hidden = hideInRecord(document);
+  if (hidden === document) return text;
+  const indent = text.trimEnd().includes('\n') ? 2 : 0;
+  return `${JSON.stringify(hidden, null, indent)}\n`;
+}
+
+function documentIn(text: string): unknown {
+  if (!/^[[{]/.test(text)) return undefined;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Hides the secrets in what users' modules and their drivers write to a stream. Returns its unfiltered `write`. */
+export function filterWrites(stream: NodeJS.WriteStream): (chunk: string | Uint8Array) => void {
+  const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean;
+  stream.write = (chunk: unknown, ...rest: unknown[]): boolean => {
+    knownSecrets().addEnvironment();
+    if (typeof chunk === 'string') return write(hide(chunk), ...rest);
+    const isText = chunk instanceof Uint8Array && isUtf8(chunk);
+    return write(isText ? Buffer.from(hide(Buffer.from(chunk).toString())) : chunk, ...rest);
+  };
+  return write;
+}

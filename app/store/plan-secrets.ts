@@ -1,0 +1,52 @@
+/** The secrets of a plan. Only the options of its system can hold any, and the command that repeats them. */
+import { hide, hideInCode, hideInData, hideInRecord, secretSpans } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
+import { leavesOf, mapStrings } from '../../src/secrets/map-data.js';
+import { isSecretField } from '../../src/secrets/names.js';
+import { namesOf } from '../../src/secrets/passwords.js';
+import { withEqualStandIns } from '../../src/secrets/stand-ins.js';
+import { defined } from '../shared/defined.js';
+import type { StoredLogPatterns, StoredPlan } from './schema.js';
+
+type Options = StoredPlan['systemOptions'];
+
+/** Learns the secrets in the values of `-o`. */
+export function learnSecretsOfOptions(options: Options): void {
+  const leaves = leavesOf(options);
+  knownSecrets().addNames(namesOf({ env: Object.fromEntries(leaves), commands: [] }));
+  for (const [name, text] of leaves) {
+    const secrets = isSecretField(name, text) ? [text] : secretSpans(text).map((span) => text.slice(...span));
+    knownSecrets().addPasswords(secrets);
+  }
+}
+
+/** Learns the secrets of a plan, and the names that its run must keep even if a password is the same word. */
+export function learnSecretsOfPlan(plan: StoredPlan): void {
+  const { suite, system, workload, nemeses, deployed, logPatterns } = plan;
+  const labels = deployed?.instances.map(({ label }) => label) ?? [];
+  const patterns = logPatterns === undefined ? [] : [...logPatterns.found, ...logPatterns.ignored];
+  const searchedWords = patterns.flatMap(({ source }) => source.match(/\b[a-z]+\b/gi) ?? []);
+  const paths = [process.cwd(), ...(deployed?.deployment.compose ?? [])];
+  knownSecrets().addNames([suite, system, workload, ...nemeses, ...labels, ...searchedWords, ...paths]);
+  knownSecrets().addEnvironment();
+  learnSecretsOfOptions(plan.systemOptions);
+}
+
+/** A plan as it may be stored and shown. */
+export function publicPlan(plan: StoredPlan): StoredPlan {
+  const { logPatterns } = plan;
+  return {
+    ...plan,
+    command: hide(plan.command),
+    systemOptions: mapStrings(hideInData(plan.systemOptions) as Options, withEqualStandIns),
+    ...defined({
+      advice: hideInRecord(plan.advice),
+      logPatterns: logPatterns && publicPatterns(logPatterns),
+    }),
+  };
+}
+
+function publicPatterns({ found, ignored }: StoredLogPatterns): StoredLogPatterns {
+  const hidden = (patterns: typeof found) => patterns.map((one) => ({ ...one, source: hideInCode(one.source) }));
+  return { found: hidden(found), ignored: hidden(ignored) };
+}

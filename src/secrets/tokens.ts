@@ -1,0 +1,60 @@
+/** Recognizes tokens and keys that nobody has told faultline about, by their form or by the name of their field. */
+import { FIELD_HINT, isSecretField } from './names.js';
+import type { Span } from './search.js';
+
+/** A token may also follow an escape such as %3D or \n. */
+const START = String.raw`(?<=^|[^\w-]|%[\dA-F]{2}|\\[nrt])`;
+/** The prefix of each kind of token, and what follows it. */
+const KINDS: readonly (readonly [prefix: string, rest: RegExp])[] = [
+  // A JSON Web Token, signed or encrypted, which may have been cut short.
+  ['eyJ', /[\w-]{8,}(?:(?:\.[\w-]*){1,3}\.[\w-]+|(?:\.[\w-]*){0,4}(?=…)|\.eyJ[\w-]+)/],
+  // The keys of Stripe, GitHub, GitLab, Slack, Google and Amazon.
+  ['[sr]k_(?:live|test)_|whsec_', /\w{10,}/],
+  ['gh[pousr]_|github_pat_', /\w{30,}/],
+  ['glpat-|xox[abprs]-|AIza', /[\w-]{20,}/],
+  ['A[KS]IA', /[A-Z\d]{16}\b/],
+];
+const PRIVATE_KEY = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----[\w\s+/=\\]*(?:-----END [A-Z ]{1,32}-----)?/;
+const FORMS = new RegExp(
+  [...KINDS.map(([prefix, rest]) => `${START}(?:${prefix})${rest.source}`), PRIVATE_KEY.source].join('|'),
+  'g',
+);
+/** Most texts have no token, and this pattern shows that much sooner. */
+const PREFIXES = new RegExp([...KINDS.map(([prefix]) => prefix), 'PRIVATE KEY'].join('|'));
+
+/** The end of a name that may be that of a secret, up to its value. The group is the whole name. */
+const LABEL = new RegExp(
+  String.raw`(?:${FIELD_HINT.source})[\w-]{0,40}(?<=([\w-]{1,60}))` + String.raw`(?:\]|%5D)?(?:=(?!=)|\\?["']?: ?)`,
+  'gi',
+);
+/** A string may have lost its closing quote. A value without quotes counts only after an equals sign. */
+const VALUE = /"((?:[^"\\\n]|\\.){0,4096})|\\"([^"\\\n]{0,4096})|'([^'\n]{0,4096})|(?<==)([^\s"'\\&;,<>]{1,4096})/dy;
+
+/** A bare `key` is usually data, so its value must look random: long, and with both letters and digits. */
+const KEY_IN_CODE = /(?<=[?&]key=|\bkey = ["'`])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{16,}(?=["'`&])/gi;
+
+/** The API keys that a program's source calls only `key`. */
+export function keysInCode(source: string): string[] {
+  return source.match(KEY_IN_CODE) ?? [];
+}
+
+export function tokensIn(text: string): Span[] {
+  if (!PREFIXES.test(text)) return [];
+  return [...text.matchAll(FORMS)].map((match) => [match.index, match.index + match[0].length]);
+}
+
+/** The values of the secret fields in JSON, in a form, in a query, or in an object that a program has printed. */
+export function fieldsIn(text: string): Span[] {
+  const spans: Span[] = [];
+  LABEL.lastIndex = 0;
+  for (let label = LABEL.exec(text); label !== null; label = LABEL.exec(text)) {
+    // This is by far the commonest label in the logs of a database.
+    if (label[1] === 'key') continue;
+    VALUE.lastIndex = LABEL.lastIndex;
+    const span = VALUE.exec(text)?.indices?.slice(1).find(Boolean);
+    if (span === undefined || !isSecretField(label[1] ?? '', text.slice(...span))) continue;
+    spans.push(span);
+    LABEL.lastIndex = span[1];
+  }
+  return spans;
+}
