@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -301,4 +302,16 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     await once(listener.close(), 'close');
     await expectMistake(ALL, /cannot connect.*that the server is running/, { at: `127.0.0.1:${port}` });
   });
+});
+
+it('sends the host of --at, so that no request reaches the default site', async () => {
+  const hosts = new Set<unknown>();
+  await using server = createHttpServer((request, response) => {
+    hosts.add(request.headers.host);
+    response.writeHead(404, { connection: 'close' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const at = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await tested(stockWith(), { at: `http://${at}` });
+  expect([...hosts]).toEqual([at]);
 });

@@ -48,7 +48,7 @@ export class Session {
 
   async open(node: Node, signal: AbortSignal): Promise<Client> {
     const { connect } = this.file;
-    const connections = new Connections();
+    const connections = this.#newConnections();
     const driver = connect && (await heeding(signal, Promise.resolve(connect(node.endpoint('client')))));
     preventResending(driver);
     // Its calls report a broken connection.
@@ -70,7 +70,7 @@ export class Session {
   }
 
   async #logIn(node: Node, signal: AbortSignal): Promise<Outcome> {
-    using connections = new Connections();
+    using connections = this.#newConnections();
     const identity = this.#login;
     const exchange = new Exchange({
       connections,
@@ -123,6 +123,10 @@ export class Session {
     const isRefused = outcome.type === 'ok' && (last?.status ?? 0) >= 300 && last?.isExpected !== true;
     if (isRefused || outcome.type !== 'ok') this.#subjects.delete(key);
     return isRefused ? { ...outcome, type: 'fail', error: { code: `http-${last?.status}` } } : outcome;
+  }
+
+  #newConnections(): Connections {
+    return new Connections(this.run.cluster.provider === 'at');
   }
 
   /** Each attempt at a setup gets a new id. A round without a setup gets its own at its first call. */

@@ -18,11 +18,15 @@ export interface Message {
 export class Connections implements Disposable {
   readonly #agent = new Agent({ keepAlive: true, noDelay: true, timeout: 60_000 });
 
+  /** `isUsersAddress` says that the user has written the hosts of the endpoints, as with --at. */
+  constructor(private readonly isUsersAddress: boolean) {}
+
   async send({ host, port }: Endpoint, message: Message, signal: AbortSignal): Promise<AppResponse> {
     const { method, path, content } = message;
     const length = content === undefined ? {} : { 'content-length': String(content.length) };
-    // Frameworks reject a host that they do not know, such as a container's address.
-    const headers = { host: `localhost:${port}`, ...length, ...message.headers };
+    // A server chooses its site by the host, but frameworks reject one that they do not know, such as a container's.
+    const site = this.isUsersAddress ? {} : { host: `localhost:${port}` };
+    const headers = { ...site, ...length, ...message.headers };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request({ host, port, method, path, headers, agent: this.#agent, signal }, resolve)
         .on('error', reject)

@@ -30,7 +30,7 @@ async function called(responses: readonly Response[], work: (api: AppApi) => unk
   const nodes = ['n1', 'n2'].map((name) => ({ name, endpoint }) as unknown as Node);
   const identity = new Identity();
   identity.add({ authorization: `Bearer ${TOKEN}` });
-  using connections = new Connections();
+  using connections = new Connections(false);
   const { signal } = new AbortController();
   const exchange = new Exchange({ connections, nodes, identity, clock: realClock(), signal, retries });
   return { received, outcome: await outcomeOf(exchange, async () => work(exchange.api)) };
@@ -89,6 +89,10 @@ it('hides secrets, but keeps different ones apart and leaves other data alone', 
   const value = (outcome.type === 'ok' ? outcome.value : {}) as typeof body;
   expect(value.token).toBe('17');
   expect(value.echo).not.toBe(`it was ${value.accessToken}`);
+});
+
+it('calls a container localhost', async () => {
+  expect((await called([200], post)).received[0]?.host).toMatch(/^localhost:\d+$/);
 });
 
 it('refuses a response that is too large to store', async () => {
