@@ -9,7 +9,7 @@ export const HELPER_MEMORY = "faultline's helpers take about 110 MB of the pod's
 const TO_START = 256 * MEBIBYTE;
 /** They leave again if the program grows until only this much is left for them. */
 const TO_STAY = 176 * MEBIBYTE;
-const CHECK_MS = 2000;
+const CHECK_MS = 5000;
 /** A program with more room than this is checked less often, in proportion. */
 const TIGHT = 512 * MEBIBYTE;
 const MAX_CHECK_MS = 20_000;
