@@ -65,14 +65,14 @@ function insideOf(args: readonly string[]): string {
   ].join('\n');
 }
 
-function selectIn(given: World) {
-  world = given;
+function selectIn(scenario: World) {
+  world = scenario;
   return select({ kube: 'shop/db', databases: databaseHints() });
 }
 
 /** The faults that a plan can have, and the reasons against the others. */
-async function faultsIn(given: World) {
-  const { capabilities } = await survey(await selectIn(given), { helperImage: 'helper' });
+async function faultsIn(scenario: World) {
+  const { capabilities } = await survey(await selectIn(scenario), { helperImage: 'helper' });
   const names = ['links', 'pause', 'kill', 'terminate'] as const;
   const reasons = names.map((name) => capabilities.get(name)).map((each) => (each?.ok === false ? each.why : ''));
   return { faults: names.filter((name) => capabilities.get(name)?.ok).join(' '), why: reasons.join('\n') };
@@ -123,8 +123,8 @@ describe('a pod', () => {
     ['an unknown program that writes to its claim', program('store', '/data/000003.log')],
     ['no shell, but a claim exactly at its data folder', withoutShell('--data-dir=/data')],
     ['enough free memory', limited('384Mi')],
-  ])('gets all faults with %s', async (_, given) => {
-    expect(await faultsIn(given)).toMatchObject({ faults: ALL });
+  ])('gets all faults with %s', async (_, scenario) => {
+    expect(await faultsIn(scenario)).toMatchObject({ faults: ALL });
   });
 
   it.each<[string, World, string]>([
@@ -140,8 +140,8 @@ describe('a pod', () => {
     ['no shell, and its log elsewhere', withoutShell('--data-dir=/data', '--wal-dir=/wal'), 'exactly at /wal'],
     ['no shell, and no named folder', withoutShell(), 'name no data folder'],
     ['a container that cannot be entered', { execError: 'error: timed out' }, 'timed out'],
-  ])('is never stopped with %s', async (_, given, reason) => {
-    const { faults, why } = await faultsIn(given);
+  ])('is never stopped with %s', async (_, scenario, reason) => {
+    const { faults, why } = await faultsIn(scenario);
     expect([faults, why]).toEqual(['links pause', expect.stringContaining(reason)]);
   });
 
@@ -162,8 +162,8 @@ describe('a pod', () => {
     ['a template that has changed', listing('statefulsets', changed)],
     ['a preStop hook', { container: { lifecycle: { preStop } } }],
     ['the container cache', { spec: { initContainers: [cache] } }],
-  ])('is killed but never deleted with %s', async (reason, given) => {
-    const { faults, why } = await faultsIn(given);
+  ])('is killed but never deleted with %s', async (reason, scenario) => {
+    const { faults, why } = await faultsIn(scenario);
     expect([faults, why]).toEqual(['links pause kill', expect.stringContaining(reason)]);
   });
 
@@ -171,8 +171,8 @@ describe('a pod', () => {
     ['liveness probe', { ...ABOVE, container: { ...ABOVE.container, livenessProbe: { httpGet: {} } } }, ''],
     ['liveness probe', { ...ABOVE, container: { ...ABOVE.container, livenessProbe: { tcpSocket: {} } } }, 'links'],
     ['operator', { ...volume('ephemeral'), owner: 'Cluster/db' }, ''],
-  ])('with data at risk gets no fault after which its %s might stop it', async (reason, given, expected) => {
-    const { faults, why } = await faultsIn(given);
+  ])('with data at risk gets no fault after which its %s might stop it', async (reason, scenario, expected) => {
+    const { faults, why } = await faultsIn(scenario);
     expect([faults, why]).toEqual([expected, expect.stringContaining(reason)]);
   });
 
@@ -182,8 +182,8 @@ describe('a pod', () => {
     limited('214748364800m'),
     { ...limited('2Gi'), usedMiB: 1900 },
     { spec: { resources: { limits: { memory: '256Mi' } } } },
-  ])('gets no helpers without room for them: %j', async (given) => {
-    const { faults, why } = await faultsIn(given);
+  ])('gets no helpers without room for them: %j', async (scenario) => {
+    const { faults, why } = await faultsIn(scenario);
     expect([faults, why]).toEqual(['terminate', expect.stringContaining('need 256 MiB to be free')]);
   });
 
@@ -209,8 +209,8 @@ describe('an operator', () => {
     [undefined, {}],
     ['Cluster/db', { owner: 'Cluster/db' }],
     ['MariaDB/shop', listing('statefulsets', set)],
-  ])('is recognized by what it owns: %s', async (operator, given) => {
-    expect((await selectIn(given)).targets[0]?.operator).toBe(operator);
+  ])('is recognized by what it owns: %s', async (operator, scenario) => {
+    expect((await selectIn(scenario)).targets[0]?.operator).toBe(operator);
   });
 
   const custom = { spec: { bootstrap: { recovery: { database: 'orders', secret: { name: 'mine' } } } } };
@@ -230,9 +230,9 @@ describe('an operator', () => {
 });
 
 describe('probes', () => {
-  const adviceIn = async (given: World, received = 0) => {
+  const adviceIn = async (scenario: World, received = 0) => {
     const net = { probe: async () => [{ from: 'n1', to: 'n2', received }] as never };
-    return requireProbes(net, await selectIn(given)).catch(hintOf);
+    return requireProbes(net, await selectIn(scenario)).catch(hintOf);
   };
   const policy = (spec: object) => listing('networkpolicies', { metadata: { name: 'db' }, spec });
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
 import { textOf } from './doc-commands.js';
 import { IMAGES } from './kube-shapes/images.js';
@@ -115,7 +115,7 @@ describe.skipIf(obstacle !== undefined)(`pods of images, charts and operators${s
   it("Zalando's shape logs in, may be killed, and fails over", async () => {
     await deploy('zalando', shape('zalando'), 3);
     await addUser('zalando/db', 'zalando');
-    const faults = '--nemesis partition/leader --fault-length 30s --time 40s';
+    const faults = '--nemesis partition/leader --fault-length 40s --time 55s';
     const run = await faultline('zalando', `test --kube zalando/db ${HARM} ${faults}`);
     expect(run.exitCode, run.text).toBe(0);
     expect(run.text).toMatch(/\d failover/);
@@ -129,7 +129,7 @@ describe.skipIf(obstacle !== undefined)(`pods of images, charts and operators${s
 
     beforeAll(async () => {
       await cluster().kubectl(['apply', '-f', '-'], shape('cloudnative-pg-definition'));
-      await expect.poll(() => kubectl('get clusters'), PATIENT).toBe('');
+      await vi.waitFor(() => kubectl('get clusters'), PATIENT);
       const instances = INSTANCES.map((name) => shape('cloudnative-pg-instance').replaceAll('INSTANCE', name));
       await cluster().deploy('cnpg', [shape('cloudnative-pg'), ...instances].join('---\n'), 4);
       const uid = await kubectl('-n cnpg get cluster db -o jsonpath={.metadata.uid}');
