@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { realClock } from '../../src/index.js';
-import { lastOutput } from '../../src/internal.js';
+import { hide, lastOutput } from '../../src/internal.js';
 import { endsWithin } from '../shared/async.js';
 import type { Kubectl } from './kubectl.js';
 
@@ -22,11 +22,11 @@ export class ContainerLog {
   readonly #copied: Promise<void>;
   #lines: string[] = [];
 
-  constructor(kubectl: Kubectl, { pod, container, since }: LogSource, path: string, redact: (text: string) => string) {
+  constructor(kubectl: Kubectl, { pod, container, since }: LogSource, path: string) {
     this.#child = kubectl.stream(['logs', '--follow', pod, '-c', container, `--since-time=${since}`]);
     this.#child.stderr.resume();
     const reader = createInterface({ input: this.#child.stdout }).on('line', (raw) => {
-      const line = redact(raw);
+      const line = hide(raw);
       appendFileSync(path, `${line}\n`);
       if (this.#lines.push(line) > 2 * KEPT_LINES) this.#lines = this.#lines.slice(-KEPT_LINES);
     });

@@ -10,7 +10,7 @@ import type {
   LiveInstance,
 } from '../../src/index.js';
 import type { Node, NodeSignal, ProgramEnd, ProgramState, ProvisionRequest } from '../../src/index.js';
-import { formatDuration, instanceOf, SPARED } from '../../src/internal.js';
+import { formatDuration, hide, instanceOf, SPARED } from '../../src/internal.js';
 import { Turns } from '../shared/async.js';
 import { SteppedClock } from '../shared/clocks/stepped-clock.js';
 import { ForeignNode } from './foreign-node.js';
@@ -40,7 +40,6 @@ export interface NodeSite
     Pick<ClusterContext, 'onLost' | 'onUnexpectedExit' | 'lost'> {
   readonly helpers: Helpers;
   readonly settings: Settings;
-  readonly redact: (text: string) => string;
   readonly net: PodNet | undefined;
   readonly warn: (sentence: string) => void;
   /** Receives the time for which a node was down. */
@@ -86,7 +85,7 @@ export class PodNode extends ForeignNode implements Node {
   ) {
     super();
     const { pod, container } = seat.target;
-    const { settings, redact, clock, runDir } = site;
+    const { settings, clock, runDir } = site;
     this.#container = container.name;
     const deletion = site.capabilities.get('terminate');
     this.evict = deletion?.ok === true && deletion.evicts === true ? () => this.#end('evict') : undefined;
@@ -105,7 +104,7 @@ export class PodNode extends ForeignNode implements Node {
       hosts: () => [...hostNamesOf(seat.pod ?? pod), seat.pod?.status.podIP ?? []].flat(),
       isHealthy: async () => statusOf(seat.pod, container.name)?.ready === true,
       readFile: async (path) => settings.filesOf(pod, container)[path] ?? this.#read(path),
-      redact,
+      redact: hide,
     };
   }
 
@@ -197,9 +196,9 @@ export class PodNode extends ForeignNode implements Node {
     if (last?.containerId === containerId && last !== undefined) return;
     if (last !== undefined && last.state !== 'stopped') this.#noteEnd(last, pod);
     if (pod === undefined || containerId === undefined || !isStaying(pod, pod.metadata.uid)) return;
-    const { helpers, redact, clock } = this.site;
+    const { helpers, clock } = this.site;
     const source = { pod: pod.metadata.name, container: this.#container, since: this.#logsSince };
-    const log = new ContainerLog(helpers.kubectl, source, join(this.logDir, `${this.instance.label}.log`), redact);
+    const log = new ContainerLog(helpers.kubectl, source, join(this.logDir, `${this.instance.label}.log`));
     const life: Life = { pod, containerId, log, sinceMs: clock.wallMs(), state: 'starting' };
     this.#life = life;
     if (last?.endedNs !== undefined) this.#noteReturn((clock.now() - last.endedNs) / NS_PER_MS, pod);

@@ -1,5 +1,5 @@
 import type { Capability, ClusterContext, ClusterParts, ProvisionRequest } from '../../src/index.js';
-import { formatDuration, redactor } from '../../src/internal.js';
+import { formatDuration, knownSecrets } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { needsLinks } from '../shared/links/means.js';
 import { survey, type Survey } from './examine.js';
@@ -52,7 +52,8 @@ export async function provisionPods(request: ProvisionRequest, context: ClusterC
   const net =
     allowed && needsLinks(needs) ? new PodNet({ ...common, clients: address }, seats, allowed.means) : undefined;
   context.defer('collect', () => net?.close());
-  const site = { ...common, net, settings, capabilities, redact: redactorOf(selection), onReturn: remarks.noteReturn };
+  learnSecretsOf(selection);
+  const site = { ...common, net, settings, capabilities, onReturn: remarks.noteReturn };
   const traces = needs.some((need) => TRACING.includes(need));
   const nodes = await allOf(
     seats.map(async (seat, index) => {
@@ -105,7 +106,7 @@ async function prepareFaults(
   return allowed;
 }
 
-function redactorOf({ pods, settings }: Selection): (text: string) => string {
+function learnSecretsOf({ pods, settings }: Selection): void {
   const programs = pods.flatMap((pod) =>
     pod.spec.containers.map((container) => ({
       env: settings.envOf(pod, container),
@@ -113,7 +114,8 @@ function redactorOf({ pods, settings }: Selection): (text: string) => string {
       names: [pod.metadata.name, container.image],
     })),
   );
-  return redactor(programs, settings.passwords());
+  knownSecrets().addPrograms(programs);
+  knownSecrets().addPasswords(settings.passwords());
 }
 
 /** What Kubernetes did during the run, which a reader of the verdict should know. */
