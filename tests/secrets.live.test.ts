@@ -1,7 +1,7 @@
 // Plants a secret in every place where a user can put one, and searches all that faultline prints and stores.
 import { once } from 'node:events';
 import { appendFileSync, cpSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -71,6 +71,7 @@ server.stdout.resume();
 const VARIABLES = {
   SHOP_API_KEY: planted('variable'),
   ADMIN_PASSWORD: `${planted('words')} and "${MARK}" ü`,
+  VISITOR: planted('unlabeled-variable'),
   DATABASE_URL: `postgres://shop:${encodeURIComponent(planted('url'))}@db/shop`,
 };
 
@@ -92,13 +93,13 @@ const MODULES = {
 };
 
 const APP = `import { all } from './logins.mjs';
-  export const headers = { 'x-api-key': '${planted('header')}' };
+  export const headers = { 'x-api-key': '${planted('header')}', cookie: 'sid=' + process.env.VISITOR };
   let session;
   export async function login(api) {
     session = await api.post('/login', { pass: '${planted('login')}' });
     return { authorization: 'Bearer ' + session.token };
   }
-  const asProxy = { headers: { 'proxy-authorization': 'Basic ' + btoa('ann:' + process.env.SHOP_API_KEY) } };
+  const asProxy = { headers: { 'proxy-authorization': 'Basic ' + btoa('ann:${planted('unlabeled')}') } };
   const stock = {
     actions: {
       buy: (api, id) =>
@@ -240,6 +241,15 @@ describe('no output has a secret', () => {
     expect(leaksIn(read('run/history.ndjson'))).not.toEqual([]);
     await expectExit(EXIT.valid, 'bundle run --out out/bug.zip');
     expect(leaks()).toEqual([]);
+
+    for (const [name, bytes] of unzip(readFileSync(join(cwd, 'out/bug.zip')))) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), bytes);
+    }
+    const unpacked = project('bug/older', {});
+    expect(await unpacked.expectExit(EXIT.invalid, 'check ../run')).not.toContain('has changed');
+    writeFileSync(join(unpacked.cwd, 'app.mjs'), unpacked.read('app.mjs').replace('<= 1', '<= 0'));
+    expect(await unpacked.expectExit(EXIT.invalid, 'check ../run')).toContain('has changed');
   });
 });
 
@@ -265,8 +275,8 @@ describe('hiding does not change a verdict', () => {
     await expectExit(code, 'check out/latest', {});
     writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.password.length < 5'));
     expect(await expectExit(EXIT.unknown, 'check out/latest')).toContain('its rules read a secret');
-    writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.other === undefined'));
-    await expectExit(EXIT.valid, 'check out/latest');
+    writeFileSync(join(cwd, 'app.mjs'), appWith('always: (user) => user.other === 1'));
+    expect(await expectExit(EXIT.invalid, 'check out/latest')).toContain('user.other');
     expect(leaks()).toEqual([]);
   });
 });

@@ -1,6 +1,7 @@
 /** Cleans a history for a bundle. An older version may have stored secrets in it. */
 import { isClientOp } from '../../src/history/op.js';
 import { hideInData, hideInEvent } from '../../src/secrets/hide.js';
+import { knownSecrets } from '../../src/secrets/known.js';
 import { mapStrings } from '../../src/secrets/map-data.js';
 import { learnFromBody, learnFromPath } from '../deployed/application/credentials.js';
 import { JournalWriter, readHistory } from '../formats/journal.js';
@@ -9,6 +10,7 @@ import { FILES, type RunFolder } from '../store/run-folder.js';
 /** Learns the secrets that an application's history reveals. They may be in its logs and its test file too. */
 export async function learnSecretsOfHistory(run: RunFolder): Promise<void> {
   if (run.plan().app === undefined) return;
+  knownSecrets().addNames(run.results().tests?.map(({ name }) => name) ?? []);
   const { ops } = await readHistory(run.path(FILES.history));
   for (const { value, requests = [], error } of ops.filter(isClientOp)) {
     learnFromBody([value, requests, error]);

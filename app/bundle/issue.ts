@@ -44,7 +44,7 @@ export function issueText(parts: IssueParts): string {
     'In the unpacked archive:',
     fenced(inert(commandsOf(parts).join('\n')), 'sh'),
     needsOf(plan),
-    hasStandIn && `Every password was replaced by \`${STAND_IN}\`.`,
+    hasStandIn && `Every password that faultline recognized was replaced by \`${STAND_IN}\`.`,
     caveats.map((text) => `- ${prose(text)}`).join('\n'),
     'The report is `run/report.html`. The same folder has the history of all operations and the full logs.',
   ];

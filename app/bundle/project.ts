@@ -3,11 +3,12 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { hide, hideInCode } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
-import { STAND_IN } from '../../src/secrets/password-list.js';
+import { STAND_IN, type PasswordList } from '../../src/secrets/password-list.js';
 import { HIDDEN } from '../../src/secrets/passwords.js';
 import { keysInCode } from '../../src/secrets/tokens.js';
-import { publicCopies } from '../registry/built-ins.js';
-import { digestOf, valuesOf } from '../run/sources/sources.js';
+import type { PublicFile } from '../registry/built-ins.js';
+import { copiesOf, digestOf } from '../run/sources/sources.js';
+import { learnGeneratedValues } from '../shared/code-secrets.js';
 import { foldersUp, isInside } from '../shared/paths.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { StoredSources } from '../store/sources.js';
@@ -20,8 +21,6 @@ export interface Entry {
 }
 
 export type BundledProject = ReturnType<typeof projectOf>;
-
-type PublicFile = ReturnType<typeof publicCopies>['files'][number];
 
 /** Where the user's files are on this machine, and what they are called in the bundle. */
 interface Layout {
@@ -38,16 +37,15 @@ interface Layout {
 export function projectOf(plan: StoredPlan, sources: StoredSources) {
   // A run from another machine is bundled in a checkout of its project.
   const cwd = existsSync(sources.folder) ? resolve(sources.folder) : process.cwd();
-  const originals = sources.files.map(({ path, kind }) => ({ path: resolve(cwd, path), kind }));
-  const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
-  const { files, list } = publicCopies(originals, sources.used, environment, plan.systemOptions);
-  knownSecrets().addNames([...list.names, ...files.map(({ path }) => path)]);
-  knownSecrets().addPasswords([...list.passwords, ...files.flatMap(({ text = '' }) => keysInCode(text))]);
+  const { files, list } = copiesOf(sources, plan, (path) => resolve(cwd, path));
+  learnSecretsOfFiles(files, list, sources);
   const layout = layoutOf(files, cwd, plan.plugins !== undefined);
   const { root, start, nameOf } = layout;
   const needsInstall = hasOwnCode(plan) && Object.keys(sources.packages).length > 0;
   return {
     entries: [...files.flatMap((file) => entryOf(file, layout)), ...manifestOf(files, sources, needsInstall)],
+    /** What the packed run records of its files, so that `check` notices when its reader edits one. */
+    recorded: files.flatMap((file) => recordOf(file, layout)),
     needsInstall,
     root,
     /** The folder of the bundle in which the run is repeated. */
@@ -64,6 +62,18 @@ export function projectOf(plan: StoredPlan, sources: StoredSources) {
       return relative(nameOf(start), nameOf(path)) || '.';
     },
   };
+}
+
+function learnSecretsOfFiles(files: readonly PublicFile[], list: PasswordList, sources: StoredSources): void {
+  knownSecrets().addNames([...list.names, ...files.map(({ path }) => path)]);
+  knownSecrets().addPasswords(list.passwords);
+  learnGeneratedValues(Object.values(sources.variables));
+  for (const [i, file] of files.entries()) {
+    const { text = '' } = file;
+    const { digest, secrets = [] } = sources.files[i] ?? {};
+    knownSecrets().addPasswords(keysInCode(text));
+    if (digest === digestOf(file)) knownSecrets().addPasswords(secrets.map((span) => text.slice(...span)));
+  }
 }
 
 function layoutOf(files: readonly PublicFile[], cwd: string, hasPlugins: boolean): Layout {
@@ -93,6 +103,14 @@ function entryOf({ path, kind, text, encoding }: PublicFile, { root, start, name
       mode: statSync(path).mode,
     },
   ];
+}
+
+function recordOf(file: PublicFile, layout: Layout): StoredSources['files'] {
+  return entryOf(file, layout).map(({ name, bytes }) => ({
+    path: relative(layout.nameOf(layout.start), name),
+    kind: file.kind,
+    digest: digestOf({ ...file, text: bytes.toString(file.encoding) }),
+  }));
 }
 
 /** Replaces the secrets in a setting, and those that are hidden already, by the stand-in that the files get. */

@@ -32,7 +32,10 @@ export async function copyRun(from: RunFolder, to: string, project: BundledProje
     writeFileSync(join(to, name), `${JSON.stringify(mapStrings(value, clean), null, 2)}\n`);
   const plan = from.fullPlan();
   const hadSecrets = await copyHistory(from, join(to, FILES.history), clean);
-  writeJson(FILES.run, hideInRecord({ ...from.run(), argv: [], sources: { ...sources, folder: '.', files: [] } }));
+  writeJson(
+    FILES.run,
+    hideInRecord({ ...from.run(), argv: [], sources: { ...sources, folder: '.', files: project.recorded } }),
+  );
   writeJson(FILES.plan, movedPlan(publicPlan(plan), project));
   writeJson(FILES.results, { ...hideInRecord(from.results()), ...(hadSecrets && { sawSecrets: true }) });
   for (const name of allLogsOf(from.dir).filter((each) => from.has(each)))

@@ -166,12 +166,7 @@ async function writeMissingReport(
   const mayBeRunning = goesOn(controllerOf(folder.dir), folder.path(FILES.history));
   if (mayBeRunning)
     notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
-  else
-    await reportRun(
-      folder,
-      { plan, run: hideInRecord(folder.run()), results, ops: ops.map(hideInEvent), trace: [] },
-      context,
-    );
+  else await reportRun(folder, { plan, run: folder.run(), results, ops: ops.map(hideInEvent), trace: [] }, context);
 }
 
 function printResults(

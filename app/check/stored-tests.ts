@@ -6,9 +6,8 @@ import { usageError } from '../../src/options/option-spec.js';
 import { READ, SETUP } from '../deployed/application/file.js';
 import { testNameOf, testOf } from '../deployed/application/round.js';
 import { useApplication } from '../deployed/applications.js';
-import { publicCopies } from '../registry/built-ins.js';
 import { pluginsInUse } from '../registry/registered.js';
-import { digestOf, valuesOf } from '../run/sources/sources.js';
+import { copiesOf, digestOf } from '../run/sources/sources.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { importsOf } from '../shared/imports.js';
@@ -84,8 +83,6 @@ function changedFiles(stored: StoredPlan, { app }: StoredPlan, { run: { sources 
   const moved = (path: string): string =>
     app === undefined ? pathOf(path) : resolve(app, relative(pathOf(stored.app), pathOf(path)));
   // The digest leaves out passwords, some of which only the other files and the variables give away.
-  const originals = sources.files.map(({ path, kind }) => ({ kind, path: moved(path) }));
-  const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
-  const { files } = publicCopies(originals, sources.used, environment, stored.systemOptions);
+  const { files } = copiesOf(sources, stored, moved);
   return files.filter((file, i) => digestOf(file) !== sources.files[i]?.digest).map(({ path }) => path);
 }

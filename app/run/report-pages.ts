@@ -33,7 +33,12 @@ export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' 
 
 /** Writes the charts and the report, and for a violation its explanation and the messages that led to it. */
 export async function writePages(folder: RunFolder, stored: JudgedRun): Promise<void> {
-  const judged = { ...stored, plan: publicPlan(stored.plan), results: namedResults(stored.results) };
+  const judged = {
+    ...stored,
+    plan: publicPlan(stored.plan),
+    run: hideInRecord(stored.run),
+    results: namedResults(stored.results),
+  };
   const { plan, run, results, ops } = judged;
   const history = AnalyzedHistory.forReport(ops, plan);
   writeCharts(folder, history);

@@ -2,6 +2,7 @@ import { appendFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../src/errors.js';
 import { jsonOf, parseJson } from '../../src/history/json.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
@@ -26,6 +27,7 @@ import { logsInMemory, storedLogs, watchLogs } from '../store/log-growth.js';
 import { maskLogs } from '../store/mask-logs.js';
 import { readLogs } from '../store/node-logs.js';
 import { learnSecretsOfPlan, publicPlan } from '../store/plan-secrets.js';
+import { replaceFile } from '../store/replace-file.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
@@ -46,7 +48,7 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
-import { sourcesOf } from './sources/sources.js';
+import { sourcesOf, withSecretsLocated } from './sources/sources.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), checked (`judgeRun`) and reported (`reportRun`). The functions
@@ -268,6 +270,7 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
     options.onRow?.(row);
   };
   const finish = (results: StoredResults): void => {
+    hideLateSecrets(folder, run, plan);
     folder.writeJson(FILES.results, results);
     index(runRow(dir, plan, run, results));
   };
@@ -275,11 +278,19 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
     index(crashedRow(runRow(dir, plan, run, undefined), hide(message)));
     try {
       log(CRASH_MARK + message);
+      hideLateSecrets(folder, run, plan);
     } catch {
       // The disk may be full. The caller reports the original error.
     }
   };
   return { folder, plan, run, log, finish, crash };
+}
+
+/** An application's requests may show that a recorded variable, or a string in its test file, is a credential. */
+function hideLateSecrets(folder: RunFolder, run: StoredRun, plan: StoredPlan): void {
+  if (plan.app === undefined || run.sources === undefined) return;
+  const hidden = hideInRecord({ ...run, sources: withSecretsLocated(run.sources, plan) });
+  if (!isDeepStrictEqual(hidden, run)) replaceFile(folder.path(FILES.run), `${JSON.stringify(hidden, null, 2)}\n`);
 }
 
 /** Records and checks a run for a search or for shrinking. Throws if the run cannot be completed. */

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { isNamingKey, looksRandom } from '../../src/secrets/fields.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { isSecretFileName } from '../../src/secrets/names.js';
 import { PasswordList } from '../../src/secrets/password-list.js';
@@ -10,25 +11,37 @@ import { importsOf } from './imports.js';
 
 const CODE = /\.([mc]?[jt]s|py)$/;
 const SETTINGS = /\.(conf|cnf|cfg|ini|toml|ya?ml|env|json|properties)$/;
-/** The fixed start of a computed value, as in `idempotencyKey: 'order-' + n`. */
-const PREFIX = /^[a-z]+[-_:/]$/i;
+const NAMED_STRING = /\b(\w{1,60})["']?(?::| =) ?["'`]([^"'`\n]{1,60})/g;
+/** A generated value has both cases, or is long and hexadecimal. A name such as `postgres-17.2` has neither. */
+const GENERATED = /^(?=.*[a-z])(?=.*[A-Z])[^./]+$|^[\da-f]{32,}$/;
 
 /** Learns the passwords in a user's module, in the modules that it imports, and in the files that they name. */
 export function learnSecretsOfModule(path: string): void {
   try {
-    const { files } = importsOf([path]);
+    const { files, used } = importsOf([path]);
     knownSecrets().addNames(files);
+    learnGeneratedValues(used.map((name) => process.env[name] ?? ''));
     for (const file of files) knownSecrets().addPasswords(passwordsIn(file));
   } catch {
     // The module reports a file that it cannot read.
   }
 }
 
+/** A variable that a module reads and whose value looks generated is a credential, whatever its name. */
+export function learnGeneratedValues(values: readonly string[]): void {
+  knownSecrets().addPasswords(values.filter((value) => looksRandom(value) && GENERATED.test(value)));
+}
+
 function passwordsIn(path: string): readonly string[] {
   if (statSync(path).size > MEBIBYTE) return [];
   const text = readFileSync(path, 'utf8');
-  if (CODE.test(path))
-    return [...PasswordList.inCode(text), ...keysInCode(text)].filter((found) => !PREFIX.test(found));
+  if (CODE.test(path)) return passwordsInCode(text);
   if (SETTINGS.test(path)) return secretsIn(text.replace(/^\s*#.*/gm, ''));
   return isSecretFileName(basename(path)) ? [text] : [];
+}
+
+function passwordsInCode(source: string): readonly string[] {
+  const strings = [...source.matchAll(NAMED_STRING)];
+  const names = new Set(strings.flatMap(([, name = '', value = '']) => (isNamingKey(name, value) ? value : [])));
+  return [...PasswordList.inCode(source), ...keysInCode(source)].filter((found) => !names.has(found));
 }

@@ -1,5 +1,6 @@
 /** Keeps secrets out of standard output and standard error. */
 import { isUtf8 } from 'node:buffer';
+import { jsonOf, parseJson } from '../../src/history/json.js';
 import { hide, hideInRecord } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 
@@ -8,15 +9,13 @@ export function hideInOutput(text: string): string {
   const document = documentIn(text);
   if (document === undefined) return hide(text);
   const hidden = hideInRecord(document);
-  if (hidden === document) return text;
-  const indent = text.trimEnd().includes('\n') ? 2 : 0;
-  return `${JSON.stringify(hidden, null, indent)}\n`;
+  return hidden === document ? text : `${jsonOf(hidden)}\n`;
 }
 
 function documentIn(text: string): unknown {
   if (!/^[[{]/.test(text)) return undefined;
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     return undefined;
   }

@@ -2,7 +2,7 @@
 import { hide, hideInCode, hideInData, hideInRecord, secretSpans } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { leavesOf, mapStrings } from '../../src/secrets/map-data.js';
-import { isSecretField } from '../../src/secrets/names.js';
+import { isSecretField } from '../../src/secrets/fields.js';
 import { namesOf } from '../../src/secrets/passwords.js';
 import { withEqualStandIns } from '../../src/secrets/stand-ins.js';
 import { defined } from '../shared/defined.js';
@@ -13,7 +13,9 @@ type Options = StoredPlan['systemOptions'];
 /** Learns the secrets in the values of `-o`. */
 export function learnSecretsOfOptions(options: Options): void {
   const leaves = leavesOf(options);
-  knownSecrets().addNames(namesOf({ env: Object.fromEntries(leaves), commands: [] }));
+  knownSecrets().addNames(
+    namesOf({ env: Object.fromEntries(leaves.map(([name, text]) => [name, text])), commands: [] }),
+  );
   for (const [name, text] of leaves) {
     const secrets = isSecretField(name, text) ? [text] : secretSpans(text).map((span) => text.slice(...span));
     knownSecrets().addPasswords(secrets);

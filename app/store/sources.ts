@@ -10,6 +10,8 @@ export const sourcesSchema = z.object({
       kind: z.enum(['compose', 'env', 'secret', 'other']),
       /** The start of the SHA-256 of the text, after its passwords were replaced. */
       digest: z.string(),
+      /** The start and end of each further secret in that text, if the run has shown it to be one. */
+      secrets: z.array(z.tuple([z.int(), z.int()]).readonly()).exactOptional(),
     }),
   ),
   /** The names of the variables that are in use. */

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Op } from '../history/op.js';
@@ -65,6 +66,9 @@ it.each([
   ['{"pass":"#"}', 'otter'],
   ['{\\"accessToken\\":\\"#\\"}', 'Xk4otter-Zq7wombat'],
   ["{ apiKey: '#' }", 'Xk4otter-Zq7wombat'],
+  ['x-api-key: #', 'Xk4otter-Zq7wombat'],
+  ['<password>#</password>', 'otter'],
+  ['name="password"\r\n\r\n#\r\n', 'otter'],
   ['user%5Bpassword%5D=#&a=1', 'otter'],
 ])('hides an unknown secret in %s', (place, secret) => {
   const hidden = hide(place.replace('#', secret));
@@ -75,10 +79,12 @@ it.each([
 it.each([
   '{"key":"stock-1a2b3c-000001","token":"17","token_type":"a-long-type-name","passwordChangedAt":"2026-01-01"}',
   'pass=2 password_encryption=scram-sha-256 --initial-cluster-token=etcd-cluster-1',
+  '-o passwordRetries=4,auth=scram-sha-256 --tests stock in ./shop-api, with the token: unacknowledged',
   'faultline test --keys 3 --queue redis://:PASSWORD@HOST',
   'connect({ password: process.env.DB_PASSWORD })',
 ])('leaves %s alone', (text) => {
   knownSecrets().addPasswords(['3']);
+  knownSecrets().addPrograms([{ env: { SONAR_PROJECT_KEY: 'shop-api', STEP_KEY: 'tests' }, commands: [] }]);
   expect(hide(text)).toBe(text);
 });
 
@@ -91,8 +97,10 @@ it('hides a password that is part of a name only after a label', () => {
 
 it('keeps the identifiers of a record, and the names in code', () => {
   knownSecrets().addPasswords(['partition', 'Xk4otter']);
-  const record = { fault: 'partition/one', text: 'got partition', list: ['Xk4otter'] };
-  expect(hideInRecord(record)).toEqual({ fault: 'partition/one', text: 'got ***', list: ['***'] });
+  const record = { step: 'partition/one', kind: 'partition', value: 'partition', list: ['Xk4otter'] };
+  expect(hideInRecord(record)).toEqual({ ...record, value: '***', list: ['***'] });
+  expect(Object.keys(hideInRecord({ Xk4otter: 1 })).map(originalOf)).toEqual(['Xk4otter']);
+  expect(hideInRecord({ Xk4otter: 1 })).not.toHaveProperty('Xk4otter');
   expect(hideInCode("partition({ password: mine ?? 'Xk4otter' })")).toBe(
     `partition({ password: mine ?? '${STAND_IN}' })`,
   );
@@ -105,6 +113,31 @@ it('gives different secrets different stand-ins, which only this process can res
   expect(new Set(hidden).size).toBe(4);
   expect(hidden.map(originalOf)).toEqual(passwords);
   expect(originalOf('at ***_00000000')).toBeUndefined();
+});
+
+it('hides a nested token, but not the data around secrets', () => {
+  const data = {
+    passwordResets: 3,
+    passwordStatus: 'expired',
+    fencingToken: 1_700_000_000_000,
+    secretary: 'someone-else',
+  };
+  const expires = '2026-01-01T00';
+  expect(hideInData({ ...data, tokens: { refresh: 'Xk4otter-Zq7wombat', expires } })).toEqual({
+    ...data,
+    tokens: { refresh: expect.stringMatching(/^\*\*\*/) as unknown, expires },
+  });
+});
+
+it.each(['results', 'run'])('keeps every word that the schema of %s.json prescribes', (name) => {
+  const fields: Record<string, string[]>[] = [];
+  JSON.parse(readFileSync(`docs/schema/${name}.schema.json`, 'utf8'), (field, schema: { enum?: string[] } | null) => {
+    if (schema?.enum !== undefined && /\D/.test(field)) fields.push({ [field]: schema.enum });
+    return schema;
+  });
+  knownSecrets().addPasswords(JSON.stringify(fields).match(/[a-z]+/g) ?? []);
+  expect(fields).not.toEqual([]);
+  expect(hideInRecord(fields)).toEqual(fields);
 });
 
 it('does not touch the data of a workload, whatever the passwords are', () => {

@@ -1,8 +1,8 @@
 /** The filter through which everything passes that faultline prints or stores. */
 import { isClientOp, type Op } from '../history/op.js';
+import { isSecretLeaf } from './fields.js';
 import { knownSecrets } from './known.js';
 import { mapData, mapStrings, type Leaf } from './map-data.js';
-import { isSecretField } from './names.js';
 import { STAND_IN } from './password-list.js';
 import { HIDDEN, LONG_PASSWORD, replaceSpans } from './passwords.js';
 import { evidentIn, isPasswordLabel, type Span } from './search.js';
@@ -14,9 +14,14 @@ const PLACEHOLDER = new RegExp(
   String.raw`^((\\?\*){3}|${STAND_IN}|PASSWORD$|\.{3}|\$[A-Z_]+$|(process\.)?env\.|[[{]+$)`,
 );
 /** Every label has one of these. */
-const PUNCTUATION = /[\s:=]/;
-/** Such as `safety`, `list-append` or `partition/one`. */
-const IDENTIFIER = /^[a-z][a-z\d/-]*$/;
+const PUNCTUATION = /[\s:=>]/;
+/** Such as `list-append` or `partition/one`. */
+const COMPOUND = /^[a-z]+([/-][a-z\d]+)+$/;
+/** The fields of faultline's records that hold one of its own words. */
+const OWN_FIELDS = new Set(
+  `after at beside broken by call code damage expected f fault faults judges kind kinds links model name named nemeses
+  nemesis outcome phase process pull reason sort system tcpBackoff type valid verdict workload`.split(/\s+/),
+);
 const WORD = /^[a-z]{1,14}$/;
 
 /** Where the secrets of a text are. */
@@ -38,25 +43,33 @@ export function hide(text: string): string {
 
 /** Hides the secrets in code or settings, which must still work. There, a label may be followed by an expression. */
 export function hideInCode(code: string): string {
-  // A plain word may be the name of something.
-  const spans = certainSpans(code).filter((span) => !WORD.test(code.slice(...span)));
-  return replaceSpans(code, spans, () => STAND_IN);
+  return replaceSpans(code, secretSpansInCode(code), () => STAND_IN);
+}
+
+/** Leaves out plain words, which may be the name of something. */
+export function secretSpansInCode(code: string): Span[] {
+  return certainSpans(code).filter((span) => !WORD.test(code.slice(...span)));
+}
+
+function hideInName(name: string): string {
+  return replaceSpans(name, secretSpansInCode(name), standInFor);
 }
 
 /** Hides the secrets in one of faultline's own records. Its identifiers stay, even if a password is the same word. */
 export function hideInRecord<T>(record: T): T {
-  return mapStrings(record, (leaf, name) => {
-    if (isSecretValue(name, leaf)) return HIDDEN;
-    const isOwnWord = (span: Span): boolean => IDENTIFIER.test(leaf) && WORD.test(leaf.slice(...span));
-    const spans = secretSpans(leaf).filter((span) => !isOwnWord(span));
-    return replaceSpans(leaf, spans, () => HIDDEN);
-  });
+  return mapStrings(record, hideInField, hideInName);
+}
+
+function hideInField(text: string, name: string, parent: string): string {
+  if (isSecretValue(text, name, parent)) return HIDDEN;
+  const isIdentifier = COMPOUND.test(text) || (OWN_FIELDS.has(name) && WORD.test(text));
+  return replaceSpans(text, isIdentifier ? secretSpansInCode(text) : secretSpans(text), () => HIDDEN);
 }
 
 /** Puts stand-ins in the place of the secrets in a user's data, including the fields that are named like one. */
 export function hideInData(data: unknown): unknown {
-  const hideLeaf = (leaf: Leaf, name: string): Leaf => {
-    if (isSecretValue(name, leaf)) return standInFor(leaf);
+  const hideLeaf = (leaf: Leaf, name: string, parent: string): Leaf => {
+    if (isSecretValue(leaf, name, parent)) return standInFor(leaf);
     return typeof leaf === 'string' ? withStandIns(leaf) : leaf;
   };
   return mapData(data, hideLeaf, withStandIns);
@@ -67,11 +80,17 @@ export function hideInData(data: unknown): unknown {
  * checkers, so the name of a field does not count here.
  */
 export function hideInEvent(op: Op): Op {
-  const value = isClientOp(op) ? mapStrings(op.value, withStandIns, withStandIns) : hideInRecord(op.value);
-  const error = mapStrings(op.error, (text, name) => (name === 'code' ? hideInRecord(text) : hide(text)));
-  const requests = hideInRecord(op.requests);
-  if (Object.is(value, op.value) && error === op.error && requests === op.requests) return op;
-  return { ...op, value, ...(error && { error }), ...(requests && { requests }) };
+  const value = isClientOp(op) ? mapStrings(op.value, withStandIns, withStandIns) : hideInNote(op.value);
+  const key = typeof op.key === 'string' ? hideInName(op.key) : op.key;
+  const error = mapStrings(op.error, (text, name) => (name === 'code' ? hideInName(text) : hide(text)));
+  const requests = mapStrings(op.requests, hideInField);
+  if (Object.is(value, op.value) && key === op.key && error === op.error && requests === op.requests) return op;
+  return { ...op, value, ...(key !== undefined && { key }), ...(error && { error }), ...(requests && { requests }) };
+}
+
+/** In the notes of nemeses and the runner, every single word is one of faultline's own. */
+function hideInNote(note: unknown): unknown {
+  return mapStrings(note, (text, name, parent) => (WORD.test(text) ? text : hideInField(text, name, parent)));
 }
 
 /** Puts a stand-in in the place of each secret in a text. */
@@ -80,10 +99,10 @@ export function withStandIns(text: string): string {
 }
 
 /** Whether the whole value of a field is a secret. */
-function isSecretValue(name: string, value: Leaf): boolean {
+function isSecretValue(value: Leaf, name: string, parent: string): boolean {
   const text = String(value);
   if (PLACEHOLDER.test(text)) return false;
-  if (isSecretField(name, text)) return true;
+  if (isSecretLeaf(text, name, parent)) return true;
   if (!knownSecrets().hasPassword(text)) return false;
   if (typeof value === 'number') return text.length >= LONG_PASSWORD;
   return isPasswordLabel(name);

@@ -1,6 +1,7 @@
 /** The secrets that this process has met. Whatever reads one adds it here, and `hide.ts` keeps it out of all output. */
 import { unescape } from 'node:querystring';
 import { base64Forms, escapedForms } from './encodings.js';
+import { isNamingKey } from './fields.js';
 import { Literals } from './literals.js';
 import { isOrdinary } from './names.js';
 import { STAND_IN } from './password-list.js';
@@ -14,8 +15,8 @@ const REMEMBERED_TOKENS = 20_000;
 const SHORTEST_TOKEN = 8;
 /** These variables hold prose, scripts or faultline's own options, in which too much looks like a password. */
 const NOT_SETTINGS = /^(npm_(lifecycle|package)_|CI_(COMMIT|MERGE)_|BASH_FUNC_|SUDO_COMMAND$|FAULTLINE_OPTION$)/;
-/** Verdicts, and the steps of transactions. */
-const OWN_WORDS = ['valid', 'invalid', 'stuck', 'VALID', 'INVALID', 'UNKNOWN', 'append', 'insert'];
+/** Verdicts, the steps of transactions, and words that code has in the place of a password. */
+const OWN_WORDS = 'invalid stuck INVALID UNKNOWN append insert wrong incorrect include same-origin'.split(' ');
 
 type Finder = (text: string) => Span[];
 
@@ -44,7 +45,7 @@ class KnownSecrets {
   /** Adds the passwords and the names in the environments and commands of these programs. */
   addPrograms(programs: readonly Program[]): void {
     const variables = programs.flatMap(({ env }) => Object.entries(env));
-    this.addPasswords(programs.flatMap(secretsOf));
+    this.addPasswords(programs.map(withoutNamingKeys).flatMap(secretsOf));
     this.addPasswords(variables.flatMap(([name, value = '']) => tokensInVariable(name, value)));
     this.addNames(programs.flatMap(namesOf));
   }
@@ -85,6 +86,11 @@ class KnownSecrets {
     for (const item of items) set.add(item);
     if (set.size > before) this.#findPasswords = undefined;
   }
+}
+
+function withoutNamingKeys(program: Program): Program {
+  const variables = Object.entries(program.env).filter(([name, value = '']) => !isNamingKey(name, value));
+  return { ...program, env: Object.fromEntries(variables) };
 }
 
 /** A stored run or a bundle has only placeholders. */

@@ -1,38 +1,44 @@
 import { isNumber } from '../history/exact-number.js';
 
 export type Leaf = string | number;
+/** It gets the name of the value's field, and that of the field around it. */
+type Change<Value> = (value: Value, name: string, parent: string) => Value;
 type Rename = (name: string) => string;
 
 /**
  * Applies `change` to the strings and numbers in JSON data, and `rename` to the names of its fields. The items of a
  * list get the name of that list. Every part in which nothing changes remains the same object.
  */
-export function mapData(data: unknown, change: (leaf: Leaf, name: string) => Leaf, rename: Rename = String): unknown {
-  const mapped = (value: unknown, name: string): unknown => {
-    if (typeof value === 'string' || typeof value === 'number') return change(value, name);
+export function mapData(data: unknown, change: Change<Leaf>, rename: Rename = String): unknown {
+  const mapped = (value: unknown, name: string, parent: string): unknown => {
+    if (typeof value === 'string' || typeof value === 'number') return change(value, name, parent);
     if (typeof value !== 'object' || value === null || isNumber(value)) return value;
     if (Array.isArray(value)) {
-      const items = value.map((item) => mapped(item, name));
+      const items = value.map((item) => mapped(item, name, parent));
       return items.every((item, i) => Object.is(item, value[i])) ? value : items;
     }
     const before = Object.entries(value);
-    const after = before.map(([field, part]) => [rename(field), mapped(part, field)] as const);
+    const after = before.map(([field, part]) => [rename(field), mapped(part, field, name)] as const);
     const isSame = after.every(([field, part], i) => field === before[i]?.[0] && Object.is(part, before[i][1]));
     return isSame ? value : Object.fromEntries(after);
   };
-  return mapped(data, '');
+  return mapped(data, '', '');
 }
 
 /** Like `mapData`, for the strings alone. */
-export function mapStrings<T>(data: T, change: (text: string, name: string) => string, rename?: Rename): T {
-  return mapData(data, (leaf, name) => (typeof leaf === 'string' ? change(leaf, name) : leaf), rename) as T;
+export function mapStrings<T>(data: T, change: Change<string>, rename?: Rename): T {
+  return mapData(
+    data,
+    (leaf, name, parent) => (typeof leaf === 'string' ? change(leaf, name, parent) : leaf),
+    rename,
+  ) as T;
 }
 
 /** The strings and numbers in JSON data, each as text and with the name of its field. */
-export function leavesOf(data: unknown): (readonly [name: string, text: string])[] {
-  const leaves: (readonly [string, string])[] = [];
-  mapData(data, (leaf, name) => {
-    leaves.push([name, String(leaf)]);
+export function leavesOf(data: unknown): (readonly [name: string, text: string, parent: string])[] {
+  const leaves: (readonly [string, string, string])[] = [];
+  mapData(data, (leaf, name, parent) => {
+    leaves.push([name, String(leaf), parent]);
     return leaf;
   });
   return leaves;

@@ -6,13 +6,15 @@ const SECRET = words(`.*PASS(WORD|WD|PHRASE|CODE)(?!LESS|FILE).* (?!BY|COM|SUR).
 /** These say so only at the end of a name, because AUTH_HOST and KEY_COLUMN are settings. */
 const LAST = words('(?!(MON|DON|TUR|HOC|HOT|VAL|PUB|PUBLIC)KEY).*KEYS? (?!(O|NO)AUTH).*AUTH');
 /** After a secret part, these make the name that of a setting, as in PASSWORD_MIN_LENGTH. */
-const SETTING = words(`MIN MAX MINIMUM MAXIMUM LENGTH LEN SIZE BITS COUNT LIMIT ROUNDS ITERATIONS COST ATTEMPTS TTL AGE
+export const SETTING =
+  words(`MIN MAX MINIMUM MAXIMUM LENGTH LEN SIZE BITS COUNT LIMIT ROUNDS ITERATIONS COST ATTEMPTS TTL AGE
   EXP EXPIR.* LIFE.* VALIDITY TIME(OUT)? DURATION INTERVAL PERIOD SECONDS MINUTES HOURS DAYS MS METHODS? MODE TYPE ALG.*
   ENCRYPTION ENCODING SCHEME POLICY PLUGIN PROVIDER DRIVER FORMAT VERSION ENABLED? DISABLED? REQUIRED? FILE(NAME)? PATH
   DIR(ECTORY)? LOCATION URL URI ENDPOINT HOST PORT DOMAIN NAME HEADER PREFIX ISSUER AUDIENCE SECURE SAMESITE COMMAND`);
 /** Keys and tokens that are not secret. */
-const PUBLIC = /(PUBLIC|PUB|ROUTING|PARTITION|PRIMARY|FOREIGN|SORT|CACHE|SHARD|GPG)_KEYS?$|INITIAL_CLUSTER_TOKEN$/;
-const WORKING_FOLDER = /^(OLD)?PWD$/;
+export const PUBLIC =
+  /(PUBLIC|PUB|ROUTING|PARTITION|PRIMARY|FOREIGN|SORT|CACHE|SHARD|GPG)_KEYS?$|INITIAL_CLUSTER_TOKEN$/;
+export const WORKING_FOLDER = /^(OLD)?PWD$/;
 /** The parts of a name such as `password-file.txt` that say nothing about its content. */
 const EMPTY_WORDS = /[-_.]?file|\.txt$/gi;
 const LOGIN_LISTS = ['userlist', '.netrc'];
@@ -49,34 +51,8 @@ export function isOrdinary(password: string): boolean {
   return /^(.{1,3}|[a-z]{4}|\d{1,8})$/i.test(password) || COMMON.test(password.toLowerCase());
 }
 
-/** A shorter value, such as `Bearer` or the number of a fencing token, is probably ordinary data. */
-export const LEAST_TOKEN_LENGTH = 12;
-const PASSWORD_FIELD = /PASS(WORD|WD|PHRASE|CODE)(?!LESS)|PWD/;
-/** These names have other meanings too, as in `pass=2`. */
-const LIKELY_PASSWORD_FIELD = /(^|_)(PASS|PW|SECRET)$/;
-const TOKEN_FIELD = new RegExp(
-  'SECRET|TOKEN(?!IZ)|JWT|COOKIE|CREDENTIAL|(^|_)(AUTH|AUTHORIZATION|SESSION_?ID|SID|SIG|SIGNATURE)$|' +
-    '(API|APP|ACCESS|ADMIN|AUTH|CLIENT|ENCRYPTION|LICEN[CS]E|MASTER|PRIVATE|SERVICE|SESSION|SIGNING)_?KEYS?(?!_ID|[A-Z])',
-);
-const SWITCH = /^(yes|no|true|false|null|undefined)\W*$/i;
-/** The name of every secret field has one of these. */
-export const FIELD_HINT = /pass|pw|secret|token|jwt|key|sess|sid|auth|cookie|cred|sig/i;
-
-/** Whether a field of data holds a secret. Unlike in a program's settings, most keys are ordinary here. */
-export function isSecretField(name: string, value: string): boolean {
-  if (value === '' || !FIELD_HINT.test(name) || SWITCH.test(value) || WORKING_FOLDER.test(name)) return false;
-  const parts = partsOf(name);
-  const last = parts.at(-1) ?? '';
-  const whole = parts.join('_');
-  // Such as `passwordChangedAt` and `token_type`.
-  if (last === 'AT' || SETTING.test(last) || PUBLIC.test(whole)) return false;
-  if (PASSWORD_FIELD.test(whole)) return true;
-  if (LIKELY_PASSWORD_FIELD.test(whole)) return !/^\d{1,3}$/.test(value);
-  return TOKEN_FIELD.test(whole) && value.length >= LEAST_TOKEN_LENGTH;
-}
-
 /** The words of a name in capitals: `API` and `KEY` for `apiKey`. */
-function partsOf(name: string): readonly string[] {
+export function partsOf(name: string): readonly string[] {
   const separated = name.replace(/([a-z])([A-Z])/g, '$1_$2');
   return separated.toUpperCase().match(/[A-Z]+/g) ?? [];
 }

@@ -1,5 +1,5 @@
 /** Recognizes tokens and keys that nobody has told faultline about, by their form or by the name of their field. */
-import { FIELD_HINT, isSecretField } from './names.js';
+import { FIELD_HINT, isSecretField, looksRandom } from './fields.js';
 import type { Span } from './search.js';
 
 /** A token may also follow an escape such as %3D or \n. */
@@ -22,20 +22,23 @@ const FORMS = new RegExp(
 /** Most texts have no token, and this pattern shows that much sooner. */
 const PREFIXES = new RegExp([...KINDS.map(([prefix]) => prefix), 'PRIVATE KEY'].join('|'));
 
-/** The end of a name that may be that of a secret, up to its value. The group is the whole name. */
+/** The end of a name that may be that of a secret, up to its value, also in XML and multipart. The group is the name. */
 const LABEL = new RegExp(
-  String.raw`(?:${FIELD_HINT.source})[\w-]{0,40}(?<=([\w-]{1,60}))` + String.raw`(?:\]|%5D)?(?:=(?!=)|\\?["']?: ?)`,
+  String.raw`(?:${FIELD_HINT.source})[\w-]{0,40}(?<=([\w-]{1,60}))` +
+    String.raw`(?:\]|%5D)?(?:=(?!=)| = |>(?=[^<\s]{1,512}</)|\\?["']?: ?|"\r\n\r\n)`,
   'gi',
 );
-/** A string may have lost its closing quote. A value without quotes counts only after an equals sign. */
-const VALUE = /"((?:[^"\\\n]|\\.){0,4096})|\\"([^"\\\n]{0,4096})|'([^'\n]{0,4096})|(?<==)([^\s"'\\&;,<>]{1,4096})/dy;
+/** A string may have lost its closing quote. The last group is a value without quotes. */
+const VALUE = /"((?:[^"\\\n]|\\.){0,4096})|\\"([^"\\\n]{0,4096})|'([^'\n]{0,4096})|([^\s"'\\&;,<>]{1,4096})/dy;
 
 /** A bare `key` is usually data, so its value must look random: long, and with both letters and digits. */
 const KEY_IN_CODE = /(?<=[?&]key=|\bkey = ["'`])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{16,}(?=["'`&])/gi;
 
-/** The API keys that a program's source calls only `key`. */
+/** The keys and tokens in a program's source that are not labeled as passwords. */
 export function keysInCode(source: string): string[] {
-  return source.match(KEY_IN_CODE) ?? [];
+  const strings = fieldsIn(source).filter(([start]) => /["']/.test(source[start - 1] ?? ''));
+  const tokens = strings.map((span) => source.slice(...span)).filter(looksRandom);
+  return [...tokens, ...(source.match(KEY_IN_CODE) ?? [])];
 }
 
 export function tokensIn(text: string): Span[] {
@@ -51,8 +54,12 @@ export function fieldsIn(text: string): Span[] {
     // This is by far the commonest label in the logs of a database.
     if (label[1] === 'key') continue;
     VALUE.lastIndex = LABEL.lastIndex;
-    const span = VALUE.exec(text)?.indices?.slice(1).find(Boolean);
+    const value = VALUE.exec(text);
+    const span = value?.indices?.slice(1).find(Boolean);
     if (span === undefined || !isSecretField(label[1] ?? '', text.slice(...span))) continue;
+    // After a colon or a space, an unquoted word is more often prose or code.
+    const bare = value?.[4];
+    if (bare !== undefined && /[: ]$/.test(label[0]) && !looksRandom(bare)) continue;
     spans.push(span);
     LABEL.lastIndex = span[1];
   }

@@ -1,6 +1,7 @@
 /** The secrets in variables that `secretsOf` misses, because they are no passwords or stand in a file. */
 import { readFileSync, statSync } from 'node:fs';
-import { isSecretField, isSecretName } from './names.js';
+import { isSecretField } from './fields.js';
+import { isSecretName } from './names.js';
 import { tokensIn } from './tokens.js';
 
 const MAX_FILE_BYTES = 64 * 1024;

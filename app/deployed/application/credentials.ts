@@ -1,16 +1,18 @@
 /** Learns the secrets that a test and its application exchange, so that they are hidden wherever they appear again. */
 import { knownSecrets } from '../../../src/secrets/known.js';
 import { leavesOf } from '../../../src/secrets/map-data.js';
-import { isSecretField, LEAST_TOKEN_LENGTH } from '../../../src/secrets/names.js';
+import { isSecretLeaf, LEAST_TOKEN_LENGTH } from '../../../src/secrets/fields.js';
 import { evidentIn } from '../../../src/secrets/search.js';
 import { fieldsIn, tokensIn } from '../../../src/secrets/tokens.js';
 
 /** The names of the headers whose values are secrets. */
 const CREDENTIAL = /auth|token|key|secret|sess|sid\b|jwt|csrf|xsrf|remember|pass|credential|signature/i;
-const NO_CREDENTIAL = /idempoten|authenticate|^access-control-/i;
+const NO_CREDENTIAL = /idempoten|cache|surrogate|authenticate|^access-control-/i;
 /** The parameter is either an API key or the key of some data. The latter has the id of its round. */
 const KEY_PARAMETER = /(?<=[?&]key=)[^&#\s…]{12,}/gi;
 const ROUND_ID = /[a-z]+-[a-z\d]+-\d{6}/;
+/** A word or a sentence, as in `{ errors: { password: "can't be blank" } }`. It is hidden only in its own field. */
+const PROSE = /^[A-Za-z][a-z']{0,10}( [a-z']+)*\.?$/;
 
 export function learnFromHeaders(headers: Readonly<Record<string, string | readonly string[] | undefined>>): void {
   for (const [name, value] of leavesOf(headers)) {
@@ -44,8 +46,8 @@ export function learnFromPath(path: string): void {
 
 /** `body` is JSON data or text. */
 export function learnFromBody(body: unknown): void {
-  for (const [name, text] of leavesOf(body)) {
-    if (isSecretField(name, text)) learn(text);
+  for (const [name, text, parent] of leavesOf(body)) {
+    if (isSecretLeaf(text, name, parent)) learn(text);
     else if (text.length >= LEAST_TOKEN_LENGTH) learnFromText(text);
   }
 }
@@ -55,6 +57,7 @@ function learnFromText(text: string): void {
 }
 
 function learn(secret: string): void {
+  if (PROSE.test(secret)) return;
   // A test may use the id of its round as a password, and a finding cannot be followed without that id.
   if (ROUND_ID.exec(secret)?.[0] !== secret) knownSecrets().addToken(secret);
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
+import { secretSpansInCode } from '../../../src/secrets/hide.js';
 import { hinted, knownDatabase, planned } from '../../deployed/clients.js';
 import { ingredientsOf, publicCopies, type PublicFile, type UserFile } from '../../registry/built-ins.js';
 import { importsOf, packageVersion } from '../../shared/imports.js';
@@ -35,8 +36,26 @@ export async function sourcesOf(plan: StoredPlan, signal: AbortSignal): Promise<
   };
 }
 
+/** Notes where the files have the secrets that are known by now, so that a bundle can replace them. */
+export function withSecretsLocated(sources: StoredSources, plan: StoredPlan): StoredSources {
+  const copies = copiesOf(sources, publicPlan(plan), (path) => resolve(sources.folder, path)).files;
+  const files = sources.files.map((file, i) => {
+    const copy = copies[i];
+    const secrets = copy !== undefined && digestOf(copy) === file.digest ? secretSpansInCode(copy.text ?? '') : [];
+    return secrets.length === 0 ? file : { ...file, secrets };
+  });
+  return { ...sources, files };
+}
+
+/** The files of a run as they are now, without their passwords. `locate` finds a file by its recorded path. */
+export function copiesOf(sources: StoredSources, { systemOptions }: StoredPlan, locate: (path: string) => string) {
+  const originals = sources.files.map(({ path, kind }) => ({ path: locate(path), kind }));
+  const environment = { ...sources.variables, ...valuesOf(Object.keys(sources.variables)) };
+  return publicCopies(originals, sources.used, environment, systemOptions);
+}
+
 /** Those of these variables that the environment sets. */
-export function valuesOf(names: readonly string[]): Record<string, string | undefined> {
+function valuesOf(names: readonly string[]): Record<string, string | undefined> {
   return Object.fromEntries(
     Object.entries(process.env).filter(([name]) => names.includes(name) && !OF_MACHINE.test(name)),
   );
