@@ -251,7 +251,7 @@ describe.skipIf(obstacle !== undefined)(
 
 longerRuns(obstacle, () => {
   test.for([
-    ['postgres', 'VALID', '--nemesis partition,kill,pause --time 20s'],
+    ['postgres', 'VALID', '--nemesis partition,kill,pause --time 60s'],
     ['redis', 'INVALID', '--workload set --plugin examples/redis/cut-master.mjs --nemesis cut-master --time 10s'],
   ] as const)('%s, attached, is %s and is left as it was found', async ([kind, verdict, options]) => {
     const project = await startProject(kind, [example(kind)]);
