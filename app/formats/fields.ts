@@ -2,8 +2,8 @@
 import { exactNumber, isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { OpType } from '../../src/history/op.js';
-import { errorOf, hasSendsOrPolls, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
-import { outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
+import { hasSendsOrPolls, MAY_FIND_NOTHING, READS, REFUSED_IF_FALSE } from './broker-fields.js';
+import { isError, outcomeOf, splitFlags, typeCalled, type Claim } from './outcome.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -120,14 +120,15 @@ function withFlagsApplied(written: Fields): Fields {
   const fields = saysFound ? { ...rest, value: found ? (rest.value ?? null) : null } : written;
   const { claim, others } = splitFlags(fields);
   if (claim === undefined) return fields;
-  const foundNothing = saysFound && !found && claim === 'unsuccessful' && errorOf(fields.error) === undefined;
+  const foundNothing = saysFound && !found && claim === 'unsuccessful' && !isError(fields.error);
   return withOutcome({ value: null, ...others }, foundNothing ? 'successful' : claim);
 }
 
 function withOutcome(fields: Fields, claim: Claim): Fields {
-  const { f, error } = fields;
+  const { f } = fields;
+  const error = isError(fields.error) ? fields.error : undefined;
   if (claim === 'successful') return fields;
-  if (claim === 'unsuccessful' && errorOf(error) === undefined) {
+  if (claim === 'unsuccessful' && error === undefined) {
     if (REFUSED_IF_FALSE.includes(f)) return { ...fields, value: false };
     // In Go, `ok` is also false if nothing is there. The checkers know this error as ambiguous.
     if (MAY_FIND_NOTHING.includes(f)) return { ...fields, type: 'fail', error: claim };

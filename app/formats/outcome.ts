@@ -49,6 +49,8 @@ const FLAG_CLAIMS: Readonly<Record<Flag, readonly [Claim, Claim]>> = {
 const PUNCTUATION = /[\W_]/g;
 /** Errors that say that nothing is there, without their punctuation: `ErrNoKey`, `key not found`, `queue is empty`. */
 const NOTHING_THERE = /^(err)?(key|queue(is)?)?(notfound|doesnotexist|empty|no(such)?(key|element))$/;
+/** What programs put in the place of an error after a success: `OK`, `<nil>`, `NO_ERROR`, `ErrNone`, 0. */
+const NO_ERROR = /^(err(or)?|status|k)?(ok|okay|success(ful)?|none|nil|null|undefined|noerr(or)?)$|^(0|false)$/;
 /** Errors with which a database aborts a transaction. 40001 and 40P01 are their SQLSTATE codes. */
 const ABORT = /serialization.?failure|could not serialize|deadlock|conflict|\b40(001|P01)\b|^abort(ed)?\s*$/i;
 
@@ -103,6 +105,15 @@ function claimOf(name: string, value: unknown): Claim | undefined {
   if (value === true || text === 'true' || (isNumeric && value === 1)) return ifTrue;
   if (value === false || text === 'false' || (isNumeric && value === 0)) return ifFalse;
   return flag === 'status' && text !== undefined ? claimOfWord(text) : undefined;
+}
+
+/** Whether the field for an error reports one. It may also be empty, or have a word for "no error". */
+export function isError(field: unknown): boolean {
+  const error = errorOf(field);
+  if (error === undefined) return false;
+  // In Maelstrom, the code 0 comes with a text and is a timeout.
+  const word = error.code === '0' ? error.message || error.code : error.code;
+  return !NO_ERROR.test(bare(word));
 }
 
 /** The outcome of an operation named `f` that has returned. An error leaves it open, unless its meaning is certain. */

@@ -5,7 +5,7 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { shorten } from '../../../src/history/call-text.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { errorOf, hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
+import { hasSendsOrPolls, READS, REFUSED_IF_FALSE } from '../broker-fields.js';
 import {
   ARGUMENT_NAMES,
   FOUND,
@@ -16,7 +16,7 @@ import {
   TIME_NAMES,
   type Fields,
 } from '../fields.js';
-import { OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
+import { isError, OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
 import { Calls, Origin, type Moment } from './calls.js';
 import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -263,9 +263,9 @@ export class Operations {
   }
 
   #completionOf(fields: Fields, claim: Claim | undefined, call: Fields, { f, place }: ForeignEvent): ForeignEvent {
-    // Some programs write `error: false` for a success.
-    const error = fields.error === false ? null : (fields.error ?? null);
-    const hasError = errorOf(error) !== undefined;
+    const isUnsuccessful = fields.type === 'fail' || fields.type === 'info';
+    const hasError = isUnsuccessful ? fields.error !== false : isError(fields.error);
+    const error = hasError ? (fields.error ?? null) : null;
     const type = fields.type ?? (hasError ? outcomeOf(f, claim, error) : 'ok');
     const partialResult = hasSendsOrPolls(fields.result) ? fields.result : null;
     if (type !== 'ok') return eventOf({ ...call, type, error, value: partialResult }, this.#source, place);
