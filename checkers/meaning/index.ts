@@ -49,6 +49,8 @@ export function interpreted<R extends CheckResult | Promise<CheckResult>>(
   if (isTransactionModel(model)) return check(asTransactions(table));
   if (TERMS[model]?.writeName === 'put' && holdsMoreThanText(table))
     return interpreted(asRegisters(table), 'register', options, check);
+  const registers = TERMS[model]?.writeName === 'put' ? asRegistersIfLong(table, options) : undefined;
+  if (registers !== undefined) return interpreted(registers, 'register', options, check);
   return judged(revisionOf(table, model, options), (meanings) => check(revised(table, meanings)));
 }
 
@@ -146,6 +148,26 @@ function holdsMoreThanText({ names, f, values, argument, argument2 }: OpTable): 
   const isText = (row: number): boolean =>
     argument2[row] === -1 && typeof values.value(argument[row] ?? 0) === 'string';
   return !names.includes('append') && f.some((name, row) => name === put && !isText(row));
+}
+
+/** From this size on, the search that strings need takes much longer than the check of registers. */
+const LONG = 50_000;
+
+/** Strings that start empty and are only ever replaced by other text are registers, with null for the empty string. */
+function asRegistersIfLong(table: OpTable, { initial, isRun }: MeaningOptions): OpTable | undefined {
+  const { size, names, f, outcome, values, argument, result, result2 } = table;
+  if (size < LONG || isRun === true || (initial ?? '') !== '') return undefined;
+  if (!names.includes('put') || !names.every((name) => AS_REGISTER.has(name) || isDelete('kv', name))) return undefined;
+  const emptyReads = new Map<number, Meaning>();
+  for (let row = 0; row < size; row++) {
+    const name = names[f[row] as number];
+    if (name === 'put' && values.value(argument[row] as number) === '') return undefined;
+    if (name !== 'get' || outcome[row] !== OUTCOME.ok) continue;
+    const answer = values.value(result[row] as number);
+    if (result2[row] !== -1 || typeof (answer ?? '') !== 'string') return undefined;
+    if (answer === '') emptyReads.set(row, { type: 'ok', result: null });
+  }
+  return revised(asRegisters(table), emptyReads);
 }
 
 function asRegisters(table: OpTable): OpTable {
