@@ -53,3 +53,8 @@ export const TAKES: readonly string[] = ['dequeue', 'pop', 'extract-min'];
 export function isDelete(model: string, f: string): boolean {
   return DELETES.includes(f) && TERMS[model]?.writeName !== undefined;
 }
+
+/** Whether any built-in model changes its state by an operation of this name, other than by taking an element. */
+export function isChangeName(f: string): boolean {
+  return Object.values(TERMS).some(({ stores = [], changes = [] }) => stores.includes(f) || changes.includes(f));
+}
