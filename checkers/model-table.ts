@@ -9,7 +9,13 @@ import { implies, ISOLATION_LEVELS, type IsolationLevel } from './isolation/leve
 import { LEVEL_SENTENCES } from './isolation/names.js';
 import type { CheckOptions } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
-import { isTransactionModel, modelOf, models, type TransactionModel } from './linearizable/models/index.js';
+import {
+  isTransactionModel,
+  modelOf,
+  models,
+  usersModelOf,
+  type TransactionModel,
+} from './linearizable/models/index.js';
 import { unlessMistyped } from './linearizable/validate.js';
 import { interpreted, interpretedOperations, isDelete } from './meaning/index.js';
 import { budgetOf, inTime, withDeadline, within } from './shared/budget.js';
@@ -25,7 +31,7 @@ export interface Guarantee {
 }
 
 /** A kind of object, with its own guarantee and the promises that a system may make in its place. */
-export interface ModelRow extends Guarantee, Pick<Workload, 'name' | 'description' | 'operations'> {
+export interface ModelRow extends Guarantee, Pick<Workload, 'name' | 'description' | 'operations' | 'readOnly'> {
   /** By name, the strongest first. */
   readonly promises: Readonly<Record<string, Guarantee>>;
   /** The names of other checkers that a workload keeps under each of the promises. */
@@ -192,6 +198,13 @@ function linearizableRow(model: AnyModel): ModelRow {
     checkTable: (table, options) => unlessMistyped(() => checkHistory(table, model, options)),
     ...(model.register === undefined ? { promises: {} } : REGISTERS),
   };
+}
+
+/** The row of a model that a user has written. */
+export function ownRow(written: AnyModel): ModelRow {
+  const model = usersModelOf(written);
+  const checkers = [{ checker: 'linearizable', options: { model } }];
+  return { ...linearizableRow(model), operations: model.operations, checkers, promises: {} };
 }
 
 /** The row of a set, list or counter, whose reads a system may let lag. */

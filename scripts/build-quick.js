@@ -5,13 +5,14 @@
 import { execFileSync } from 'node:child_process';
 import { build } from 'vite';
 
-/** Imports that these command lines never reach: the other commands, plug-ins, stored runs and pages. */
+/** Imports that these command lines never reach: the other commands, users' modules, stored runs and pages. */
 const leaveOut = {
   name: 'leave-out',
   enforce: 'pre',
   resolveDynamicImport(id, importer) {
     const isOtherCommand = /\/cli\/(commands|main)\.js$/.test(importer) && id !== './check.js';
-    return isOtherCommand || id === '../check/stored-run.js' || importer.endsWith('/explain-file.js')
+    const isUsersModule = importer.includes('/app/check/') && id.endsWith('/load.js');
+    return isOtherCommand || isUsersModule || id === '../check/stored-run.js' || importer.endsWith('/explain-file.js')
       ? false
       : undefined;
   },

@@ -52,6 +52,7 @@ export type { RecordedRequest } from './history/requests.js';
 export * from './plugin/checker.js';
 export * from './explore/index.js';
 export * from './plugin/model.js';
+export type * from './plugin/history-map.js';
 export { assertModel, defineModel, type ModelByAnswers, type ModelBySteps } from './plugin/define-model.js';
 export { notData, withoutBigints } from './history/data.js';
 export { defineChecker, defineWorkload } from './plugin/define.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
-import { FORMAT_NAMES, FORMATS, type EventFormat } from '../app/formats/formats.js';
+import { FORMAT_NAMES, sessionsOf, type EventFormat } from '../app/formats/formats.js';
 import { openHistory } from '../app/formats/import/open-history.js';
 import type { Op } from '../src/history/op.js';
 import { lines, run, scratchFolder } from './command.js';
@@ -255,7 +255,7 @@ describe('docs/use/formats.md', () => {
       expect([format, opened.format, ops.map(({ type, f, value }) => [type, f, value])]).toEqual([
         format,
         format,
-        FORMATS[opened.format].sessions ? transactions : calls,
+        sessionsOf(opened.format) ? transactions : calls,
       ]);
     }
   });

@@ -133,9 +133,12 @@ export async function withBetterReading(
 ): Promise<unknown> {
   if (!isUsageError(error) || error.code !== 'model-operation') return error;
   const trials = new Trials(history, limits);
-  const advice = (await remedy(trials, stated))?.text ?? (await deadEnd(trials, stated, error));
+  const found = await remedy(trials, stated);
+  const needsOnlyOptions = found !== undefined && !('edit' in found);
+  const flag = needsOnlyOptions ? '--model' : undefined;
+  const advice = found?.text ?? (await deadEnd(trials, stated, error));
   const hint = error.hint === undefined ? advice : `${error.hint} ${advice}`;
-  return new FaultlineError(error.code, error.message, { kind: 'usage', hint, cause: error });
+  return new FaultlineError(error.code, error.message, { kind: 'usage', hint, flag, cause: error });
 }
 
 /** The same for a model that is missing or unknown, or lacks the promise. `history` is undefined if unreadable. */

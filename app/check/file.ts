@@ -1,9 +1,11 @@
+import { isUsageError } from '../../src/errors.js';
 import type { OpTable } from '../../src/history/table/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { ifLate, until, untilAsync } from '../../src/time/deadline.js';
 import { callsText, candidatesIn } from '../analysis/unsuccessful-calls.js';
+import { ReadTimer } from '../formats/read-timer.js';
 import {
   beforePrinting,
   fileModels,
@@ -20,9 +22,11 @@ import { lookUp } from '../shared/suggest.js';
 import { printable } from '../shared/text.js';
 import type * as Advice from './advice.js';
 import type { CheckedFile, FileResult } from './answer.js';
-import { inputName, unreadResult, warnOfTornLine } from './history-input.js';
+import { formatOf, inputName, unreadResult, warnOfTornLine, withMapOffer } from './history-input.js';
+import { Glimpse } from './map/glimpse.js';
+import { mappedError, mappedResult, mappingWarnings } from './map/outcome.js';
 import { assertSessions, processWarnings } from './named-clients.js';
-import { ANY_ROW, readTable, type ReadOptions } from './read-table.js';
+import { ANY_ROW, knownOperations, readTable, type ReadOptions } from './read-table.js';
 import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './reading.js';
 
 /** The options of `check` that control how a file is read and checked. */
@@ -31,11 +35,15 @@ interface FileOptions extends ReadOptions {
   readonly level?: string | undefined;
 }
 
+type WatchedOptions = FileOptions & { readonly glimpse: Glimpse };
+
 /** A result, with the table and the evidence unless the time ran out before them. */
 interface Judgement {
   readonly result: FileResult;
   readonly table?: OpTable;
   readonly evidence?: Evidence;
+  /** The number of records that a map has skipped. */
+  readonly skipped?: number;
 }
 
 /** Reads and checks one history. Its warnings start with `prefix`. */
@@ -48,23 +56,71 @@ export async function judgeFile(
 ): Promise<CheckedFile & { readonly json: unknown }> {
   const reading = await statedReading(source, options, limits, context);
   const { row } = reading;
-  const replacesBuiltIn = MODELS[row.name] !== undefined && MODELS[row.name] !== row;
+  const replacesBuiltIn = MODELS[row.name] !== undefined && MODELS[row.name] !== row && fileModels[row.name] === row;
   if (replacesBuiltIn)
     notice(context, `faultline: ${prefix}the workload ${row.name} of a plug-in replaces the built-in model`);
   const { level, sentence } = guaranteeOf(reading);
 
   const clock = realClock();
-  const history = await readAs(reading, source, options, context, prefix);
-  const judgement: Judgement =
-    history === undefined
-      ? { result: unreadResult(options.timer) }
-      : await judgeHistory(history, reading, limits, context, prefix);
+  const watched = { ...options, glimpse: new Glimpse(source) };
+  const judgement = await readAndJudge(reading, source, watched, limits, context, prefix).catch(
+    async (error: unknown) => {
+      throw await withMapOffer(error, source, watched, Object.keys(row.operations));
+    },
+  );
   const ms = Math.round(clock.now() / NS_PER_MS);
 
   const { result, table } = judgement;
   const operations = table?.size ?? 0;
   const json = { source, model: options.model, level, operations, leftOut: leftOutOf(judgement), ms, ...result };
   return { name: inputName(source), sentence, operations, ms, result, calls: callsOf(judgement, limits), json };
+}
+
+async function readAndJudge(
+  reading: Reading,
+  source: string,
+  options: WatchedOptions,
+  limits: TimedLimits,
+  context: CliContext,
+  prefix: string,
+): Promise<Judgement> {
+  const history = await readAs(reading, source, options, context, prefix);
+  if (history === undefined) return { result: unreadResult(options.timer) };
+  const { mapping } = history;
+  const judgement = await judgeHistory(history, reading, limits, context, prefix).catch(async (error: unknown) => {
+    if (isUsageError(error)) await assertNotMisread(history, reading, options, limits);
+    throw mapping === undefined ? error : mappedError(error, mapping);
+  });
+  const { result } = judgement;
+  if (mayBeMisread(result))
+    await assertNotMisread(history, reading, options, beforePrinting(limits, result.anomalies.length));
+  if (mapping === undefined) return judgement;
+  return { ...judgement, result: mappedResult(result, mapping), skipped: mapping.mapper.origins.skipped };
+}
+
+function mayBeMisread({ valid, reason }: CheckResult): boolean {
+  return valid === false || reason?.kind === 'wrong-type';
+}
+
+/** Throws a usage error if it turns out in time that the values of a history stand in another field. */
+async function assertNotMisread(
+  history: ReadHistory,
+  reading: Reading,
+  options: WatchedOptions,
+  limits: TimedLimits,
+): Promise<void> {
+  const { name, table } = history;
+  const hasFixedFields = table.isOfRun === true || table.hasTime === false;
+  if (hasFixedFields) return;
+  const { assertRightFields } = await import('./map/misread.js');
+  const timer = new ReadTimer(limits.deadline);
+  const again = { name, timer, isOperation: knownOperations(reading.row), ...formatOf(options) };
+  await assertRightFields(history, reading, { glimpse: options.glimpse, options: again }, limits).catch(ifLate);
+}
+
+/** Whether the value of `--model` is the path of a module. */
+export function isModulePath(model: string): boolean {
+  return /\.[mc]?[jt]s$/.test(model) && !Object.hasOwn(fileModels, model);
 }
 
 /** What the options say that the history is. If they name no usable model or promise, the error suggests some. */
@@ -75,14 +131,16 @@ async function statedReading(
   context: CliContext,
 ): Promise<Reading> {
   const { model, level, keyed, init } = options;
+  const isOwn = model !== undefined && isModulePath(model);
+  const ownRow = isOwn ? await (await import('./map/load.js')).loadModel(model) : undefined;
   try {
-    const reading = { row: rowOf(source, model), promise: level, keyed, init };
+    const reading = { row: ownRow ?? rowOf(source, model), promise: level, keyed, init };
     // This throws if the model lacks the promise.
     guaranteeOf(reading);
     return reading;
   } catch (error) {
     // Suggesting a model needs the history. Standard input may never end, so a missing --model is reported at once.
-    if (source === '-' && model === undefined) throw error;
+    if (isOwn || (source === '-' && model === undefined)) throw error;
     const history = await readForAdvice(source, options, context);
     throw await advised(error, limits, (advice) => advice.withBetterOptions(error, history, options, limits));
   }
@@ -122,10 +180,12 @@ async function readAs(
     showProgress(context, '');
     return undefined;
   }
-  const { table, torn, initial } = read;
+  const { table, torn, initial, mapping } = read;
   assertSessions(table, level, reading.row.isLog);
   warnOfTornLine(torn, context, prefix);
-  return { name: inputName(source), table, events, initial: options.init === undefined ? initial : undefined };
+  for (const warning of mapping === undefined ? [] : mappingWarnings(mapping))
+    notice(context, `faultline: ${prefix}${warning}`);
+  return { name: inputName(source), table, events, mapping, initial: options.init === undefined ? initial : undefined };
 }
 
 /** Checks a history and prints the warnings. A refusal, or a result that may come from wrong options, gets advice. */
@@ -146,8 +206,7 @@ async function judgeHistory(
 
   const { judged, evidence, result } = outcome;
   for (const warning of warningsAbout(judged, history)) notice(context, `faultline: ${prefix}${warning}`);
-  const mayBeMisread = result.valid === false || result.reason?.kind === 'wrong-type';
-  if (!mayBeMisread) return { result, table, evidence };
+  if (!mayBeMisread(result)) return { result, table, evidence };
   const left = beforePrinting(limits, result.anomalies.length);
   const questioned = await advised(result, left, (advice) => advice.withQuestion(result, history, reading, left));
   return { result: questioned, table, evidence };
@@ -178,11 +237,12 @@ function callsOf({ result, table }: Judgement, { deadline }: TimedLimits): strin
 }
 
 /** What the verdict does not cover, for `--json`. */
-function leftOutOf({ table, evidence }: Judgement) {
+function leftOutOf({ table, evidence, skipped }: Judgement) {
   return {
     failed: evidence?.failed ?? 0,
     answersOf: evidence?.echoes ?? [],
     events: table?.passedOver ?? [],
     fields: table?.ignoredFields ?? [],
+    records: skipped,
   };
 }

@@ -1,7 +1,16 @@
+import { isUsageError } from '../../src/errors.js';
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
+import { ifLate } from '../../src/time/deadline.js';
 import { ORDERS, type Order, type OrderWatch } from '../formats/event-order.js';
-import { FORMATS, FORMAT_NAMES, type HistoryFormat } from '../formats/formats.js';
+import {
+  FORMATS,
+  FORMAT_NAMES,
+  MAPPED_FORMATS,
+  sessionsOf,
+  type HistoryFormat,
+  type RecordFormat,
+} from '../formats/formats.js';
 import { openHistory, type OpenedHistory, type OpenOptions } from '../formats/import/open-history.js';
 import { models } from '../registry/models.js';
 import type { ReadResult } from '../formats/read-history.js';
@@ -11,12 +20,20 @@ import { defined } from '../shared/defined.js';
 import { lookUp } from '../shared/suggest.js';
 import { plural, printable, showCount } from '../shared/text.js';
 import type { HistoryFile } from './history-path.js';
+import type { Glimpse } from './map/glimpse.js';
+import type { Mapping } from './map/outcome.js';
 
 /** The `--format` option of `check` and `convert`. */
 export const formatOption: OptionSpec<string> = {
   flag: '--format <name>',
-  help: `input format: ${FORMAT_NAMES.join(', ')}`,
+  help: `input format: ${FORMAT_NAMES.join(', ')}; with --map also ${MAPPED_FORMATS.join(', ')}`,
   defaultText: 'detected from the first bytes',
+  parse: text,
+};
+
+export const mapOption: OptionSpec<string> = {
+  flag: '--map <file>',
+  help: 'a JavaScript or TypeScript module whose function turns each record into operations, or skips it',
   parse: text,
 };
 
@@ -43,19 +60,24 @@ export function isOperation(f: string): boolean {
   return OPERATIONS.has(f);
 }
 
-/** The values of `--format`, `--keyed` and `--order`. */
+/** The values of `--format`, `--map`, `--keyed` and `--order`. */
 export interface FormatFlags extends Pick<OrderWatch, 'onDoubt'> {
   readonly format?: string | undefined;
+  readonly map?: string | undefined;
   readonly keyed?: boolean | undefined;
   readonly order?: string | undefined;
   /** Stands for standard input, which can be read only once. */
   readonly stdin?: AsyncIterable<Uint8Array> | undefined;
   readonly timer?: ReadTimer | undefined;
+  readonly glimpse?: Glimpse | undefined;
 }
 
 /** Validates the names of the format and the order. Throws a usage error if one is unknown. */
-export function formatOf({ format, keyed, order }: FormatFlags): Pick<OpenOptions, 'format' | 'keyed' | 'order'> {
-  if (format !== undefined) lookUp('format', format, FORMATS);
+export function formatOf({ format, map, keyed, order }: FormatFlags): Pick<OpenOptions, 'format' | 'keyed' | 'order'> {
+  const needsMap = MAPPED_FORMATS.some((name) => name === format);
+  if (needsMap && map === undefined)
+    throw usageError(`--format ${format} needs --map`, 'Leave out --format to get a draft of the module.');
+  if (format !== undefined && !needsMap) lookUp('format', format, FORMATS);
   if (order !== undefined) lookUp('order', order, Object.fromEntries(ORDERS.map((name) => [name, name])));
   return defined({ format: format as HistoryFormat | undefined, keyed, order: order as Order | undefined });
 }
@@ -74,21 +96,51 @@ export function inputOf(source: string, flags: FormatFlags, context: CliContext,
     isOperation: isClientCall,
     onDoubt: flags.onDoubt,
     timer: flags.timer,
+    onChunk: (chunk) => flags.glimpse?.keep(chunk),
     ...formatOf(flags),
     ...defined({ onProgress: readProgress(name, context) }),
   };
   return { input, options };
 }
 
+/** A history that is being read, perhaps through a map. */
+export type OpenedInput = OpenedHistory & { readonly mapping?: Mapping };
+
+/** Opens a path or a stream, through the module `map` if there is one. */
+export async function openThrough(
+  map: string | undefined,
+  input: string | AsyncIterable<Uint8Array>,
+  options: OpenOptions,
+): Promise<OpenedInput> {
+  if (map === undefined) return openHistory(input, options);
+  const { loadMap } = await import('./map/load.js');
+  const { openMapped } = await import('../formats/map/open-mapped.js');
+  const module = await loadMap(map);
+  const { mapper, ...history } = await openMapped(input, module, options);
+  return { ...history, mapping: { module, mapper } };
+}
+
 /** Opens a history file, or standard input for `-`. */
-export function openInput(source: string, flags: FormatFlags, context: CliContext): Promise<OpenedHistory> {
+export function openInput(source: string, flags: FormatFlags, context: CliContext): Promise<OpenedInput> {
   const { input, options } = inputOf(source, flags, context);
-  return openHistory(input, options);
+  return openThrough(flags.map, input, options);
+}
+
+/** Adds the draft of a map to a refusal that one would help with. `operations` are those of the model. */
+export async function withMapOffer(
+  error: unknown,
+  source: string,
+  { map, glimpse, timer }: FormatFlags,
+  operations?: readonly string[],
+): Promise<unknown> {
+  if (map !== undefined || glimpse === undefined || !isUsageError(error)) return error;
+  const { withDraft } = await import('./map/refusal.js');
+  return (await withDraft(error, glimpse, { name: inputName(source), timer }, operations).catch(ifLate)) ?? error;
 }
 
 /** Rejects a format without real time, because the order of its events would be taken for one. */
-export function assertTimed(format: HistoryFormat, source: string): void {
-  if (FORMATS[format].sessions === undefined) return;
+export function assertTimed(format: RecordFormat, source: string): void {
+  if (sessionsOf(format) === undefined) return;
   throw usageError(
     `${inputName(source)}: the format ${format} records transactions over registers, but not when they ran`,
     'It can only be checked as it is, with `faultline check FILE --model multi-register`.',

@@ -1,7 +1,7 @@
 import type { Op } from '../../src/history/op.js';
 import { Circumstances } from '../../src/history/table/circumstances.js';
 import type { IsOperation, OpTable, TableBuilder } from '../../src/history/table/index.js';
-import { FORMATS } from '../formats/formats.js';
+import { FORMATS, sessionsOf } from '../formats/formats.js';
 import { eventsIn, openText, type OpenedHistory } from '../formats/import/open-history.js';
 import type { ReadResult } from '../formats/read-history.js';
 import { step, type ReadTimer } from '../formats/read-timer.js';
@@ -9,7 +9,8 @@ import { canScan, scanTable } from '../formats/scan/scan-table.js';
 import { builderOf, type Stepped } from '../formats/scan/stepped.js';
 import type { ModelRow } from '../registry/models.js';
 import type { CliContext } from '../shared/context.js';
-import { assertTimed, inputOf, isOperation, type FormatFlags } from './history-input.js';
+import { assertTimed, inputOf, isOperation, openThrough, type FormatFlags } from './history-input.js';
+import type { Mapping } from './map/outcome.js';
 
 /** The options of `check` that control how a file is read. */
 export interface ReadOptions extends FormatFlags {
@@ -22,6 +23,7 @@ interface ReadTable {
   readonly torn: ReadResult['torn'];
   /** For a parsed file, the initial state of `--init`, or else the one that its format prescribes. */
   readonly initial?: unknown;
+  readonly mapping?: Mapping | undefined;
 }
 
 /** Reads a history without taking its values apart. */
@@ -47,6 +49,10 @@ export async function readTable(
 ): Promise<ReadTable> {
   const isKnown = knownOperations(row);
   const { input, options: opening } = inputOf(source, options, context, isKnown);
+  if (options.map !== undefined) {
+    const history = await openThrough(options.map, input, { ...opening, mayBlock: true });
+    return { ...(await parseTable(history, source, options, row, events)), mapping: history.mapping };
+  }
   const mayScan = events === undefined && options.order === undefined;
   const text = await openText(input, { ...opening, mayBlock: mayScan });
   const { format } = text;
@@ -83,7 +89,7 @@ async function parseTable(
 ): Promise<ReadTable> {
   const acceptsSessions = row === ANY_ROW || row.transactions?.hasLists === false;
   if (!acceptsSessions) assertTimed(history.format, source);
-  const { sessions } = FORMATS[history.format];
+  const sessions = sessionsOf(history.format);
   const initial = init === undefined ? sessions?.initial : init.value;
   const builder = builderOf(stepsOf(row, initial), undefined, knownOperations(row));
   builder.circumstances = row.inFull && new Circumstances();
@@ -114,6 +120,6 @@ async function addBatches(
 }
 
 /** Recognizes the operations of this model, which may be a plug-in's, and of all built-in ones. */
-function knownOperations({ operations }: ModelRow): IsOperation {
+export function knownOperations({ operations }: ModelRow): IsOperation {
   return (f) => Object.hasOwn(operations, f) || isOperation(f);
 }

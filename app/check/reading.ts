@@ -12,6 +12,7 @@ import {
   evidenceIn,
   MODELS,
   unjudgedWords,
+  unseenWrites,
   type AnyModel,
   type Evidence,
   type Guarantee,
@@ -20,6 +21,7 @@ import {
 } from '../registry/models.js';
 import { choicesAmong, isDelivery, LINEARIZABLE, promiseName } from '../registry/promises.js';
 import { plural } from '../shared/text.js';
+import type { Mapping } from './map/outcome.js';
 import { unlessClientsLeftOut } from './named-clients.js';
 import { stepsOf } from './read-table.js';
 
@@ -40,6 +42,8 @@ export interface ReadHistory {
   readonly events?: readonly Op[] | undefined;
   /** The initial state that its format prescribes. */
   readonly initial?: unknown;
+  /** Set if it was read through a map. */
+  readonly mapping?: Mapping | undefined;
 }
 
 /** The guarantee to check. `level` is undefined for the model's own. Throws a usage error if the model lacks it. */
@@ -83,8 +87,12 @@ export async function judgeAs(
   const check = () => checkTable?.(table, options) ?? byEvents?.checkEvents(checkers, events, table, options);
   const judged = (await beforeDeadline(deadline, check)) as CheckResult;
 
+  const isPartial = (history.mapping?.mapper.origins.skipped ?? 0) > 0;
+  const subject = { ...row, model: models[0], initial, isPartial };
+  const unseen = judged.valid === true ? beforeDeadline(deadline, () => unseenWrites(table, subject)) : undefined;
   const leavesOutFailed = byEvents === undefined && row.transactions === undefined && row.sequential !== undefined;
-  const weighedResult = weighed(judged, leavesOutFailed ? evidence : { ...evidence, failed: 0 });
+  const failed = leavesOutFailed ? evidence.failed : 0;
+  const weighedResult = weighed(judged, { ...evidence, missing: evidence.missing ?? unseen, failed });
   return { result: unlessClientsLeftOut(weighedResult, table), judged, evidence };
 }
 

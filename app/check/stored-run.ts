@@ -5,6 +5,7 @@ import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
+import { openHistory } from '../formats/import/open-history.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { readHistory } from '../formats/journal.js';
 import { workloadIn } from '../deployed/applications.js';
@@ -95,7 +96,7 @@ export async function checkRun(
       namedResults(results),
       explainOptionsOf(plan, results),
       context,
-      { file, format: {} },
+      (pageTimer) => openHistory(file, { name: file, timer: pageTimer }),
       limits.deadline,
     );
   const steps = new Map(isOriginalVerdict ? nextSteps({ folder, plan, results }) : []);
@@ -105,7 +106,7 @@ export async function checkRun(
 }
 
 /** Rejects options that would have no effect on a stored run. */
-function assertOfRuns({ init, format, keyed, order }: CheckOptions, path: string): void {
+function assertOfRuns({ init, format, map, keyed, order }: CheckOptions, path: string): void {
   if (init !== undefined) {
     const hint = "Remove --init, or add --model to check only the run's history.";
     throw usageError(`--init: ${path} is a stored run, whose workload defines the initial values`, hint);
@@ -113,6 +114,7 @@ function assertOfRuns({ init, format, keyed, order }: CheckOptions, path: string
   const refusal = (flag: string) =>
     usageError(`${flag}: ${path} is a stored run, whose format is known`, 'Remove it from the options.');
   if (format !== undefined) throw refusal('--format');
+  if (map !== undefined) throw refusal('--map');
   if (keyed === true) throw refusal('--keyed');
   if (order !== undefined) throw refusal('--order');
 }

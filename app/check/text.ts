@@ -14,6 +14,7 @@ import {
 import { figuresText } from '../shared/result-answer.js';
 import { clip, clipWords, hang, plural, printable, showCount, wrapMessage } from '../shared/text.js';
 import { fileAnswer, type CheckedFile } from './answer.js';
+import { recordsText } from './map/outcome.js';
 
 export interface CheckLayout extends Layout {
   readonly verbose: boolean;
@@ -126,7 +127,11 @@ function groupLines({ label, anomalies }: FindingGroup, isFirst: boolean, width:
   if (simplest === undefined) return [];
   const heading = hang('  ', printable(label), width);
   const pointer = pointerTo(simplest);
-  if (!isFirst) return [...heading, ...hang('    ', `${printable(briefOf(simplest))} ${pointer}`, width)];
+  if (!isFirst)
+    return [
+      ...heading,
+      ...hang('    ', `${printable(briefOf(simplest))} ${recordsSentence(simplest, MAX_EVENTS) || pointer}`, width),
+    ];
   // A proof in words names its own events.
   const pointerLines = isInWords(simplest) ? [] : hang('    ', pointer, width);
   return ['', ...heading, ...pointerLines, ...proofOf(simplest, width, FEW_EDGES)];
@@ -144,7 +149,13 @@ function pointerTo(anomaly: Anomaly): string {
 }
 
 function proofOf(anomaly: Anomaly, width: number, limit?: number): readonly string[] {
-  return proofLines(anomaly, width - 4, limit).map((line) => `    ${line}`);
+  const proof = proofLines(anomaly, width - 4, limit).map((line) => `    ${line}`);
+  return [...proof, ...hang('    ', recordsSentence(anomaly, limit === undefined ? Infinity : MAX_EVENTS), width)];
+}
+
+function recordsSentence(anomaly: Anomaly, limit: number): string {
+  const records = recordsText(anomaly, limit);
+  return records === '' ? '' : `In the file, see ${records}.`;
 }
 
 function omitted(count: number, noun: string): readonly string[] {

@@ -11,10 +11,19 @@ import { printable } from '../shared/text.js';
 import { MODELS, DEFAULT_LIMITS, type TimedLimits } from '../registry/models.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { beforePage, explainTarget, writeExplanation } from '../run/explain-file.js';
-import { flagsFor, formatOption, keyedOption, orderOption, formatOf } from '../check/history-input.js';
+import {
+  flagsFor,
+  formatOption,
+  keyedOption,
+  mapOption,
+  openThrough,
+  orderOption,
+  formatOf,
+} from '../check/history-input.js';
 import { historiesAt, type HistoryFile } from '../check/history-path.js';
 import { judgeInAnyOrder } from '../check/orders.js';
 import type { CheckedFile } from '../check/answer.js';
+import { recordRemarks } from '../check/map/outcome.js';
 import { commandWith } from './options.js';
 import { filesText, fileText } from '../check/text.js';
 import { mergeVerdicts } from '../../src/history/op.js';
@@ -23,7 +32,9 @@ import { judgeFile } from '../check/file.js';
 const OPTIONS = {
   model: option({
     flag: '--model <name>',
-    help: `data model of each key in a history file: ${Object.keys(MODELS).join(', ')}, or the workload of a plug-in`,
+    help:
+      `data model of each key in a history file: ${Object.keys(MODELS).join(', ')}, ` +
+      'the workload of a plug-in, or a module that exports your own',
     parse: text,
   }),
   level: option({
@@ -42,6 +53,7 @@ const OPTIONS = {
     parse: jsonValue,
   }),
   format: formatOption,
+  map: mapOption,
   keyed: keyedOption,
   order: orderOption,
   timeLimit: option({
@@ -156,12 +168,20 @@ async function checkFile(
   const deadline = beforePage(explain, end);
   const keptMs = end.at - deadline.at;
   const { file, format } = await judge(source, options, { ...limits, deadline }, context);
-  const history = source.path === '-' ? undefined : { file: source.path, format };
+  const reopen = (timer: ReadTimer) => openThrough(options.map, source.path, { name: source.path, ...format, timer });
+  const history = source.path === '-' ? undefined : reopen;
   try {
     // Waiting for a pipe may have moved the deadline.
     const pageEnd = { ...end, at: deadline.at + keptMs };
     if (explain !== undefined)
-      await writeExplanation(explain, file.result, { title: file.name }, context, history, pageEnd);
+      await writeExplanation(
+        explain,
+        file.result,
+        { title: file.name, remarks: recordRemarks(file.result) },
+        context,
+        history,
+        pageEnd,
+      );
   } finally {
     // The answer comes last, and is not lost if the page cannot be written.
     const page = explain === undefined || existsSync(explain) ? explain : null;

@@ -16,11 +16,16 @@ import {
   flagsFor,
   formatOption,
   keyedOption,
+  mapOption,
   openInput,
   orderOption,
   warnOfTornLine,
+  withMapOffer,
+  type OpenedInput,
 } from '../check/history-input.js';
 import { historiesAt, OWN_HISTORY, type HistoryFile } from '../check/history-path.js';
+import { Glimpse } from '../check/map/glimpse.js';
+import { ALL_SKIPPED_HINT, mappingWarnings } from '../check/map/outcome.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 
@@ -46,6 +51,7 @@ const OPTIONS = {
   } satisfies OptionSpec<string>,
   force: { flag: '--force', help: 'overwrite the output file if it exists', parse: flag } satisfies OptionSpec<boolean>,
   format: formatOption,
+  map: mapOption,
   keyed: keyedOption,
   order: orderOption,
 } as const;
@@ -61,14 +67,18 @@ export function convertCommand(context: CliContext, done: (code: number) => void
 }
 
 async function convert(source: string, options: OptionValues<typeof OPTIONS>, context: CliContext): Promise<void> {
-  const { to, out, force, format, keyed, order } = options;
+  const { to, out, force, format, map, keyed, order } = options;
   const defaultFormat = out?.endsWith('.edn') === true ? 'edn' : 'ndjson';
   const loadWriter = lookUp('output format', to ?? defaultFormat, WRITERS);
   const write = await loadWriter();
   if (out !== undefined && existsSync(out) && force !== true)
     throw usageError(`${out} already exists`, 'Choose another name, or add --force to overwrite it.');
   const file = onlyHistoryAt(source, format);
-  const history = await openInput(file.path, flagsFor(file, { format, keyed, order }, context), context);
+  const flags = flagsFor(file, { format, map, keyed, order, glimpse: new Glimpse(file.path) }, context);
+  const refuse = async (error: unknown): Promise<never> => {
+    throw await withMapOffer(error, file.path, flags);
+  };
+  const history = await openInput(file.path, flags, context).catch(refuse);
   assertTimed(history.format, source);
 
   const dropped = new Set<string>();
@@ -78,9 +88,9 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
     noteDroppedFields(op, dropped);
     return write(op);
   };
-  const { batches } = history;
-  const events =
-    out === undefined ? await toStream(batches, lineOf, context) : await toFile(batches, lineOf, out, context);
+  const batches = batchesOf(history, context);
+  const writing = out === undefined ? toStream(batches, lineOf, context) : toFile(batches, lineOf, out, context);
+  const events = await writing.catch(refuse);
 
   // The history of a run names the version of its format, which is no field of an event.
   if (basename(file.path) === OWN_HISTORY) dropped.delete('format');
@@ -90,6 +100,17 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
   if (torn?.isKept) warnOfTornLine(torn, context);
   else if (torn !== undefined) notice(context, `faultline: line ${torn.line} was cut off and has been skipped`);
   if (out !== undefined) notice(context, `${out}: ${showCount(events)} events (from ${history.format})`);
+}
+
+/** The events of a history. After the last, it says what a map has left out, and throws if that was everything. */
+async function* batchesOf({ batches, mapping }: OpenedInput, context: CliContext): AsyncGenerator<readonly Op[]> {
+  yield* batches;
+  if (mapping === undefined) return;
+  const { module, mapper } = mapping;
+  if (mapper.origins.isAllSkipped) throw usageError(`${module.name} skipped every record`, ALL_SKIPPED_HINT);
+  for (const warning of mappingWarnings(mapping)) notice(context, `faultline: ${warning}`);
+  if (module.isDraft)
+    notice(context, `faultline: ${printable(module.name)} is a draft, so compare these events with the records`);
 }
 
 function onlyHistoryAt(source: string, format: string | undefined): HistoryFile {

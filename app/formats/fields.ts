@@ -9,7 +9,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** The fields that are read, but that a table has no column for. */
 const MARKS: readonly string[] = ['final', 'final?', 'routed', 'readOnly', 'pauseMs', 'requests'];
-const KAFKA_FIELDS: readonly string[] = ['seek-to-beginning?', 'rebalance-log'];
+export const KAFKA_FIELDS: readonly string[] = ['seek-to-beginning?', 'rebalance-log'];
 const READ = new Set([
   'index',
   'time',
@@ -140,9 +140,15 @@ function withOutcome(fields: Fields, claim: Claim): Fields {
 
 /** Converts a date such as 2026-01-31T12:00:00.000000001Z to nanoseconds since 1970, or undefined if invalid. */
 export function nanosecondsOf(date: string): number | undefined {
+  const digits = nanosecondDigits(date);
+  return digits === undefined ? undefined : exactNumber(digits);
+}
+
+/** The same as `nanosecondsOf`, as text. */
+export function nanosecondDigits(date: string): string | undefined {
   const [, day, clock, fraction = '', zone = 'Z'] = DATE.exec(date) ?? [];
   const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}${zone}`);
-  return ms > 0 ? exactNumber(`${ms / 1000}${fraction.padEnd(9, '0')}`) : undefined;
+  return ms > 0 ? `${ms / 1000}${fraction.padEnd(9, '0')}` : undefined;
 }
 
 /** The cause and remedy if a record is not an event, but holds the whole history in one of its fields. */

@@ -190,9 +190,18 @@ const SESSION_FORMATS = {
 export type EventFormat = keyof typeof EVENT_FORMATS;
 export type HistoryFormat = EventFormat | keyof typeof SESSION_FORMATS;
 
+/** The formats whose records have no meaning without a map. */
+export const MAPPED_FORMATS = ['csv', 'lines'] as const;
+export type RecordFormat = HistoryFormat | (typeof MAPPED_FORMATS)[number];
+
 /** The history formats by name. If several match a file, the last one wins: add a more specific format at the end. */
 export const FORMATS: Readonly<Record<HistoryFormat, Format>> = { ...EVENT_FORMATS, ...SESSION_FORMATS };
 export const FORMAT_NAMES = Object.keys(FORMATS) as readonly HistoryFormat[];
+
+/** How to read a format that records sessions, but no real time. Undefined for any other. */
+export function sessionsOf(format: RecordFormat): Sessions | undefined {
+  return format === 'csv' || format === 'lines' ? undefined : FORMATS[format].sessions;
+}
 
 /** The number of bytes that is first used to detect a format. */
 export const SAMPLE_BYTES = 64 * 1024;
@@ -235,9 +244,7 @@ function formatHint(start: string): string {
   return `Specify the format with --format, or rewrite the history in a supported one. The formats are ${examples}.`;
 }
 
-const TABLE_HINT =
-  'It looks like a table. Write each row as a JSON object on a line of its own, such as ' +
-  '{"process":0,"f":"write","key":"x","value":3,"start":10,"end":12}.';
+const TABLE_HINT = 'It looks like a table, which can be read with --map.';
 
 /** The remedy if a history begins after a few other lines, such as a title or the fence of Markdown. */
 function titleHint(text: string, name: string): string | undefined {

@@ -14,12 +14,12 @@ export async function importModule(path: string): Promise<Readonly<Record<string
 
 /**
  * Like `importModule`, for a file that belongs to no project. It may use `import` or `require`, whatever its extension
- * and the nearest package.json say.
+ * and the nearest package.json say. It runs once for each `instance`.
  */
-export async function importScript(path: string): Promise<Readonly<Record<string, unknown>>> {
+export async function importScript(path: string, instance = 0): Promise<Readonly<Record<string, unknown>>> {
   // Keeps the line numbers in errors right.
   process.setSourceMapsEnabled(true);
-  return await importFile(path, '?script');
+  return await importFile(path, `?script${instance || ''}`);
 }
 
 async function importFile(path: string, query: string): Promise<Readonly<Record<string, unknown>>> {
@@ -66,7 +66,7 @@ const HOOKS = `
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-const TYPESCRIPT = /\\.[mc]?ts(\\?script)?$/;
+const TYPESCRIPT = /\\.[mc]?ts(\\?script\\d*)?$/;
 let home, entries, esbuild;
 export function initialize(data) { ({ home, entries, esbuild } = data); }
 export async function resolve(name, context, next) {
@@ -82,7 +82,7 @@ export async function resolve(name, context, next) {
   }
 }
 export async function load(url, context, next) {
-  const isScript = url.endsWith('?script');
+  const isScript = /\\?script\\d*$/.test(url);
   const isTyped = url.startsWith('file:') && TYPESCRIPT.test(url) && !url.includes('/node_modules/');
   if (!isScript && !isTyped) return next(url, context);
   const sourcefile = fileURLToPath(url);

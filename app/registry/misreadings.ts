@@ -3,3 +3,4 @@ export { guessesAbout, nounOf, sampleOf, type Guess } from '../../checkers/misre
 export { asRenamed, readsOnlyUnwritten } from '../../checkers/misreading/nonsense.js';
 export { hasKey, withKeys, withoutKeys, type Rewrite } from '../../checkers/misreading/rewrites.js';
 export { FOREIGN_MODELS } from '../../checkers/misreading/foreign-models.js';
+export { isChangeName } from '../../checkers/meaning/terms.js';

@@ -6,11 +6,20 @@ import type { Deadline } from '../../src/time/deadline.js';
 export { checkHistory } from '../../checkers/check-history.js';
 export type { AnyModel } from '../../checkers/linearizable/model.js';
 export { models, ownName, TRANSACTION_MODELS } from '../../checkers/linearizable/models/index.js';
-export { modelFor, MODELS, PROMISES, promisesOf, type Guarantee, type ModelRow } from '../../checkers/model-table.js';
+export {
+  modelFor,
+  MODELS,
+  ownRow,
+  PROMISES,
+  promisesOf,
+  type Guarantee,
+  type ModelRow,
+} from '../../checkers/model-table.js';
 export { assertOrdered } from '../../checkers/misreading/sets.js';
 export { assertShapes } from '../../checkers/misreading/shapes.js';
 export { beforePrinting, outOfTime, UNEXPLAINED } from '../../checkers/shared/budget.js';
 export { evidenceIn, unjudgedWords, type Evidence } from '../../checkers/stats/evidence.js';
+export { unseenWrites } from '../../checkers/stats/unseen-writes.js';
 
 /** What a file can be checked as: the built-in models, and the workloads of the loaded plug-ins. */
 export const fileModels: Record<string, ModelRow> = { ...MODELS };

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../src/plugin/checker.js';
+import { openHistory } from '../formats/import/open-history.js';
 import type { CliContext } from '../shared/context.js';
 import { explainTarget, writeExplanation } from './explain-file.js';
 
@@ -50,7 +51,7 @@ async function write(
     results as CheckResult,
     { title: 'a history' },
     context as unknown as CliContext,
-    history === undefined ? undefined : { file: history, format: {} },
+    history === undefined ? undefined : (timer) => openHistory(history, { name: history, timer }),
   );
   return { path, said };
 }

@@ -4,8 +4,8 @@ import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
 import { deadlineIn, ifLate, leavingTime, msLeft, until, type Deadline } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
-import { FORMATS } from '../formats/formats.js';
-import { openHistory, type OpenOptions } from '../formats/import/open-history.js';
+import { sessionsOf } from '../formats/formats.js';
+import type { OpenedHistory } from '../formats/import/open-history.js';
 import { answeredBy, isClientOp, type Op, type Operation, type ProcessId } from '../../src/history/op.js';
 import type { Explained } from '../report/explain/explained.js';
 import type { ExplainOptions } from '../report/explain/render.js';
@@ -50,7 +50,7 @@ export async function writeExplanation(
   results: CheckResult | StoredResults,
   options: ExplainOptions,
   context: CliContext,
-  history?: { readonly file: string; readonly format: Omit<OpenOptions, 'name'> },
+  history?: (timer: ReadTimer) => Promise<OpenedHistory>,
   deadline = deadlineIn(Infinity),
 ): Promise<void> {
   const giveUp = (why = NO_TIME): void => notice(context, `faultline: ${why}; ${path} was not written`);
@@ -85,7 +85,7 @@ export async function writeExplanation(
     ...drawnFindings.flatMap(eventsNamed),
   ]);
   const timer = new ReadTimer(toPrepare);
-  const read = history && (await operationsIn(history.file, { ...history.format, timer }, events).catch(ifLate));
+  const read = history && (await operationsIn(history(timer), events).catch(ifLate));
   const operations = read ?? [];
   const page = until(deadline, () => {
     const pageOptions = { ...options, operations };
@@ -93,7 +93,8 @@ export async function writeExplanation(
       const timedKeys = explained.map((key) => timed(key, operations));
       return explainHtml(timedKeys, pageOptions);
     }
-    if (walked.length > 0) return walkHtml(walked, { ...pageOptions, remarks: remarksOf(results) });
+    if (walked.length > 0)
+      return walkHtml(walked, { ...pageOptions, remarks: [...remarksOf(results), ...(options.remarks ?? [])] });
     return findingsHtml(findings, pageOptions);
   });
   if (page === undefined) return giveUp();
@@ -114,17 +115,16 @@ function violationsOf(results: CheckResult | StoredResults): readonly Anomaly[] 
 
 /** Reads the operations that have one of the `events` from a history file, in order of invocation. */
 async function operationsIn(
-  file: string,
-  format: Omit<OpenOptions, 'name'>,
+  opening: Promise<OpenedHistory>,
   events: ReadonlySet<number>,
 ): Promise<readonly Operation[]> {
   const open = new Map<ProcessId, Op>();
   const found = new Map<number, Operation>();
   let missing = events.size;
-  const history = await openHistory(file, { name: file, ...format });
+  const history = await opening;
   for await (const batch of history.batches) {
     // The order of such a file is not one of time, so bars would mislead.
-    if (FORMATS[history.format].sessions !== undefined) break;
+    if (sessionsOf(history.format) !== undefined) break;
     for (const op of batch.filter(isClientOp)) {
       const invoke = op.type === 'invoke' ? op : open.get(op.process);
       if (op === invoke) open.set(op.process, op);

@@ -62,7 +62,8 @@ export function isNumber(value: unknown): value is number {
  */
 export function wholeNumber(number: number): number | bigint | undefined {
   if (Number.isSafeInteger(number)) return number;
-  const text = textOf(decimalOf(String(number)));
+  const printed = String(number);
+  const text = INTEGER.test(printed) ? printed : textOf(decimalOf(printed));
   return INTEGER.test(text) ? BigInt(text) : undefined;
 }
 

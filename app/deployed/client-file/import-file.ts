@@ -22,10 +22,22 @@ const HINTS = {
     exports: 'Write export const tests = { ... } instead.',
     connecting: 'Send requests only from login and from the tests, because the application does not run yet.',
   },
+  map: {
+    missing: 'Pass the path of a module. Without --map, the refusal of a history shows a draft of one.',
+    language: 'A program in another language can pipe its operations to faultline check - instead.',
+    exports: 'Write export default (record) => ... instead.',
+    connecting: 'Only its function gets the records.',
+  },
+  model: {
+    missing: 'Pass the name of a built-in model, or the path of a module that exports your own.',
+    language: 'Export the result of defineModel from a module.',
+    exports: 'Write export const model = defineModel({ ... }) instead.',
+    connecting: "Import defineModel from 'faultline'.",
+  },
 };
 
 /** Imports a file that the user has written. Throws a usage error that says why it cannot be loaded. */
-export async function importUserFile(path: string, kind: keyof typeof HINTS): Promise<Exports> {
+export async function importUserFile(path: string, kind: keyof typeof HINTS, instance?: number): Promise<Exports> {
   const hints = HINTS[kind];
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw mistake('there is no such file', hints.missing);
@@ -35,7 +47,7 @@ export async function importUserFile(path: string, kind: keyof typeof HINTS): Pr
   const limit = new AbortController();
   using _timer = setTimeout(() => limit.abort(new Error(`it is still waiting after ${LOAD_S} s`)), LOAD_S * 1000);
   try {
-    return await heeding(limit.signal, importScript(resolve(path)));
+    return await heeding(limit.signal, importScript(resolve(path), instance));
   } catch (error) {
     const message = messageOf(error);
     const missing = /^Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)/.exec(message)?.[1];

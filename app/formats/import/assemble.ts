@@ -93,14 +93,20 @@ export class Assembler {
     const { source, keyed, isOperation = isNoOperation } = this.#options;
     const disorder = this.#progress.order.add(process, event.type, event.index, event.time);
     if (disorder !== undefined) throw new OutOfOrder('history-format', positionText(source, event.place), disorder);
-    const invoked = this.#invocationOf(process);
+    const invoked = this.invocationOf(process);
     const isClient = typeof process === 'number' || isNamedClient(process, event, invoked !== undefined, isOperation);
     if (!isClient) return this.#op(event, process, event.key, event.value);
     const split = keyed ? keyedEvent(event, source, invoked, this.#hasInvoked) : event;
     return event.type === 'invoke' ? this.#invoke(split, process, invoked) : this.#complete(split, process, invoked);
   }
 
-  #invocationOf(process: ProcessId): Invoked | undefined {
+  /** Like `add`, for an event of a whole operation that succeeded. Its order and its pairing need no checks. */
+  addSound(event: ForeignEvent, process: ProcessId): Op {
+    return this.#op(event, process, event.key, event.value);
+  }
+
+  /** What the open operation of a process asked for. */
+  invocationOf(process: ProcessId): Invoked | undefined {
     return this.#builder?.invocationOf(process) ?? this.#open.get(process);
   }
 
@@ -132,24 +138,26 @@ export class Assembler {
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */
   #processOf(event: ForeignEvent): ProcessId {
     const process = event.process ?? this.#nameless.processOf(event);
-    return event.f === 'dequeue' && this.#invocationOf(process)?.f === 'drain' ? `drain-of-${process}` : process;
+    return event.f === 'dequeue' && this.invocationOf(process)?.f === 'drain' ? `drain-of-${process}` : process;
   }
 
   #op(event: ForeignEvent, process: ProcessId, key: Key | undefined, value: unknown): ReadOp {
-    return {
+    // To assign the optional fields is several times faster than to spread them.
+    const op: { -readonly [Name in keyof ReadOp]: ReadOp[Name] } = {
       index: this.#progress.events++,
       time: this.#progress.order.timeFor(event.time),
       process,
       type: event.type,
       f: event.f,
       value,
-      ...(key === undefined ? undefined : { key }),
-      ...(event.node === undefined ? undefined : { node: event.node }),
-      ...(event.final === undefined ? undefined : { final: event.final }),
-      ...(event.error === undefined ? undefined : { error: event.error }),
-      ...(event.ignored === undefined ? undefined : { ignored: event.ignored }),
-      ...(event.isStray === undefined ? undefined : { isStray: event.isStray }),
     };
+    if (key !== undefined) op.key = key;
+    if (event.node !== undefined) op.node = event.node;
+    if (event.final !== undefined) op.final = event.final;
+    if (event.error !== undefined) op.error = event.error;
+    if (event.ignored !== undefined) op.ignored = event.ignored;
+    if (event.isStray !== undefined) op.isStray = event.isStray;
+    return op;
   }
 }
 

@@ -148,10 +148,15 @@ export class Origin {
 
   /** The same as `since`, for any finite number. */
   sinceExact(time: number): number {
+    if (typeof time === 'number' && time % 1 !== 0) return time - this.#time;
     const whole = wholeNumber(time);
     if (whole === undefined || this.#whole === undefined) return time - this.#time;
     if (typeof whole === 'number' && typeof this.#whole === 'number') return whole - this.#whole;
-    return Number(BigInt(whole) - BigInt(this.#whole));
+    return this.sinceWhole(BigInt(whole));
+  }
+
+  sinceWhole(time: bigint): number {
+    return this.#whole === undefined ? Number(time) - this.#time : Number(time - BigInt(this.#whole));
   }
 
   /**

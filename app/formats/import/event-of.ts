@@ -50,13 +50,13 @@ export function eventOf(written: Fields, source: string, place: Place): ForeignE
     value: withKafkaFields(fields),
     process: processOf(fields.process, source, place),
     place,
-    ...(key === null ? {} : { key: keyOf(key) }),
-    ...(index === undefined ? {} : { index }),
-    ...(time === undefined ? {} : { time }),
-    ...(node === null ? {} : { node: nodeName(node) }),
-    ...(isMarkedFinal(fields) ? { final: true } : {}),
-    ...(error === undefined ? {} : { error }),
-    ...(ignored === undefined ? {} : { ignored }),
+    key: key === null ? undefined : keyOf(key),
+    index,
+    time,
+    node: node === null ? undefined : nodeName(node),
+    final: isMarkedFinal(fields) || undefined,
+    error,
+    ignored,
   };
 }
 
@@ -81,7 +81,7 @@ function operationName(f: unknown, source: string, place: Place): string {
   throw formatError(source, place, `f: expected the name of an operation, found ${JSON.stringify(f)}`, HINT);
 }
 
-function nodeName(node: unknown): string {
+export function nodeName(node: unknown): string {
   return typeof node === 'string' ? node : jsonOf(node);
 }
 

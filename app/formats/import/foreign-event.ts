@@ -8,17 +8,17 @@ export interface ForeignEvent {
   readonly value: unknown;
   /** Undefined if the history omits it. */
   readonly process: ProcessId | undefined;
-  readonly key?: Key;
+  readonly key?: Key | undefined;
   /** The event's own increasing index, and its time in nanoseconds. */
-  readonly index?: number;
-  readonly time?: number;
-  readonly node?: string;
-  readonly final?: true;
-  readonly error?: OpError;
+  readonly index?: number | undefined;
+  readonly time?: number | undefined;
+  readonly node?: string | undefined;
+  readonly final?: true | undefined;
+  readonly error?: OpError | undefined;
   /** The names of its other fields. */
-  readonly ignored?: readonly string[];
+  readonly ignored?: readonly string[] | undefined;
   /** Set if the process is made up, because the client is unknown or has another operation open. */
-  readonly isStray?: true;
+  readonly isStray?: true | undefined;
   /** The position in the file, for error messages. */
   readonly place: Place;
 }

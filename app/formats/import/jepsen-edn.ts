@@ -18,6 +18,13 @@ const BEGINS_PROCESS = /[\d:a-z"-]/i;
 /** The bracket that closes the list of events, or 'none' if there is no list. */
 type ListEnd = ']' | ')' | 'none';
 
+/** Takes the maps and the tuples of a history, and returns the events that they complete. */
+interface Receiver {
+  read(fields: Fields, place: Place): Op | undefined;
+  add(tuple: ForeignEvent): Op | undefined;
+  end(): Iterable<Op>;
+}
+
 /**
  * Reads a Jepsen history in EDN. It accepts a vector or list of maps, a sequence of maps, or one [process type f value]
  * vector per line, as in old Knossos histories. Porcupine's key-value logs add a `:key`. Keywords become strings and
@@ -29,11 +36,11 @@ export class EdnEvents implements PieceEvents {
   begins: Required<Place> = { line: 1, column: 1 };
   isClosed = false;
   readonly #source: string;
-  readonly #assembler: Assembler;
+  readonly #assembler: Receiver;
   /** Undefined until enough of the text has come to tell. */
   #listEnd: ListEnd | undefined;
 
-  constructor(options: ImportOptions, assembler = new Assembler(options)) {
+  constructor(options: ImportOptions, assembler: Receiver = new Assembler(options)) {
     this.#source = options.source;
     this.#assembler = assembler;
   }

@@ -4,7 +4,7 @@ import { LineCount, peeked, plainText } from '../plain-text.js';
 import { blockingChunksOf, chunksOf, sizeOf, type ReadResult } from '../read-history.js';
 import type { ReadTimer } from '../read-timer.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
-import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat } from '../formats.js';
+import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat, type RecordFormat } from '../formats.js';
 
 /** Options for `openHistory`. */
 export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
@@ -22,6 +22,8 @@ export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
   readonly timer?: ReadTimer | undefined;
   /** Whether nothing else has to run while a file is read. */
   readonly mayBlock?: boolean;
+  /** Receives the bytes as they are read, before they are unpacked. */
+  readonly onChunk?: (chunk: Uint8Array) => void;
   /** Called after each chunk with the number of bytes read and the total, if known. */
   readonly onProgress?: (bytes: number, total: number | undefined) => void;
 }
@@ -37,7 +39,7 @@ export interface OpenedText {
 
 /** A history that is being read. */
 export interface OpenedHistory {
-  readonly format: HistoryFormat;
+  readonly format: RecordFormat;
   /** Batches of events, in order. Iteration throws a usage error on malformed input. */
   readonly batches: AsyncIterable<readonly Op[]>;
   /** Returns the last line if it was truncated. Call it after reading all batches. */
@@ -63,38 +65,52 @@ export async function openText(
   source: string | AsyncIterable<Uint8Array | string>,
   options: OpenOptions,
 ): Promise<OpenedText> {
+  const { chunks, total, lines } = plainChunks(source, options);
+  const { format, all } = await detected(chunks, options);
+  // By now, the timer knows the size of a short pipe, and that of an unpacked file.
+  return { format, chunks: all, size: options.timer?.total ?? total, lines };
+}
+
+/** The plain text of a history in any format, and the size of its file. */
+export function plainChunks(source: string | AsyncIterable<Uint8Array | string>, options: Omit<OpenOptions, 'format'>) {
   const { name, timer } = options;
   const total = sizeOf(source);
   const blocks = options.mayBlock === true && typeof source === 'string' && total !== undefined;
   const raw = blocks ? blockingChunksOf(source, name) : chunksOf(source, name, timer?.excusesWaiting === false);
   const lines = new LineCount();
   const chunks = plainText(counted(timer?.timed(raw, total) ?? raw, options, total), name, timer, lines);
-  const { format, all } = await detected(chunks, options);
-  // By now, the timer knows the size of a short pipe, and that of an unpacked file.
-  return { format, chunks: all, size: timer?.total ?? total, lines };
+  return { chunks, total, lines };
 }
 
 /** The second half of `openHistory`. */
 export async function eventsIn({ format, chunks }: OpenedText, options: OpenOptions): Promise<OpenedHistory> {
   let torn: ReadResult['torn'];
+  const { importOptions, sorted } = inOrder(options);
+  const batches = await FORMATS[format].open(chunks, importOptions, (line) => (torn = line));
+  return { format, batches: await sorted(batches), torn: () => torn };
+}
+
+/** The options for a reader, and a function that puts that reader's events in the order that was asked for. */
+export function inOrder(options: Omit<OpenOptions, 'format'>) {
   const { name, order, timer } = options;
   const stamps: Stamp[] = [];
   const importOptions = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
-  let batches = await FORMATS[format].open(chunks, importOptions, (line) => (torn = line));
-  if (order !== undefined) {
+  const sorted = async (batches: OpenedHistory['batches']): Promise<OpenedHistory['batches']> => {
+    if (order === undefined) return batches;
     const { reordered } = await import('../reorder.js');
-    batches = reordered(batches, stamps, order, name, timer);
-  }
-  return { format, batches, torn: () => torn };
+    return reordered(batches, stamps, order, name, timer);
+  };
+  return { importOptions, sorted };
 }
 
 async function* counted(
   chunks: AsyncIterable<Uint8Array>,
-  { onProgress }: OpenOptions,
+  { onChunk, onProgress }: Omit<OpenOptions, 'format'>,
   total: number | undefined,
 ): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   for await (const chunk of chunks) {
+    onChunk?.(chunk);
     yield chunk;
     bytes += chunk.length;
     onProgress?.(bytes, total);

@@ -245,7 +245,7 @@ describe('operations as programs record them', () => {
   it.each([
     [JSON.stringify({ seed: 1, ops: [one] }), `jq '.["ops"]'`],
     [JSON.stringify({ seed: 1, ops: [one] }, null, 2), `jq '.["ops"]'`],
-    ['client,op,value,start,end\n0,read,1,1,2\n', 'Write each row as a JSON object'],
+    ['client,op,value,start,end\n0,read,1,1,2\n', 'can be read with --map'],
   ])('says how to rewrite %j', async (text, remedy) => {
     expect(await check(text, 'register')).toEqual({ code: 254, text: expect.stringContaining(remedy) as string });
   });

@@ -97,6 +97,11 @@ export class Operations {
     this.#isOperation = isOperation;
   }
 
+  /** Whether the first record starts at a date. */
+  get hasDates(): boolean {
+    return this.#parsed[0]?.startsAtDate === true;
+  }
+
   add(record: Fields, place: Place): void {
     const fields = renamed(record, HALF);
     if (isHalf(fields)) this.#addHalf(renamed(fields, HALF_VALUE), place);
@@ -118,18 +123,15 @@ export class Operations {
     for (const { fields, place } of this.#called.values()) this.add(fields, place);
     this.#assertAnswers();
     for (const moment of this.calls.moments()) {
-      const { content, process, isStray, time } = moment;
-      const event = content < 0 ? this.#parsedEvent(moment) : this.scanned?.(moment);
-      if (event === undefined) continue;
-      // An index numbers the records, and says nothing about the order of their events.
-      const { index: _index, ...unnumbered } = event;
-      yield { ...unnumbered, process, time, ...(isStray && { isStray }) };
+      const event = moment.content < 0 ? this.#parsedEvent(moment) : this.scanned?.(moment);
+      if (event !== undefined) yield event;
     }
   }
 
-  #parsedEvent({ content, isInvoke }: Moment): ForeignEvent | undefined {
-    const call = this.#parsed[~content];
-    return isInvoke ? call?.invoke : call?.completion;
+  #parsedEvent(moment: Moment): ForeignEvent | undefined {
+    const call = this.#parsed[~moment.content];
+    const event = moment.isInvoke ? call?.invoke : call?.completion;
+    return event && eventAt(moment, event);
   }
 
   /** Porcupine can record a call and its return as two events with the same ID, in the order of real time. */
@@ -278,23 +280,30 @@ export class Operations {
   /** Reads whose answers are in an unknown field would all seem to have found nothing. */
   #assertAnswers(): void {
     if (this.hasAnswers) return;
-    for (const { completion } of this.#parsed) {
-      const isRead = completion?.type === 'ok' && READS.includes(completion.f);
-      if (!isRead || completion.ignored === undefined) continue;
-      const others = shorten(completion.ignored.join(', '), 60);
-      const hint = 'Put the answer into the field result, or null if nothing was found.';
-      throw formatError(this.#source, completion.place, `no read has a result, and this one has only ${others}`, hint);
-    }
+    const completions = this.#parsed.flatMap(({ completion }) => completion ?? []);
+    const reads = completions.filter(({ type, f, ignored }) => type === 'ok' && READS.includes(f) && ignored);
+    if (reads.length === 0) return;
+    // A read that found nothing may lack the field.
+    const fullest = reads.reduce((most, read) => (fieldCount(read) > fieldCount(most) ? read : most));
+    const others = shorten(fullest.ignored?.join(', ') ?? '', 60);
+    const hint = 'Put the answer into the field result, or null if nothing was found.';
+    throw formatError(this.#source, fullest.place, `no read has a result, and this one has only ${others}`, hint);
   }
 
   #unknownMeaning(place: Place, part: string): Error {
-    const hint = `Only your own model knows its meaning, so rewrite the operations. ${HINT}`;
+    const hint =
+      'If no built-in model has such a part, export your own model from a file, and pass that file as --model.';
     return formatError(this.#source, place, `${part} of this operation is not known`, hint);
   }
 
   #error(place: Place, message: string): Error {
     return formatError(this.#source, place, message, HINT);
   }
+}
+
+/** Gives an event its process and time. An index numbers the records, and says nothing about their events' order. */
+export function eventAt({ process, isStray, time }: Moment, event: ForeignEvent): ForeignEvent {
+  return { ...event, index: undefined, process, time, isStray: isStray || undefined };
 }
 
 /** The name of an operation in Porcupine's input, which may be a number. Undefined if its meaning is unknown. */
@@ -329,6 +338,7 @@ function answerOf({ result, value }: Fields, f: string): unknown {
   return result === undefined || f === 'txn' ? (result ?? value) : result;
 }
 
+const fieldCount = ({ ignored = [] }: ForeignEvent): number => ignored.length;
 const isHalf = (fields: Fields): boolean => typeof fields.kind === 'boolean' && 'id' in fields;
 const isDate = (time: unknown): boolean => typeof time === 'string' && nanosecondsOf(time) !== undefined;
 /** Nanoseconds since 1970 have exceeded this since April of that year. Microseconds will not until 2255. */

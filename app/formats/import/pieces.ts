@@ -22,7 +22,7 @@ const TAB = 0x09;
 const BYTE_ORDER_MARK = 0xfeff;
 
 /** A reader that takes a text in pieces. */
-export interface PieceEvents {
+export interface PieceEvents<Event = Op> {
   /** The text that is not yet a whole event. The next `feed` reads it again. */
   held: string;
   /** The position of that text. */
@@ -30,21 +30,21 @@ export interface PieceEvents {
   /** Whether the list of events has ended. */
   readonly isClosed: boolean;
   /** Yields the events that this piece completes. */
-  feed(piece: string, last: boolean): Iterable<Op>;
+  feed(piece: string, last: boolean): Iterable<Event>;
 }
 
 /** Feeds plain text to a reader. Its methods throw FaultlineError `history-format` (usage) if an event is too long. */
-export class Pieces {
-  readonly #events: PieceEvents;
+export class Pieces<Event = Op> {
+  readonly #events: PieceEvents<Event>;
   readonly #name: string;
   readonly #timer: ReadTimer | undefined;
-  readonly #onEvent: (op: Op) => void;
+  readonly #onEvent: (op: Event) => void;
   /** The text that the reader has not yet got. */
   #piece = '';
   #pieceBytes = 0;
   #heldBytes = 0;
 
-  constructor(events: PieceEvents, name: string, timer: ReadTimer | undefined, onEvent: (op: Op) => void) {
+  constructor(events: PieceEvents<Event>, name: string, timer: ReadTimer | undefined, onEvent: (op: Event) => void) {
     this.#events = events;
     this.#name = name;
     this.#timer = timer;
@@ -98,13 +98,13 @@ export class Pieces {
 }
 
 /** Feeds chunks of plain text to a reader, and yields the events of each. */
-export async function* piecewise(
+export async function* piecewise<Event>(
   chunks: AsyncIterable<Uint8Array>,
-  events: PieceEvents,
+  events: PieceEvents<Event>,
   name: string,
   timer?: ReadTimer,
-): AsyncGenerator<readonly Op[]> {
-  const batch: Op[] = [];
+): AsyncGenerator<readonly Event[]> {
+  const batch: Event[] = [];
   const pieces = new Pieces(events, name, timer, (op) => batch.push(op));
   for await (const chunk of chunks) {
     pieces.add(chunk);
@@ -134,7 +134,7 @@ const closes = (code: number, isEdn: boolean): boolean =>
   code === MAP_END || code === LIST_END || (isEdn && code === ROUND_END);
 
 /** The offset of the quote that closes a string, or one beyond the text if there is none. */
-function closingQuote(text: string, opening: number): number {
+export function closingQuote(text: string, opening: number): number {
   let at = opening + 1;
   while (at < text.length) {
     const code = text.charCodeAt(at);

@@ -6,7 +6,7 @@ import { READS } from '../broker-fields.js';
 import type { Fields } from '../fields.js';
 import type { Moment } from '../import/calls.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
-import { NAMES_OF_F, NEVER, type Operations } from '../import/operations.js';
+import { eventAt, NAMES_OF_F, NEVER, type Operations } from '../import/operations.js';
 import { isProcess } from '../parse-op.js';
 import type { EventScanner } from './event-scanner.js';
 import { ABSENT, isTime, Layout } from './layouts.js';
@@ -59,7 +59,10 @@ export class OperationScanner extends RecordScanner<CallLayout> {
     this.#builder = builder;
     this.#tape = new Int32Array(4 * expected);
     operations.calls.expect(expected);
-    operations.scanned = (moment) => this.#replay(moment);
+    operations.scanned = (moment) => {
+      const event = this.#replay(moment);
+      return event && eventAt(moment, event);
+    };
   }
 
   protected interpret(fields: Fields, sample: Sample, error: OpError | undefined): CallLayout | undefined {

@@ -84,6 +84,7 @@ export class ValueTable {
  */
 export function identity(value: unknown): unknown {
   if (typeof value === 'number') return value;
+  if (value === null) return '\0null';
   if (typeof value === 'string') return value.startsWith('\0') ? `\0${JSON.stringify(value)}` : value;
   return `\0${canonical(value)}`;
 }

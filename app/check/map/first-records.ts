@@ -1,0 +1,28 @@
+import { isUsageError } from '../../../src/errors.js';
+import type { RecordFormat } from '../../formats/formats.js';
+import { plainChunks } from '../../formats/import/open-history.js';
+import { openRecords, type RecordOptions } from '../../formats/map/records.js';
+import type { SourceRecord } from '../../formats/map/source-record.js';
+import type { Glimpse } from './glimpse.js';
+
+export interface FirstRecords {
+  readonly format: RecordFormat | undefined;
+  readonly records: readonly SourceRecord[];
+}
+
+/** Reads at least `count` records, unless the history ends or is damaged before. */
+export async function firstRecords(glimpse: Glimpse, options: RecordOptions, count: number): Promise<FirstRecords> {
+  const records: SourceRecord[] = [];
+  let format: RecordFormat | undefined;
+  try {
+    const opened = await openRecords(plainChunks(glimpse.source(), options).chunks, options);
+    format = opened.format;
+    for await (const batch of opened.records) {
+      for (const record of batch) records.push(record);
+      if (records.length >= count) break;
+    }
+  } catch (error) {
+    if (!isUsageError(error)) throw error;
+  }
+  return { format, records };
+}

@@ -1,0 +1,189 @@
+import { types } from 'node:util';
+import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { shorten } from '../../../src/history/call-text.js';
+import { notData, withoutBigints } from '../../../src/history/data.js';
+import { jsonOf } from '../../../src/history/json.js';
+import type { Op, ProcessId } from '../../../src/history/op.js';
+import { messageWithPlace } from '../../../src/plugin/client-errors.js';
+import type { RecordPlace } from '../../../src/plugin/history-map.js';
+import { show } from '../../../src/plugin/show.js';
+import { OutOfOrder } from '../event-order.js';
+import { isOperationRecord, withoutColons, type Fields } from '../fields.js';
+import { Assembler, type ImportOptions } from '../import/assemble.js';
+import { eventOf } from '../import/event-of.js';
+import type { ForeignEvent } from '../import/foreign-event.js';
+import { Operations } from '../import/operations.js';
+import { positionText, shortened } from '../import/text-error.js';
+import { isProcess } from '../parse-op.js';
+import { step } from '../read-timer.js';
+import { MappedCalls, type CallEvent } from './mapped-calls.js';
+import { Origins, type OutputPlace } from './origins.js';
+import { fieldsIn, outputsIn } from './returned.js';
+import type { RecordBatches, SourceRecord } from './source-record.js';
+
+const BATCH_EVENTS = 1024;
+const MAX_SHOWN = 400;
+const HINT = 'The function must return an operation, an event, an array of them, or nothing to skip the record.';
+const BIGINT_HINT = 'An integer beyond 2^53 is a bigint. Convert what you combine it with: start + BigInt(duration).';
+
+/** The function of a module for `--map`. */
+export interface MapFunction {
+  /** The module, as messages call it. */
+  readonly name: string;
+  readonly map: (record: unknown, place: RecordPlace) => unknown;
+  /** Receives the record of each output, in order. */
+  readonly onOutput?: (record: SourceRecord) => void;
+}
+
+/** An event, with the number of the output that it was made from. */
+export type MappedOp = Op & { output?: number };
+
+/** Passes records through a map, and assembles the events. Its errors name the record and show it. */
+export class Mapper {
+  readonly origins = new Origins();
+  readonly #module: MapFunction;
+  readonly #options: ImportOptions;
+  readonly #assembler: Assembler;
+  /** Set if the first output is a whole operation. */
+  #whole: { readonly operations: Operations; readonly calls: MappedCalls } | undefined;
+  #batch: MappedOp[] = [];
+  #hasKeyField = false;
+  #hasKeys = false;
+
+  constructor(module: MapFunction, options: ImportOptions) {
+    this.#module = module;
+    this.#options = options;
+    this.#assembler = new Assembler(options);
+  }
+
+  /** Whether the map meant to return keys, but never had one. It may have misspelled a field. */
+  get lacksKeys(): boolean {
+    return this.#hasKeyField && !this.#hasKeys;
+  }
+
+  async *events(batches: RecordBatches | Iterable<readonly SourceRecord[]>): AsyncGenerator<readonly MappedOp[]> {
+    const isAsync = types.isAsyncFunction(this.#module.map);
+    for await (const records of batches) {
+      if (isAsync) await this.#mapInTurn(records);
+      // The time limit holds even if the function never returns.
+      else step(this.#options.timer, Infinity, 'events', () => this.#mapAll(records));
+      yield this.#takeBatch();
+    }
+    const sorted = this.#whole?.operations.events();
+    while (sorted !== undefined && this.#fillBatch(sorted)) yield this.#takeBatch();
+  }
+
+  #takeBatch(): readonly MappedOp[] {
+    const batch = this.#batch;
+    this.#batch = [];
+    return batch;
+  }
+
+  /** Returns false if no event was left. */
+  #fillBatch(events: Iterator<ForeignEvent>): boolean {
+    while (this.#batch.length < BATCH_EVENTS) {
+      const next = events.next();
+      if (next.done === true) break;
+      this.#addEvent(next.value);
+    }
+    return this.#batch.length > 0;
+  }
+
+  #mapAll(records: readonly SourceRecord[]): void {
+    const { map } = this.#module;
+    for (const record of records) {
+      let returned: unknown;
+      try {
+        returned = map(record.data, record);
+        this.#addReturned(returned, record);
+      } catch (error) {
+        throw this.#failure(error, record, returned);
+      }
+    }
+  }
+
+  async #mapInTurn(records: readonly SourceRecord[]): Promise<void> {
+    const { map } = this.#module;
+    for (const record of records) {
+      let returned: unknown;
+      try {
+        returned = await map(record.data, record);
+        this.#addReturned(returned, record);
+      } catch (error) {
+        throw this.#failure(error, record, returned);
+      }
+      this.#options.timer?.check();
+    }
+  }
+
+  #addReturned(returned: unknown, record: SourceRecord): void {
+    const outputs = outputsIn(returned);
+    this.origins.records++;
+    if (outputs.length === 0) this.origins.skipped++;
+    for (const output of outputs) this.#addOutput(output, record);
+  }
+
+  #addOutput(output: Fields, record: SourceRecord): void {
+    const number = this.origins.addOutput(record);
+    this.#module.onOutput?.(record);
+    if (number === 0) this.#begin(output);
+    this.#hasKeys ||= output.key !== undefined;
+    if (isConcatenated(output))
+      throw new TypeError('end is start with more digits, so two strings were joined, not added');
+    if (this.#whole?.calls.add(output, number) === true) return;
+    const fields = withoutColons(fieldsIn(output));
+    const place = this.origins.placeOf(number);
+    if (this.#whole === undefined) this.#addEvent(eventOf(this.#withName(fields), this.#options.source, place));
+    else this.#whole.operations.add(fields, place);
+  }
+
+  #begin(first: Fields): void {
+    this.#hasKeyField = 'key' in first;
+    const lacksStart = 'start' in first && first.type !== 'invoke';
+    if (!lacksStart && !isOperationRecord(first)) return;
+    const operations = new Operations(this.#options.source, this.#options.isOperation);
+    this.#whole = { operations, calls: new MappedCalls(operations, this.origins) };
+  }
+
+  /** The record of a response often has only the ID of its request. */
+  #withName(fields: Fields): Fields {
+    const { f, type, process } = fields;
+    if (f !== undefined || type === 'invoke' || !isProcess(process)) return fields;
+    const invoked = this.#assembler.invocationOf(process);
+    return invoked === undefined ? fields : { ...fields, f: invoked.f };
+  }
+
+  #addEvent(event: CallEvent): void {
+    const isSound = event.hasSucceeded === true && this.#options.keyed !== true && this.#options.onStamp === undefined;
+    const op: MappedOp = isSound
+      ? this.#assembler.addSound(event, event.process as ProcessId)
+      : this.#assembler.add(event);
+    op.output = (event.place as OutputPlace).output;
+    this.#batch.push(op);
+  }
+
+  #failure(cause: unknown, record: SourceRecord, returned: unknown): Error {
+    if (cause instanceof OutOfOrder) return cause;
+    const { name } = this.#module;
+    const shown = `The record is:\n    ${recordText(record.data)}`;
+    if (cause instanceof FaultlineError && cause.code === 'history-format') {
+      const hint = `${cause.hint} ${shown}\n  ${name} returned:\n    ${recordText(returned)}`;
+      return new FaultlineError(cause.code, cause.message, { kind: 'usage', cause, hint });
+    }
+    const position = positionText(this.#options.source, record);
+    const message = `${position}: ${name} failed on this record: ${shortened(messageWithPlace(cause))}`;
+    const hint = `${messageOf(cause).includes('BigInt') ? BIGINT_HINT : HINT} ${shown}`;
+    return new FaultlineError('history-map', message, { kind: 'usage', cause, hint });
+  }
+}
+
+/** `start + duration` on the strings of a table would make all operations overlap, and so hide every stale read. */
+function isConcatenated({ start, end }: Fields): boolean {
+  if (typeof start !== 'string' || typeof end !== 'string') return false;
+  return start.length > 5 && end.length > start.length && end.startsWith(start) && /^\d+$/.test(end);
+}
+
+/** A record on one line, for a message. */
+export function recordText(data: unknown): string {
+  return notData(data) === undefined ? shorten(jsonOf(withoutBigints(data)), MAX_SHOWN) : show(data);
+}
