@@ -7,6 +7,7 @@ import { benchExplore } from './explore.js';
 import { benchGrowth } from './growth.js';
 import { benchInterpreter } from './interpreter.js';
 import { benchLinks } from './links.js';
+import { benchMaps } from './maps.js';
 import { benchPaxos } from './paxos.js';
 import { benchPower } from './power.js';
 import { benchReading } from './reading.js';
@@ -22,6 +23,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   interpreter: () => benchInterpreter(),
   checkers: () => benchCheckers(),
   reading: () => benchReading(),
+  maps: () => benchMaps(),
   growth: async () => benchGrowth(),
   transactions: () => benchTransactions(),
   predicates: () => benchPredicates(),

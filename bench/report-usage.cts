@@ -4,6 +4,7 @@
  */
 process.on('exit', () => {
   const usage = process.resourceUsage();
+  if (!process.getBuiltinModule('node:worker_threads').isMainThread) return;
   const { readFileSync, writeSync } = process.getBuiltinModule('node:fs');
   // On Linux, `maxRSS` starts at the size of the parent process.
   const status = process.platform === 'linux' ? readFileSync('/proc/self/status', 'utf8') : '';
