@@ -219,7 +219,7 @@ describe('a history that could be misjudged', () => {
     ['moves a row whose insert failed', after(FAILED, inTurn([update(4, 2)])), '', 1, 'that inserted it failed'],
     ['deletes a row whose insert failed', after(FAILED, inTurn([remove(4)])), '', 1, 'that inserted it failed'],
     ['moves a row that was never inserted', after(inTurn([update(4, 2)])), '', 254, 'which was never inserted'],
-    ['has an init that may have failed', [...init('info'), ...inTurn([select(1, 1)])], '', 0, 'No violation'],
+    ['has an init that may have failed', [...init('info'), ...inTurn([select(1, 1)])], '', 2, 'proves nothing'],
     ['has an init after the query', [...inTurn([select(1, 1)]), ...init('ok')], '', 0, 'No violation'],
     ['lacks a row of init', [...init('ok'), ...inTurn([select(1, 1)])], '', 1, 'must see the rows of init'],
     ['repeats a delete after a timeout', after(ending('info', [lone(null)]), inTurn([lone(1)])), '', 0, 'No violation'],

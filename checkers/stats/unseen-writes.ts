@@ -14,7 +14,7 @@ import { builtInName, likelyTable } from '../meaning/index.js';
 import { isChangeName, TAKES } from '../meaning/terms.js';
 import { because } from './evidence.js';
 
-/** The operations of the built-in models that are no writes of a client. */
+/** The operations of the built-in models that store no data. */
 const NO_WRITES: readonly string[] = [
   ...TAKES,
   'read',
@@ -30,7 +30,6 @@ const NO_WRITES: readonly string[] = [
   'subscribe',
   'seek',
   'commit',
-  'init',
 ];
 const READING_STEPS: readonly unknown[] = ['r', 'read', 'rp', 'poll', 'select', 'select-for-update'];
 /** At most this many writes are searched for the most common error. */
