@@ -5,7 +5,7 @@ import { FORMATS, sessionsOf } from '../formats/formats.js';
 import { eventsIn, openText, type OpenedHistory } from '../formats/import/open-history.js';
 import type { ReadResult } from '../formats/read-history.js';
 import { step, type ReadTimer } from '../formats/read-timer.js';
-import { canScan, scanTable } from '../formats/scan/scan-table.js';
+import { canScan, expectedRows, scanTable } from '../formats/scan/scan-table.js';
 import { builderOf, type Stepped } from '../formats/scan/stepped.js';
 import type { ModelRow } from '../registry/models.js';
 import type { CliContext } from '../shared/context.js';
@@ -91,7 +91,7 @@ async function parseTable(
   if (!acceptsSessions) assertTimed(history.format, source);
   const sessions = sessionsOf(history.format);
   const initial = init === undefined ? sessions?.initial : init.value;
-  const builder = builderOf(stepsOf(row, initial), undefined, knownOperations(row));
+  const builder = builderOf(stepsOf(row, initial), expectedRows(timer.total ?? 0), knownOperations(row));
   builder.circumstances = row.inFull && new Circumstances();
   await addBatches(history.batches, builder, events, timer);
   const table = step(timer, timer.bytes, 'bytes', () => builder.build());

@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import { FaultlineError, messageOf } from '../../src/errors.js';
-import { NEWLINE } from './ascii.js';
+import { NEWLINE, RETURN } from './ascii.js';
 import { step, type ReadTimer } from './read-timer.js';
 
 /** Longer events and lines are rejected, because they could exhaust memory. */
 export const MAX_EVENT_BYTES = 64 * 1024 * 1024;
 export const MAX_EVENT_TEXT = `${MAX_EVENT_BYTES / 1024 / 1024} MiB`;
-const BYTE_ORDER_MARK = '\uFEFF';
+const BYTE_ORDER_MARK = 0xfeff;
 
 export interface Line {
   readonly text: string;
@@ -64,7 +64,8 @@ export function newlinesIn(bytes: Buffer): number {
 
 /** Drops a carriage return at the end of a line, and the byte order mark of a file that began there. */
 export function bareLine(text: string): string {
-  return text.slice(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0, text.endsWith('\r') ? -1 : text.length);
+  const unmarked = text.charCodeAt(0) === BYTE_ORDER_MARK ? text.slice(1) : text;
+  return text.charCodeAt(text.length - 1) === RETURN ? unmarked.slice(0, -1) : unmarked;
 }
 
 /** Drops a character at the end that lacks some of its bytes. */

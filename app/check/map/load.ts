@@ -1,9 +1,10 @@
 /** Loads the modules that `--map` and `--model` name. */
+import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { assertModel } from '../../../src/plugin/define-model.js';
-import { importUserFile } from '../../deployed/client-file/import-file.js';
 import type { MapFunction } from '../../formats/map/mapper.js';
 import { ownRow, type AnyModel, type ModelRow } from '../../registry/models.js';
 
@@ -13,6 +14,9 @@ export interface MapModule extends MapFunction {
   /** Whether it still has the mark of a draft that nobody has reviewed. */
   readonly isDraft: boolean;
 }
+
+/** Words of a module that needs other modules or CommonJS, or may wait for something. */
+const NEEDS_HOOKS = /\b(import|from\s*['"]|require|exports|await|__dirname|__filename)/;
 
 let instances = 0;
 
@@ -40,7 +44,7 @@ function isModel(value: unknown): value is AnyModel {
 
 async function exportsOf(kind: 'map' | 'model', path: string): Promise<Exports> {
   try {
-    const exported = await importUserFile(path, kind, ++instances);
+    const exported = (await importIfPlain(path)) ?? (await importWithHooks(path, kind));
     // The exports of CommonJS are the fields of the default export.
     return { ...exported, ...(Object(exported.default) as Exports) };
   } catch (cause) {
@@ -48,4 +52,20 @@ async function exportsOf(kind: 'map' | 'model', path: string): Promise<Exports> 
     const message = `--${kind} ${path}: ${cause.message}`;
     throw new FaultlineError('bad-option', message, { kind: 'usage', hint: cause.hint, cause });
   }
+}
+
+/** Most maps need no hooks, which take longer to start than a short check. Returns undefined for any other. */
+async function importIfPlain(path: string): Promise<Exports | undefined> {
+  try {
+    if (!path.endsWith('.mjs') || NEEDS_HOOKS.test(readFileSync(path, 'utf8'))) return undefined;
+    return (await import(/* @vite-ignore */ `${pathToFileURL(path).href}?${++instances}`)) as Exports;
+  } catch {
+    // The import with hooks fails too, and says why.
+    return undefined;
+  }
+}
+
+async function importWithHooks(path: string, kind: 'map' | 'model'): Promise<Exports> {
+  const { importUserFile } = await import('../../deployed/client-file/import-file.js');
+  return importUserFile(path, kind, ++instances);
 }

@@ -4,7 +4,7 @@ import { withoutBigints } from '../../../src/history/data.js';
 import type { Op, Operation, ProcessId } from '../../../src/history/op.js';
 import { mayBeClient, type OpTable } from '../../../src/history/table/index.js';
 import { beforeDeadline } from '../../../src/time/deadline.js';
-import type { MappedOp } from '../../formats/map/mapper.js';
+import type { MappedOp } from '../../formats/map/mapped-calls.js';
 import type { MappedOptions } from '../../formats/map/open-mapped.js';
 import type { SourceRecord } from '../../formats/map/source-record.js';
 import { inOrder } from '../../formats/import/open-history.js';

@@ -100,9 +100,9 @@ export class Assembler {
     return event.type === 'invoke' ? this.#invoke(split, process, invoked) : this.#complete(split, process, invoked);
   }
 
-  /** Like `add`, for an event of a whole operation that succeeded. Its order and its pairing need no checks. */
-  addSound(event: ForeignEvent, process: ProcessId): Op {
-    return this.#op(event, process, event.key, event.value);
+  /** Takes the next index for an event that the caller assembles by itself. */
+  takeIndex(): number {
+    return this.#progress.events++;
   }
 
   /** What the open operation of a process asked for. */

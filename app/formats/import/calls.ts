@@ -136,6 +136,7 @@ class Processes {
 export class Origin {
   readonly #time: number;
   readonly #whole: number | bigint | undefined;
+  readonly #asBigint: bigint;
   /** The exact time minus its double, for an integer above 2^53. */
   readonly #roundingError: number = 0;
 
@@ -143,12 +144,13 @@ export class Origin {
   constructor(time: number) {
     this.#time = Number(time);
     this.#whole = wholeNumber(time);
+    this.#asBigint = BigInt(this.#whole ?? 0);
     if (typeof this.#whole === 'bigint') this.#roundingError = Number(this.#whole - BigInt(this.#time));
   }
 
   /** The same as `since`, for any finite number. */
   sinceExact(time: number): number {
-    if (typeof time === 'number' && time % 1 !== 0) return time - this.#time;
+    if (typeof time === 'number' && !Number.isInteger(time)) return time - this.#time;
     const whole = wholeNumber(time);
     if (whole === undefined || this.#whole === undefined) return time - this.#time;
     if (typeof whole === 'number' && typeof this.#whole === 'number') return whole - this.#whole;
@@ -156,7 +158,7 @@ export class Origin {
   }
 
   sinceWhole(time: bigint): number {
-    return this.#whole === undefined ? Number(time) - this.#time : Number(time - BigInt(this.#whole));
+    return this.#whole === undefined ? Number(time) - this.#time : Number(time - this.#asBigint);
   }
 
   /**

@@ -120,12 +120,21 @@ export class Operations {
 
   /** The events in the order of their times. */
   *events(): Generator<ForeignEvent> {
-    for (const { fields, place } of this.#called.values()) this.add(fields, place);
-    this.#assertAnswers();
-    for (const moment of this.calls.moments()) {
-      const event = moment.content < 0 ? this.#parsedEvent(moment) : this.scanned?.(moment);
+    for (const moment of this.moments()) {
+      const event = this.eventFor(moment);
       if (event !== undefined) yield event;
     }
+  }
+
+  /** The starts and ends of all operations, in order. Call it once, after the last `add`. */
+  moments(): Generator<Moment> {
+    for (const { fields, place } of this.#called.values()) this.add(fields, place);
+    this.#assertAnswers();
+    return this.calls.moments();
+  }
+
+  eventFor(moment: Moment): ForeignEvent | undefined {
+    return moment.content < 0 ? this.#parsedEvent(moment) : this.scanned?.(moment);
   }
 
   #parsedEvent(moment: Moment): ForeignEvent | undefined {

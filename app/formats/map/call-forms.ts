@@ -15,6 +15,8 @@ const DECIDING: readonly string[] = [...NAMES_OF_F, ...NAMES.type, ...NAMES.erro
 export interface CallForm {
   readonly invoke: ForeignEvent;
   readonly completion: ForeignEvent;
+  /** Whether they succeeded, and have neither a node nor a mark. */
+  readonly isPlain: boolean;
   readonly start: string;
   readonly end: string;
   readonly process: string | undefined;
@@ -92,6 +94,7 @@ export class CallForms {
     return {
       invoke,
       completion,
+      isPlain: completion.type === 'ok' && (completion.node ?? completion.final ?? completion.error) === undefined,
       start,
       end,
       process: names.get(invoke.process),

@@ -1,5 +1,7 @@
+import type { ReadOp } from '../../../src/history/table/index.js';
 import { READS } from '../broker-fields.js';
 import { nanosecondDigits, type Fields } from '../fields.js';
+import type { Assembler } from '../import/assemble.js';
 import type { Moment } from '../import/calls.js';
 import { keyOf, nodeName, numberInText } from '../import/event-of.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
@@ -18,8 +20,8 @@ const PAGE_CALLS = 2 ** 13;
 const NEVER_AS_BIGINT = BigInt(NEVER);
 const INTEGER = /^\d+$/;
 
-/** An event, which may know that its operation is a whole one that has succeeded. */
-export type CallEvent = ForeignEvent & { readonly hasSucceeded?: boolean };
+/** An event, with the number of the output that it was made from. */
+export type MappedOp = ReadOp & { output?: number };
 
 /** The fast path for the whole operations that a map returns. It keeps only their values until they are sorted. */
 export class MappedCalls {
@@ -48,7 +50,7 @@ export class MappedCalls {
     if (process !== undefined && !isProcess(process)) return false;
 
     const at = SLOTS * (this.#size % PAGE_CALLS);
-    if (at === 0) this.#pages.push(Array<unknown>(SLOTS * PAGE_CALLS).fill(undefined));
+    if (at === 0) this.#pages.push(Array<unknown>(SLOTS * PAGE_CALLS));
     const page = this.#pages[this.#pages.length - 1] as unknown[];
     page[at + SLOT.form] = form;
     page[at + SLOT.output] = number;
@@ -77,7 +79,28 @@ export class MappedCalls {
     return time > 0 && time < NEVER ? origin.sinceExact(time) : NaN;
   }
 
-  #eventAt({ content, isInvoke, process, isStray, time }: Moment): CallEvent {
+  /** The event of a plain operation that succeeded, which needs none of the assembler's checks. Otherwise undefined. */
+  plainOpAt({ content, isInvoke, process, isStray, time }: Moment, assembler: Assembler): MappedOp | undefined {
+    if (content < 0) return undefined;
+    const page = this.#pages[Math.floor(content / PAGE_CALLS)] as unknown[];
+    const at = SLOTS * (content % PAGE_CALLS);
+    const form = page[at + SLOT.form] as CallForm;
+    if (!form.isPlain) return undefined;
+    const { type, f, ignored } = isInvoke ? form.invoke : form.completion;
+    const key = page[at + SLOT.key];
+    const value = page[at + (isInvoke ? SLOT.argument : SLOT.result)];
+    const output = page[at + SLOT.output] as number;
+    const index = assembler.takeIndex();
+    const op: { -readonly [Name in keyof MappedOp]: MappedOp[Name] } =
+      key === undefined
+        ? { index, time, process, type, f, value, output }
+        : { index, time, process, type, f, value, output, key: keyOf(key) };
+    if (ignored !== undefined) op.ignored = ignored;
+    if (isStray) op.isStray = true;
+    return op;
+  }
+
+  #eventAt({ content, isInvoke, process, isStray, time }: Moment): ForeignEvent {
     const page = this.#pages[Math.floor(content / PAGE_CALLS)] as unknown[];
     const at = SLOTS * (content % PAGE_CALLS);
     const form = page[at + SLOT.form] as CallForm;
@@ -97,7 +120,6 @@ export class MappedCalls {
       error,
       ignored,
       isStray: isStray || undefined,
-      hasSucceeded: form.completion.type === 'ok',
     };
   }
 }

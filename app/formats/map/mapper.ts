@@ -3,27 +3,32 @@ import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { shorten } from '../../../src/history/call-text.js';
 import { notData, withoutBigints } from '../../../src/history/data.js';
 import { jsonOf } from '../../../src/history/json.js';
-import type { Op, ProcessId } from '../../../src/history/op.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { RecordPlace } from '../../../src/plugin/history-map.js';
 import { show } from '../../../src/plugin/show.js';
 import { OutOfOrder } from '../event-order.js';
 import { isOperationRecord, withoutColons, type Fields } from '../fields.js';
 import { Assembler, type ImportOptions } from '../import/assemble.js';
+import type { Moment } from '../import/calls.js';
 import { eventOf } from '../import/event-of.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
 import { Operations } from '../import/operations.js';
 import { positionText, shortened } from '../import/text-error.js';
 import { isProcess } from '../parse-op.js';
 import { step } from '../read-timer.js';
-import { MappedCalls, type CallEvent } from './mapped-calls.js';
+import { MappedCalls, type MappedOp } from './mapped-calls.js';
 import { Origins, type OutputPlace } from './origins.js';
 import { fieldsIn, outputsIn } from './returned.js';
 import type { RecordBatches, SourceRecord } from './source-record.js';
 
-const BATCH_EVENTS = 1024;
+/** For this many records, the time limit interrupts a function that never returns. That takes a thread each time. */
+const WATCHED_RECORDS = 10_000;
+const BATCH_EVENTS = 512;
+/** The query that tells the instances of a module apart, as in `(map.mjs?2:14)`. */
+const INSTANCE = /\?\w+(?=:\d+\)$)/;
 const MAX_SHOWN = 400;
 const HINT = 'The function must return an operation, an event, an array of them, or nothing to skip the record.';
+const TEXT_LABEL = 'The file was read as plain text, not as JSON, EDN or a table, so the record is the string';
 const BIGINT_HINT = 'An integer beyond 2^53 is a bigint. Convert what you combine it with: start + BigInt(duration).';
 
 /** The function of a module for `--map`. */
@@ -35,8 +40,10 @@ export interface MapFunction {
   readonly onOutput?: (record: SourceRecord) => void;
 }
 
-/** An event, with the number of the output that it was made from. */
-export type MappedOp = Op & { output?: number };
+interface WholeOperations {
+  readonly operations: Operations;
+  readonly calls: MappedCalls;
+}
 
 /** Passes records through a map, and assembles the events. Its errors name the record and show it. */
 export class Mapper {
@@ -45,7 +52,7 @@ export class Mapper {
   readonly #options: ImportOptions;
   readonly #assembler: Assembler;
   /** Set if the first output is a whole operation. */
-  #whole: { readonly operations: Operations; readonly calls: MappedCalls } | undefined;
+  #whole: WholeOperations | undefined;
   #batch: MappedOp[] = [];
   #hasKeyField = false;
   #hasKeys = false;
@@ -65,12 +72,13 @@ export class Mapper {
     const isAsync = types.isAsyncFunction(this.#module.map);
     for await (const records of batches) {
       if (isAsync) await this.#mapInTurn(records);
-      // The time limit holds even if the function never returns.
+      else if (this.origins.records >= WATCHED_RECORDS) this.#mapAll(records);
       else step(this.#options.timer, Infinity, 'events', () => this.#mapAll(records));
       yield this.#takeBatch();
     }
-    const sorted = this.#whole?.operations.events();
-    while (sorted !== undefined && this.#fillBatch(sorted)) yield this.#takeBatch();
+    if (this.#whole === undefined) return;
+    const moments = this.#whole.operations.moments();
+    while (this.#fillBatch(moments, this.#whole)) yield this.#takeBatch();
   }
 
   #takeBatch(): readonly MappedOp[] {
@@ -80,16 +88,19 @@ export class Mapper {
   }
 
   /** Returns false if no event was left. */
-  #fillBatch(events: Iterator<ForeignEvent>): boolean {
+  #fillBatch(moments: Iterator<Moment>, { operations, calls }: WholeOperations): boolean {
+    const needsAssembler = this.#options.keyed === true || this.#options.onStamp !== undefined;
     while (this.#batch.length < BATCH_EVENTS) {
-      const next = events.next();
+      const next = moments.next();
       if (next.done === true) break;
-      this.#addEvent(next.value);
+      const op = needsAssembler ? undefined : calls.plainOpAt(next.value, this.#assembler);
+      if (op === undefined) this.#addEvent(operations.eventFor(next.value) as ForeignEvent);
+      else this.#batch.push(op);
     }
     return this.#batch.length > 0;
   }
 
-  #mapAll(records: readonly SourceRecord[]): void {
+  #mapAll(records: Iterable<SourceRecord>): void {
     const { map } = this.#module;
     for (const record of records) {
       let returned: unknown;
@@ -102,7 +113,7 @@ export class Mapper {
     }
   }
 
-  async #mapInTurn(records: readonly SourceRecord[]): Promise<void> {
+  async #mapInTurn(records: Iterable<SourceRecord>): Promise<void> {
     const { map } = this.#module;
     for (const record of records) {
       let returned: unknown;
@@ -153,11 +164,8 @@ export class Mapper {
     return invoked === undefined ? fields : { ...fields, f: invoked.f };
   }
 
-  #addEvent(event: CallEvent): void {
-    const isSound = event.hasSucceeded === true && this.#options.keyed !== true && this.#options.onStamp === undefined;
-    const op: MappedOp = isSound
-      ? this.#assembler.addSound(event, event.process as ProcessId)
-      : this.#assembler.add(event);
+  #addEvent(event: ForeignEvent): void {
+    const op: MappedOp = this.#assembler.add(event);
     op.output = (event.place as OutputPlace).output;
     this.#batch.push(op);
   }
@@ -165,13 +173,14 @@ export class Mapper {
   #failure(cause: unknown, record: SourceRecord, returned: unknown): Error {
     if (cause instanceof OutOfOrder) return cause;
     const { name } = this.#module;
-    const shown = `The record is:\n    ${recordText(record.data)}`;
+    const label = typeof record.data === 'string' ? TEXT_LABEL : 'The record is';
+    const shown = `${label}:\n    ${recordText(record.data)}`;
     if (cause instanceof FaultlineError && cause.code === 'history-format') {
       const hint = `${cause.hint} ${shown}\n  ${name} returned:\n    ${recordText(returned)}`;
       return new FaultlineError(cause.code, cause.message, { kind: 'usage', cause, hint });
     }
     const position = positionText(this.#options.source, record);
-    const message = `${position}: ${name} failed on this record: ${shortened(messageWithPlace(cause))}`;
+    const message = `${position}: ${name} failed on this record: ${shortened(messageWithPlace(cause).replace(INSTANCE, ''))}`;
     const hint = `${messageOf(cause).includes('BigInt') ? BIGINT_HINT : HINT} ${shown}`;
     return new FaultlineError('history-map', message, { kind: 'usage', cause, hint });
   }

@@ -2,7 +2,8 @@ import type { Op } from '../../../src/history/op.js';
 import type { RecordFormat } from '../formats.js';
 import { inOrder, plainChunks, type OpenedHistory, type OpenOptions } from '../import/open-history.js';
 import type { ReadResult } from '../read-history.js';
-import { Mapper, type MapFunction, type MappedOp } from './mapper.js';
+import type { MappedOp } from './mapped-calls.js';
+import { Mapper, type MapFunction } from './mapper.js';
 import type { Origins } from './origins.js';
 import { openRecords } from './records.js';
 

@@ -61,7 +61,9 @@ function restoreFrom(first: number, data: Record<string, unknown>, integers: rea
   let next = first;
   for (const name in data) {
     const value = data[name];
-    if (!hasUnsafeNumber(value)) continue;
+    const mayBeRounded =
+      typeof value === 'number' ? isUnsafe(value) : typeof value === 'object' && hasUnsafeNumber(value);
+    if (!mayBeRounded) continue;
     // An object lists numeric names first, whatever their order in the text.
     if (isDigit(name.charCodeAt(0)) && !Array.isArray(data)) return NaN;
     if (typeof value === 'number') {

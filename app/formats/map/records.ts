@@ -1,6 +1,7 @@
 /** Splits a file into records, without interpreting them. */
 import { withExactIntegers } from '../../../src/history/data.js';
 import { usageError } from '../../../src/options/option-spec.js';
+import { MAP } from '../ascii.js';
 import { formatIn, type HistoryFormat, type RecordFormat } from '../formats.js';
 import { EdnEvents } from '../import/jepsen-edn.js';
 import { LogEvents, TextEvents, type LineEvents } from '../import/jepsen-lines.js';
@@ -100,13 +101,15 @@ function recordsIn(chunks: Chunks, format: RecordFormat, sample: string, options
 
 /** `read` returns undefined for a line that is no record. */
 async function* lineRecords(chunks: Chunks, name: string, read: (line: Line) => unknown): RecordBatches {
-  for await (const lines of readLines(chunks, name)) {
-    const records: SourceRecord[] = [];
-    for (const line of lines) {
-      const data = line.text.trim() === '' ? undefined : read(line);
-      if (data !== undefined) records.push({ data, line: line.number });
-    }
-    yield records;
+  for await (const lines of readLines(chunks, name)) yield recordsOfLines(lines, read);
+}
+
+function* recordsOfLines(lines: readonly Line[], read: (line: Line) => unknown): Generator<SourceRecord> {
+  for (let n = 0; n < lines.length; n++) {
+    const line = lines[n] as Line;
+    const isBlank = line.text.charCodeAt(0) !== MAP && line.text.trim() === '';
+    const data = isBlank ? undefined : read(line);
+    if (data !== undefined) yield { data, line: line.number };
   }
 }
 

@@ -6,4 +6,5 @@ export interface SourceRecord extends Place, RecordPlace {
   readonly data: unknown;
 }
 
-export type RecordBatches = AsyncIterable<readonly SourceRecord[]>;
+/** A batch may parse its records on demand, so that they are short-lived. Finish it before taking the next. */
+export type RecordBatches = AsyncIterable<Iterable<SourceRecord>>;

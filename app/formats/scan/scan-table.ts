@@ -21,6 +21,11 @@ export interface ScannedHistory {
   readonly torn: ReadResult['torn'];
 }
 
+/** How many operations to make room for in a history of this size. */
+export function expectedRows(bytes = PIPE_BYTES): number {
+  return Math.min(MAX_EXPECTED_ROWS, Math.ceil(bytes / OPERATION_BYTES) + 16);
+}
+
 export function canScan(format: HistoryFormat): format is Syntax {
   return format === 'ndjson' || format === 'json' || format === 'edn';
 }
@@ -31,7 +36,7 @@ export function canScan(format: HistoryFormat): format is Syntax {
  */
 export async function scanTable(text: OpenedText, syntax: Syntax, options: ScanOptions): Promise<ScannedHistory> {
   const { steps, isOperation, circumstances, timer } = options;
-  const rows = Math.min(MAX_EXPECTED_ROWS, Math.ceil((text.size ?? PIPE_BYTES) / OPERATION_BYTES) + 16);
+  const rows = expectedRows(text.size);
   const builder = builderOf(steps, rows, isOperation);
   builder.circumstances = circumstances;
   circumstances?.expect(2 * rows);
