@@ -65,6 +65,7 @@ describe('a history whose only write timed out', () => {
 });
 
 describe('answers in another field', () => {
+  const transfer = put('transfer', { from: 0, to: 1, amount: 5 });
   const places: readonly (readonly [string, (answer: unknown) => object])[] = [
     ['observed', (observed) => ({ result: null, observed })],
     ['payload', (payload) => ({ result: 'ok', payload })],
@@ -110,6 +111,9 @@ describe('answers in another field', () => {
       [put('write', { a: 1, b: 1 }), put('write', { a: 2, b: 2 }), get('read', { a: 1, b: 2 })],
     ],
     ['a unique tag', 'unique-ids', [get('generate', 5, { tag: 'p' }), get('generate', 5, { tag: 'q' })]],
+    ['a balance that equals an amount', 'bank', [get('read', { 0: 9, 1: 0 }), transfer, get('read', { 0: 9, 1: 5 })]],
+    ['a list of such balances', 'bank', [get('read', [5, 5]), transfer, get('read', [5, 10])]],
+    ['a number beside a write of 0', 'register', [put('write', 0, { shard: 1 }), get('read', 1)]],
     ['a wrong sum', 'own', [put('deposit', 3), put('deposit', 4), get('balance', 6, { shard: 7 })]],
   ])('are not made up from %s', async (_, model, history) => {
     expect(await check(model, history)).toMatchObject({ code: 1 });

@@ -40,10 +40,12 @@ export async function assertRightFields(
 ): Promise<void> {
   const { table, mapping } = history;
   const isOwnModel = MODELS[reading.row.name] !== reading.row;
+  // The transfers and balances of a bank are objects, whose fields are no envelopes.
+  const takesObjects = isOwnModel || 'transfer' in reading.row.operations;
   if (mapping === undefined && !hasUnreadParts(table)) return;
   const answering = table.names.filter((name) => isOwnModel || !isChangeName(name));
   const suspects = beforeDeadline(limits.deadline, () => unexplainedNames(table, answering));
-  const lacksArguments = beforeDeadline(limits.deadline, () => hasNoPlainArgument(table, isOwnModel));
+  const lacksArguments = beforeDeadline(limits.deadline, () => hasNoPlainArgument(table, takesObjects));
   if (suspects.length === 0 && !lacksArguments) return;
 
   const firstRow = table.f.findIndex((f) => suspects.includes(table.names[f] as string));
@@ -61,7 +63,7 @@ export async function assertRightFields(
     return (await trials.onSample(reading, () => operations)).valid === true;
   };
   for (const f of suspects) {
-    const found = await fieldOfAnswers(calls, f, isOwnModel, isValidWith);
+    const found = await fieldOfAnswers(calls, f, takesObjects, isValidWith);
     if (found !== undefined) throw refusal(found, history);
   }
   const found = lacksArguments ? fieldOfArguments(calls) : undefined;
@@ -84,12 +86,12 @@ function hasUnreadParts(table: OpTable): boolean {
 }
 
 /** Whether the history has reads, and each write is given nothing, or an object that may be a whole request. */
-function hasNoPlainArgument(table: OpTable, isOwnModel: boolean): boolean {
+function hasNoPlainArgument(table: OpTable, takesObjects: boolean): boolean {
   if (!table.names.some(isRead)) return false;
   return table.f.every((f, row) => {
     if (isRead(table.names[f] as string)) return true;
     const { invoke, completion } = table.operation(row);
-    return isObject(invoke.value) ? !isOwnModel : isBlank(invoke.value) && !isStored(completion);
+    return isObject(invoke.value) ? !takesObjects : isBlank(invoke.value) && !isStored(completion);
   });
 }
 

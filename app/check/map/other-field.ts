@@ -40,7 +40,7 @@ const MAX_TRIALS = 6;
 export async function fieldOfAnswers(
   calls: readonly Call[],
   f: string,
-  isOwnModel: boolean,
+  takesObjects: boolean,
   isValidWith: Trial,
 ): Promise<OtherField | undefined> {
   const reads = calls.filter(({ invoke, completion }) => invoke.f === f && completion?.type === 'ok');
@@ -49,9 +49,9 @@ export async function fieldOfAnswers(
   for (const { invoke } of calls) written.add(invoke);
   const answers = reads.map(({ completion }) => completion?.value).filter((answer) => !isBlank(answer));
   const takesNoArgument = isRead(f) || reads.every(({ invoke }) => isBlank(invoke.value) || isSteps(invoke.value));
-  // A model of the user's may well expect an object, or a word such as OK.
+  // A bank or a model of the user's may well expect an object, or a word such as OK.
   const areEnvelopes = answers.some((answer) => opened(answer) !== undefined);
-  const mayBeMeant = !takesNoArgument || (isOwnModel && areEnvelopes);
+  const mayBeMeant = !takesNoArgument || (takesObjects && areEnvelopes);
   const areStatuses = takesNoArgument && answers.some((answer) => typeCalled(answer) === 'ok');
 
   let trials = 0;
@@ -83,6 +83,7 @@ export function fieldOfArguments(calls: readonly Call[]): OtherField | undefined
   const answers = reads.map(({ completion }) => completion?.value).filter((answer) => !isBlank(answer));
   if (answers.flat().some(isObject)) return undefined;
   for (const path of likeliestFirst(writes.map(({ request }) => request))) {
+    if (answers.some(isNumeric) && !ARGUMENT_WORDS.test(wordsOf(path))) continue;
     const filled = writes.filter(({ request }) => !isBlank(valueAt(request, path)));
     const [example] = filled;
     if (example === undefined || filled.every((call) => isKnownPart({ ...call, request: call.response }, path)))
