@@ -180,7 +180,8 @@ export class Mapper {
       return new FaultlineError(cause.code, cause.message, { kind: 'usage', cause, hint });
     }
     const position = positionText(this.#options.source, record);
-    const message = `${position}: ${name} failed on this record: ${shortened(messageWithPlace(cause).replace(INSTANCE, ''))}`;
+    const reason = shortened(messageWithPlace(cause).replace(INSTANCE, ''));
+    const message = `${position}: ${name} failed on this record: ${reason}`;
     const hint = `${messageOf(cause).includes('BigInt') ? BIGINT_HINT : HINT} ${shown}`;
     return new FaultlineError('history-map', message, { kind: 'usage', cause, hint });
   }
