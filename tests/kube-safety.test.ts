@@ -81,6 +81,7 @@ async function faultsIn(scenario: World) {
 const claimAt = (mountPath: string, more = {}) => ({ volumeMounts: [{ name: 'data', mountPath, ...more }] });
 const volume = (kind: string): World => ({ spec: { volumes: [{ name: 'data', [kind]: {} }] } });
 const listing = (kind: string, item: object): World => ({ resources: { [kind]: { items: [item] } } });
+const startingWith = (step: string): World => ({ container: { command: ['sh', '-c', `${step}; exec postgres`] } });
 const limited = (memory: string): World => ({ container: { resources: { limits: { memory } } } });
 
 function program(image: string, ...open: readonly string[]): World {
@@ -118,6 +119,7 @@ describe('a pod', () => {
     ['logs and scratch files elsewhere', { open: [`${PGDATA}/base/1/2`, '/var/log/pg.log', '/tmp/sort'] }],
     ['statistics in an emptyDir', withEmptyDir(`${PGDATA}/pg_stat_tmp`)],
     ['a liveness probe', { container: { livenessProbe: {} } }],
+    ['a command that removes a lock', startingWith(`rm -f ${PGDATA}/postmaster.pid`)],
     ['an exporter', { spec: { containers: [POSTGRES, { name: 'metrics', image: 'postgres-exporter' }] } }],
     ['an append-only file', program('redis', '/data/appendonlydir/appendonly.aof.1.incr.aof')],
     ['an unknown program that writes to its claim', program('store', '/data/000003.log')],
@@ -134,6 +136,7 @@ describe('a pod', () => {
     ['a link to a log outside', { links: { [`${PGDATA}/pg_wal`]: '/tmp/x' } }, '/tmp/x'],
     ['an open log outside', { open: [`${PGDATA}/base/1/2`, '/tmp/wal/0001'] }, '/tmp/wal'],
     ['its real data beside an old folder', { open: ['/tmp/pg/base/1/2'] }, '/tmp/pg'],
+    ['a command that empties its folder', startingWith(`rm -rf ${PGDATA}/*`), 'may remove'],
     ['no append-only file', program('redis', '/data/nodes.conf'), 'only in memory'],
     ['an unknown program that only logs to its claim', program('store', '/data/store.log'), 'no data folder'],
     ['no shell, and a claim above its data folder', withoutShell('--data-dir=/data/etcd'), 'exactly at /data/etcd'],

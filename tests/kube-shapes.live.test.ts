@@ -64,13 +64,16 @@ describe.skipIf(obstacle !== undefined)(`pods of images, charts and operators${s
       await expect.poll(() => sql('frail', "SELECT to_regclass('mine') IS NULL"), PATIENT).toBe('t');
     });
 
-    it('is killed with a claim at its data folder, and keeps a table', async () => {
+    it('is killed with a claim at its data folder, unless a table is unlogged', async () => {
       await deploy('sound', official('/var/lib/postgresql/data'), 1);
       await sql('sound', 'CREATE TABLE mine AS SELECT 42');
       const run = await faultline('admin', `test --kube sound/db ${HARM} --nemesis kill --time 15s`);
       expect(run.exitCode, run.text).toBe(0);
       expect(effectiveFaults(run.read('history.ndjson')).join()).toContain('kill');
       expect(await sql('sound', 'TABLE mine')).toBe('42');
+      await sql('sound', 'CREATE UNLOGGED TABLE frail AS SELECT 42');
+      const refused = await faultline('admin', `test --kube sound/db ${HARM} --nemesis kill`);
+      expect([refused.exitCode, refused.text]).toEqual([254, expect.stringContaining('has unlogged tables')]);
     });
   });
 

@@ -1,5 +1,6 @@
 /** Finds out which faults a pod must be spared. It is stopped only if its data is shown to survive that. */
 import type { Candidate } from '../../docker/compose/choose/candidate.js';
+import { whatStartDiscards } from '../../docker/compose/choose/fresh-start.js';
 import { tmpfsUseOf } from '../../docker/compose/choose/tmpfs.js';
 import type { Kubectl } from '../kubectl.js';
 import { controllerOf, type Container, type Metadata, type Pod } from '../objects.js';
@@ -96,9 +97,14 @@ async function lossOf(pod: Pod, occupant: Occupant, { kubectl, claims }: Namespa
   if ('why' in sight) return { by: 'restart', why: `does not show where it keeps its data (${sight.why})` };
   if (keepsDataInMemory(program, sight))
     return { by: 'restart', why: 'is not seen to write an append-only file, so its data may be only in memory' };
+  if (sight.hasUnloggedTables === true) return { by: 'restart', why: 'has unlogged tables, which a crash empties' };
   const places = placesOfData(sight);
   if (places.length === 0)
     return { by: 'restart', why: 'does not show where it keeps its data (no data folder or open file was found)' };
+  // The scripts of charts and operators are left out, because they empty a replica only to copy it again.
+  const contents = places.map((place) => `${place}/`);
+  const discarded = whatStartDiscards([program.argv], contents, program);
+  if (discarded !== undefined) return { by: 'restart', why: discarded };
   const isFolderKnown = sight.folders.length > 0;
   return worstLoss(places, sight, storage) ?? (isFolderKnown ? undefined : possibleLoss(program));
 }

@@ -14,6 +14,8 @@ export interface Sight {
   readonly links: ReadonlyMap<string, string>;
   /** The regular files that its processes have open for writing. */
   readonly openFiles: readonly string[];
+  /** Whether a folder has one of the empty copies that replace PostgreSQL's unlogged tables after a crash. */
+  readonly hasUnloggedTables?: boolean;
 }
 
 export interface NoSight {
@@ -49,6 +51,7 @@ folder() (
     [ -L "$entry" ] && resolve link "$PWD/$entry"
   done
   [ -n "$filled" ] && resolve folder "$PWD"
+  for copy in base/*/[0-9]*_init pg_tblspc/*/*/*/[0-9]*_init; do [ -f "$copy" ] && echo unlogged && break; done
   timeout 5 find "$PWD" -mindepth 2 -maxdepth 4 -type l | while read -r link; do resolve link "$link"; done
 )
 open_files=$1
@@ -105,6 +108,7 @@ function parseSight(output: string): Sight {
     mountPaths: resolved('mount'),
     folders: [...resolved('folder').values()],
     links: resolved('link'),
+    hasUnloggedTables: rows.some(([tag]) => tag === 'unlogged'),
     openFiles: [...new Set(captured(WRITTEN_FILE))].filter((path) => !path.endsWith(' (deleted)')),
   };
 }

@@ -5,8 +5,7 @@
 import { posix } from 'node:path';
 import { startsWithAppendOnly } from '../../compose/choose/application/data.js';
 import type { Candidate } from '../../compose/choose/candidate.js';
-import { callsIn } from '../../compose/choose/command.js';
-import { expanded } from '../../compose/choose/settings.js';
+import { whatStartDiscards } from '../../compose/choose/fresh-start.js';
 import type { Stopped } from '../project.js';
 import type { SeenFile, SeenFiles, SeenMount } from './files.js';
 
@@ -48,7 +47,8 @@ export function whyStopMayLoseData(sighting: Sighting): string | undefined {
   const ofDatabase = whatRedisLoses(data, sighting) ?? whatPostgresLoses(kept);
   if (ofDatabase !== undefined) return ofDatabase;
   if (data.length === 0) return 'has written no data file, so its data may be only in memory';
-  return whatStartDiscards(data, sighting.service);
+  const paths = data.map(({ path }) => path);
+  return whatStartDiscards(startCommandsOf(sighting.service), paths, sighting.service);
 }
 
 function whatIsErased({ target, files, isComplete }: SeenMount): string | undefined {
@@ -87,20 +87,9 @@ function whatPostgresLoses(files: readonly SeenFile[]): string | undefined {
   return files.some(({ path }) => UNLOGGED_TABLE.test(path)) ? 'has unlogged tables, which a crash empties' : undefined;
 }
 
-/** Some commands give each start an empty folder. */
-function whatStartDiscards(data: readonly SeenFile[], service: Candidate): string | undefined {
+function startCommandsOf(service: Candidate): readonly (readonly string[])[] {
   const scripts = Object.entries(service.files).filter(
     ([path]) => path.endsWith('.sh') && !path.includes('entrypoint'),
   );
-  const commands = [service.argv, ...scripts.map(([, text]) => ['sh', '-c', text])];
-  const removed = commands
-    .flatMap(callsIn)
-    .flatMap(({ program, args }) => (program === 'rm' ? args : []))
-    .map((word) => expanded(word, service))
-    .filter((word) => word !== '' && !word.startsWith('-'))
-    .map((word) => posix.resolve('/', service.storage?.workingDir ?? '', word.replace(/\*$/, '')))
-    .find((start) => start !== '/' && data.some(({ path }) => path.startsWith(start)));
-  if (removed !== undefined) return `has a command that may remove ${removed} when it starts`;
-  const makesFolder = commands.flat().some((text) => /\bmktemp +-d/.test(text));
-  return makesFolder ? 'has a command that may give each start a new folder (mktemp)' : undefined;
+  return [service.argv, ...scripts.map(([, text]) => ['sh', '-c', text])];
 }
