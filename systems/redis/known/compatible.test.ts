@@ -70,3 +70,16 @@ it('waits for an active replica that has lost a link', async () => {
   const { system } = await inspect(nodes, true);
   await expect(system.complete?.(nodes, signal)).rejects.toThrow('b does not reach');
 });
+
+it.each([
+  ['Dragonfly/cache', 1, true],
+  ['Dragonfly/cache', 0, false],
+  [undefined, 1, false],
+])(
+  'expects a failover without Sentinel only from an operator with a replica (%s, %i)',
+  async (operator, replicas, expected) => {
+    const node = await nodeWith('a', `connected_slaves:${replicas}`);
+    Object.assign(node.instance ?? {}, { operator });
+    expect((await inspect([node])).system.failover).toBe(expected);
+  },
+);

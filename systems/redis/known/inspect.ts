@@ -30,8 +30,10 @@ async function inspectReplicated(seen: readonly Seen[], signal: AbortSignal): Pr
   if (!isContainer(primary.node)) requireRoom(primary.node, primary.info);
   await ask(primary.node, ['ROLE'], signal);
   const sentinelCount = Math.max(sentinels.length, await sentinelsWatching(primary.node, signal));
+  const hasOperator = primary.node.instance?.operator !== undefined;
+  const failover = sentinelCount > 0 || (hasOperator && replicaCount(primary.info, servers.length) > 0);
   // Without failover, a replica that has lost its data gets it back from the primary.
-  const keepers = sentinelCount > 0 ? servers : [primary];
+  const keepers = failover ? servers : [primary];
   const configs = await Promise.all(keepers.map((server) => persistenceOf(server, signal)));
   const [risk] = configs.flatMap((config) => powerRisk(config) ?? []);
   const failoverRisk = `${FAILOVER_LOSS}; only a primary without Sentinel keeps them all`;
@@ -39,10 +41,10 @@ async function inspectReplicated(seen: readonly Seen[], signal: AbortSignal): Pr
     ...productSetting(primary.info),
     ports: portsOf(listed),
     sentinels: sentinels.map(({ name }) => name),
-    failover: sentinelCount > 0,
+    failover,
     appendOnly: keepers.every(({ info }) => info.get('aof_enabled') === '1'),
     syncsWrites: syncsWrites(configs),
-    survivesPower: risk ?? (sentinelCount > 0 ? failoverRisk : true),
+    survivesPower: risk ?? (failover ? failoverRisk : true),
     ...(group === undefined ? {} : { group: timesOf(group) }),
   };
   return { summary: summaryOf(primary.info, servers.length, sentinelCount, settings, configs), settings };
@@ -121,20 +123,25 @@ async function sentinelsWatching(node: Node, signal: AbortSignal): Promise<numbe
   return Number(listIn(reply)[1] ?? 0);
 }
 
+/** Counts the replicas of a primary, including those that are not nodes. */
+function replicaCount(info: Fields, servers: number): number {
+  return Math.max(servers - 1, Number(info.get('connected_slaves') ?? 0));
+}
+
 function summaryOf(
   info: Fields,
   servers: number,
   sentinels: number,
-  { group }: Settings,
+  { group, failover }: Settings,
   configs: readonly Persistence[],
 ): string {
-  const replicas = Math.max(servers - 1, Number(info.get('connected_slaves') ?? 0));
+  const replicas = replicaCount(info, servers);
   const shape = [
     replicas === 0 ? '1 server' : `1 primary, ${plural(replicas, 'asynchronous replica')}`,
     ...(sentinels === 0 ? [] : [`${plural(sentinels, 'sentinel')}${group === undefined ? ' (not under test)' : ''}`]),
   ];
-  const failover = `a failover${group === undefined ? '' : ` (after ${group.downAfterMs / 1000} s)`}`;
-  const promise = risksOf(info, configs, sentinels === 0 ? undefined : failover);
+  const failoverText = `a failover${group === undefined ? '' : ` (after ${group.downAfterMs / 1000} s)`}`;
+  const promise = risksOf(info, configs, failover ? failoverText : undefined);
   const others = servers > 1 ? ', except with --promise eventual' : '';
   const intro = introduction(info, shape.join(', '), promise);
   return replicas === 0 ? intro : `${intro} Clients use only the primary${others}.`;
