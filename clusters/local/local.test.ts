@@ -99,7 +99,7 @@ describe('a program', () => {
       kind: 'process',
       node: 'n1',
       runId: controller?.runId,
-      argv: [process.execPath, PROGRAM, 'serve', expect.anything()],
+      argv: [process.execPath],
     });
     expect(alive(listed?.pid ?? 0)).toBe(true);
     expect(await logOf(node)).toContain(`run ${controller?.runId} node n1 extra yes home /elsewhere secret undefined`);

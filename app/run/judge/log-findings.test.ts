@@ -1,10 +1,11 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { TRAITS_OF_OLD_RUNS } from '../../../src/history/harm.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, CheckResult } from '../../../src/plugin/checker.js';
 import type { LogPatterns } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
+import { knownSecrets } from '../../../src/secrets/known.js';
 import { systems } from '../../registry/built-ins.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { LogSize } from '../../store/log-growth.js';
@@ -177,9 +178,8 @@ describe('patterns', () => {
   });
 
   it('never show a password', async () => {
-    vi.stubEnv('DB_PASSWORD', 'hunter2-secret');
+    knownSecrets().addPasswords(['hunter2-secret']);
     const result = await search([[5, 'panic: hunter2-secret at postgres://me:other-secret@db/x\n']]);
-    vi.unstubAllEnvs();
     expect([result.valid, JSON.stringify(result)]).toEqual([false, expect.not.stringContaining('-secret')]);
   });
 
