@@ -1,6 +1,6 @@
 /** The filter through which everything passes that faultline prints or stores. */
 import { isClientOp, type Op } from '../history/op.js';
-import { isSecretLeaf } from './fields.js';
+import { FIELD_HINT, isSecretLeaf } from './fields.js';
 import { knownSecrets } from './known.js';
 import { mapData, mapStrings, type Leaf } from './map-data.js';
 import { STAND_IN } from './password-list.js';
@@ -13,8 +13,10 @@ import { fieldsIn, tokensIn } from './tokens.js';
 const PLACEHOLDER = new RegExp(
   String.raw`^((\\?\*){3}|${STAND_IN}|PASSWORD$|\.{3}|\$[A-Z_]+$|(process\.)?env\.|[[{]+$)`,
 );
+/** A shorter password is hidden only after a label. */
+const SHORTEST_SECRET = 4;
 /** Every label has one of these. */
-const PUNCTUATION = /[\s:=>]/;
+const LABEL_HINT = new RegExp(`${FIELD_HINT.source}|://|basic |bearer |identified `, 'i');
 /** Such as `list-append` or `partition/one`. */
 const COMPOUND = /^[a-z]+([/-][a-z\d]+)+$/;
 /** The fields of faultline's records that hold one of its own words. */
@@ -26,13 +28,15 @@ const WORD = /^[a-z]{1,14}$/;
 
 /** Where the secrets of a text are. */
 export function secretSpans(text: string): Span[] {
-  const labeled = PUNCTUATION.test(text) ? [...evidentIn(text), ...fieldsIn(text)] : [];
+  if (text.length < SHORTEST_SECRET) return [];
+  if (!LABEL_HINT.test(text)) return certainSpans(text);
+  const labeled = [...evidentIn(text), ...fieldsIn(text)];
   return [...certainSpans(text), ...labeled.filter((span) => !PLACEHOLDER.test(text.slice(...span)))];
 }
 
 /** The secrets that are known or have an unmistakable form. */
 function certainSpans(text: string): Span[] {
-  return [...knownSecrets().findIn(text), ...tokensIn(text)];
+  return knownSecrets().findIn(text).concat(tokensIn(text));
 }
 
 /** Hides the secrets in a message or a log. */

@@ -1,7 +1,7 @@
 /** The secrets that this process has met. Whatever reads one adds it here, and `hide.ts` keeps it out of all output. */
 import { unescape } from 'node:querystring';
 import { base64Forms, escapedForms } from './encodings.js';
-import { isNamingKey } from './fields.js';
+import { FIELD_HINT, isNamingKey } from './fields.js';
 import { Literals } from './literals.js';
 import { isOrdinary } from './names.js';
 import { STAND_IN } from './password-list.js';
@@ -15,6 +15,8 @@ const REMEMBERED_TOKENS = 20_000;
 const SHORTEST_TOKEN = 8;
 /** These variables hold prose, scripts or faultline's own options, in which too much looks like a password. */
 const NOT_SETTINGS = /^(npm_(lifecycle|package)_|CI_(COMMIT|MERGE)_|BASH_FUNC_|SUDO_COMMAND$|FAULTLINE_OPTION$)/;
+/** Other variables are not searched, because that would slow the start of every command. */
+const VARIABLE_HINT = new RegExp(`${FIELD_HINT.source}|salt|pepper|psk|_user|_login|eyJ|[@ ]`, 'i');
 /** Verdicts, the steps of transactions, and words that code has in the place of a password. */
 const OWN_WORDS = 'invalid stuck INVALID UNKNOWN append insert wrong incorrect include same-origin'.split(' ');
 
@@ -55,7 +57,9 @@ class KnownSecrets {
     for (const [name, value = ''] of Object.entries(process.env)) {
       if (this.#variables.get(name) === value || NOT_SETTINGS.test(name)) continue;
       this.#variables.set(name, value);
-      this.addPrograms([{ env: { [name]: value }, commands: [] }]);
+      const program = { env: { [name]: value }, commands: [] };
+      if (VARIABLE_HINT.test(`${name}=${value}`)) this.addPrograms([program]);
+      else this.addNames(namesOf(program));
       if (namesSecretFile(name)) this.addPasswords([secretInFile(value)]);
     }
   }

@@ -17,10 +17,15 @@ export function mapData(data: unknown, change: Change<Leaf>, rename: Rename = St
       const items = value.map((item) => mapped(item, name, parent));
       return items.every((item, i) => Object.is(item, value[i])) ? value : items;
     }
-    const before = Object.entries(value);
-    const after = before.map(([field, part]) => [rename(field), mapped(part, field, name)] as const);
-    const isSame = after.every(([field, part], i) => field === before[i]?.[0] && Object.is(part, before[i][1]));
-    return isSame ? value : Object.fromEntries(after);
+    const fields = Object.entries(value as Record<string, unknown>);
+    let isSame = true;
+    for (const field of fields) {
+      const [key, part] = field;
+      field[0] = rename(key);
+      field[1] = mapped(part, key, name);
+      isSame &&= field[0] === key && Object.is(field[1], part);
+    }
+    return isSame ? value : Object.fromEntries(fields);
   };
   return mapped(data, '', '');
 }

@@ -51,14 +51,15 @@ export function finderOf(passwords: readonly string[], knownNames: readonly stri
     const [anchor = ''] = secret.split(/[^A-Za-z\d]+/).sort((a, b) => b.length - a.length);
     return { isEverywhere, pattern, anchor };
   });
-  return (text: string): Span[] =>
-    known
-      .filter(({ anchor }) => text.includes(anchor))
-      .flatMap(({ pattern, isEverywhere }) =>
-        [...text.matchAll(pattern)]
-          .filter(({ index }) => isEverywhere || stands(text, index))
-          .map((match): Span => [match.index, match.index + match[0].length]),
-      );
+  return (text: string): Span[] => {
+    const spans: Span[] = [];
+    for (const { anchor, pattern, isEverywhere } of known) {
+      if (!text.includes(anchor)) continue;
+      for (const { index, 0: found } of text.matchAll(pattern))
+        if (isEverywhere || stands(text, index)) spans.push([index, index + found.length]);
+    }
+    return spans;
+  };
 }
 
 /** A pattern for a text, however its punctuation is escaped: as in URLs, JSON, SQL, HTML or a shell. */
@@ -87,6 +88,7 @@ function formsOf(secret: string): string {
 
 /** Spans that touch or overlap are replaced as one. */
 export function replaceSpans(text: string, spans: Span[], replace: (secret: string) => string): string {
+  if (spans.length === 0) return text;
   let result = '';
   let done = 0;
   for (const [start, end] of merged(spans)) {

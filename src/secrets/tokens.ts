@@ -22,7 +22,7 @@ const FORMS = new RegExp(
 /** Most texts have no token, and this pattern shows that much sooner. */
 const PREFIXES = new RegExp([...KINDS.map(([prefix]) => prefix), 'PRIVATE KEY'].join('|'));
 
-/** The end of a name that may be that of a secret, up to its value, also in XML and multipart. The group is the name. */
+/** The end of a name that may be a secret's, up to its value, also in XML and multipart. The group is the name. */
 const LABEL = new RegExp(
   String.raw`(?:${FIELD_HINT.source})[\w-]{0,40}(?<=([\w-]{1,60}))` +
     String.raw`(?:\]|%5D)?(?:=(?!=)| = |>(?=[^<\s]{1,512}</)|\\?["']?: ?|"\r\n\r\n)`,
