@@ -11,8 +11,12 @@ NAMES.delete('transfer');
 // And this is what a node or the runner writes.
 NAMES.delete('log');
 
-/** These readers know the format of Jepsen's tests of brokers, and the operations of Porcupine and dbcop. */
+/** These readers know the operations in others' files: those of Jepsen, Porcupine, dbcop and users' harnesses. */
 const FORMATS = [
+  'check/map/draft.ts',
+  'check/map/other-field.ts',
+  'check/map/paths.ts',
+  'check/map/written.ts',
   'formats/broker-fields.ts',
   'formats/import/assemble.ts',
   'formats/import/dbcop.ts',
@@ -38,9 +42,13 @@ const HOMONYMS = [
   "cli/test.ts: queue in name === 'queue'",
   'deployed/application/exchange.ts: delete in delete: (path, ...rest) => this.#bodyOf(',
   'deployed/application/exchange.ts: send in send: (method, path, ...rest) => this.#f',
+  'deployed/application/originals.ts: set in set: onLostRead',
   'deployed/client-file/advice.ts: read in /read.?only|not.{0,9}(leader|primary|mas',
   "deployed/client-file/workloads.ts: delete in ['del', 'delete']",
   'formats/formats.ts: read in read: async (...input) => (await import(',
+  'formats/map/mapper.ts: add in this.#whole.operations.add',
+  'formats/map/records.ts: add in add: ({ place, ...event }) => read(event',
+  'formats/map/records.ts: read in read',
   "report/console/parallel-progress.ts: write in 'write'",
   'run/report.ts: write in write: (text) => context.err(text)',
   "store/older-results.ts: write in unit: 'write'",
