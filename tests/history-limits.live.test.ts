@@ -73,7 +73,8 @@ describe('a long event', () => {
 
   it.each(['ndjson', 'edn'] as const)('in %s is not quoted in full', async (format) => {
     const { code, err } = await run(['convert', '-'], TEXTS[format]([['x'.repeat(10_000), 'read', '1']]));
-    expect([code, err.length < 1000]).toEqual([254, true]);
+    // The message, the first record and the draft of a map take about 500 characters each.
+    expect([code, err.length < 2000]).toEqual([254, true]);
   });
 
   it.each(['ndjson', 'edn'] as const)('in %s may not have an endless exponent', async (format) => {

@@ -15,6 +15,7 @@ import {
 
 const MARK = 'export const draft = true; // Delete this line once you have checked each guess below.';
 const MAX_NAMES = 12;
+const MAX_NAME_LENGTH = 80;
 /** The values by which records say that they are invocations. */
 const INVOKES = /^(inv(oke|oked|ocation)?|call|req(uest)?|start|begin)$/i;
 const SUCCEEDS = /^(ok|success|true|done|ret(urn)?|res(p|ponse)?|reply|end|finish|complete|committed|2\d\d)$/i;
@@ -136,7 +137,8 @@ const literal = (name: string): string => (/^[a-z]\w*$/i.test(name) ? name : JSO
 const isWord = (text: string): boolean => /^[a-z_-]+$/i.test(text);
 const isInvocation = (text: string): boolean => INVOKES.test(text);
 const isSuccess = (text: string): boolean => SUCCEEDS.test(text);
-const areNames = (texts: readonly string[]): boolean => texts.length < MAX_NAMES && !texts.some(isSuccess);
+const isName = (text: string): boolean => text.length <= MAX_NAME_LENGTH && !isSuccess(text);
+const areNames = (texts: readonly string[]): boolean => texts.length < MAX_NAMES && texts.every(isName);
 const areTimes = (texts: readonly string[]): boolean =>
   texts.every((text) => !Number.isNaN(nanosecondsOf(text) ?? Number(text)));
 
