@@ -2,12 +2,10 @@ import { appendFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../src/errors.js';
-import { jsonOf, parseJson } from '../../src/history/json.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
-import { hide, hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
+import { hide, hideInRecord } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import type { FirstCopy } from '../deployed/recognize/first-copy.js';
@@ -24,10 +22,8 @@ import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
 import { CRASH_MARK } from '../store/crash.js';
 import { logsInMemory, storedLogs, watchLogs } from '../store/log-growth.js';
-import { maskLogs } from '../store/mask-logs.js';
 import { readLogs } from '../store/node-logs.js';
 import { learnSecretsOfPlan, publicPlan } from '../store/plan-secrets.js';
-import { replaceFile } from '../store/replace-file.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
@@ -48,7 +44,8 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
-import { sourcesOf, withSecretsLocated } from './sources/sources.js';
+import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
+import { sourcesOf } from './sources/sources.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), checked (`judgeRun`) and reported (`reportRun`). The functions
@@ -116,8 +113,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   });
   const isVirtual = parts.provider.virtual !== undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && !isVirtual;
-  const originals = new Map<number, Op>();
-  const recording = { plan, folder, originals, disk, logLine, leftovers, isVirtual, mayKeep };
+  const filter = new EventFilter();
+  const recording = { plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep };
 
   let ops: readonly Op[];
   let results: StoredResults;
@@ -130,10 +127,9 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
     // The checkers see what really happened, so that hiding cannot change the verdict.
-    const realOps = ops.map((op) => originals.get(op.index) ?? op);
-    const judged = await judgeRun(plan, realOps, { ...recorded.outcome, runId, durationMs, ...logs });
+    const judged = await judgeRun(plan, filter.restore(ops), { ...recorded.outcome, runId, durationMs, ...logs });
     const wereLogsMasked = hideLogs(folder, context);
-    const sawSecrets = originals.size > 0 || (wereLogsMasked && plan.logPatterns !== undefined);
+    const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(judged), ...(sawSecrets && { sawSecrets }) };
     await disk.confirmResults(results, logs.readLogs);
     finish(results);
@@ -173,8 +169,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
 interface FolderRecording {
   readonly plan: StoredPlan;
   readonly folder: RunFolder;
-  /** The events that were stored without their secrets, by index. */
-  readonly originals: Map<number, Op>;
+  readonly filter: EventFilter;
   readonly disk: DiskWatch;
   readonly logLine: (line: string) => void;
   /** What the cluster could not remove, as far as the log has said so. */
@@ -186,7 +181,7 @@ interface FolderRecording {
 
 /** Records the history and the logs. If an interrupt breaks the recording, the operations so far are still checked. */
 function recordInFolder(
-  { plan, folder, originals, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
+  { plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
   otherSinks: Pick<RunSinks, 'runId' | 'trace' | 'started'>,
   context: CliContext,
 ): Promise<Recorded> {
@@ -195,9 +190,7 @@ function recordInFolder(
     let hasOperations = false;
     const event = (op: Op): void => {
       hasOperations ||= isClientOp(op);
-      const hidden = hideInEvent(op);
-      if (hidden !== op) originals.set(op.index, parseJson(jsonOf({ ...op, value: op.value ?? null })) as Op);
-      folderSinks.event?.(hidden);
+      folderSinks.event?.(filter.hide(op));
       watch?.(op);
     };
     const sinks: RunSinks = { ...folderSinks, ...otherSinks, event };
@@ -219,11 +212,6 @@ async function tidyUp(run: FinishedRun, kept: KeptCluster | undefined, context: 
   warn(context, await kept?.gone);
   if (kept !== undefined) hideLogs(run.folder, context);
   if (run.results.verdict === 'valid' && !run.plan.keepData) run.folder.dropData();
-}
-
-/** Returns whether the logs had any secret. */
-function hideLogs(folder: RunFolder, context: CliContext): boolean {
-  return maskLogs(folder.dir, (trouble) => warn(context, [trouble]));
 }
 
 function warn(context: CliContext, troubles: readonly string[] = []): void {
@@ -284,13 +272,6 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
     }
   };
   return { folder, plan, run, log, finish, crash };
-}
-
-/** An application's requests may show that a recorded variable, or a string in its test file, is a credential. */
-function hideLateSecrets(folder: RunFolder, run: StoredRun, plan: StoredPlan): void {
-  if (plan.app === undefined || run.sources === undefined) return;
-  const hidden = hideInRecord({ ...run, sources: withSecretsLocated(run.sources, plan) });
-  if (!isDeepStrictEqual(hidden, run)) replaceFile(folder.path(FILES.run), `${JSON.stringify(hidden, null, 2)}\n`);
 }
 
 /** Records and checks a run for a search or for shrinking. Throws if the run cannot be completed. */
