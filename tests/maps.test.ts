@@ -79,7 +79,7 @@ describe('the module', () => {
     [`(r) => ({ ...(${FLAT_MAP})(r), value: r.agr })`, /txt:1: the argument of each put seems to be in the field arg/],
     ["(r) => ({ f: 'put', start: '1000000', end: '1000000' + r.t0 })", /two strings were joined/],
     ['{}', /exports no function/],
-  ])('is told its mistake: %s', async (map, message) => {
+  ])('gets an error that names its mistake: %s', async (map, message) => {
     const { code, err } = await check(flatText(false), '--map', moduleOf(map));
     expect(code).toBe(254);
     expect(words(err)).toMatch(message);

@@ -1,4 +1,4 @@
-/** Recognizes tokens and keys that nobody has told faultline about, by their form or by the name of their field. */
+/** Recognizes unknown tokens and keys by their form or by the name of their field. */
 import { FIELD_HINT, isSecretField, looksRandom } from './fields.js';
 import type { Span } from './search.js';
 

@@ -11,7 +11,7 @@ import { ownRow, type AnyModel, type ModelRow } from '../../registry/models.js';
 type Exports = Readonly<Record<string, unknown>>;
 
 export interface MapModule extends MapFunction {
-  /** Whether it still has the mark of a draft that nobody has reviewed. */
+  /** Whether it still exports `draft`, which the user deletes after a review. */
   readonly isDraft: boolean;
 }
 
@@ -20,7 +20,7 @@ const NEEDS_HOOKS = /\b(import|from\s*['"]|require|exports|await|__dirname|__fil
 
 let instances = 0;
 
-/** A map may remember earlier records, so each call runs the module anew. Throws a usage error. */
+/** A map may remember earlier records, so each call loads the module again. Throws a usage error. */
 export async function loadMap(path: string): Promise<MapModule> {
   const exported = await exportsOf('map', path);
   const map = [exported.default, exported.map].find((candidate) => typeof candidate === 'function');

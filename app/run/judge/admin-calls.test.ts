@@ -41,6 +41,6 @@ it('says how often the call succeeded, and why it failed', async () => {
   });
 });
 
-it('only counts the calls that nobody asked for', async () => {
+it('counts calls that --nemesis does not name, but does not judge them', async () => {
   expect(await check(STUCK)).toMatchObject({ valid: true, summary: '14 of 492 calls succeeded (14 × move)' });
 });
