@@ -40,7 +40,9 @@ function* calls(records: number, firstNs: bigint, asStrings = false): Iterable<s
     const value = asStrings && op.value !== null ? `v${op.key}-${op.value as number}` : op.value;
     const part = op.f === 'read' ? { kind: read, output_val: value } : { kind: write, input_val: value };
     const fields = JSON.stringify({ id: op.index, client_id: op.process, key: `k${op.key}`, ...part }).slice(1, -1);
-    const [start, end] = [open.get(op.process) as Op, op].map(({ time }) => firstNs + BigInt(time));
+    const invocation = open.get(op.process) as Op;
+    const start = firstNs + BigInt(invocation.time);
+    const end = firstNs + BigInt(op.time);
     yield `{${fields},"invoke_ns":${start},"return_ns":${end}}`;
   }
 }

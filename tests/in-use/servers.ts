@@ -26,7 +26,7 @@ export interface ServerInUse {
 
 const NAMES = ['orders', 'faultline', 'faultline-', 'faultline-fl-1', 'faultline_fl_1'];
 const HALF_MEGABYTE = 'x'.repeat(500_000);
-const NOBODY = 65_534;
+const UNPRIVILEGED_UID = 65_534;
 const soon = (): AbortSignal => within(60_000);
 const linesOf = async (program: string, ...args: string[]) => (await execa(program, args, { lines: true })).stdout;
 
@@ -108,7 +108,7 @@ export async function nats(): Promise<ServerInUse> {
 
 export async function postgres(): Promise<ServerInUse> {
   const [port = 0] = await freePorts(1);
-  const place = { cwd: newFolder(), ...(process.getuid?.() === 0 && { uid: NOBODY }) };
+  const place = { cwd: newFolder(), ...(process.getuid?.() === 0 && { uid: UNPRIVILEGED_UID }) };
   await execa(place)`${POSTGRES_BIN}/initdb -D pg -U postgres -A trust --no-locale --no-sync`;
   serve(`${POSTGRES_BIN}/postgres -D pg -k ${place.cwd} -h ${HOST} -p ${port}`, { ...place, killSignal: 'SIGQUIT' });
   const tool = (name: string, ...args: string[]) =>
@@ -172,7 +172,8 @@ export async function mongodb(): Promise<ServerInUse> {
   );
   serve(`mongos --bind_ip ${HOST} --port ${port} --nounixsocket --configdb ${config}`);
   const client = await mongoAt(port);
-  const [admin, data] = [client.db('admin'), client.db('faultline')];
+  const admin = client.db('admin');
+  const data = client.db('faultline');
   for (const shard of shards) await eventually(() => admin.command({ addShard: shard }));
   for (const name of NAMES) await data.collection(name).insertOne({ name });
   await admin.command({ shardCollection: 'faultline.orders', key: { _id: 1 } });
@@ -189,7 +190,8 @@ export async function mongodb(): Promise<ServerInUse> {
 }
 
 async function replicaSet(port: number, role: string): Promise<string> {
-  const [name, host] = [`set${port}`, `${HOST}:${port}`];
+  const name = `set${port}`;
+  const host = `${HOST}:${port}`;
   serve(`mongod --${role} --replSet ${name} --bind_ip ${HOST} --port ${port} --nounixsocket --dbpath .`);
   const client = await mongoAt(port);
   await client.db('admin').command({ replSetInitiate: { _id: name, members: [{ _id: 0, host }] } });
