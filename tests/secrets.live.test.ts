@@ -205,6 +205,22 @@ describe('no output has a secret', () => {
     expect(leaks()).toEqual([]);
   });
 
+  it('in a replay, which gets a secret option again', async () => {
+    const { cwd, expectExit, leaks, read } = project(
+      'replay',
+      {},
+      { FAULTLINE_OPTION: `password=${planted('again')}` },
+    );
+    cpSync(join(import.meta.dirname, 'brittle'), cwd, { recursive: true });
+    const schema = `z.object({ brittle: z.boolean().default(true), password: z.string().endsWith('3a9') })`;
+    const adapter = read('adapter.mjs').replace('{ brittle: true }', schema);
+    writeFileSync(join(cwd, 'adapter.mjs'), `import { z } from 'zod';\n${adapter}`);
+    const test = `test --plugin adapter.mjs --system brittle --cluster sim --nodes 1 --nemesis kill ${STORE}`;
+    await expectExit(EXIT.invalid, test);
+    expect(await expectExit(EXIT.invalid, 'replay out/latest --results out')).toContain('the same history');
+    expect(leaks()).toEqual([]);
+  });
+
   it('with a compose project', { timeout: 300_000 }, async ({ skip }) => {
     const obstacle = await composeObstacle();
     skip(obstacle !== undefined, obstacle);
