@@ -25,7 +25,7 @@ const LONG_PAGES = [
   'docs/use/replay-and-shrink.md',
   'docs/use/schedules.md',
   'docs/use/suites.md',
-  'docs/use/windows.md',
+  'docs/use/faults-inside-operations.md',
   'docs/use/your-own-cluster.md',
   'docs/use/your-own-nemesis.md',
   'docs/use/your-own-system.md',
