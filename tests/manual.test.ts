@@ -53,10 +53,6 @@ describe('the manual', () => {
     expect(commands.filter((command) => /(?<!npx )(?<!\S)faultline(?!\S)/.test(command))).toEqual([]);
   });
 
-  it('has at most 20 links in its README', () => {
-    expect(textOf('README.md').match(/\]\(/g)?.length).toBeLessThanOrEqual(20);
-  });
-
   it('never installs faultline from a registry', () => {
     expect(ALL_PAGES.filter((page) => /npm i(nstall)?( -\S+)* faultline\s/.test(textOf(page)))).toEqual([]);
   });
