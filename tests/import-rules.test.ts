@@ -61,6 +61,7 @@ describe('import rules', () => {
     ['systems/paxos/client.ts', "import { History } from '../../src/history/history.js';"],
     ['checkers/append/index.ts', "export * from '../../src/plugin/checker.js';"],
     ['checkers/append/index.ts', "import { plural } from '../../src/text.js';"],
+    ['clusters/kube/selection.ts', "import { factsOf } from '../docker/compose/choose/facts.js';"],
     ['clusters/local/cluster.ts', "import { DockerNode } from '../docker/node.js';"],
     ['src/history/history.ts', "import { op } from '../generator/types.js';"],
     ['src/index.ts', "export * from '../app/store/schema.js';"],

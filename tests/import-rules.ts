@@ -69,12 +69,10 @@ export const IMPORT_RULES: readonly ImportRule[] = [
     to: [...ENTRIES, 'clusters/shared/', 'clusters/docker/'],
     except: COMPOSE_STEPS.slice(i + 1),
   })),
-  ...['shared', 'local', 'docker', 'ssh', 'sim', 'at'].map((name) => ({
+  ...['shared', 'local', 'docker', 'kube', 'ssh', 'sim', 'at'].map((name) => ({
     from: `clusters/${name}/`,
     to: [...ENTRIES, 'clusters/shared/'],
   })),
-  // Pods become nodes by the same choice as containers.
-  { from: 'clusters/kube/', to: [...ENTRIES, 'clusters/shared/', ...COMPOSE_STEPS.slice(0, 2)] },
   { from: 'clusters/index.ts', to: [...ENTRIES, 'clusters/'] },
   ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ENTRIES })),
 

@@ -2,7 +2,7 @@
 import { isIPv4 } from 'node:net';
 import type { Capability, ClusterCapability, Deployment, HostFact, HostReport, Support } from '../../src/index.js';
 import { andList } from '../../src/internal.js';
-import { stoppable } from '../docker/compose/choose/tmpfs.js';
+import { stoppable } from '../shared/choose/tmpfs.js';
 import { linkCapabilities, type LinkMeans } from '../shared/links/means.js';
 import { addContainer, asRoot, asUser, helperContainer, NOBODY } from './helper/containers.js';
 import { Refused } from './kubectl.js';

@@ -1,16 +1,15 @@
 /** Finds the pods that `--kube` names, and chooses the nodes among them in the same way as among containers. */
 import type { Deployment, Instance } from '../../src/index.js';
 import { andList, groupBy } from '../../src/internal.js';
-import { chooseApplication } from '../docker/compose/choose/application/choose.js';
-import { asApplication } from '../docker/compose/choose/application/parts.js';
-import { withHints } from '../docker/compose/choose/candidate.js';
-import { explainServices } from '../docker/compose/choose/explain.js';
-import type { ServiceFacts } from '../docker/compose/choose/facts.js';
-import { classifyServices, type Classified, type Group } from '../docker/compose/choose/kinds.js';
-import { hintsFor } from '../docker/compose/choose/last-resort.js';
-import { Mentions } from '../docker/compose/choose/mentions.js';
-import { chooseNodes, type NodeService } from '../docker/compose/choose/nodes.js';
-import type { Service } from '../docker/compose/read/project.js';
+import { chooseApplication } from '../shared/choose/application/choose.js';
+import { asApplication } from '../shared/choose/application/parts.js';
+import { withHints } from '../shared/choose/candidate.js';
+import { explainServices } from '../shared/choose/explain.js';
+import type { ServiceFacts } from '../shared/choose/facts.js';
+import { classifyServices, type Classified, type Group } from '../shared/choose/kinds.js';
+import { hintsFor } from '../shared/choose/last-resort.js';
+import { Mentions } from '../shared/choose/mentions.js';
+import { chooseNodes, type NodeService } from '../shared/choose/nodes.js';
 import { fragilityOf, type Fragility, type Namespace, type Occupant } from './data/fragility.js';
 import { writableMounts } from './data/volumes.js';
 import { isOurs } from './helper/containers.js';
@@ -87,7 +86,7 @@ export async function select(
   // As with the user's own containers, no guess may add nodes that the user would not expect.
   const { nodes, lines } =
     choice.isApplication === true
-      ? chooseApplication(services, mentionsAmong(services), choice)
+      ? chooseApplication(services, new Mentions(services), choice)
       : chooseNodes(services, { ...choice, attach: kube });
   const chosen = nodes.flatMap((node) => {
     const container = described.find((each) => each.facts.name === node.service)?.container;
@@ -105,16 +104,6 @@ export async function select(
     }),
   );
   return { kubectl, pods, settings, targets, lines, details: explainServices(services, nodes, () => 'not a node') };
-}
-
-/** Describes the services as a compose file would, as far as that shows which of them name each other. */
-function mentionsAmong(services: readonly ServiceFacts[]): Mentions {
-  const entries = services.map(({ name, argv, env, files }): readonly [string, Service] => {
-    const settings = Object.entries({ ...env, ...files }).map(([key, value = '']) => [key, value] as const);
-    return [name, { command: [...argv], environment: Object.fromEntries(settings) }];
-  });
-  const file = { services: Object.fromEntries(entries) };
-  return new Mentions({ name: '', directory: '', file, images: {}, paths: {} }, services);
 }
 
 async function podsNamed(kubectl: Kubectl, what: string): Promise<readonly Pod[]> {

@@ -1,6 +1,6 @@
 import type { Instance } from '../../../src/index.js';
-import type { Candidate } from '../compose/choose/candidate.js';
-import type { NodeService } from '../compose/choose/nodes.js';
+import type { Candidate } from '../../shared/choose/candidate.js';
+import type { NodeService } from '../../shared/choose/nodes.js';
 import type { Inspected } from '../inspect.js';
 
 /** A container that becomes a node. */

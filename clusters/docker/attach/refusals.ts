@@ -6,11 +6,11 @@ import {
   type NodeSignal,
   type Support,
 } from '../../../src/index.js';
+import { ENDING, whyNotStopped } from '../../shared/choose/tmpfs.js';
 import { needsLinks } from '../../shared/links/means.js';
-import { ENDING, whyNotStopped } from '../compose/choose/tmpfs.js';
 import { describeAddress, hostOf, type EngineAddress } from '../engine/address.js';
-import { LABEL } from '../labels.js';
 import { nameOf, networksOf, type Inspected } from '../inspect.js';
+import { LABEL } from '../labels.js';
 import type { Target } from './project.js';
 
 const USE_A_COPY = 'Test a private copy with --compose instead.';

@@ -2,8 +2,8 @@
  * The cluster `compose`. Its folders are the steps from a compose file to running nodes, and none imports a later one:
  *
  * 1. read/ has Docker Compose resolve the files into a `Project`, and inspects its images.
- * 2. choose/ classifies each service (kinds.ts), and picks the nodes (nodes.ts) and what else must start (needs.ts).
- *    application/ picks the nodes of a web application instead. source.ts runs both steps.
+ * 2. choose/ describes each service (facts.ts), has clusters/shared/choose/ pick the nodes, and decides what else must
+ *    start (needs.ts). source.ts runs both steps.
  * 3. copy/ rewrites the project, so that the copy shares nothing writable with the original.
  * 4. start/ starts the copy, waits for its setup, and turns its containers into nodes. names/ filters their DNS.
  *

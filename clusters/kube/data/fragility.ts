@@ -1,7 +1,7 @@
 /** Finds out which faults a pod must be spared. It is stopped only if its data is shown to survive that. */
-import type { Candidate } from '../../docker/compose/choose/candidate.js';
-import { whatStartDiscards } from '../../docker/compose/choose/fresh-start.js';
-import { tmpfsUseOf } from '../../docker/compose/choose/tmpfs.js';
+import type { Candidate } from '../../shared/choose/candidate.js';
+import { whatStartDiscards } from '../../shared/choose/fresh-start.js';
+import { tmpfsUseOf } from '../../shared/choose/tmpfs.js';
 import type { Kubectl } from '../kubectl.js';
 import { controllerOf, type Container, type Metadata, type Pod } from '../objects.js';
 import type { Owners } from '../owners.js';

@@ -1,8 +1,8 @@
 /** Decides which folders and files of a container hold its data. */
 import { posix } from 'node:path';
-import type { Candidate } from '../../docker/compose/choose/candidate.js';
-import { settingOf } from '../../docker/compose/choose/settings.js';
-import { configuredFolder } from '../../docker/compose/choose/tmpfs.js';
+import type { Candidate } from '../../shared/choose/candidate.js';
+import { settingOf } from '../../shared/choose/settings.js';
+import { configuredFolder } from '../../shared/choose/tmpfs.js';
 import type { Question, Sight } from './look.js';
 
 /** The settings that move a write-ahead log out of the data folder without leaving a link there. */

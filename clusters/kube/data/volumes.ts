@@ -1,6 +1,6 @@
 /** Tells how long the files at a path last: as long as their container, as long as their pod, or longer. */
 import { posix } from 'node:path';
-import type { MountFacts } from '../../docker/compose/choose/facts.js';
+import type { MountFacts } from '../../shared/choose/facts.js';
 import { hasRandomName, type Container, type Metadata, type Mount, type Pod, type Volume } from '../objects.js';
 import type { Sight } from './look.js';
 import { isWithin } from './places.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { databaseHints } from '../../../../app/registry/built-ins.js';
-import { withHints } from '../../compose/choose/candidate.js';
+import { withHints } from '../../../shared/choose/candidate.js';
 import { factsOf } from '../../compose/choose/facts.js';
 import { projectOf } from '../../testing/compose-project.js';
 import type { SeenMount } from './files.js';

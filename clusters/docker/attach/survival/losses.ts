@@ -3,9 +3,9 @@
  * no tmpfs. So some data must be on a disk, and none in memory, whichever folder the settings name.
  */
 import { posix } from 'node:path';
-import { startsWithAppendOnly } from '../../compose/choose/application/data.js';
-import type { Candidate } from '../../compose/choose/candidate.js';
-import { whatStartDiscards } from '../../compose/choose/fresh-start.js';
+import { startsWithAppendOnly } from '../../../shared/choose/application/data.js';
+import type { Candidate } from '../../../shared/choose/candidate.js';
+import { whatStartDiscards } from '../../../shared/choose/fresh-start.js';
 import type { Stopped } from '../project.js';
 import type { SeenFile, SeenFiles, SeenMount } from './files.js';
 

@@ -1,12 +1,12 @@
 /** Finds the data folder of a known database whose image declares no VOLUME, so that a copy can mount one there. */
 import { posix } from 'node:path';
+import type { Candidate } from '../../../shared/choose/candidate.js';
+import { callsIn, lineOf } from '../../../shared/choose/command.js';
+import type { NodeService } from '../../../shared/choose/nodes.js';
+import { expanded, settingOf } from '../../../shared/choose/settings.js';
+import { configuredFolder, mayHoldData } from '../../../shared/choose/tmpfs.js';
 import { plainPath } from '../../inspect.js';
 import { tmpfsOf, type Service } from '../read/project.js';
-import type { Candidate } from './candidate.js';
-import { callsIn, lineOf } from './command.js';
-import type { NodeService } from './nodes.js';
-import { expanded, settingOf } from './settings.js';
-import { configuredFolder, mayHoldData } from './tmpfs.js';
 
 /** A path without a list, a pattern or a substitution in it, and outside the kernel's file systems. */
 const MOUNTABLE = /^(?!\/(dev|proc|sys)\/)(\/[\w.@+-]+)+$/;

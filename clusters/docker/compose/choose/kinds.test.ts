@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../app/registry/built-ins.js';
 import type { Deployment } from '../../../../src/index.js';
+import type { Kind } from '../../../shared/choose/kinds.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
-import { classifyProject, type Kind } from './kinds.js';
+import { classifyProject } from './classify.js';
 import { layoutOf } from './layout.js';
 import { select } from './source.js';
 

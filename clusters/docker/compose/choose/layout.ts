@@ -1,16 +1,18 @@
 import type { Deployment, Instance, Layout } from '../../../../src/index.js';
 import { instanceOf } from '../../../../src/internal.js';
-import { freeName, hasOwnNetwork, refusal, replicasOf, type Project, type Service } from '../read/project.js';
-import { chooseApplication } from './application/choose.js';
-import { asApplication } from './application/parts.js';
+import { chooseApplication } from '../../../shared/choose/application/choose.js';
+import { asApplication } from '../../../shared/choose/application/parts.js';
+import { withHints } from '../../../shared/choose/candidate.js';
+import type { Group } from '../../../shared/choose/kinds.js';
+import { chooseNodes, type NodeService } from '../../../shared/choose/nodes.js';
+import { refusal } from '../../../shared/choose/refusal.js';
+import { stoppable, whyNotStopped } from '../../../shared/choose/tmpfs.js';
+import { freeName, hasOwnNetwork, replicasOf, type Project, type Service } from '../read/project.js';
 import { withAddedVolumes } from './bare-folder.js';
-import { withHints } from './candidate.js';
+import { classifyProject } from './classify.js';
 import { factsOf, healthMs } from './facts.js';
-import { classifyProject, type Group } from './kinds.js';
-import { Mentions } from './mentions.js';
-import { chooseNodes, type NodeService } from './nodes.js';
+import { ProjectMentions } from './mentions.js';
 import { omittedServices, refuseShared } from './omitted.js';
-import { stoppable, whyNotStopped } from './tmpfs.js';
 
 /** One container of a node service. `name` is `n1`, `n2` and so on. */
 export interface CopiedNode extends NodeService, Instance {
@@ -43,7 +45,7 @@ export function layoutOf(
   const dormant = isApplication ? undefined : dormantDatabase(project, choice);
   if (dormant !== undefined && candidates.length === 0) throw refusal('no service is enabled', dormant);
   const chosen = isApplication
-    ? chooseApplication(candidates, new Mentions(project, services), choice)
+    ? chooseApplication(candidates, new ProjectMentions(project, services), choice)
     : chooseNodes(candidates, choice);
   for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted, choice);
   const equipped = isApplication ? chosen.nodes : withAddedVolumes(chosen.nodes, services, kept);

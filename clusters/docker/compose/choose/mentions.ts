@@ -1,25 +1,19 @@
 import { resolve } from 'node:path';
+import type { ServiceFacts } from '../../../shared/choose/facts.js';
+import { Mentions } from '../../../shared/choose/mentions.js';
 import { dependenciesOf, unescaped, type Mount, type Project } from '../read/project.js';
-import { textAt, type ServiceFacts } from './facts.js';
-import { hostPlacesIn, mentionedIn, withoutComments } from './hosts.js';
+import { textAt } from './facts.js';
 
-/** Finds out which services a service names: in its variables, its commands, and the files that it gets. */
-export class Mentions {
-  readonly #texts = new Map<string, string>();
+/** Also reads what only a compose file shows, such as health checks, hooks and the sources of builds. */
+export class ProjectMentions extends Mentions {
   readonly #files = new Map<string, string>();
-  readonly #hosts = new Map<string, readonly string[]>();
   readonly #referred = new Map<string, readonly string[]>();
 
   constructor(
     private readonly project: Project,
-    private readonly services: readonly ServiceFacts[],
-  ) {}
-
-  /** The text of a service's settings and files, without comments. It contains passwords. */
-  textOf(name: string): string {
-    const text = this.#texts.get(name) ?? withoutComments(this.#gather(name));
-    this.#texts.set(name, text);
-    return text;
+    services: readonly ServiceFacts[],
+  ) {
+    super(services);
   }
 
   /** The services that it depends on, shares a volume with, or names in any way. */
@@ -27,21 +21,10 @@ export class Mentions {
     const known = this.#referred.get(name);
     if (known !== undefined) return known;
     const dependencies = dependenciesOf(this.project.file.services[name] ?? {});
-    const referred = new Set([...dependencies, ...this.#sharingVolumesWith(name), ...this.#namedIn(this.textOf(name))]);
+    const referred = new Set([...dependencies, ...this.#sharingVolumesWith(name), ...this.namedIn(this.textOf(name))]);
     referred.delete(name);
     this.#referred.set(name, [...referred]);
     return [...referred];
-  }
-
-  /** The services that it names where a host would stand. */
-  hostsOf(name: string): readonly string[] {
-    const hosts = this.#hosts.get(name) ?? this.#namedIn(hostPlacesIn(this.textOf(name)));
-    this.#hosts.set(name, hosts);
-    return hosts.filter((other) => other !== name);
-  }
-
-  #namedIn(text: string): string[] {
-    return mentionedIn(text, this.services).map(({ name }) => name);
   }
 
   #sharingVolumesWith(name: string): string[] {
@@ -55,7 +38,7 @@ export class Mentions {
     return volumes.filter(({ type }) => type === 'volume').flatMap(({ source }) => source ?? []);
   }
 
-  #gather(name: string): string {
+  protected override gather(name: string): string {
     const { file } = this.project;
     const service = file.services[name] ?? {};
     const { entrypoint, command, environment = {}, healthcheck, volumes = [], configs = [], secrets = [] } = service;

@@ -5,8 +5,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { forClientFile } from '../../../../app/deployed/clients.js';
 import { databaseHints } from '../../../../app/registry/built-ins.js';
 import type { FaultlineError, ServiceChoice } from '../../../../src/index.js';
+import { refusal } from '../../../shared/choose/refusal.js';
 import { projectOf } from '../../testing/compose-project.js';
-import { refusal, type Project } from '../read/project.js';
+import type { Project } from '../read/project.js';
 import { select } from './source.js';
 
 const on = (name: string, condition = 'started'): string =>

@@ -1,6 +1,6 @@
 import type { Deployment } from '../../../../src/index.js';
+import { isApplication, isClient, isProxy, type Classified, type Group } from '../../../shared/choose/kinds.js';
 import { withDependencies, type Project } from '../read/project.js';
-import { isApplication, isClient, isProxy, type Classified, type Group } from './kinds.js';
 import { Relations, type Setup } from './relations.js';
 
 /** Why a service is started. */

@@ -1,13 +1,6 @@
-import {
-  addSetting,
-  partnersOf,
-  type Audience,
-  refusal,
-  replicasOf,
-  type Project,
-  type Service,
-} from '../read/project.js';
-import { requireServices } from './nodes.js';
+import { requireServices } from '../../../shared/choose/nodes.js';
+import { addSetting, type Audience, refusal } from '../../../shared/choose/refusal.js';
+import { partnersOf, replicasOf, type Project, type Service } from '../read/project.js';
 
 /** The engine's socket, or a folder that contains it. */
 const ENGINE_SOCKET = /(docker|podman|containerd)\.sock$|docker_engine$|^\/(var|run|var\/run)?\/?$/;

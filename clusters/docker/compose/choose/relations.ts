@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
-import { alwaysRestarts, dependenciesOf, serviceIn, type Project, type Service } from '../read/project.js';
-import type { Candidate, Hints } from './candidate.js';
-import { mentionedIn } from './hosts.js';
+import type { Candidate, Hints } from '../../../shared/choose/candidate.js';
+import { mentionedIn } from '../../../shared/choose/hosts.js';
 import {
   coordinatorIn,
   isApplication,
@@ -12,8 +11,9 @@ import {
   runsAnyTool,
   type Classified,
   type Group,
-} from './kinds.js';
-import { Mentions } from './mentions.js';
+} from '../../../shared/choose/kinds.js';
+import { alwaysRestarts, dependenciesOf, serviceIn, type Project, type Service } from '../read/project.js';
+import { ProjectMentions } from './mentions.js';
 
 /** Whether a service sets the nodes up, so that the test must wait for it: yes, perhaps, or no. */
 export type Setup = 'job' | 'maybe' | 'server';
@@ -27,7 +27,7 @@ const EXPOSE_IN_DOCKERFILE = /^EXPOSE /m;
  * what the project's files declare, so that the answers do not depend on which images an engine has.
  */
 export class Relations {
-  readonly #mentions: Mentions;
+  readonly #mentions: ProjectMentions;
   readonly #nodes: Group;
   /** The first node, which has clients. */
   readonly #front: Classified | undefined;
@@ -38,7 +38,7 @@ export class Relations {
     nodes: readonly string[],
     private readonly databases: Hints,
   ) {
-    this.#mentions = new Mentions(project, services);
+    this.#mentions = new ProjectMentions(project, services);
     this.#nodes = services.filter(({ name }) => nodes.includes(name));
     this.#front = services.find(({ name }) => name === nodes[0]);
   }

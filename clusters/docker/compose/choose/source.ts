@@ -1,17 +1,18 @@
 import { basename } from 'node:path';
 import { messageOf, type Deployment } from '../../../../src/index.js';
+import { partsOf } from '../../../shared/choose/application/parts.js';
+import { withHints, wordsOf, type Candidate, type Hints } from '../../../shared/choose/candidate.js';
+import { explainServices } from '../../../shared/choose/explain.js';
+import { CLIENT, isApplication, PROXY, type Classified, type Group } from '../../../shared/choose/kinds.js';
+import { requireServices } from '../../../shared/choose/nodes.js';
+import { addSetting, refusal } from '../../../shared/choose/refusal.js';
 import { connectEngine, type Engine } from '../../engine/connect.js';
 import { ProjectImages } from '../read/images.js';
-import { addSetting, refusal, type Project } from '../read/project.js';
+import type { Project } from '../read/project.js';
 import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
-import { partsOf } from './application/parts.js';
-import { withHints, wordsOf, type Candidate, type Hints } from './candidate.js';
-import { explainServices } from './explain.js';
 import { factsOf } from './facts.js';
-import { CLIENT, isApplication, PROXY, type Classified, type Group } from './kinds.js';
 import { layoutOf, servicesOf, type CopyLayout } from './layout.js';
 import { needsOf, type Need } from './needs.js';
-import { requireServices } from './nodes.js';
 import { omittedServices, selectServices, sharedPart } from './omitted.js';
 import { Relations } from './relations.js';
 

@@ -1,12 +1,12 @@
 import { FaultlineError, type DatabaseHints, type Deployment } from '../../../../src/index.js';
+import { chooseNodes } from '../../../shared/choose/nodes.js';
 import type { Environment } from '../../engine/address.js';
 import { connectEngine } from '../../engine/connect.js';
 import { inspectImage } from '../read/images.js';
 import { imageOf, replicasOf, type ImageFacts, type Project } from '../read/project.js';
 import { findCompose, resolveProject } from '../read/resolve.js';
-import { classifyProject } from './kinds.js';
+import { classifyProject } from './classify.js';
 import { layoutOf } from './layout.js';
-import { chooseNodes } from './nodes.js';
 
 export interface Survey {
   readonly nodes: readonly string[];

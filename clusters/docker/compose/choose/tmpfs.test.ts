@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { databaseHints } from '../../../../app/registry/built-ins.js';
+import { withHints } from '../../../shared/choose/candidate.js';
+import { tmpfsUseOf, type TmpfsUse } from '../../../shared/choose/tmpfs.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';
 import { limitsOf } from '../copy/draft.js';
 import type { ImageFacts, Project } from '../read/project.js';
-import { withHints } from './candidate.js';
 import { factsOf } from './facts.js';
-import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
 const PG = '/var/lib/postgresql/data';
 const volumes = { memory: { driver_opts: { type: 'tmpfs', device: 'tmpfs' } }, disk: {} };

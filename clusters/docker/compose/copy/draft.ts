@@ -1,15 +1,15 @@
 import { networkInterfaces } from 'node:os';
 import type { ClusterCapability, ProvisionRequest, Support } from '../../../../src/index.js';
+import { ENDING, stoppable, whyNotStopped } from '../../../shared/choose/tmpfs.js';
 import { needsLinks } from '../../../shared/links/means.js';
 import type { Engine, EngineFacts } from '../../engine/connect.js';
 import { projectClocks } from '../../examine.js';
 import { holderCapabilities } from '../../holder.js';
 import { labelsOf } from '../../labels.js';
+import type { Source } from '../choose/source.js';
+import type { Service } from '../read/project.js';
 import { copyOf, type Copy, type PlacedNode } from './copy.js';
 import { diskObstacle, mountDisks, shrinkDisks } from './disks.js';
-import type { Service } from '../read/project.js';
-import type { Source } from '../choose/source.js';
-import { ENDING, stoppable, whyNotStopped } from '../choose/tmpfs.js';
 
 /** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
 const DEFAULT_GATEWAY = '172.17.0.1';

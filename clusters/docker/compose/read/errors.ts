@@ -1,9 +1,10 @@
 import { relative } from 'node:path';
 import type { FaultlineError } from '../../../../src/index.js';
 import { isOrdinary, isSecretName, secretsIn, HIDDEN, redactor, type Program } from '../../../../src/internal.js';
+import { refusal } from '../../../shared/choose/refusal.js';
 import type { Environment } from '../../engine/address.js';
 import { entriesIn, textOf } from './env-file.js';
-import { refusal, unescaped, type ComposeFile } from './project.js';
+import { unescaped, type ComposeFile } from './project.js';
 import type { Inputs } from './variables.js';
 
 const CHECK = 'Check the file with `docker compose config`.';

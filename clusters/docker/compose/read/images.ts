@@ -3,12 +3,13 @@ import { relative } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf, wallClock, type FaultlineError, type Pull } from '../../../../src/index.js';
 import { andList } from '../../../../src/internal.js';
+import { addSetting, refusal, type Audience } from '../../../shared/choose/refusal.js';
 import { statusOf, withDeadline } from '../../deadline.js';
 import { mayPull } from '../../image/request.js';
 import { startMsOf, type Inspected } from '../../inspect.js';
 import { environmentOf } from '../../secrets.js';
 import { latestChange, type Change } from './build-context.js';
-import { addSetting, imageOf, refusal, type Audience, type ImageFacts, type Project } from './project.js';
+import { imageOf, type ImageFacts, type Project } from './project.js';
 import type { Compose } from './resolve.js';
 
 interface ImageOptions extends Audience {

@@ -2,10 +2,11 @@ import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FaultlineError, messageOf, within } from '../../../../src/index.js';
+import { refusal } from '../../../shared/choose/refusal.js';
 import { contextOf, describeAddress, engineAddress, type Environment } from '../../engine/address.js';
 import { hiderOf, unreadable, withoutNoise } from './errors.js';
 import { composeFiles } from './files.js';
-import { refusal, unescaped, type ComposeFile, type HostPath, type Project } from './project.js';
+import { unescaped, type ComposeFile, type HostPath, type Project } from './project.js';
 import { blanksOf, describeBlanks } from './unset.js';
 import { inputsOf, passwordsOf } from './variables.js';
 

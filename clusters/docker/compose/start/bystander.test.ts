@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { messageOf } from '../../../../src/index.js';
+import type { NodeService } from '../../../shared/choose/nodes.js';
 import type { Inspected } from '../../inspect.js';
 import { treeOf } from './activity.js';
 import { Bystanders, hintWithout } from './bystander.js';
-import type { NodeService } from '../choose/nodes.js';
 
 const DB: NodeService = { service: 'db', hasClients: true, port: 5432, peerPorts: [] };
 

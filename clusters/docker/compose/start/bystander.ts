@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { andList, WrongGuess } from '../../../../src/internal.js';
+import type { NodeService } from '../../../shared/choose/nodes.js';
 import type { Inspected } from '../../inspect.js';
 import { flattened, isIdle, mainProcessOf, type Process } from './activity.js';
-import type { NodeService } from '../choose/nodes.js';
 
 /** A shorter sleep may be a replica's wait for its primary. */
 const LONG_SLEEP_MS = 300_000;

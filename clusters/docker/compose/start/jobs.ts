@@ -1,13 +1,13 @@
 import { FaultlineError, NS_PER_MS, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
 import { lastOutput, traceMessage } from '../../../../src/internal.js';
+import { addSetting } from '../../../shared/choose/refusal.js';
 import { inspect, serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
+import type { Source } from '../choose/source.js';
 import { isIdle, mainProcessOf } from './activity.js';
 import { hasEndedWell, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
 import { SetupWatch, type Sighting, type Worker } from './setup.js';
-import { addSetting } from '../read/project.js';
-import type { Source } from '../choose/source.js';
 
 const SHOWN_COLUMNS = 200;
 const NODE_VERSION = /^Node\.js v\d/;

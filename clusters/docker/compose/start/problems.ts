@@ -1,5 +1,5 @@
+import { addSetting, type Audience } from '../../../shared/choose/refusal.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';
-import { addSetting, type Audience } from '../read/project.js';
 
 export const NO_MEMORY = 'ran out of memory, and the kernel killed it';
 const READ_ONLY = /read-only file system|EROFS/i;

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import type { ClusterContext, ClusterParts, ProvisionRequest } from '../../../../src/index.js';
 import { allOf } from '../../../shared/async.js';
+import { refusal } from '../../../shared/choose/refusal.js';
 import type { AgentClient } from '../../../shared/helpers/agent-requests.js';
 import { sweepRun } from '../../clean.js';
 import { withDeadline } from '../../deadline.js';
@@ -9,20 +10,19 @@ import { connectAgent } from '../../holder.js';
 import { ensureImage } from '../../image/ensure.js';
 import { networksOf, serviceOf } from '../../inspect.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
-import { adoptCopy, type Seat, type StartedCopy } from './adopt.js';
+import { loadProject } from '../choose/source.js';
 import type { PlacedNode } from '../copy/copy.js';
 import { fillableBytes } from '../copy/disks.js';
 import { draftOf, needsAgents } from '../copy/draft.js';
-import { guardCopy } from './guard.js';
 import { sendHostPaths } from '../copy/host-paths.js';
 import { mountOwnFiles } from '../copy/own-files.js';
 import { mountLayers } from '../copy/power.js';
-import { refusal } from '../read/project.js';
-import { endpointsOf, namingClients } from './endpoints.js';
-import { ServiceLogs } from './service-logs.js';
-import { loadProject } from '../choose/source.js';
-import { CopyStarter } from './start.js';
 import { handOverVolumes, seedVolumes } from '../copy/volumes.js';
+import { adoptCopy, type Seat, type StartedCopy } from './adopt.js';
+import { endpointsOf, namingClients } from './endpoints.js';
+import { guardCopy } from './guard.js';
+import { ServiceLogs } from './service-logs.js';
+import { CopyStarter } from './start.js';
 
 /** Starts a private copy of the project. Its data is not collected, because databases keep passwords there. */
 export async function provisionCopy(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {

@@ -1,5 +1,5 @@
 /** The export `tiers` of a client file. The file may have an older export of that name, which means something else. */
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment } from '../../../src/index.js';
 import type { Group } from './kinds.js';
 
 export type DeclaredTiers = ReadonlyMap<string, Group>;

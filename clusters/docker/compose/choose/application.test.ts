@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { databaseHints } from '../../../../../app/registry/built-ins.js';
-import type { Deployment, FaultlineError } from '../../../../../src/index.js';
-import { projectOf } from '../../../testing/compose-project.js';
-import { limitsOf } from '../../copy/draft.js';
-import type { ImageFacts, Project } from '../../read/project.js';
-import { select } from '../source.js';
+import { databaseHints } from '../../../../app/registry/built-ins.js';
+import type { Deployment, FaultlineError } from '../../../../src/index.js';
+import { projectOf } from '../../testing/compose-project.js';
+import { limitsOf } from '../copy/draft.js';
+import type { ImageFacts, Project } from '../read/project.js';
+import { select } from './source.js';
 
 const STARTED = '{ condition: service_started }';
 const after = (...names: string[]): string => `depends_on: { ${names.map((name) => `${name}: ${STARTED}`).join()} }`;

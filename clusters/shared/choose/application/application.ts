@@ -1,8 +1,8 @@
-import type { Deployment, FrontTier } from '../../../../../src/index.js';
-import { refusal } from '../../read/project.js';
+import type { Deployment, FrontTier } from '../../../../src/index.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { Mentions } from '../mentions.js';
 import { byPurpose } from '../purpose.js';
+import { refusal } from '../refusal.js';
 import { connected, reachedFrom, stemOf, uses } from '../ties.js';
 import { httpPortOf } from './http-port.js';
 import { partsOf, type Part, type Parts } from './parts.js';

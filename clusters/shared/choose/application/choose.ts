@@ -1,12 +1,12 @@
 /** Chooses the nodes of a web application, and says which of them faults must not kill. */
-import type { Deployment, Guess } from '../../../../../src/index.js';
-import { orList } from '../../../../../src/internal.js';
-import { refusal } from '../../read/project.js';
+import type { Deployment, Guess } from '../../../../src/index.js';
+import { orList } from '../../../../src/internal.js';
 import { productOf, startsAsUsual } from '../candidate.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { Mentions } from '../mentions.js';
 import { nodeOf, type Choice, type NodeService } from '../nodes.js';
 import { portOf } from '../ports.js';
+import { refusal } from '../refusal.js';
 import { stemOf, uses } from '../ties.js';
 import { tmpfsUseOf } from '../tmpfs.js';
 import { Application } from './application.js';

@@ -1,13 +1,13 @@
 /** Decides which services get clients, and which get only faults. */
-import type { Deployment } from '../../../../src/index.js';
-import { orList } from '../../../../src/internal.js';
-import { refusal } from '../read/project.js';
+import type { Deployment } from '../../../src/index.js';
+import { orList } from '../../../src/internal.js';
 import { backingOf, votersOf } from './backing.js';
 import { clustersOf, mayBeNode } from './clusters.js';
 import type { DeclaredTiers } from './declared-tiers.js';
 import { frontsAmong, hasPort, type Front } from './fronts.js';
 import { namesOf, type Classified, type Group } from './kinds.js';
 import { areInterchangeable, byPurpose } from './purpose.js';
+import { refusal } from './refusal.js';
 import { isStore, stackAround, type Pool } from './stack.js';
 import { splitIntoTiers, type NodeServices } from './tiers.js';
 import { isFollower } from './ties.js';

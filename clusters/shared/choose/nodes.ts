@@ -1,10 +1,10 @@
-import type { Deployment, Guess, Instance } from '../../../../src/index.js';
-import { refusal, settingsFile, type Audience } from '../read/project.js';
+import type { Deployment, Guess, Instance } from '../../../src/index.js';
 import { startsAsUsual } from './candidate.js';
 import { declaredTiers, tiersWarning } from './declared-tiers.js';
 import { explainNodes } from './explain.js';
 import { namesOf, type Classified, type Group } from './kinds.js';
 import { portOf } from './ports.js';
+import { refusal, settingsFile, type Audience } from './refusal.js';
 import { assignRoles, type Roles, type Wishes } from './roles.js';
 import { isStatelessTier, nameTiers, plannedTiers, type NamedTier } from './tiers.js';
 import { areTwins, belongTogether, connected, isFollower } from './ties.js';

@@ -1,9 +1,8 @@
 /**
- * Gives each service one kind, with the reason. The choice of nodes (nodes.ts) and the choice of what else to start
- * (needs.ts) both read it. Add no more patterns here: when a guess is wrong, the user has `--service` and `alsoStart`.
+ * Gives each service one kind, with the reason. The choice of nodes (nodes.ts) and the choice of what else a
+ * compose project must start both read it. Add no more patterns here: when a guess is wrong, the user has `--service`
+ * and `alsoStart`.
  */
-import type { Deployment } from '../../../../src/index.js';
-import type { Project } from '../read/project.js';
 import {
   COORDINATOR,
   hasClientImage,
@@ -14,8 +13,7 @@ import {
   type Hints,
 } from './candidate.js';
 import { callsIn } from './command.js';
-import { factsOf, type ServiceFacts } from './facts.js';
-import { hintsFor } from './last-resort.js';
+import type { ServiceFacts } from './facts.js';
 
 export type Kind =
   /** Sets something up, and is then done. It is never a node, and the test waits for it. */
@@ -87,14 +85,6 @@ export const CLIENT =
   /exporter|admin(er)?$|commander|insight|backup|dump|dashboard|cron|worker|consumer|celery|sidekiq|schedul|bench$/i;
 const APPLICATION_NAME = /(^|[-_])(app|api|web|backend|frontend)$/;
 const IMAGE_TAG = /:[^/]*$/;
-
-/** Classifies the services of a compose file, in its order. */
-export function classifyProject(project: Project, databases?: Hints, choice: Deployment = {}): Classified[] {
-  const names = Object.keys(project.file.services);
-  const services = names.map((name) => factsOf(project, name));
-  const declared = names.map((name) => factsOf({ ...project, images: {} }, name));
-  return classifyServices(services, hintsFor(services, { ...choice, databases: databases ?? [] }), declared);
-}
 
 /** `declared` has the same services without what their images add. Running containers do not show the difference. */
 export function classifyServices(
