@@ -1,11 +1,18 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import {
+  capturesIn,
+  importsIn,
+  isFile,
+  manifestOf,
+  packageNameOf,
+  resolveImports,
+  type Imports,
+} from './module-lookup.js';
 import { foldersUp } from './paths.js';
 
 const COMMENT_LINE = /^\s*(\/\/|\/?\*(?!.*\*\/.)).*/gm;
-const IMPORT = /(?:\bfrom|\bimport\s*\(?|\brequire\s*\()\s*["']([^"'\n]+)["']/g;
 const PYTHON_IMPORT = /^\s*(?:from|import) (\w+)/gm;
 /** A relative path in a string, such as that of a server or a certificate. */
 const FILE_NAME = /["'`]((?:\.\.?\/)*\w[\w./-]*\.\w+)["'`]/g;
@@ -18,22 +25,22 @@ export function importsOf(entries: readonly string[]) {
   const packages: Record<string, string> = {};
   const used: string[] = [];
   const addFirst = (...paths: string[]): void => {
-    const path = paths.find((each) => existsSync(each) && statSync(each).isFile());
+    const path = paths.find(isFile);
     if (path !== undefined) files.add(path);
   };
-  const addImport = (name: string, folder: string): void => {
-    const path = resolve(folder, name);
-    if (/^[./]/.test(name)) addFirst(path, path.replace(/js$/, 'ts'), `${path}.ts`, `${path}.js`, `${path}/index.js`);
-    else Object.assign(packages, packageVersion(name, folder));
+  const addImports = (imports: Imports, folder: string): void => {
+    for (const path of imports.files) files.add(path);
+    for (const specifier of imports.packages) Object.assign(packages, packageVersion(specifier, folder));
   };
-  for (const entry of entries) addImport(existsSync(entry) ? resolve(entry) : entry, process.cwd());
+  const specifiers = entries.map((entry) => (existsSync(entry) ? resolve(entry) : entry));
+  addImports(resolveImports(specifiers, process.cwd()), process.cwd());
   // The loop also visits the files that it adds.
   for (const file of files) {
     if (!/\.([mc]?[jt]s|py)$/.test(file)) continue;
     const source = readFileSync(file, 'utf8').replace(COMMENT_LINE, '');
     const folder = dirname(file);
-    const all = (pattern: RegExp): string[] => [...source.matchAll(pattern)].map(([, name = '']) => name);
-    for (const name of all(IMPORT)) addImport(name, folder);
+    const all = (pattern: RegExp): string[] => capturesIn(source, pattern);
+    addImports(importsIn(source, folder), folder);
     for (const name of all(FILE_NAME)) addFirst(resolve(folder, name), resolve(name));
     if (file.endsWith('.py')) for (const name of all(PYTHON_IMPORT)) addFirst(join(folder, `${name}.py`));
     used.push(...all(VARIABLE), ...all(DESTRUCTURED).flatMap((names) => names.match(/(?<=(^|,)\s*)\w+/g) ?? []));
@@ -43,13 +50,10 @@ export function importsOf(entries: readonly string[]) {
 
 /** The package of an import with its version. As in a run, one that is not installed is taken from faultline. */
 export function packageVersion(specifier: string, folder?: string): Record<string, string> {
-  const name = /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? '';
-  if (isBuiltin(specifier) || name === 'faultline') return {};
-  const manifest = [folder ?? [], dirname(fileURLToPath(import.meta.url))]
-    .flat()
-    .flatMap(foldersUp)
-    .map((each) => join(each, 'node_modules', name, 'package.json'))
-    .find((path) => existsSync(path));
+  const starts = [folder ?? [], dirname(fileURLToPath(import.meta.url))].flat();
+  const searched = starts.flatMap(foldersUp).map((each) => join(each, 'node_modules'));
+  const manifest = manifestOf(specifier, searched);
   if (manifest === undefined) return {};
-  return { [name]: (JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string }).version ?? '*' };
+  const { version } = JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string };
+  return { [packageNameOf(specifier)]: version ?? '*' };
 }

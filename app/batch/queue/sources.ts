@@ -1,13 +1,14 @@
-/** Finds the code that modules depend on by reading them. Node 20 cannot list the modules that it has loaded. */
-import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+/** The code that must be the same on all machines of a search. Unlike a run's sources, it includes no data files. */
+import { readFileSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { basename, dirname, resolve, sep } from 'node:path';
+import { capturesIn, importsIn, isFile, manifestOf, moduleAt } from '../../shared/module-lookup.js';
 
-const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
 /** Other files beside a module may be its output, or programs that each machine builds for itself. */
 const CODE_URL = /\bURL\(\s*['"`]([^'"`\n]+\.(?:[cm]?[jt]s|wasm))['"`]\s*,\s*import\.meta\.url/g;
 /** The modules that a package.json names, under whichever condition. */
 const ENTRY_POINT = /(?:"main"\s*:\s*"|"(?=\.\/))([^"]+)"/g;
+const NAME_OR_VERSION = /"(?:name|version)"\s*:\s*"([^"]*)"/g;
 
 /** Yields the text of these files and of all that they import. An installed package is represented by its version. */
 export function* sourcesOf(roots: readonly string[]): Iterable<string> {
@@ -15,36 +16,29 @@ export function* sourcesOf(roots: readonly string[]): Iterable<string> {
   for (const file of files) {
     // Git changes line ends on some machines.
     const source = isFile(file) ? readFileSync(file, 'latin1').replaceAll('\r\n', '\n') : '';
-    const all = (pattern: RegExp): string[] => [...source.matchAll(pattern)].map(([, name = '']) => name);
-    const beside = (name: string): string[] => moduleAt(resolve(dirname(file), name));
-    const isManifest = basename(file) === 'package.json';
-    if (isManifest && isInstalled(file)) {
-      yield all(/"(?:name|version)"\s*:\s*"([^"]*)"/g).join(' ');
+    if (isManifest(file) && isInstalled(file)) {
+      yield capturesIn(source, NAME_OR_VERSION).join(' ');
       continue;
     }
     yield source;
-    const found = isManifest
-      ? all(ENTRY_POINT).flatMap(beside)
-      : [
-          ...all(IMPORT).flatMap((name) => (name.startsWith('.') ? beside(name) : packageFiles(name, file))),
-          ...all(CODE_URL).flatMap(beside),
-        ];
-    for (const path of found) files.add(realpathSync(path));
+    for (const path of codeUsedBy(file, source)) files.add(realpathSync(path));
   }
 }
 
-function moduleAt(path: string): string[] {
-  const endings = ['.ts', '.js', '.json', '/index.ts', '/index.js'].map((ending) => path + ending);
-  return [path, path.replace(/js$/, 'ts'), ...endings].filter(isFile).slice(0, 1);
+function codeUsedBy(file: string, source: string): string[] {
+  const folder = dirname(file);
+  const namedBy = (pattern: RegExp): string[] =>
+    capturesIn(source, pattern).flatMap((name) => moduleAt(resolve(folder, name)) ?? []);
+  if (isManifest(file)) return namedBy(ENTRY_POINT);
+  const { files, packages } = importsIn(source, folder);
+  return [...files, ...packages.flatMap((specifier) => packageFiles(specifier, file)), ...namedBy(CODE_URL)];
 }
 
 /** The package.json of an imported package, and the module itself if it is part of the project, as in a workspace. */
 function packageFiles(specifier: string, importer: string): string[] {
-  const [name = ''] = /^(@[^/]+\/)?[^/]*/.exec(specifier) ?? [];
-  if (name === 'faultline' || isBuiltin(specifier)) return [];
   const loader = createRequire(importer);
-  const manifests = (loader.resolve.paths(specifier) ?? []).map((folder) => join(folder, name, 'package.json'));
-  const found = manifests.filter(isFile).slice(0, 1);
+  const manifest = manifestOf(specifier, loader.resolve.paths(specifier) ?? []);
+  const found = manifest === undefined ? [] : [manifest];
   try {
     return [...found, ...[loader.resolve(specifier)].filter((path) => isFile(path) && !isInstalled(path))];
   } catch {
@@ -57,10 +51,6 @@ function isInstalled(path: string): boolean {
   return path.split(sep).includes('node_modules');
 }
 
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+function isManifest(path: string): boolean {
+  return basename(path) === 'package.json';
 }
