@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
@@ -28,6 +28,19 @@ const lightD3Node: Plugin = {
     id === D3_PARTS
       ? "export { curveStepAfter, line, scaleLinear, scaleLog, scaleSymlog, select } from 'd3';"
       : undefined,
+};
+
+/** Copies the Python program, without its tests, to where the compiled and the bundled queues.js look for it. */
+const QUEUE_PROGRAM = 'clusters/shared/links/nfqueue';
+const queueProgram: Plugin = {
+  name: 'queue-program',
+  writeBundle() {
+    const modules = readdirSync(QUEUE_PROGRAM).filter((name) => name.endsWith('.py'));
+    for (const target of [join('dist', QUEUE_PROGRAM), 'dist/bundle/nfqueue']) {
+      rmSync(target, { recursive: true, force: true });
+      for (const name of modules) cpSync(join(QUEUE_PROGRAM, name), join(target, name));
+    }
+  },
 };
 
 /**
@@ -96,7 +109,7 @@ const CHUNKS = [
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [publicApi, lightD3Node],
+  plugins: [publicApi, lightD3Node, queueProgram],
   build: {
     ssr: true,
     target: 'node20',

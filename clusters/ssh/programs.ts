@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
@@ -17,6 +17,8 @@ import type { KeeperConfig } from './host/keeper-requests.js';
 /** The bundle's files for the keeper and the link agent, which run on hosts alongside the bundled systems. */
 const HOST_PROGRAM = 'ssh-host.js';
 const PROGRAMS = [HOST_PROGRAM, 'link-agent.js'];
+/** The bundle's folder with the Python program that the link agent starts. */
+const QUEUE_PROGRAM = 'nfqueue';
 const OLDEST_NODE = 20;
 /** The timeout for the host program, which may have to wait for a keeper to exit. */
 const PROGRAM_MS = 90_000;
@@ -202,5 +204,7 @@ function programFiles(folder: string): readonly PackedFile[] {
     throw new FaultlineError('not-built', `the programs for hosts are not in ${dirname(join(folder, HOST_PROGRAM))}`, {
       hint: 'Run `npm run build` first.',
     });
+  const pythonModules = readdirSync(join(folder, QUEUE_PROGRAM)).filter((name) => name.endsWith('.py'));
+  for (const name of pythonModules) add(posix.join(QUEUE_PROGRAM, name));
   return [...files].map(([name, bytes]) => ({ name, bytes }));
 }

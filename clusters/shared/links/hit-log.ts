@@ -14,7 +14,7 @@ export class HitLog {
   readonly #hits: AgentHit[] = [];
   readonly #counts = new Map<string, HitCounts>();
 
-  /** Records a `hit` line of the program; see nfqueue-source.ts. */
+  /** Records a `hit` line of the program; see nfqueue/messages.py. */
   add(line: string): void {
     const [, queue, atMs, holdMs, isReply, port, head = ''] = line.split(' ');
     const from = `n${queue}`;

@@ -1,18 +1,23 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../../src/index.js';
 import { allOf } from '../async.js';
 import { AgentError, run, toolEnvironment } from '../helpers/run-tool.js';
 import { HitLog } from './hit-log.js';
-import { NFQUEUE_SOURCE } from './nfqueue-source.js';
 import { interfacesOf } from './peers.js';
 import { PROBE_PORT, type Incoming, type LinkSetup, type Peer } from '../helpers/agent-requests.js';
 
 const ANSWER_MS = 5000;
 /** The delay before restarting the program, which avoids a tight crash loop. */
 const RESTART_MS = 200;
-/** Python ignores the working directory and installed packages, whose modules could shadow the standard library. */
-const PYTHON_OPTIONS = ['-I', '-S', '-c'];
-const PYTHON_ARGS = [...PYTHON_OPTIONS, NFQUEUE_SOURCE];
+/** The folder of the Python program. The build copies it next to this module, and into the bundle. */
+export const QUEUE_PROGRAM = fileURLToPath(new URL('./nfqueue', import.meta.url));
+/**
+ * Python ignores the working directory and installed packages, whose modules could shadow the standard library. It
+ * writes no bytecode, which would change the bundle's hash and might belong to root.
+ */
+const PYTHON_OPTIONS = ['-I', '-S', '-B'];
+const PYTHON_ARGS = [...PYTHON_OPTIONS, QUEUE_PROGRAM];
 const OPEN_RAW_SOCKET = 'import socket; socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW)';
 /** The bounds of a hold whose fault names none. */
 const USUAL_HOLD_MS = [50, 1000] as const;
@@ -266,7 +271,7 @@ export async function tryQueueProgram(runTool = run): Promise<void> {
 /** Returns why the queue program will be unable to send resets, or undefined if it can. */
 export async function whyNoRawSockets(runTool = run): Promise<string | undefined> {
   try {
-    await runTool(['python3', ...PYTHON_OPTIONS, OPEN_RAW_SOCKET]);
+    await runTool(['python3', ...PYTHON_OPTIONS, '-c', OPEN_RAW_SOCKET]);
     return undefined;
   } catch (error) {
     return `python3 cannot open a raw socket: ${messageOf(error).split('\n').at(-1)}`;
