@@ -1,11 +1,11 @@
 import { asWritten } from '../../src/history/scope.js';
-import { hang, plural, showMs } from '../shared/text.js';
+import { formatDuration, hang } from '../shared/text.js';
 import { PROBE, type Step, type When } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** Describes the rounds of a plan in words. */
 export function roundsLines(
-  { rounds = [], shardRounds = [], playsOnce }: StoredPlan,
+  { rounds = [], shardRounds = [], playsOnce }: Pick<StoredPlan, 'rounds' | 'shardRounds' | 'playsOnce'>,
   width: number,
 ): readonly string[] {
   const probes = rounds[0]?.sequence === PROBE ? '; the first measures how long an election takes' : '';
@@ -73,9 +73,16 @@ function conditionText(when: When): string {
   return words[when.after ?? 'started'] + lengthText(', plus ', when);
 }
 
+/** Empty for a length of zero. `plus` counts elections, and the bounds apply to the time that these take. */
 function lengthText(prefix: string, { plus = 0, ms, leastMs, mostMs }: When): string {
-  if (ms !== undefined) return prefix + showMs(ms);
-  if (leastMs !== undefined && mostMs !== undefined)
-    return leastMs === mostMs ? prefix + showMs(leastMs) : `${prefix}${showMs(leastMs)} to ${showMs(mostMs)}`;
-  return plus === 0 ? '' : `${prefix}${plural(plus, 'election')}`;
+  if (ms !== undefined) return prefix + formatDuration(ms);
+  if (leastMs !== undefined && (plus === 0 || leastMs === mostMs)) return prefix + formatDuration(leastMs);
+  if (plus === 0) return '';
+  const elections = plus === 1 ? '1 election' : `${Number(plus.toFixed(2))} elections`;
+  if (leastMs === undefined) {
+    const limit = mostMs === undefined ? '' : `, but at most ${formatDuration(mostMs)}`;
+    return prefix + elections + limit;
+  }
+  if (mostMs === undefined) return `${prefix}${formatDuration(leastMs)} or ${elections}, whichever is longer`;
+  return `${prefix}${formatDuration(leastMs)} to ${formatDuration(mostMs)}`;
 }
