@@ -5,7 +5,7 @@ import { PROBE, TOUR, type Round, type Step } from '../../store/rounds.js';
 import { diceOf, type Dice, type Faults } from './dice.js';
 import { namesTargets } from './named-nodes.js';
 import { nemesisOfFault, RACE } from './names.js';
-import { CUT, replaced, SEQUENCES } from './sequences.js';
+import { CUT, killOfSuccessor, replaced, SEQUENCES } from './sequences.js';
 import { tourRounds, visit, type Tour } from './tours.js';
 
 /** From this round on, every third is a single fault of the least used nemesis. */
@@ -85,6 +85,14 @@ export function drawRounds(request: RoundsRequest, random: Random): Round[] {
     else list.addSequence(sequence);
   }
   return list.rounds;
+}
+
+/** Makes the first `depose` end with its optional kill, so that one early round partitions, skews a clock and kills. */
+export function withEarlyKill(rounds: Round[], faults: Faults): Round[] {
+  const first = rounds.find(({ sequence }) => sequence === 'depose');
+  if (first === undefined || !faults.includes('kill/one')) return rounds;
+  if (nemesesIn([first]).has('kill')) return rounds;
+  return rounds.with(rounds.indexOf(first), { ...first, steps: [...first.steps, killOfSuccessor('kill/one', 1)] });
 }
 
 /** The fault with which the first round removes the leader, if the run has one. */

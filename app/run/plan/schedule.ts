@@ -24,7 +24,7 @@ import { traitsOfNamed, windowNemeses } from './nemeses.js';
 import { BLENDS, INDEPENDENT, openingsOf, PORTFOLIO, portfolioIndex, varied } from './portfolio.js';
 import { namesRaces, planRaces } from './races.js';
 import { Repertoire } from './repertoire.js';
-import { drawRounds, nemesesIn, withPowerCuts } from './rounds.js';
+import { drawRounds, nemesesIn, withEarlyKill, withPowerCuts } from './rounds.js';
 import { RACES, SEQUENCES, SLOW_COMMITS_MS } from './sequences.js';
 import { hasElections, mayFailOver, suitsIndependent, timingOf } from './timing.js';
 import { shardRounds, tourMs, tourOf, type Tour } from './tours.js';
@@ -232,9 +232,11 @@ function roundsFor(
   const singles = usesEveryNemesis(schedule, options) || tour !== undefined ? ofPlan : [];
   // The run repeats its rounds if they end before the load does.
   const count = Math.min(MAX_ROUNDS, 4 + Math.ceil(timeMs / 2000));
+  // A user's first run is of this kind, and must show the main faults with any seed.
+  const owesKill = isBundled(plan) && plan.cluster === 'local' && schedule[0] === 'mixed' && options.time === undefined;
   const draw = (length: number): Round[] => {
     const drawn = drawRounds({ openings, sequences, singles, faults, tour, count: length }, random);
-    const usual = withOptionalRaces(drawn, choice, timeMs);
+    const usual = withOptionalRaces(owesKill ? withEarlyKill(drawn, faults) : drawn, choice, timeMs);
     return windows === undefined ? usual : withWindows(usual, windows, random);
   };
   if (meansAll(options.nemesis)) return draw(count);

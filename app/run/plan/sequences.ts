@@ -30,6 +30,11 @@ const clockBack = (
   to = ending(0),
 ): readonly Step[] => maybe({ fault: fault('clock/bump'), at: 'leader', from, to, with: { offsetsMs: [-30_000] } }, 1);
 
+/** The last step of `depose`, which keeps the new leader down for this many elections. */
+export function killOfSuccessor(fault: string, elections: number): Step {
+  return { fault, at: 'leader', from: ending(0), to: { plus: elections } };
+}
+
 /** The sequences that are made of ordinary faults. */
 export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
@@ -37,7 +42,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
     steps: ({ fault, maybe, between }) => [
       { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), standby: true },
       ...clockBack({ fault, maybe }),
-      ...maybe({ fault: fault('kill/one'), at: 'leader', from: ending(0), to: { plus: between(0.3, 1.2) } }),
+      ...maybe(killOfSuccessor(fault('kill/one'), between(0.3, 1.2))),
     ],
   },
   'leader-after-leader': {
