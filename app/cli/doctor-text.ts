@@ -7,7 +7,15 @@ import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
 import { FaultTable } from '../run/plan/fault-table.js';
 import { countedNemeses } from '../run/plan/nemeses.js';
-import { HIT_MESSAGES, needOf, obstacleToMessages, whyNotSteered, type Obstacle } from '../run/plan/obstacles.js';
+import {
+  bringsCapability,
+  HIT_MESSAGES,
+  needOf,
+  obstacleToMessages,
+  usesClockFile,
+  whyNotSteered,
+  type Obstacle,
+} from '../run/plan/obstacles.js';
 import { hasLayer } from '../run/plan/power.js';
 import { CAPABILITY_TEXTS } from '../shared/capability-texts.js';
 import { definitions } from '../shared/columns.js';
@@ -71,6 +79,7 @@ function clusterLines(report: HostReport, system: System, width: number, verbose
   return [
     title,
     ...linksLines(report, width),
+    ...clockLines(report, width),
     ...powerLines(report, width),
     ...racesLines(report, system, width),
     ...windowsLines(report, system, width),
@@ -90,6 +99,16 @@ function linksLines({ facts }: HostReport, width: number): readonly string[] {
   return facts
     .filter(({ what, ok }) => what === 'links' && ok)
     .flatMap(({ detail, remedy }) => hang('  links: ', remedy === undefined ? detail : `${detail}. ${remedy}`, width));
+}
+
+/** If clock faults are limited, `missingLines` says why and how to get them for other systems. */
+function clockLines(report: HostReport, width: number): readonly string[] {
+  if (!isReady(report) || report.capabilities.get('clock')?.ok === true) return [];
+  const names = Object.values(systems)
+    .filter((system) => usesClockFile(system, report))
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  return hang('  clock faults: ', `only for ${andList(names)}, which need no libfaketime`, width);
 }
 
 /** If power failures are limited, `missingLines` says why and how to get them. */
@@ -188,7 +207,7 @@ function faultRow(nemesis: Nemesis, report: HostReport, table: FaultTable): Row 
   const needs = neededFromSystem(nemesis, report);
   if (needs.length === 0) return row('yes', name, nemesis.description);
   const able = Object.values(systems)
-    .filter(({ capabilities = [] }) => needs.every((capability) => capabilities.includes(capability)))
+    .filter((system) => needs.every((capability) => bringsCapability(system, capability, report)))
     .map((system) => system.name);
   const abilities = needs.map((capability) => CAPABILITY_TEXTS[capability]).join(' and ');
   return row('if', name, `the system itself can ${abilities}, as ${able.join(' and ')} can`);

@@ -82,6 +82,9 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   readsClock:
     "`'vdso'` for a Go or static program, otherwise `'libc'`. It determines the support for " +
     '[clock faults on arm64](../nodes/clock-faults.md#on-arm64).',
+  readsClockFile:
+    '`true` if the program reads the offset of its clock from a file, so that local nodes get ' +
+    '[clock faults without libfaketime](../nodes/clock-faults.md#without-libfaketime).',
   unbearable:
     "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
     'They are skipped.',

@@ -11,6 +11,7 @@ import { deploymentLines, faultLengthText, probeLines, shortLoadText } from '../
 import { partsOf } from '../run/plan/target.js';
 import { postponing } from '../run/record/gates.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
+import { usesClockFile } from '../run/plan/obstacles.js';
 import { usesLayer } from '../run/plan/power.js';
 import { buildRun, clusterNeeds } from '../run/record/provision.js';
 import { isRace } from '../store/rounds.js';
@@ -128,6 +129,7 @@ function imagined(plan: StoredPlan, host?: HostReport): Cluster {
   const canFill = clusterNeeds(plan, nemeses).includes('full-disk');
   const supports = (capability: Capability): boolean => {
     if (capability === 'full-disk' && !canFill) return false;
+    if (capability === 'clock' && usesClockFile(system, host)) return true;
     return host === undefined || host.capabilities.get(capability)?.ok === true;
   };
   return { provider: plan.cluster, nodes, supports } as unknown as Cluster;

@@ -51,6 +51,10 @@ describe.skipIf(!support.ok)(`the clock of a local node${support.ok ? '' : ` (sk
     }
   });
 
+  it('names no clock file, from which a program would add the offset again', async () => {
+    expect((await node.exec(['env'])).stdout).not.toContain('FAULTLINE_CLOCK_FILE');
+  });
+
   it('does not move the monotonic clock', async () => {
     const before = await readClocks(node);
     await node.setClock({ offsetMs: 60_000 });

@@ -52,6 +52,7 @@ function reportOf(links: HostFact, capabilities: Capabilities, tracer: Support):
       links,
     ],
     capabilities: new Map([...capabilities, ...processCapabilities(clockSupport(), tracer)]),
+    offersClockFile: true,
   };
 }
 

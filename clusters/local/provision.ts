@@ -15,6 +15,7 @@ import { provisionNamespaces } from './namespaces/provision.js';
 import { provisionRelays } from './relay/provision.js';
 
 const UNPREPARED: Support = { ok: false, why: 'the run was not prepared for it' };
+const CLOCK_FILE: Support = { ok: true, by: 'a file that the program reads' };
 
 /**
  * Creates the nodes' folders, ports and links, but starts no program. Throws FaultlineError `ledger`,
@@ -31,12 +32,14 @@ export async function provisionLocal(request: ProvisionRequest, context: Cluster
   signal.throwIfAborted();
   await mkdir(runDir, { recursive: true });
   noteResource(runDir, { kind: 'controller', runId, ...selfName() });
-  const faketime = needs.includes('clock') ? findFaketime() : undefined;
-  const common = { runId, runDir, clock, faketime, onUnexpectedExit: context.onUnexpectedExit };
+  const hasClockFile = needs.includes('clock') && request.readsClockFile === true;
+  const faketime = needs.includes('clock') && !hasClockFile ? findFaketime() : undefined;
+  const common = { runId, runDir, clock, faketime, hasClockFile, onUnexpectedExit: context.onUnexpectedExit };
   const parts = await (request.links === 'packets' ? provisionNamespaces : provisionRelays)(request, context, common);
   signal.throwIfAborted();
+  const byFaketime = faketime === undefined ? UNPREPARED : clockSupport();
   const capabilities = processCapabilities(
-    faketime === undefined ? UNPREPARED : clockSupport(),
+    hasClockFile ? CLOCK_FILE : byFaketime,
     needs.includes('slow-disk') ? tracerSupport() : UNPREPARED,
   );
   return { ...parts, capabilities: new Map([...parts.capabilities, ...capabilities]) };

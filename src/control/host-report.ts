@@ -31,4 +31,6 @@ export interface HostReport {
   readonly facts: readonly HostFact[];
   /** One entry for each capability that comes from the cluster rather than the system. */
   readonly capabilities: ReadonlyMap<ClusterCapability, Support>;
+  /** Set if a system with `readsClockFile` gets clock faults here, even without the capability `clock`. */
+  readonly offersClockFile?: boolean;
 }

@@ -34,6 +34,8 @@ export interface ProvisionRequest {
   readonly portNumbers?: Readonly<Record<string, number>>;
   /** See System.privateFolders. */
   readonly privateFolders?: readonly string[];
+  /** See System.readsClockFile. */
+  readonly readsClockFile?: boolean;
   /** How the nodes are connected, if the provider sets `namespaces`. Defaults to `relays`. */
   readonly links?: LinkMode;
   /** With `packets`, `kernel` leaves TCP's longest wait before a retransmission alone. Defaults to `short`. */

@@ -215,6 +215,12 @@ export interface System<Options = unknown> extends LogPatterns {
    * faults reach the vDSO only on x86-64. On other processors, they run by default only with `libc`.
    */
   readonly readsClock?: 'libc' | 'vdso';
+  /**
+   * Set if the program skews its own wall clock: whenever it reads the time, it adds the seconds in the file that
+   * FAULTLINE_CLOCK_FILE names. The local cluster then sets that variable and does not use libfaketime. `status` must
+   * return `wallMs`.
+   */
+  readonly readsClockFile?: boolean;
   /** The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. */
   readonly image?: string;
   /**

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { clockOffset } from './clock-offset.js';
 import { lock } from './disk/lock.js';
 import { nodeFiles } from './disk/node-files.js';
 import { lastWords } from './failure.js';
@@ -24,12 +25,13 @@ export function runAsProcess(program: Program): void {
 }
 
 function realMachine(fail: (error: unknown) => void): ServerMachine {
+  const offsetMs = clockOffset(process.env['FAULTLINE_CLOCK_FILE']);
   return {
     simulated: false,
     files: nodeFiles,
     lock: lockUntilExit,
     monotonicMs: () => performance.now(),
-    wallMs: () => Date.now(),
+    wallMs: () => Date.now() + offsetMs(),
     after: (ms, run) => {
       const timer = setTimeout(run, ms);
       return () => clearTimeout(timer);

@@ -33,11 +33,15 @@ export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
 /** The System properties that all bundled services share. */
 export function serviceDefaults(
   askStatus: StatusReader<object>,
-): Pick<System, 'ports' | 'peerPorts' | 'links' | 'appendOnlyFiles' | 'detectsDataLoss' | 'powerLoss' | 'ready'> {
+): Pick<
+  System,
+  'ports' | 'peerPorts' | 'links' | 'readsClockFile' | 'appendOnlyFiles' | 'detectsDataLoss' | 'powerLoss' | 'ready'
+> {
   return {
     ports: ['client', 'peer'],
     peerPorts: ['peer'],
     links: 'packets',
+    readsClockFile: true,
     detectsDataLoss: true,
     appendOnlyFiles: (files) => piecesAmong(files).slice(-1).map(pieceName),
     powerLoss,

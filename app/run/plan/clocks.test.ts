@@ -55,3 +55,19 @@ describe('clock faults', () => {
     expect(leftOutText(tableOf(silent, host), host, true)).toMatch(/clock \(h1: on arm64.*readsClock: 'libc'\)/);
   });
 });
+
+describe('without libfaketime, clock faults', () => {
+  const clock = { ok: false, why: 'libfaketime is not installed' } as const;
+  const remote = { ...hostsOn('x64'), capabilities: new Map(hostsOn('x64').capabilities).set('clock', clock) };
+  const local = { ...remote, offersClockFile: true };
+
+  it.each(['paxos', 'synod'])('are a default for %s where the cluster offers a clock file', (name) => {
+    expect(hasClock(undefined, name, local)).toBe(true);
+    expect(hasClock(undefined, name, remote)).toBe(false);
+  });
+
+  it.each(['redis', 'etcd', 'an adapter'])('are unavailable for %s', (name) => {
+    expect(hasClock(undefined, name, local)).toBe(false);
+    expect(() => hasClock(['clock'], name, local)).toThrow(clock.why);
+  });
+});

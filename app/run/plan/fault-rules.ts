@@ -18,6 +18,7 @@ import { clusterNeeds } from '../record/provision.js';
 import { SHARED_CLUSTERS } from './admin.js';
 import { nemesisOfFault, REQUEST } from './names.js';
 import {
+  bringsCapability,
   isDeployment,
   obstaclesTo,
   obstacleToMessages,
@@ -241,7 +242,7 @@ function eventualRule({ name }: Nemesis, circumstances: Circumstances): Rule | u
 /** On some hosts, clock faults reach only programs that use the C library, and the adapter may not say if it does. */
 function clockRule({ name, needs }: Nemesis, { system, host }: Circumstances): Rule | undefined {
   if (!needs.includes('clock') || system.readsClock !== undefined) return undefined;
-  if (system.capabilities?.includes('clock') === true) return undefined;
+  if (bringsCapability(system, 'clock', host)) return undefined;
   const support = host?.capabilities.get('clock');
   if (support?.ok !== true || support.libcOnly === undefined) return undefined;
   const why = `${support.libcOnly}, so it runs only if named or if the adapter sets readsClock: 'libc'`;

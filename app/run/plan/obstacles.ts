@@ -66,9 +66,20 @@ function nodesMayTalk(system: System): boolean {
   return system.peerPorts.length > 0 || systemNeeds(system).includes('addresses');
 }
 
+/** Whether the system's clocks are set through a file on this host, which needs no tool. */
+export function usesClockFile(system: System, host: HostReport | undefined): boolean {
+  return system.readsClockFile === true && host?.offersClockFile === true;
+}
+
+/** Whether the system has a capability even if the host lacks it. */
+export function bringsCapability(system: System, capability: Capability, host: HostReport | undefined): boolean {
+  if (capability === 'clock' && usesClockFile(system, host)) return true;
+  return system.capabilities?.includes(capability) === true;
+}
+
 /** Explains why neither the system nor the host provides a capability, if that is so. */
 function whyUnsupported(capability: Capability, host: HostReport, system: System): Reason | undefined {
-  if (system.capabilities?.includes(capability) === true) return undefined;
+  if (bringsCapability(system, capability, host)) return undefined;
   const support = host.capabilities.get(capability);
   if (support === undefined) return { why: `neither the ${host.provider} cluster nor ${system.name} can` };
   if (!support.ok) return { why: support.why, ...defined({ remedy: support.remedy }) };

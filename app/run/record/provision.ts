@@ -101,7 +101,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
   const { provider, system } = parts;
   const { runId, runDir, log = () => undefined, waiting = () => undefined } = sinks;
   const { basePort, access, links, tcpBackoff, pull, image = system.image } = plan;
-  const { packages, portNumbers, privateFolders } = system;
+  const { packages, portNumbers, privateFolders, readsClockFile } = system;
   const clock = sinks.started?.clock ?? provider.virtual?.clock() ?? realClock();
   sinks.phase?.('provision');
   const cluster = await (sinks.started ?? provider).provision({
@@ -117,7 +117,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     waiting,
     signal,
     ...defined({ basePort, image, pull, access, links, tcpBackoff, packages, portNumbers, privateFolders }),
-    ...defined({ simulation: simulationOf(plan, parts, sinks), deployment: parts.deployment }),
+    ...defined({ simulation: simulationOf(plan, parts, sinks), deployment: parts.deployment, readsClockFile }),
   });
   learnSecretsOfNodes(cluster.nodes);
   return buildRun(plan, parts, { id: runId, clock, cluster, log, waiting: mentioningJobs(cluster, clock, waiting) });

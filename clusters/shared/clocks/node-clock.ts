@@ -1,23 +1,11 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { endianness, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { FaultlineError, type Clock, type Support } from '../../../src/index.js';
 import { SHARED_HOME } from '../programs/node-home.js';
-import { clockSupportOn, faketimeEnvironment, faketimeText, copyFaketime, findFaketime } from './faketime.js';
-import { SteppedClock } from './stepped-clock.js';
+import { clockSupportOn, faketimeEnvironment, copyFaketime, findFaketime } from './faketime.js';
+import { FileClock } from './file-clock.js';
 import { DirectClocks } from './direct-clocks.js';
-
-/** The update interval of a drifting clock. Each step is this interval times (rate - 1). */
-const DRIFT_STEP_MS = 10;
 
 /** Whether programs on this machine can be given a clock of their own. */
 export function clockSupport(): Support {
@@ -40,8 +28,8 @@ function installer(): string {
  * The wall clock that a node's programs see, which persists across restarts. Most programs read it from a file through
  * libfaketime. `direct` finds and replaces the clocks of the others.
  */
-export class NodeClock extends SteppedClock {
-  readonly environment: Readonly<Record<string, string>>;
+export class NodeClock extends FileClock {
+  override readonly environment: Readonly<Record<string, string>>;
   readonly direct: DirectClocks;
   /** The path of the library copy, or of the temporary folder created for it. */
   readonly #made: string;
@@ -50,13 +38,9 @@ export class NodeClock extends SteppedClock {
   /** `library` is the installed libfaketime. Throws FaultlineError `no-clock` or a file system error. */
   constructor(file: string, library: string, clock: Clock, home = SHARED_HOME) {
     const direct = new DirectClocks(clock);
-    super(clock, DRIFT_STEP_MS, async (offsetMs) => {
-      writeOffset(file, offsetMs);
-      direct.set(offsetMs);
-    });
+    super(file, clock, (offsetMs) => direct.set(offsetMs));
     this.direct = direct;
     this.#file = file;
-    writeOffset(file, 0);
     // LD_PRELOAD treats spaces and colons as separators.
     const isTemporary = home.scratch === undefined && /[\s:]/.test(dirname(file));
     const folder = isTemporary ? mkdtempSync(join(tmpdir(), 'faultline-clock-')) : (home.scratch ?? dirname(file));
@@ -78,13 +62,6 @@ export class NodeClock extends SteppedClock {
   clear(): void {
     discard(this.#made);
   }
-}
-
-/** Writes and renames, so that a program never reads a partial setting. */
-function writeOffset(file: string, offsetMs: number): void {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(`${file}.new`, `${faketimeText({ offsetMs })}\n`);
-  renameSync(`${file}.new`, file);
 }
 
 /** The folder in which shared memory objects appear (shm_overview(7)). */

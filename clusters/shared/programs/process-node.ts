@@ -20,6 +20,7 @@ import {
 import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
 import { forgetFaketime, NodeClock } from '../clocks/node-clock.js';
+import { FileClock } from '../clocks/file-clock.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
@@ -55,11 +56,16 @@ export interface ProcessNodeSpec {
   readonly clock: Clock;
   /** Where libfaketime is, if the run needs to set the wall clock of its programs. */
   readonly faketime: string | undefined;
+  /** Set instead of `faketime` if the programs read the offset of their clock from a file themselves. */
+  readonly hasClockFile?: boolean;
   readonly onUnexpectedExit: (exit: UnexpectedExit) => void;
 }
 
 /** The settings that all nodes of a run share. */
-export type CommonNodeSpec = Pick<ProcessNodeSpec, 'runId' | 'runDir' | 'clock' | 'faketime' | 'onUnexpectedExit'>;
+export type CommonNodeSpec = Pick<
+  ProcessNodeSpec,
+  'runId' | 'runDir' | 'clock' | 'faketime' | 'hasClockFile' | 'onUnexpectedExit'
+>;
 
 /** A node of the local cluster, also used on SSH hosts. It has two folders, ports and at most one program. */
 export class ProcessNode implements Node, AsyncDisposable {
@@ -73,7 +79,9 @@ export class ProcessNode implements Node, AsyncDisposable {
   readonly #environment: Record<string, string> = {};
   /** The variables that identify every process of this node. */
   readonly #marks: Readonly<Record<string, string>>;
-  readonly #wallClock: NodeClock | undefined;
+  readonly #wallClock: FileClock | undefined;
+  /** The same clock, if it is imposed on the programs from outside. */
+  readonly #imposedClock: NodeClock | undefined;
   readonly #commands = new Set<number>();
   #program: Program | undefined;
   #lastStart: ProgramSpec | undefined;
@@ -94,8 +102,9 @@ export class ProcessNode implements Node, AsyncDisposable {
     for (const name of INHERITED) if (process.env[name] !== undefined) this.#environment[name] = process.env[name];
     this.#marks = marksOf(spec.runId, spec.name);
     const clockFile = resolve(spec.runDir, 'nodes', spec.name, 'clock', 'rc');
-    this.#wallClock =
+    this.#imposedClock =
       spec.faketime === undefined ? undefined : new NodeClock(clockFile, spec.faketime, spec.clock, this.#home);
+    this.#wallClock = spec.hasClockFile === true ? new FileClock(clockFile, spec.clock) : this.#imposedClock;
   }
 
   async prepare(): Promise<void> {
@@ -207,15 +216,18 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.#refuseIfClosed();
     await this.#wallClock.set(setting);
     clearInterval(this.#minder);
-    if (this.#wallClock.isWrong)
+    if (this.#imposedClock?.isWrong === true)
       this.#minder = setInterval(() => void this.#reachProgram().catch(() => undefined), RESCAN_MS).unref();
     await this.#reachProgram();
   }
 
   async programWallMs(): Promise<number | undefined> {
-    const { clock } = this.#spec;
+    const { clock, hasClockFile } = this.#spec;
+    // The file shows only what the program should see.
+    if (hasClockFile === true)
+      throw new FaultlineError('no-clock', 'a system with readsClockFile must return wallMs from its status');
     const askedMs = clock.wallMs();
-    const offsetMs = this.#directClocks() && this.#wallClock?.seenOffsetMs();
+    const offsetMs = this.#directClocks() && this.#imposedClock?.seenOffsetMs();
     // The caller assumes that the clock was read halfway through the call.
     return offsetMs === undefined ? undefined : (askedMs + clock.wallMs()) / 2 + offsetMs;
   }
@@ -254,7 +266,7 @@ export class ProcessNode implements Node, AsyncDisposable {
     this.#closed = true;
     clearInterval(this.#minder);
     this.#wallClock?.close();
-    this.#wallClock?.direct.close();
+    this.#imposedClock?.direct.close();
     for (const pgid of this.#commands) signalGroup(pgid, 'SIGKILL');
     try {
       // Skip the queue, so that anything waiting for the program sees that it is gone.
@@ -264,14 +276,14 @@ export class ProcessNode implements Node, AsyncDisposable {
     } finally {
       // A command may have left a daemon in a session of its own.
       killMarked(this.#marks);
-      this.#wallClock?.clear();
+      this.#imposedClock?.clear();
     }
     this.#forgetClock(this.#program?.members ?? []);
   }
 
   /** The up-to-date direct clocks of the running program. */
   #directClocks(): DirectClocks | undefined {
-    const direct = this.#wallClock?.direct;
+    const direct = this.#imposedClock?.direct;
     const program = this.#program;
     if (direct === undefined || this.#closed || program === undefined || program.state() === 'stopped')
       return undefined;
@@ -281,7 +293,7 @@ export class ProcessNode implements Node, AsyncDisposable {
 
   /** Applies the skew to the processes that libfaketime does not reach. */
   async #reachProgram(): Promise<void> {
-    const clock = this.#wallClock;
+    const clock = this.#imposedClock;
     if (clock?.isWrong === true && this.#directClocks()?.isComplete === false)
       await this.#turns.take(() => this.#replaceClocks(clock));
   }
@@ -297,7 +309,7 @@ export class ProcessNode implements Node, AsyncDisposable {
   }
 
   #forgetClock(pids: Iterable<number>): void {
-    if (this.#wallClock !== undefined) for (const pid of pids) forgetFaketime(pid, this.#home);
+    if (this.#imposedClock !== undefined) for (const pid of pids) forgetFaketime(pid, this.#home);
   }
 
   /** The settings for tracing the program, if it is running. */
@@ -347,10 +359,10 @@ export class ProcessNode implements Node, AsyncDisposable {
       startTicks: program.startTicks,
       argv: [...spec.argv],
     });
-    if (this.#wallClock?.isWrong === true) {
+    if (this.#imposedClock?.isWrong === true) {
       await this.#home.entered(program.pid);
       // A failure must not prevent the start. It shows in the clock reading, and the next `setClock` reports it.
-      await this.#replaceClocks(this.#wallClock).catch(() => undefined);
+      await this.#replaceClocks(this.#imposedClock).catch(() => undefined);
     }
     if (program.ended && !mayEnd)
       throw new FaultlineError(
