@@ -292,7 +292,7 @@ describe('faultline', () => {
     const { code, out } = await run([name, '--nodes', '3', '-h'], '', { COLUMNS: '80' });
     expect(code).toBe(0);
     expect(out.split('\n').length).toBeLessThanOrEqual(24);
-    expect(out).toMatch(/--compose[^]*--workload[^]*--nemesis[^]*--promise[^]*--help shows all/);
+    expect(out).toMatch(/--compose[^]*--at <[^]*--app <[^]*--workload[^]*--nemesis[^]*--promise[^]*--help shows all/);
   });
 
   it('shows every option of test under its heading with --help', async () => {

@@ -70,7 +70,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'worker',
     group: 'Many machines',
-    summary: 'help with the searches that test --queue shares',
+    summary: 'run simulations for a search started with test --queue',
     load: async () => (await import('./worker.js')).workerCommand,
   },
   {

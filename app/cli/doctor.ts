@@ -44,7 +44,10 @@ const OPTIONS = {
     ...TEST_OPTIONS.compose,
     help: 'show the nodes and faults of this compose file, and try the client on a copy',
   },
-  kube: { ...TEST_OPTIONS.kube, help: 'show the faults that these pods allow and the Role for them; changes nothing' },
+  kube: {
+    ...TEST_OPTIONS.kube,
+    help: 'show which faults these pods allow and which Role they need, without changing anything',
+  },
   helperImage: TEST_OPTIONS.helperImage,
   at: { ...TEST_OPTIONS.at, help: 'try the client at these host:port addresses, separated by commas' },
   service: { ...TEST_OPTIONS.service, help: TEST_OPTIONS.service.help.replace(', --attach', '') },
@@ -60,7 +63,7 @@ const OPTIONS = {
   callTimeout: { ...TEST_OPTIONS.callTimeout, help: 'the call timeout that a client file must keep within' },
   livenessBound: {
     ...TEST_OPTIONS.livenessBound,
-    help: "the time that a client file's broker gets in the final phase",
+    help: 'how long the broker of a client file may take to deliver its remaining messages',
   },
   pull: TEST_OPTIONS.pull,
   links: TEST_OPTIONS.links,

@@ -9,18 +9,21 @@ import { commanderOption, withConfig } from './options.js';
 /** The options that `-h` shows. With the examples, they must fit into 24 lines of 80 columns. */
 const COMMON_OPTIONS: readonly (readonly [keyof TestOptions, string])[] = [
   ['compose', 'test a private copy of this compose project'],
-  ['client', 'your own operations, for an unknown database'],
-  ['system', 'test a bundled system, or that of your adapter'],
+  ['at', 'test a running system at these addresses'],
+  ['app', 'test an application with the rules in this file'],
+  ['client', 'use the operations in this file for your database'],
+  ['system', 'test a bundled system or one with your adapter'],
   ['plugin', 'load your adapter'],
   ['option', 'set an option of the system'],
   ['workload', 'what the clients do, such as register or bank'],
   ['nemesis', 'faults to inject, such as partition,kill'],
   ['promise', 'the guarantee to check'],
-  ['time', 'length of the load'],
+  ['time', 'how long the clients run'],
   ['runs', 'number of runs'],
   ['suite', 'run the suite in this file'],
-  ['verbose', 'print more details'],
 ];
+
+const EXAMPLES = ['--compose compose.yaml', '--at http://localhost:3000 --app shop.faultline.mjs'];
 
 /** A command with the options of `test`. `-h` shows the common ones, and `--help` shows all of them in groups. */
 export function commandWithTestOptions(name: 'test' | 'plan', context: CliContext): Command {
@@ -45,7 +48,7 @@ function briefHelp(name: string, width: number): string {
   const paragraphs = [
     wrapMessage(`Usage: faultline ${name} [options]`, width),
     ['Common options:', ...definitions(commonOptions, width)].join('\n'),
-    wrapMessage(`Examples:\n  faultline ${name} --compose compose.yaml\n  faultline ${name} --bug local-read`, width),
+    wrapMessage(['Examples:', ...EXAMPLES.map((words) => `  faultline ${name} ${words}`)].join('\n'), width),
     wrapMessage(`faultline ${name} --help shows all options.`, width),
   ];
   return `${paragraphs.join('\n\n')}\n`;

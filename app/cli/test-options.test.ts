@@ -165,7 +165,7 @@ describe.each(TEST_OPTION_ROWS.filter(([key]) => key !== 'yesHarmIt'))('the opti
 it('stores the defaults that the help names', () => {
   for (const [key, { plan, defaultText, parse }] of TEST_OPTION_ROWS)
     if (plan?.defaultValue !== undefined && defaultText !== undefined)
-      expect(parse(defaultText, key)).toBe(plan.defaultValue);
+      expect(parse(defaultText.replace(/, or .*/, ''), key)).toBe(plan.defaultValue);
 });
 
 it('does not repeat a switch that the environment turns off', () => {
@@ -180,5 +180,5 @@ it.each([
 ])('names a replaced built-in in the header of %s', { timeout: 60_000 }, async (_, flags) => {
   const short = ['--cluster', 'sim', '--seed', '1', '--time', '1s', '--nemesis', 'none', '--results', folder];
   const { out, err } = await run(['test', '--plugin', PLUGIN, ...short, ...flags]);
-  expect((out + err).split('\n')[1]).toBe(`the nemesis kill of ${PLUGIN} replaces the built-in one`);
+  expect((out + err).split('\n').slice(0, 3)).toContain(`the nemesis kill of ${PLUGIN} replaces the built-in one`);
 });

@@ -14,15 +14,18 @@ import { commandLineLayers, fileLayer, layeredOptions } from '../shared/load-opt
 import { commandWith, withConfig } from './options.js';
 
 const OPTIONS = {
-  queue: { ...TEST_OPTIONS.queue, help: 'the Redis, Valkey or PostgreSQL server to take chunks from' },
+  queue: { ...TEST_OPTIONS.queue, help: 'the Redis, Valkey or PostgreSQL server to take work from' },
   jobs: TEST_OPTIONS.jobs,
   idle: {
     flag: '--idle <duration>',
-    help: 'exit after this long without a chunk',
+    help: 'exit after this long without work',
     defaultText: 'never',
     parse: duration(0),
   },
-  revision: { ...TEST_OPTIONS.revision, help: 'revision of this checkout; only campaigns of the same one are served' },
+  revision: {
+    ...TEST_OPTIONS.revision,
+    help: 'revision of this checkout; the worker joins only searches of the same revision',
+  },
   workerTimeout: TEST_OPTIONS.workerTimeout,
   plugin: TEST_OPTIONS.plugin,
 } as const;

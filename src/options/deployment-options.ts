@@ -39,7 +39,7 @@ export const DEPLOYMENT_OPTIONS = {
   helperImage: {
     flag: '--helper-image <image>',
     group: 'What to test',
-    help: 'the name under which the pods of --kube can pull the image of faultline image helper',
+    help: 'the image that the pods of --kube pull to inject faults; build it with faultline image helper',
     defaultText: 'an image that was loaded into the cluster',
     ...TEXT,
     replacedBy: ['--compose', '--attach', '--at'],
@@ -58,8 +58,8 @@ export const DEPLOYMENT_OPTIONS = {
   service: {
     flag: '--service <names>',
     group: 'What to test',
-    help: 'the services of --compose, --attach or --kube that are nodes; one name also takes the rest of its cluster',
-    defaultText: 'a guess, which is printed',
+    help: 'the services of --compose, --attach or --kube to test as nodes; a single name selects its whole cluster',
+    defaultText: 'faultline chooses them and prints its choice',
     ...NAMES,
     replacedBy: ['--at'],
     parse: (value: string, source: string) => list(filled(value, source)),
@@ -68,7 +68,7 @@ export const DEPLOYMENT_OPTIONS = {
     flag: '--client <file|database>',
     group: 'What to test',
     help: 'a file that exports operations such as read and write, or the name of a known database',
-    defaultText: 'that of --system, or of the database that answers',
+    defaultText: 'the client for --system, or for the database that is detected',
     ...TEXT,
     parse: filled,
     plan: planField('client', z.string().exactOptional()),
@@ -93,7 +93,7 @@ export const DEPLOYMENT_OPTIONS = {
   yesHarmIt: {
     flag: '--yes-harm-it',
     group: 'What to test',
-    help: 'allow faults in the containers of --attach or the pods of --kube; counts only on the command line',
+    help: 'allow faults in the containers of --attach or the pods of --kube; accepted only on the command line',
     parse: consent,
     repeatIn: 'none',
   },
