@@ -68,7 +68,7 @@ const DOCTOR = 'doctor --system mariadb';
 describe.concurrent('an adapter that says nothing about links', { timeout: 120_000 }, () => {
   it('stays on relays, with 127.0.0.1, a port for each node, a server on the host and bundled names', async () => {
     const text = await output(`${TEST} -o loopback=true -o ports=true -o download=true`, 0);
-    expect(text).toContain('links: relays');
+    expect(text).toContain('The nodes talk through TCP relays');
   });
 
   it.for([

@@ -32,7 +32,9 @@ describe('faultline init', () => {
     expect(await cli('init', 254)).toContain(' init --plugin two/adapter.mjs --system two');
     expect(existsSync(SUITE)).toBe(false);
     expect(await cli('init --system two')).toContain('It tests two (two/adapter.mjs) on the local cluster');
-    expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 2/3`)).toContain('(two, local), faults: pause');
+    expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 2/3`)).toMatch(
+      /Testing two .*local node.*\sPlanned faults: pause/,
+    );
   });
 
   it('follows faultline.json, and fits workloads, faults and time to the system', async () => {

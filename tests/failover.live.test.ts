@@ -129,7 +129,7 @@ describe('a store that names its leader', () => {
   it('gets 60 s for its first election, and the run grows with it', async () => {
     const results = await play({ kind: 'routed', afterMs: 40_000 }, named);
     expect(evidenceOf(results)).toMatch(/^valid: [2-9] failovers$/);
-    expect(results.rounds && roundsLine(results.rounds)).toMatch(/elections of 4\d\.\d s each/);
+    expect(results.rounds && roundsLine(results.rounds)).toMatch(/A failover takes 4\d\.\d s/);
     expect(results.checkers.find(({ name }) => name === 'liveness')?.details?.['boundMs']).toBeGreaterThan(200_000);
     expect((await play({ kind: 'stubborn', broken: true, afterMs: 40_000 }, named)).verdict).toBe('invalid');
   });
@@ -137,7 +137,9 @@ describe('a store that names its leader', () => {
   it('has its followers cut off too if it never fails over', { tags: 'long' }, async () => {
     const results = await play({ kind: 'fixed' }, named);
     expect(evidenceOf(results)).toBe('valid: the leader was cut off for 60 s; no failover was seen');
-    expect(results.rounds && roundsLine(results.rounds)).toBe('no round replaced the leader');
+    expect(results.rounds && roundsLine(results.rounds)).toMatch(
+      /^The leader was replaced in 0 of \d+ rounds? of faults\.$/,
+    );
     expect((await play({ kind: 'fixed', broken: true }, named)).verdict).toBe('invalid');
   });
 

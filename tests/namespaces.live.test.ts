@@ -57,7 +57,7 @@ describe.concurrent('an ordinary user', { timeout: 120_000 }, () => {
     const command = asUser(cwd, 'test --nodes 3 --seed 1 --time 8s --nemesis partition/one-node,packet');
     const { exitCode, all } = await command;
     expect(exitCode, all).toBe(0);
-    expect(all).toContain('\nlinks: packets\n');
+    expect(all).not.toMatch(/TCP relays|loss are off/);
     const run = RunFolder.open(join(cwd, 'results/latest'));
     expect(run.run()).toMatchObject({ links: 'packets', controllerPid: command.pid });
     expect(run.plan().command).toContain('--links packets');
@@ -69,7 +69,7 @@ describe.concurrent('an ordinary user', { timeout: 120_000 }, () => {
     const line = 'test --nodes 3 --seed 1 --time 8s --nemesis partition/one-node';
     const { exitCode, all } = await asUser(home('plain'), line, 'mount -t tmpfs tmpfs /usr/sbin');
     expect(exitCode, all).toBe(0);
-    expect(all).toMatch(/links: packets \(no .*tables is not installed/);
+    expect(all).toMatch(/Packet .* off, because .*tables is not installed/);
   });
 
   it.for([
@@ -107,7 +107,7 @@ it('falls back to relays with the reason where the kernel refuses namespaces', {
     start('test --system rabbitmq'),
   ]);
   const why = 'the limit on user namespaces is reached';
-  expect(test.all).toContain(`links: relays (${why})`);
+  expect(test.all).toContain(`TCP relays, because ${why}.`);
   expect(RunFolder.open(join(folder, 'results/latest')).run()).toMatchObject({ links: 'relays', linksNote: why });
   expect(doctor.all).toMatch(new RegExp(`links: relays.*${why}`));
   expect(refused.all).toContain(`rabbitmq needs an address for each node, but ${why}`);

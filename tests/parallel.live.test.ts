@@ -60,7 +60,7 @@ it('runs entries side by side, and Ctrl-C ends those in progress', async () => {
     expect(run.fullPlan()).not.toHaveProperty('parallel');
     const text = stderr.split('\nrun ').find((part) => part.startsWith(`${seed} of 3: e${seed}\n`));
     expect(text).toContain(`loaded by ${run.run().controllerPid}\n`);
-    expect(text).toContain(`seed ${seed}: `);
+    expect(text).toContain(`seed ${seed}.`);
   }
 });
 

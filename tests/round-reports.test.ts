@@ -80,7 +80,7 @@ describe('the report of a run with rounds', () => {
 
   it('states what was not reached without a warning', async () => {
     const text = await summaryOf(withoutEffect(/kill/));
-    expect(text).toMatch(/2 of 2 rounds replaced the leader.*✓ VALID.*not tested in this run: kill, clock\./s);
+    expect(text).toMatch(/replaced in 2 of 2 rounds.*✓ VALID.*not tested in this run: kill, clock\./s);
     expect(text).not.toContain('warning');
   });
 
@@ -91,7 +91,9 @@ describe('the report of a run with rounds', () => {
 
   it('does not mention leaders if the system has none', async () => {
     const notes = changed(({ f }) => /^(round|leader)/.test(f), { leader: null, node: null, elections: [] });
-    expect(await summaryOf(notes)).toMatch(/^\s+rounds +2 rounds in .*VALID.*; no failover was seen/s);
+    expect(await summaryOf(notes)).toMatch(
+      /^\s+rounds +The run had 2 rounds of faults in .*VALID.*; no failover was seen/s,
+    );
     expect(await summaryOf(notes)).not.toMatch(/leader|elections|warning/);
   });
 

@@ -11,8 +11,8 @@ export function failoversText(failovers: number, rounds: number): string {
   return `${failovers === 0 ? 'no round' : `${failovers} of ${plural(rounds, 'round')}`} replaced the leader`;
 }
 
-/** "3 of 4 races were steered; the chosen node won 5 of 6 elections" */
+/** "3 of 4 attempts to steer elections worked. The chosen node won 5 of 6 elections." */
 export function racesText({ rounds, steered, elections, won }: NonNullable<PlayedRounds['races']>): string {
-  const wins = elections === 0 ? '' : `; the chosen node won ${won} of ${plural(elections, 'election')}`;
-  return `${steered} of ${plural(rounds, 'race')} ${steered === 1 || rounds === 1 ? 'was' : 'were'} steered${wins}`;
+  const wins = elections === 0 ? '' : ` The chosen node won ${won} of ${plural(elections, 'election')}.`;
+  return `${steered} of ${plural(rounds, 'attempt')} to steer elections worked.${wins}`;
 }

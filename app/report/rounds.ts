@@ -1,14 +1,14 @@
-import { failoversText, showSpan } from '../analysis/round-words.js';
+import { showSpan } from '../analysis/round-words.js';
 import { plural } from '../shared/text.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredResults } from '../store/schema.js';
 
 /** What the rounds achieved, in one line. It gives the length of an election only if that was measured. */
 export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {
-  if (failovers === undefined || failovers + aimed === 0)
-    return `${plural(list.length, 'round')} in ${showSpan(loadMs)}`;
-  const elections = ` · time for ${plural(Math.floor(loadMs / unitMs), 'election')} of ${showSpan(unitMs)} each`;
-  return failoversText(failovers, list.length) + (measured === true ? elections : '');
+  const played = `${plural(list.length, 'round')} of faults`;
+  if (failovers === undefined || failovers + aimed === 0) return `The run had ${played} in ${showSpan(loadMs)}.`;
+  const length = measured === true ? ` A failover takes ${showSpan(unitMs)}.` : '';
+  return `The leader was replaced in ${failovers} of ${played}.${length}`;
 }
 
 /** Says why the load ended before its time, if it did. */
@@ -17,7 +17,7 @@ export function earlyEndText(results: StoredResults): string | undefined {
   if (endedEarly !== undefined) return `Ended early by --fail-fast, at event #${endedEarly.event}.`;
   const loadMs = results.shortenedToMs ?? (rounds?.shortened && rounds.loadMs);
   if (loadMs === undefined) return undefined;
-  return `The load ended early, after ${showSpan(loadMs)}, because of a violation. Set --time to run all of it.`;
+  return `The test stopped after ${showSpan(loadMs)} because it found a violation. Set --time to keep going.`;
 }
 
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */

@@ -5,6 +5,7 @@ import { applicationOf } from '../deployed/applications.js';
 import { describedSystem } from '../deployed/system.js';
 import { isBuiltInNemesis } from '../registry/built-ins.js';
 import { replacedParts } from '../registry/registered.js';
+import { withMeaning } from '../report/console/plain-faults.js';
 import { Progress } from '../report/console/progress.js';
 import { isLive, wantsColor } from '../shared/style.js';
 import { summaryText, type SummaryOptions } from '../report/console/summary.js';
@@ -77,23 +78,43 @@ export function shortPath(path: string): string {
 
 /** The lines that are printed before a run starts. */
 export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): string {
-  const stored = `stored in ${shortPath(folder.dir)}\n`;
+  const stored = `The run is stored in ${shortPath(folder.dir)}\n`;
   if (plan.app !== undefined) return [...applicationLines(plan), ...replacedParts(), stored].join('\n');
-  const where = `${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster})`;
-  const faults = `${faultNames(plan).join(', ') || 'none'}${faultLengthText(plan)}`;
   const short = shortLoadText(plan);
   return [
-    `seed ${plan.seed}: ${plan.workload} on ${where}, faults: ${faults}${bugsText(plan)}`,
+    ...subjectLines(plan),
+    faultsLine(plan),
     ...linksLines(plan),
     ...(plan.tiersNote === undefined ? [] : [`tiers: none, because ${plan.tiersNote}`]),
     ...deploymentLines(plan, runId),
-    ...(plan.schedule === undefined || plan.script !== undefined ? [] : [`schedule: ${plan.schedule.join(', ')}`]),
+    ...scheduleLines(plan),
     ...fewerClientsLines(plan),
     ...probeLines(plan),
     ...replacedParts(),
     ...(short === undefined ? [] : [`faultline: ${short}`]),
     stored,
   ].join('\n');
+}
+
+function subjectLines({ system, nodes, cluster, workload, seed, bugs }: StoredPlan): readonly string[] {
+  const where = cluster === 'local' ? plural(nodes, 'local node') : `${plural(nodes, 'node')} (${cluster})`;
+  const subject = `Testing ${system} on ${where} with the ${workload} workload and seed ${seed}.`;
+  if (bugs.length === 0) return [subject];
+  const planted = bugs.length === 1 ? `bug ${andList(bugs)} is` : `bugs ${andList(bugs)} are`;
+  return [subject, `The planted ${planted} switched on.`];
+}
+
+/** The names are explained on real nodes, where a user's first run takes place. */
+function faultsLine(plan: StoredPlan): string {
+  const isExplained = (name: string): boolean => plan.world === undefined && isBuiltInNemesis(name);
+  const names = faultNames(plan).map((name) => (isExplained(name) ? withMeaning(name) : name));
+  return `Planned faults: ${names.join(', ') || 'none'}${faultLengthText(plan)}.`;
+}
+
+/** The usual schedule needs no mention. */
+function scheduleLines({ schedule, script }: StoredPlan): readonly string[] {
+  if (schedule === undefined || script !== undefined || schedule.join() === 'mixed') return [];
+  return [`The faults follow the schedule "${schedule.join(',')}" (see faultline schedules).`];
 }
 
 /** What a run will do to an application. The warning about its data comes first. */
@@ -173,9 +194,11 @@ export function conditionsOf(plan: StoredPlan): string | undefined {
   return known?.conditions?.({ ...plan, systemOptions: known.options?.parse(plan.systemOptions) }, cluster);
 }
 
-/** The line that says how local nodes are connected. */
+/** Says what the network between local nodes cannot do, and why. */
 function linksLines({ links, linksNote }: StoredPlan): readonly string[] {
-  return links === undefined ? [] : [`links: ${links}${linksNote === undefined ? '' : ` (${linksNote})`}`];
+  if (links !== 'relays') return linksNote === undefined ? [] : [linksNote];
+  const reason = linksNote === undefined ? '' : `, because ${linksNote}`;
+  return [`The nodes talk through TCP relays${reason}. Relays can cut and slow connections, but cannot lose packets.`];
 }
 
 /** The bugs that are switched on, for the end of a line; empty if there are none. */
@@ -215,6 +238,7 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     leastMs: plan.leastTimeMs,
     playsOnce: plan.playsOnce,
     timing: plan.timing,
+    traits: plan.nemesisTraits,
     names: NodeNames.ofPlan(plan),
   });
 }

@@ -118,9 +118,7 @@ describe('Progress', () => {
     pass(9_800);
     expect(written).toEqual([]);
     pass(200);
-    expect(written[0]).toMatch(
-      /^load 10 s of 30 s · \d+ ok, .*leader n3 · faults: partition majority-minority: n1, n2 \(stall\)\n$/,
-    );
+    expect(written[0]).toMatch(/^testing 10 s of 30 s · calls: \d+ ok, .*leader n3 · faults: n1, n2 cut off\n$/);
     made.end();
     pass(20_000);
     expect(written).toHaveLength(1);
@@ -177,7 +175,7 @@ describe('Progress', () => {
     made.event({ index: 2, time: 3, process: 1, type: 'info', f: 'read', value: null });
     made.phase('load');
     pass(10_000);
-    expect(written[0]).toContain('0 ok, 0 failed, 1 unknown, 1 open');
+    expect(written[0]).toContain('0 ok, 0 failed, 1 unknown, 1 pending');
     made.end();
   });
 });

@@ -1,12 +1,14 @@
+import type { TraitsByNemesis } from '../../../src/history/harm.js';
 import { isRunnerNote, NEWS, type Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Timing } from '../../../src/history/rounds.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
-import { clip, clipWords, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
+import { clip, clipWords, plural, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
 import { loadMsOf } from '../../store/timing.js';
 import { termWords } from '../../analysis/notes.js';
 import type { NodeNames } from '../../store/node-names.js';
+import { plainFault } from './plain-faults.js';
 import { Tally } from './tally.js';
 
 /** Where progress is written, and how. */
@@ -32,6 +34,7 @@ export interface ProgressOptions {
   readonly timing?: Timing | undefined;
   /** What the nodes are called. Defaults to n1, n2 and so on. */
   readonly names?: NodeNames;
+  readonly traits?: TraitsByNemesis | undefined;
   /** Defaults to the real clock. */
   readonly clock?: Clock;
 }
@@ -44,10 +47,10 @@ const MAX_PAUSE_NS = 540 * NS_PER_S;
 const RATE_NS = NS_PER_S;
 const LABELS: Readonly<Record<Phase, string>> = {
   provision: 'starting the cluster',
-  load: 'load',
+  load: 'testing',
   heal: 'healing all faults',
   core: 'testing a quorum',
-  final: 'final operations',
+  final: 'checking recovery',
   done: 'done',
 };
 
@@ -76,7 +79,7 @@ export class Progress {
 
   constructor(options: ProgressOptions) {
     this.#options = options;
-    this.#tally = new Tally(options.names);
+    this.#tally = new Tally(options.names, (nemesis, note, names) => plainFault(nemesis, note, names, options.traits));
     this.#clock = options.clock ?? realClock();
     this.#paint = painter(options.color);
     this.#started = this.#lastPrinted = this.#clock.now();
@@ -127,7 +130,7 @@ export class Progress {
       if (!hasNews && !isLineDue(this.#started, this.#lastPrinted, this.#clock.now())) return;
       if (this.#wait !== undefined) this.#wait.isPrinted = true;
       this.#lastPrinted = this.#clock.now();
-      this.#options.write(`${clipWords(this.#line(this.#phase), this.#options.logWidth ?? Infinity)}\n`);
+      this.#options.write(`${this.#logLines(this.#phase).join('\n  ')}\n`);
       return;
     }
     const lines = this.#block(this.#phase);
@@ -180,8 +183,17 @@ export class Progress {
     const ofSystem = leader === undefined ? '' : ` · leader ${names.of(leader.node)}`;
     const leads = ledGroups === undefined ? ofSystem : `${ofSystem} · ${ledGroups}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
-    const counts = phase === 'provision' ? '' : ` · ${this.#counts().join(', ')}${leads} · faults: ${inForce}`;
+    const counts = phase === 'provision' ? '' : ` · calls: ${this.#outcomes()}${leads} · faults: ${inForce}`;
     return [printableLines(`${LABELS[phase]}${time}${counts}`).join(' '), ...(this.#wait?.lines ?? [])].join(' · ');
+  }
+
+  /** If the line is too long for the log, the parts that do not fit go on a second line. */
+  #logLines(phase: Phase): readonly string[] {
+    const { logWidth = Infinity } = this.#options;
+    const line = this.#line(phase);
+    const last = line.lastIndexOf(' · ', logWidth);
+    if (line.length <= logWidth || last === -1) return [clipWords(line, logWidth)];
+    return [clipWords(line.slice(0, last), logWidth), clipWords(line.slice(last + 3), logWidth - 2)];
   }
 
   #block(phase: Phase): readonly string[] {
@@ -194,7 +206,7 @@ export class Progress {
     );
     return [
       ...this.#rows('phase', [this.#bar(phase)]),
-      ...this.#rows('ops', [this.#counts().join('  ')]),
+      ...this.#rows('calls', [`${this.#outcomes()} · ${showCount(this.#rate)} per second`]),
       ...this.#leaderRows(),
       ...this.#rows('faults', faults.length === 0 ? ['none active'] : faults),
       ...this.#rows('events', events.length === 0 ? ['none yet'] : events),
@@ -203,7 +215,7 @@ export class Progress {
 
   #leaderRows(): readonly string[] {
     const { leader, leaders, groups, names } = this.#tally;
-    const changes = leaders > 1 ? `, change ${leaders - 1}` : '';
+    const changes = leaders > 1 ? `, after ${plural(leaders - 1, 'leader change')}` : '';
     const words = leader === undefined ? 'none known' : names.of(leader.node) + termWords(leader) + changes;
     const ofSystem = this.#rows('leader', [words]);
     if (groups.size === 0) return ofSystem;
@@ -228,23 +240,17 @@ export class Progress {
     if (phase !== 'load') return `${LABELS[phase]}  ${this.#timeInPhase()}`;
     const { ms, words } = this.#load();
     const share = Math.min(1, ms <= 0 ? 1 : elapsed / ms);
-    const width = Math.max(0, Math.min(30, this.#options.columns() - 38 - words.length));
+    const width = Math.max(0, Math.min(30, this.#options.columns() - 41 - words.length));
     const filled = Math.round(share * width);
     return (
-      `load  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${seconds(elapsed)} of ` +
+      `${LABELS.load}  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${seconds(elapsed)} of ` +
       `${words}, ${seconds(Math.max(0, ms - elapsed))} left`
     );
   }
 
-  #counts(): readonly string[] {
+  #outcomes(): string {
     const { ok, fail, info, open } = this.#tally;
-    return [
-      `${showCount(ok)} ok`,
-      `${showCount(fail)} failed`,
-      `${showCount(info)} unknown`,
-      `${showCount(open)} open`,
-      `${showCount(this.#rate)}/s`,
-    ];
+    return `${showCount(ok)} ok, ${showCount(fail)} failed, ${showCount(info)} unknown, ${showCount(open)} pending`;
   }
 }
 

@@ -10,19 +10,20 @@ import {
 } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { isRace } from '../../../src/history/race-scenes.js';
 import { faultWords, termWords } from '../../analysis/notes.js';
-import { faultNote, nemesisIn } from '../../../src/history/faults.js';
+import { faultNote, nemesisIn, type FaultNote } from '../../../src/history/faults.js';
 import { PROBE, SHARDS, TOUR } from '../../store/rounds.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { plural } from '../../shared/text.js';
-import { PLAIN_NAMES } from '../../store/node-names.js';
+import { PLAIN_NAMES, type NodeNames } from '../../store/node-names.js';
 
 /** A notable event in a run. `time` is in nanoseconds since the run started. */
 export interface Happening {
   readonly time: number;
   readonly words: string;
 }
+
+type DescribeFault = (nemesis: string, note: FaultNote, names: NodeNames) => string;
 
 /** The number of recent events to keep. */
 const MAX_RECENT = 8;
@@ -49,7 +50,10 @@ export class Tally {
   #probedNs: number | undefined;
   readonly #recent: Happening[] = [];
 
-  constructor(readonly names = PLAIN_NAMES) {}
+  constructor(
+    readonly names = PLAIN_NAMES,
+    private readonly describe: DescribeFault = faultWords,
+  ) {}
 
   get open(): number {
     return this.invoked - this.ok - this.fail - this.info;
@@ -132,15 +136,14 @@ export class Tally {
       this.#remember(op, `${nemesis}: ${op.f} failed${reason}`);
       return;
     }
-    const words = faultWords(nemesis, note, this.names);
+    const words = this.describe(nemesis, note, this.names);
     if (op.f === 'start') {
       this.faults.set(nemesis, { time: op.time, words });
       this.#remember(op, `begins: ${words}`);
       return;
     }
     this.faults.delete(nemesis);
-    const missed = isRace({ nemesis, kind: note.kind }) ? ', not steered' : ', without effect';
-    const effect = note.effect?.observed === false ? missed : '';
+    const effect = note.effect?.observed === false ? ', without effect' : '';
     const healing = note.healed?.observed === false ? ', healing not confirmed' : '';
     this.#remember(op, `ends: ${words}${effect}${healing}`);
   }

@@ -95,21 +95,16 @@ function validSentence({ promise, workload }: StoredPlan, { results }: Evidence)
   return `No ${violation} in ${plural(operationCount(results), 'operation')} ${under}.`;
 }
 
-/** With --runs on real nodes, the preferred workload follows the system's first one. */
+/** Says what this way of testing has left out. */
 function validAdvice(plan: StoredPlan, { results }: Evidence): string | undefined {
-  const { system, workload, world, promise, deployed, client } = plan;
+  const { system, world, deployed, client } = plan;
   if (isInUse(deployed)) {
     const lack = results.faults.length === 0 ? 'No faults were injected' : 'No fault hit the nodes';
     return `${lack}. To test under faults, use --compose or --attach.`;
   }
   if (deployed !== undefined || client !== undefined) return undefined;
   const offersAdmin = Object.keys(adminCallsOf(systems[system] ?? {})).length > 0;
-  if (world !== undefined && offersAdmin) return NO_SIMULATED_ADMIN;
-  const [first, ...others] = systems[system]?.workloads ?? [];
-  const next = others.find((name) => workloads[name]?.preferred === true);
-  const isDefaultRun = world === undefined && promise === undefined && workload === first;
-  if (!isDefaultRun || next === undefined || results.faults.length === 0) return undefined;
-  return `To try other faults and the ${next} workload, use --runs 10 without --workload.`;
+  return world !== undefined && offersAdmin ? NO_SIMULATED_ADMIN : undefined;
 }
 
 /** `gone` names the servers of --at that went away, if any. */

@@ -125,7 +125,7 @@ function summaryOf(figures: RoundFigures, unitFrom: RoundEnd['unitFrom'], roundC
   const sentences = [`${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}.`];
   if (measured) sentences.push(`The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.`);
   if (failovers !== undefined) sentences.push(`${capitalized(failoversText(failovers, roundCount))}.`);
-  if (races !== undefined) sentences.push(`${racesText(races)}.`);
+  if (races !== undefined) sentences.push(racesText(races));
   if (aimed > replaced)
     sentences.push(`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`);
   return sentences.join(' ');

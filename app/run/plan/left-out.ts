@@ -39,17 +39,18 @@ function firstTable(options: TargetOptions, host: HostReport): FaultTable {
 }
 
 /**
- * Reports how many nemeses `--nemesis all` covers here. `verbose` adds what is missing and why. Returns undefined if
+ * Says that `--nemesis all` skips some faults here. `verbose` adds what is missing and why. Returns undefined if
  * nothing is missing.
  */
 export function leftOutText(table: FaultTable, host: HostReport, verbose: boolean): string | undefined {
   const names = countedNemeses().map(({ name }) => name);
   const leftOut = names.flatMap((name) => leftOutOf(name, table));
   if (leftOut.length === 0) return undefined;
+  if (!verbose) return shortNote(leftOut, host);
   const available = names.filter((name) => table.row(name).use === 'default').length;
   const partly = available === names.length ? ', some in part' : '';
   const count = `${available} of ${names.length} kinds of fault available${partly}`;
-  return verbose ? longNote(count, leftOut, host) : shortNote(count, leftOut, host);
+  return longNote(count, leftOut, host);
 }
 
 /** Returns the nemesis itself if it is left out, and otherwise those of its kinds that are. */
@@ -71,14 +72,16 @@ function longNote(count: string, leftOut: readonly LeftOut[], host: HostReport):
   return `${count}, without ${reasons.join(', ')}${details}\n`;
 }
 
-function shortNote(count: string, leftOut: readonly LeftOut[], host: HostReport): string {
+function shortNote(leftOut: readonly LeftOut[], host: HostReport): string {
   // `doctor` examines the host, so it cannot explain what the system or the number of nodes rules out.
   const doctorHelps = !isDeployment(host) && [...host.capabilities.values()].some((support) => !support.ok);
-  const more = doctorHelps ? `${doctorCommand(host)} shows how to get more` : '--verbose shows what is left out';
+  const more = doctorHelps
+    ? `Some faults are not available here. To see why, run ${doctorCommand(host)}.`
+    : 'Some faults are left out of this run. To see which, add --verbose.';
   const couldFillDisk = host.capabilities.get('full-disk')?.ok === true;
   const sparesFullDisk = couldFillDisk && leftOut.some(({ why }) => why === FULL_DISK_SPARED);
   const fullDisk = sparesFullDisk ? `The full disk is skipped: ${FULL_DISK_SPARED}\n` : '';
-  return `${count}; ${more}\n${fullDisk}${noKillsNote(host)}`;
+  return `${more}\n${fullDisk}${noKillsNote(host)}`;
 }
 
 /** The request for consent has announced kills. */

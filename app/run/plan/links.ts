@@ -54,9 +54,9 @@ function needsAddresses(system: System): boolean {
 /** Says which packet faults the host lacks, if any. */
 function packetsNote(host: HostReport | undefined): string | undefined {
   const loss = host?.capabilities.get('link-loss');
-  if (loss?.ok === false) return `no packet faults: ${loss.why}`;
+  if (loss?.ok === false) return `Packet delay and loss are off, because ${loss.why}.`;
   const duplicate = host?.capabilities.get('link-duplicate');
-  return duplicate?.ok === false ? `no duplicates: ${duplicate.why}` : undefined;
+  return duplicate?.ok === false ? `Packet duplication is off, because ${duplicate.why}.` : undefined;
 }
 
 /** Throws a usage error if the host lacks a capability that the system needs. */
