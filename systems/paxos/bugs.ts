@@ -33,6 +33,8 @@ const SERVER_BUGS = [
     part: 'leases',
     faults: ['clock', 'partition'],
     workloads: ['register', 'append', 'counter'],
+    // Other reads hang at an isolated leader, which leaves few of its clients free to read from the lease.
+    setting: { reads: 'lease' },
     symptom: 'Stale reads after a clock is set back on an isolated leader. Also causes unnecessary elections.',
     kind: 'safety',
   },

@@ -14,7 +14,7 @@ export interface CoreBug<Name extends string = string> {
   readonly symptom: string;
   readonly kind: 'safety' | 'liveness';
   /** System options that expose the bug, if the defaults hide it. */
-  readonly setting?: Readonly<Record<string, number | boolean>>;
+  readonly setting?: Readonly<Record<string, number | boolean | string>>;
   /** The simulation theme to search with, if unfocused runs rarely expose the bug. */
   readonly about?: 'leaders' | 'disks' | 'time' | 'members' | 'duels';
   /**
