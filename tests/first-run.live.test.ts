@@ -1,0 +1,45 @@
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { RunFolder } from '../app/store/run-folder.js';
+import { bareEnvironment } from './bare-machine.js';
+import { BIN, scratchFolder } from './command.js';
+import { repeatIfUnknown } from './repeat.js';
+
+const { folder } = scratchFolder();
+const options = { cwd: folder, env: bareEnvironment(folder), extendEnv: false, reject: false, all: true } as const;
+const faultline = (line: string) => execa(process.execPath, [BIN, ...line.split(' ')], options);
+
+/**
+ * Repeats the round with which a default run begins, so that the finding does not depend on a single attempt. The clock
+ * must jump before the lease expires, and a longer lease gives a busy machine time for that.
+ */
+const TEST = 'test --seed 1 --schedule depose -o reads=lease -o leaseMs=1000';
+
+/** The nemeses that had an observed effect in the latest run. */
+function effectiveNemeses(): readonly string[] {
+  const faults = RunFolder.open(join(folder, 'results/latest')).results()?.faults ?? [];
+  const effective = faults.filter(({ effect }) => effect?.observed === true);
+  return [...new Set(effective.map(({ nemesis }) => nemesis))].sort();
+}
+
+describe('with nothing but Node.js', { timeout: 180_000 }, () => {
+  it('doctor says that only the bundled services get clock faults', async () => {
+    const { all } = await faultline('doctor --cluster local');
+    expect(all).toContain('clock faults: only for paxos and synod');
+    expect(all).toMatch(/cannot .*clock.*: libfaketime/);
+  });
+
+  it('a lease that relies on the wall clock is found', async () => {
+    const { exitCode, all } = await faultline(`${TEST} --bug lease-wall-clock`);
+    expect(exitCode, all).toBe(1);
+    expect(all).toContain('stale read');
+    expect(effectiveNemeses()).toContain('clock');
+  });
+
+  it('the correct leases survive partitions, kills and skewed clocks', async () => {
+    const { exitCode, all } = await repeatIfUnknown(20, (time) => faultline(`${TEST} --time ${time}`));
+    expect(exitCode, all).toBe(0);
+    expect(effectiveNemeses()).toEqual(['clock', 'kill', 'partition']);
+  });
+});
