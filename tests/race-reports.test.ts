@@ -153,9 +153,9 @@ describe('a setup that does not allow steering', () => {
   const unable = hostWith({ ok: true, by: 'rules', holds: { why: 'no queue', remedy: 'Load one.' } });
 
   it('gets the reason on the console, and the remedy in the report', async () => {
-    const noted = await judged(ops, { racesNote: 'no queue. Load one.' });
-    expect(printed(noted)).toContain('Races in elections were not tested: no queue. To try');
-    expect(roundsSection(noted.rounds as PlayedRounds, undefined, circumstances).text).toContain('no queue. Load one.');
+    const noted = await judged(ops, { racesNote: 'nothing is held without queues: iptables is missing. Load one.' });
+    expect(printed(noted)).toContain('Races in elections were not tested, because iptables is missing. To try');
+    expect(roundsSection(noted.rounds as PlayedRounds, undefined, circumstances).text).toContain('missing. Load one.');
   });
 
   it('is named by doctor', () => {

@@ -22,10 +22,15 @@ export function earlyEndText(results: StoredResults): string | undefined {
 
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */
 export function unreachedText({ unreached = [], racesNote }: PlayedRounds, isFull = false): string | undefined {
-  const note = isFull ? racesNote : racesNote?.replace(/\. .*/s, '.');
+  const note = isFull ? racesNote : racesNote && briefReason(racesNote);
   const sentences = [
     ...(unreached.length === 0 ? [] : [`Faults not tested in this run: ${unreached.join(', ')}.`]),
-    ...(note === undefined ? [] : [`Races in elections were not tested: ${note}`]),
+    ...(note === undefined ? [] : [`Races in elections were not tested, because ${note}`]),
   ];
   return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+/** Drops the remedy. Of "cannot do this without that: a tool is missing", it keeps only the last part. */
+function briefReason(note: string): string {
+  return note.replace(/\. .*/s, '.').replace(/^[^:]* without [^:]*: /, '');
 }

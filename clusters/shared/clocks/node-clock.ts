@@ -16,7 +16,7 @@ export function clockSupport(): Support {
   // Checked last, because a glibc system may have musl installed too.
   if (existsSync('/lib') && readdirSync('/lib').some((name) => name.startsWith('ld-musl')))
     return { ok: false, why: 'libfaketime does not work with musl' };
-  return { ok: false, why: 'libfaketime is not installed', remedy: `${installer()} libfaketime` };
+  return { ok: false, why: 'libfaketime is not installed', remedy: `Run ${installer()} libfaketime.` };
 }
 
 function installer(): string {
