@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { databaseHints } from '../app/registry/built-ins.js';

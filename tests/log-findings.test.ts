@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ROOT, sourceFiles } from './source-files.js';
+import { ROOT, sourceFiles, testFiles } from './source-files.js';
 
 const FILES = sourceFiles().filter((name) => /\.(ts|[cm]?js|css|py|md|json|ya?ml)$|^\.ci\//.test(name));
 
@@ -71,8 +71,7 @@ describe('the repository', () => {
 
   it('skips a quick test only because of the operating system; any other requirement makes it a live test', () => {
     const SKIP = /\b(skipIf|runIf)\((?!process\.platform|!canTellDiallers)|[ .]skip[(;]/;
-    const quick = FILES.filter((name) => /(?<!\.live)\.test\.ts$/.test(name));
-    expect(quick.filter((name) => linesOf(name).some((line) => SKIP.test(line)))).toEqual([]);
+    expect(testFiles('quick').filter((name) => linesOf(name).some((line) => SKIP.test(line)))).toEqual([]);
   });
 
   it('has no blanket disables and no unfinished business', () => {

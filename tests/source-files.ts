@@ -14,3 +14,11 @@ export function sourceFiles(folder = ''): readonly string[] {
     return entry.isFile() ? [name] : [];
   });
 }
+
+export type Tier = 'quick' | 'slow' | 'live';
+
+/** The test files of a tier: `*.slow.test.ts`, `*.live.test.ts`, or all others. */
+export function testFiles(tier: Tier): readonly string[] {
+  const tierOf = (name: string): string => /\.(slow|live)\.test\.ts$/.exec(name)?.[1] ?? 'quick';
+  return sourceFiles().filter((name) => name.endsWith('.test.ts') && tierOf(name) === tier);
+}

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { Readable } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { main } from '../app/cli/main.js';

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { run, scratchFolder } from '../../tests/command.js';

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { describe, expect, it } from 'vitest';
 import { longFlag, optionKey, optionVariable } from '../../src/options/option-spec.js';
 import { TEST_OPTION_ROWS, TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';

@@ -7,7 +7,8 @@ import {
   type ProvisionRequest,
   type TraceEvent,
 } from '../../src/index.js';
-import { SimClock } from './clock.js';
+import type { SimClock } from './clock.js';
+import { testClock } from './testing/clock.js';
 import { simProvider } from './index.js';
 import { CALM } from './setting.js';
 import { programs, SPEC, type Program } from './testing/machines.js';
@@ -26,7 +27,7 @@ function request(program: Program, over: Partial<ProvisionRequest> = {}): Provis
     ports: ['client'],
     peerPorts: [],
     runDir: '/run',
-    clock: new SimClock(),
+    clock: testClock(),
     random: Random.fromSeed(1),
     needs: [],
     log: () => undefined,
@@ -50,7 +51,7 @@ interface Served {
 
 /** Starts two nodes with the program and waits until they serve. */
 async function served(program: Program): Promise<Served> {
-  const clock = new SimClock();
+  const clock = testClock();
   const trace: TraceEvent[] = [];
   const asked = request(program, { clock });
   const simulation = asked.simulation && { ...asked.simulation, trace: (event: TraceEvent) => void trace.push(event) };
@@ -195,7 +196,7 @@ describe('a simulated cluster', () => {
 
   it('has clocks that drift independently, within the limits of the setting and the system', async () => {
     const rates = async (drift: number): Promise<readonly number[]> => {
-      const clock = new SimClock();
+      const clock = testClock();
       const shown: (() => number)[] = [];
       const program: Program = (machine) => void shown.push(() => machine.monotonicMs());
       const cluster = await provisionSim(

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LinkFault, LinkProbe, LinkStats } from '../../src/index.js';
 import { Links, overtaken, upTo } from './testing/links.js';
-import { SimClock } from './clock.js';
+import { testClock } from './testing/clock.js';
 import { SimNetwork } from './network.js';
 import { CALM } from './setting.js';
 
@@ -306,7 +306,7 @@ describe('trouble that is confined', () => {
 
 describe('a throttled link', () => {
   it('releases its queue in order as soon as it is healed', async () => {
-    const clock = new SimClock();
+    const clock = testClock();
     const arrived: { readonly message: unknown; readonly atMs: number }[] = [];
     const receivers = new Map([
       ['b', { life: 1, deliver: (_: string, message: unknown) => void arrived.push({ message, atMs: clock.nowMs }) }],

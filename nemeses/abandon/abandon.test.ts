@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { SimClock } from '../../clusters/sim/clock.js';
+import { testClock } from '../../clusters/sim/testing/clock.js';
 import { NS_PER_MS, realClock, type Call, type Client, type FaultEnd, type Outcome } from '../../src/index.js';
 import { isAbandoned } from '../../src/internal.js';
 import { interceptorOf } from '../../src/plugin/call-interceptor.js';
@@ -33,8 +33,7 @@ async function begin(more: object = {}) {
 describe('in virtual time', () => {
   /** Makes calls of one length, 25 ms apart. Returns their outcomes and how long each took. */
   async function play(count: number, latencyMs: number, call: Partial<Call> = {}, more: object = {}) {
-    const clock = new SimClock();
-    onTestFinished(() => clock.stop());
+    const clock = testClock();
     const fault = await begin({ clock, ...more });
     const calls: { outcome: Outcome; ms: number; signal: AbortSignal | undefined }[] = [];
     for (let i = 0; i < count; i++) {
@@ -89,8 +88,7 @@ describe('in virtual time', () => {
   });
 
   it('keeps half of the clients working, and spares a write that outlasts the fault', async () => {
-    const clock = new SimClock();
-    onTestFinished(() => clock.stop());
+    const clock = testClock();
     const fault = await begin({ clock });
     const write = (ms: number, thread: number) => fault.call(() => clock.sleep(ms).then(() => OK), {}, thread);
     await write(5, 0);

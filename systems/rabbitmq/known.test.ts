@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { EXIT, within, type Node, type Run } from '../../src/index.js';
 import type { Broker } from './connection.js';

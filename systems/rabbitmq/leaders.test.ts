@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { expect, it, vi } from 'vitest';
 import type { ClientAdapter, Run } from '../../src/index.js';
 import { hasSlowManagement, leaderParts, leaderRanking } from './leaders.js';

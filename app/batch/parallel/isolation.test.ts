@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { describe, expect, it } from 'vitest';
 import { run, scratchFolder } from '../../../tests/command.js';
 import { refuseSharing } from './isolation.js';

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { importScript } from '../../registry/import-module.js';
 import { loadClientFile } from './load.js';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { SimClock } from '../../../clusters/sim/clock.js';
+import { testClock } from '../../../clusters/sim/testing/clock.js';
 import { EXIT, type Call, type DeployedSystem, type Outcome, type Run } from '../../../src/index.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { SeparateServers } from '../../../src/internal.js';
@@ -8,7 +8,7 @@ import { setUpWhenComplete, whileForming } from './complete.js';
 
 /** Sets up a known database whose writes end as given, in virtual time. */
 function setUp(invoke: (call: Call) => Promise<Outcome>, workload = 'set', more = {}): Promise<void> {
-  const clock = new SimClock();
+  const clock = testClock();
   const cluster = { provider: 'at', nodes: [{ name: 'n1', state: async () => 'running' }], ...more };
   const run = { clock, cluster, system: { client: {} }, nemeses: [], workload, concurrency: 1 } as unknown as Run;
   const client = { open: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) };

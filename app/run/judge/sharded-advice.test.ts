@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { describe, expect, it, vi } from 'vitest';
 import type { Op } from '../../../src/history/op.js';
 import type * as Registry from '../../registry/built-ins.js';

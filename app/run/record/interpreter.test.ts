@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { SimClock } from '../../../clusters/sim/clock.js';
+import { testClock } from '../../../clusters/sim/testing/clock.js';
 import { FaultlineError } from '../../../src/errors.js';
 import {
   any,
@@ -249,7 +249,7 @@ describe('the interpreter', () => {
   });
 
   it('waits for open operations when the generator is done', async () => {
-    const clock = new SimClock();
+    const clock = testClock();
     const { ops } = await run({
       clock,
       generator: timeLimit(20, clients(repeat({ f: 'r' }))),
@@ -267,7 +267,7 @@ describe('the interpreter', () => {
   });
 
   it('ends a pending generator at its time limit', async () => {
-    const { stats } = await run({ clock: new SimClock(), generator: timeLimit(30, any(sleep(1e9), reads(3))) });
+    const { stats } = await run({ clock: testClock(), generator: timeLimit(30, any(sleep(1e9), reads(3))) });
     expect(stats.ok).toBe(3);
     expect(stats.durationNs).toBeGreaterThanOrEqual(30e6);
   });
@@ -384,7 +384,7 @@ describe('a long reader', () => {
   const reader = { f: 'read', value: null, pauseMs: 5000 };
 
   async function endOf(generator: InterpreterOptions['generator']): Promise<Op | undefined> {
-    const clock = new SimClock();
+    const clock = testClock();
     const invoke: Invoke = async ({ pauseMs = 0 }, signal) => {
       await clock.sleep(pauseMs, signal);
       return { type: 'ok', value: 1 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SimClock } from '../../../clusters/sim/clock.js';
+import { testClock } from '../../../clusters/sim/testing/clock.js';
 import {
   any,
   clients,
@@ -19,7 +19,7 @@ describe('deadlines', () => {
   it('abort the call and record any resulting error as a timeout', async () => {
     const { ops, stats } = await run({
       generator: reads(1),
-      clock: new SimClock(),
+      clock: testClock(),
       callTimeoutMs: 30,
       invoke: (_call, signal) =>
         new Promise((_, reject) => signal.addEventListener('abort', () => reject(new Error('aborted')))),
@@ -33,7 +33,7 @@ describe('deadlines', () => {
     const { ops, opened, closed } = await run({
       generator: clients(phases(...[1, 2].map((value) => ({ f: 'w', value })), sleep(20))),
       threads: 1,
-      clock: new SimClock(),
+      clock: testClock(),
       callTimeoutMs: 20,
       invoke: (call, _signal, { process }) => {
         if (process === 0) return new Promise((resolve) => (answer = resolve));
@@ -69,7 +69,7 @@ describe('deadlines', () => {
     const { ops } = await run({
       generator: clients(phases({ f: 'a' }, { f: 'b' })),
       threads: 1,
-      clock: new SimClock(),
+      clock: testClock(),
       callTimeoutMs: 30,
       invoke: (_call, signal) =>
         ++calls === 1
@@ -96,7 +96,7 @@ describe('deadlines', () => {
     const { ops, stats } = await run({
       generator: any(onNemesis('deaf', { f: 'start', value: 1 }), onNemesis('good', { f: 'start', value: 2 })),
       nemeses,
-      clock: new SimClock(),
+      clock: testClock(),
       nemesisTimeoutMs: 20,
     });
     expect(completions(ops).map((op) => [op.process, op.type, op.value, op.error?.code])).toEqual([
@@ -154,7 +154,7 @@ describe('clients that cannot be opened', () => {
 describe('a busy loop', () => {
   it('is throttled when a client keeps failing immediately', async () => {
     const { stats } = await run({
-      clock: new SimClock(),
+      clock: testClock(),
       generator: timeLimit(250, clients(repeat({ f: 'cas' }))),
       threads: 1,
       invoke: async () => ({ type: 'fail', error: { code: 'not-leader' } }),

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Cluster, Detour, Endpoint, Node } from '../../../src/index.js';
 import { connectionsIn, readLongTable, wordsOf, canTellDiallers } from './connections.js';

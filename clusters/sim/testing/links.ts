@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../src/index.js';
-import { SimClock } from '../clock.js';
+import { testClock } from './clock.js';
 import { SimNetwork, type Receiver } from '../network.js';
 import { CALM, type SimSetting } from '../setting.js';
 
@@ -13,7 +13,7 @@ export interface Arrival {
 
 /** A network between a, b and c that records all arrivals. */
 export class Links {
-  readonly clock = new SimClock();
+  readonly clock = testClock();
   readonly arrivals: Arrival[] = [];
   readonly trace: TraceEvent[] = [];
   readonly net: SimNetwork;

@@ -1,5 +1,6 @@
 import { Random, type Machine, type Simulation, type UnexpectedExit } from '../../../src/index.js';
-import { SimClock } from '../clock.js';
+import type { SimClock } from '../clock.js';
+import { testClock } from './clock.js';
 import { DISK_MODEL, SimDisk } from '../disk/index.js';
 import { DATA_DIR, SimNode, type SimNodeSpec } from '../node.js';
 
@@ -27,7 +28,7 @@ export interface Bench {
 
 /** Creates a node whose program takes 10 ms to start. */
 export function benchOf(program: Program, spec: Partial<SimNodeSpec> = {}): Bench {
-  const clock = new SimClock();
+  const clock = testClock();
   const reports: string[] = [];
   const sent: { readonly to: string; readonly message: unknown }[] = [];
   const exits: UnexpectedExit[] = [];

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import type Docker from 'dockerode';
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { Inspected } from '../../inspect.js';

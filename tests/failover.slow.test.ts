@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { clusters } from '../app/registry/built-ins.js';
