@@ -6,6 +6,7 @@ import type { StoredResults } from '../app/store/schema.js';
 import { checkIsolation } from '../checkers/library.js';
 import { EXIT, type BugInfo } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
+import { countFinds, firstSeeds } from './finds.js';
 import { repeatIfUnknown } from './repeat.js';
 import { World } from './sharded-world.js';
 
@@ -19,7 +20,7 @@ const SEEDS = [1, 2, 3, 4, 5];
 const RUN_MS = 420_000;
 /** It needs a read between two prepares, and a failover so quick that the second is the new leader's first request. */
 const OUT_OF_REACH = ['read-timestamps-lost-at-failover'];
-const VIRTUAL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
+const VIRTUAL_SEEDS = firstSeeds(200);
 let runs = 0;
 
 async function test(...argv: string[]) {
@@ -32,12 +33,6 @@ async function test(...argv: string[]) {
 }
 
 const asArguments = (options: string): string[] => options.split(' ').flatMap((option) => ['-o', option]);
-
-/** Tries the seeds in turn, and returns whether one has found the bug. */
-async function isFoundByAny(seeds: readonly number[], finds: (seed: number) => Promise<boolean>): Promise<boolean> {
-  for (const seed of seeds) if (await finds(seed)) return true;
-  return false;
-}
 
 async function runVirtually(seed: number, bugs: readonly string[]) {
   const world = new World(seed, bugs);
@@ -75,7 +70,7 @@ describe('a sharded store', { timeout: 600_000 }, () => {
   it.each(cases)('shows %s with %s in default runs', { timeout: SEEDS.length * RUN_MS }, async (bug, options) => {
     const finds = async (seed: number): Promise<boolean> =>
       (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
-    expect(await isFoundByAny(SEEDS, finds)).toBe(true);
+    expect(await countFinds(SEEDS, finds)).toBeGreaterThanOrEqual(1);
   });
 
   it.each([
@@ -91,7 +86,7 @@ describe('a sharded store', { timeout: 600_000 }, () => {
 
   it.each(BUGS)('shows $name in virtual time', async ({ name }) => {
     const finds = async (seed: number): Promise<boolean> => (await runVirtually(seed, [name])).valid === false;
-    expect(await isFoundByAny(VIRTUAL_SEEDS, finds)).toBe(true);
+    expect(await countFinds(VIRTUAL_SEEDS, finds)).toBeGreaterThanOrEqual(1);
   });
 
   it('is correct in virtual time with each of those seeds', async () => {

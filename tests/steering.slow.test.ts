@@ -15,6 +15,7 @@ import { RACES_MS } from '../app/store/timing.js';
 import { claimNote, leaderNote } from '../src/history/notes.js';
 import { faultsOf, History, type Op, type Run, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
+import { countFinds, firstSeeds } from './finds.js';
 
 const never = new AbortController().signal;
 const option = { electionTimeoutMs: 100, leaseMs: 0 };
@@ -110,17 +111,17 @@ describe('a service with shards', () => {
 
 describe('a broken service', () => {
   it.each([
-    ['forget-promise', 'unheard-winner'],
-    ['tally-across-ballots', 'stale-acks'],
-    ['install-resets-acceptor', 'half-caught-up'],
-    ['ballot-reuse-after-restart', 'comeback'],
-  ])('shows %s in %s', async (bug, name) => {
-    let kind;
-    for (let seed = 1; seed <= 10 && kind !== 'safety'; seed++)
-      ({ kind } = (
-        await runInMemory(planOf([name], { bug: [bug], rate: 400, workload: ['append'] }, seed), never)
-      ).results);
-    expect(kind).toBe('safety');
+    ['forget-promise', 'unheard-winner', 8],
+    ['tally-across-ballots', 'stale-acks', 4],
+    ['install-resets-acceptor', 'half-caught-up', 8],
+    ['ballot-reuse-after-restart', 'comeback', 8],
+  ])('shows %s in %s', async (bug, name, leastFinds) => {
+    const finds = await countFinds(firstSeeds(10), async (seed) => {
+      const plan = planOf([name], { bug: [bug], rate: 400, workload: ['append'] }, seed);
+      const { results } = await runInMemory(plan, never);
+      return results.kind === 'safety';
+    });
+    expect(finds).toBeGreaterThanOrEqual(leastFinds);
   });
 });
 

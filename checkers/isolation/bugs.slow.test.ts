@@ -15,11 +15,13 @@ describe.each(MODELS)('a simulated store of %s', (_, model) => {
 
   it.each(bugs.filter((bug) => bug !== 'lost-acknowledged'))('with the bug %s is caught under that name', (bug) => {
     // A search for the order of blind writes ends at its first refutation, which may be another effect of the bug.
-    const isNamed = ('blindWrites' in model ? [1, 2, 3, 4] : [1]).some((seed) => {
+    const seeds = 'blindWrites' in model ? [1, 2, 3, 4] : [1];
+    const naming = seeds.filter((seed) => {
       const events = storeHistory({ ...options, bug, seed, bugRate: 0.3, transactions: 1500, finalReads: true });
       return checked({ events, hasLists }, STORE_BUGS[bug].promise).groups.some(({ kind }) => kind === bug);
     });
-    expect(isNamed).toBe(true);
+    const isOftenMasked = 'blindWrites' in model && bug === 'conflicting-snapshots';
+    expect(naming.length).toBeGreaterThanOrEqual(isOftenMasked ? 2 : seeds.length);
   });
 
   it.each(STORE_MODES)('keeps %s over 10,000 transactions, and not every stronger level', (mode) => {

@@ -222,6 +222,28 @@ describe('simulated clusters', () => {
 
 /** The number of seeds within which clients must observe a bug. */
 const TRIES = 12;
+/** How many of the tries must show a bug, if more than one. Each bound is half of the measured count. */
+const LEAST_FINDS: Readonly<Record<string, number>> = {
+  'own-value-after-prepare': 4,
+  'quorums-do-not-intersect': 3,
+  'ack-before-fsync': 2,
+  'accept-below-promise': 3,
+  'count-acks-not-nodes': 2,
+  'skip-gaps': 6,
+  'forget-accepted': 2,
+  'local-read': 6,
+  'leader-read-unchecked': 2,
+  'read-before-barrier': 3,
+  'read-index-no-apply-wait': 2,
+  'quorum-read-no-rinse': 6,
+  'lease-not-honoured': 2,
+  'snapshot-off-by-one': 4,
+  'config-on-propose': 2,
+  'no-dedupe': 6,
+  'dedupe-leader-memory': 3,
+  'preempted-means-failed': 4,
+  'no-backoff': 6,
+};
 
 const ROUGH = { cut: 'stall', ordered: false, loss: 0.03, duplication: 0.05, delayMs: [0.2, 8] } as const;
 
@@ -307,7 +329,7 @@ describe('enabled bugs', () => {
       return kind === 'safety' ? anomalies.length > 0 : !live;
     };
     const seeds = Array.from({ length: TRIES }, (_, i) => i + 1);
-    expect(seeds.some(shown)).toBe(true);
+    expect(seeds.filter(shown).length).toBeGreaterThanOrEqual(LEAST_FINDS[name] ?? 1);
   });
 
   it.each(CORE_BUGS.filter((bug) => 'survives' in bug).map(({ name }) => name))('%s is not seen by clients', (name) => {
