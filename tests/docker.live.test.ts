@@ -135,60 +135,64 @@ describe.skipIf(obstacle !== undefined)('runs on a Docker engine', { timeout: 17
     );
   });
 
-  it('finds a stale read, and two runs at once do not disturb each other or leave volumes', async () => {
-    await using image = await volumeImage(docker, nodeImage, 'correct');
-    const [bug, correct] = await Promise.all([
-      faultline(
-        onDocker(
-          'bug',
-          '--nodes',
-          '3',
-          '--time',
-          '15s',
-          '--bug',
-          'local-read',
-          '--nemesis',
-          'partition',
-          '--fail-fast',
+  it(
+    'finds a stale read, and two runs at once do not disturb each other or leave volumes',
+    { tags: 'essential' },
+    async () => {
+      await using image = await volumeImage(docker, nodeImage, 'correct');
+      const [bug, correct] = await Promise.all([
+        faultline(
+          onDocker(
+            'bug',
+            '--nodes',
+            '3',
+            '--time',
+            '15s',
+            '--bug',
+            'local-read',
+            '--nemesis',
+            'partition',
+            '--fail-fast',
+          ),
         ),
-      ),
-      faultline(
-        onDocker(
-          'correct',
-          '--nodes',
-          '3',
-          '--time',
-          '10s',
-          '--nemesis',
-          'kill,partition/one-node',
-          '--schedule',
-          'independent',
-          '--image',
-          image.tag,
+        faultline(
+          onDocker(
+            'correct',
+            '--nodes',
+            '3',
+            '--time',
+            '10s',
+            '--nemesis',
+            'kill,partition/one-node',
+            '--schedule',
+            'independent',
+            '--image',
+            image.tag,
+          ),
         ),
-      ),
-    ]);
-    expect([bug.exitCode, resultsOf('bug').verdict]).toEqual([1, 'invalid']);
-    expect([correct.exitCode, correct.stderr]).toEqual([0, expect.stringContaining('VALID')]);
-    expect(await leftOf('bug')).toEqual([]);
-    await expectNothingLeft('correct', image);
+      ]);
+      expect([bug.exitCode, resultsOf('bug').verdict]).toEqual([1, 'invalid']);
+      expect([correct.exitCode, correct.stderr]).toEqual([0, expect.stringContaining('VALID')]);
+      expect(await leftOf('bug')).toEqual([]);
+      await expectNothingLeft('correct', image);
 
-    // A partition is applied to all nodes at once, and the results record how and when.
-    const starts = history('correct').filter(
-      ({ process, type, f, value }) =>
-        process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
-    );
-    expect(starts.length).toBeGreaterThan(0);
-    for (const { value } of starts) {
-      const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
-      expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
-    }
-    for (const { by, appliedMs: [from, to] = [0, 0] } of resultsOf('correct').faults.filter(
-      ({ nemesis }) => nemesis === 'partition',
-    ))
-      expect([by, to > from]).toEqual(['nftables', true]);
-    expect(readFileSync(join(results, 'correct', 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
-  });
+      // A partition is applied to all nodes at once, and the results record how and when.
+      const starts = history('correct').filter(
+        ({ process, type, f, value }) =>
+          process === 'nemesis/partition' && type === 'info' && f === 'start' && value !== null,
+      );
+      expect(starts.length).toBeGreaterThan(0);
+      for (const { value } of starts) {
+        const { by, interval } = value as { readonly by: string; readonly interval: readonly [number, number] };
+        expect([by, interval[1] > interval[0]]).toEqual(['nftables', true]);
+      }
+      for (const { by, appliedMs: [from, to] = [0, 0] } of resultsOf('correct').faults.filter(
+        ({ nemesis }) => nemesis === 'partition',
+      ))
+        expect([by, to > from]).toEqual(['nftables', true]);
+      expect(readFileSync(join(results, 'correct', 'latest', 'report.html'), 'utf8')).toMatch(/nftables, in \d/);
+    },
+  );
 
   it('stops cleanly at Ctrl-C, and leaves no volumes', async () => {
     await using image = await volumeImage(docker, nodeImage, 'interrupt');

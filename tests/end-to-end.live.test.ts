@@ -75,7 +75,7 @@ function processesOf(suite: string): readonly string[] {
 describe('faultline test on real processes', () => {
   it(
     'finds the correct service valid, stores the run, leaves nothing running, and gives the same verdict again',
-    { timeout: 120_000 },
+    { tags: 'essential', timeout: 120_000 },
     async () => {
       const { exitCode, stdout, stderr } = await faultline(
         testArguments('valid', '--time', '8s', '--nemesis', 'partition/one-node,kill,pause', '--json'),
@@ -107,7 +107,7 @@ describe('faultline test on real processes', () => {
 
   it(
     'ends a run at the first violation that it proves, heals, leaves nothing running, and the final check agrees',
-    { timeout: 120_000 },
+    { tags: 'essential', timeout: 120_000 },
     async () => {
       const { exitCode, stderr } = await faultline(
         testArguments(

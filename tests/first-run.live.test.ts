@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { RunFolder } from '../app/store/run-folder.js';
 import { bareEnvironment } from './bare-machine.js';
 import { BIN, scratchFolder } from './command.js';
+import { effectiveNemeses } from './effective-nemeses.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
@@ -16,14 +16,9 @@ const faultline = (line: string) => execa(process.execPath, [BIN, ...line.split(
  */
 const TEST = 'test --seed 1 --schedule depose -o reads=lease -o leaseMs=1000';
 
-/** The nemeses that had an observed effect in the latest run. */
-function effectiveNemeses(): readonly string[] {
-  const faults = RunFolder.open(join(folder, 'results/latest')).results()?.faults ?? [];
-  const effective = faults.filter(({ effect }) => effect?.observed === true);
-  return [...new Set(effective.map(({ nemesis }) => nemesis))].sort();
-}
+const latest = join(folder, 'results/latest');
 
-describe('with nothing but Node.js', { timeout: 180_000 }, () => {
+describe('with nothing but Node.js', { tags: 'essential', timeout: 180_000 }, () => {
   it('doctor says that only the bundled services get clock faults', async () => {
     const { all } = await faultline('doctor --cluster local');
     expect(all).toContain('clock faults: only for paxos and synod');
@@ -34,12 +29,12 @@ describe('with nothing but Node.js', { timeout: 180_000 }, () => {
     const { exitCode, all } = await faultline(`${TEST} --bug lease-wall-clock`);
     expect(exitCode, all).toBe(1);
     expect(all).toContain('stale read');
-    expect(effectiveNemeses()).toContain('clock');
+    expect(effectiveNemeses(latest)).toContain('clock');
   });
 
   it('the correct leases survive partitions, kills and skewed clocks', async () => {
     const { exitCode, all } = await repeatIfUnknown(20, (time) => faultline(`${TEST} --time ${time}`));
     expect(exitCode, all).toBe(0);
-    expect(effectiveNemeses()).toEqual(['clock', 'kill', 'partition']);
+    expect(effectiveNemeses(latest)).toEqual(['clock', 'kill', 'partition']);
   });
 });

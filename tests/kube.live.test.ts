@@ -1,10 +1,10 @@
-// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest';
 import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
 import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
 
 const obstacle = await kubeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+const CUT_LEADER = '--nemesis partition/leader --fault-length 8s --time 14s';
 
 describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeout: 600_000 }, () => {
   const { cluster, faultline, addUser, kubectl, podsIn } = kubeFixture(1);
@@ -14,7 +14,7 @@ describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeou
     await addUser('db/etcd', 'tester');
   }, 600_000);
 
-  it('is not touched by doctor, or by a test without consent', async () => {
+  it('is not touched by doctor, or by a test without consent', { tags: 'long' }, async () => {
     const doctor = await faultline('tester', 'doctor --kube db/app=etcd');
     expect(doctor.text).toContain(
       'Faults: partition, slow, packet, request, pause, kill, clock, terminate, terminate/',
@@ -25,20 +25,27 @@ describe.skipIf(obstacle !== undefined)(`etcd on Kubernetes${skipped}`, { timeou
     expect((await podsIn('db')).map(({ spec }) => spec.ephemeralContainers)).toEqual(Array(3).fill(undefined));
   });
 
-  it('names the image that a pod lacks', async () => {
+  it('names the image that a pod lacks', { tags: 'long' }, async () => {
     const { text } = await faultline('tester', 'test --kube db/etcd --nemesis none --helper-image absent:1');
     expect(text).toMatch(/cannot get the helper image absent:1 .* Run faultline image helper/);
   });
 
-  it('fails over if its leader is cut off, with only the Role that doctor prints', async () => {
-    const faults = '--nemesis partition/leader --fault-length 8s --time 14s';
-    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --seed 1`);
+  it('fails over if its leader is cut off, with only the Role that doctor prints', { tags: 'essential' }, async () => {
+    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${CUT_LEADER} --seed 1`);
     expect(run.exitCode, run.text).toBe(0);
     expect(run.text).toMatch(/\d failover/);
     expect(run.read('history.ndjson')).toMatch(/with rules that keep the rest of the cluster from n\d/);
   });
 
-  it('is valid under pauses and kills, and is left healthy', async () => {
+  it('has stale reads at the same cut if they are only serializable', { tags: 'essential' }, async () => {
+    await expect.poll(() => cluster().readyPods('db')).toBe(3);
+    const flags = '-o reads=serializable --promise linearizable --fail-fast';
+    const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${CUT_LEADER} ${flags} --seed 1`);
+    expect(run.exitCode, run.text).toBe(1);
+    expect(run.text).toMatch(/stale read/i);
+  });
+
+  it('is valid under pauses and kills, and is left healthy', { tags: 'long' }, async () => {
     const faults = '--nemesis pause/one,kill/one --schedule independent --time 20s';
     const run = await faultline('tester', `test --kube db/etcd --yes-harm-it ${faults} --seed 1`);
     expect(run.exitCode, run.text).toBe(0);

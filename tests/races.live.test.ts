@@ -1,4 +1,3 @@
-// @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -37,11 +36,11 @@ async function expectValid(seconds: number, sequences: readonly string[], ...arg
 }
 
 describe('steered elections on a Raft store', { timeout: 600_000 }, () => {
-  it('find a vote that is forgotten at a restart', async () => {
+  it('find a vote that is forgotten at a restart', { tags: 'essential' }, async () => {
     await expectFound('forget-vote-at-restart', 'second-winner');
   });
 
-  it('find nothing if the vote is remembered', () => expectValid(12, ['second-winner']));
+  it('find nothing if the vote is remembered', { tags: 'essential' }, () => expectValid(12, ['second-winner']));
 
   it.each([
     ['forget-vote-in-term', 'second-winner', []],
@@ -50,7 +49,7 @@ describe('steered elections on a Raft store', { timeout: 600_000 }, () => {
     ['match-whole-log', 'half-repaired', []],
     ['keep-stale-entries', 'half-repaired', []],
     ['commit-old-entries', 'seesaw', []],
-  ])('find %s by %s %j', async (bug, sequence, options) => {
+  ])('find %s by %s %j', { tags: 'long' }, async (bug, sequence, options) => {
     await expectFound(bug, sequence, ...options);
   });
 
@@ -59,12 +58,12 @@ describe('steered elections on a Raft store', { timeout: 600_000 }, () => {
     'preVote=true checkQuorum=true sending=pipelined',
     'transport=http noop=false sending=eager',
     'role=false commit=false reads=log followers=redirect',
-  ])('find nothing in the correct store with %s', (options) => {
+  ])('find nothing in the correct store with %s', { tags: 'long' }, (options) => {
     const argv = options.split(' ').flatMap((option) => ['-o', option]);
     return expectValid(90, ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'], ...argv);
   });
 
-  it('find the same bug in a replay', async () => {
+  it('find the same bug in a replay', { tags: 'long' }, async () => {
     const path = await expectFound('forget-vote-in-term', 'second-winner');
     const { exitCode, stdout } = await faultline('replay', path, '--times', '5', '--results', join(folder, 'again'));
     expect(exitCode, stdout).toBe(EXIT.invalid);

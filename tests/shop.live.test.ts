@@ -1,4 +1,3 @@
-// @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -31,32 +30,39 @@ async function test({ compose, images }: typeof NODE_SHOP, fixed: string, option
 }
 
 describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout: 600_000 }, () => {
-  it('passes under faults once it is fixed', async () => {
+  it('passes under faults once it is fixed', { tags: 'essential' }, async () => {
     const { exitCode, all, faults } = await test(NODE_SHOP, 'all', '--time 20s --seed 1');
     expect(exitCode, all).toBe(EXIT.valid);
     expect(all).toContain('7 tests passed');
     expect(faults.map(({ nemesis }) => nemesis)).toContain('request');
   });
 
-  it('oversells without faults, and loses a job when a connection to its database breaks', async () => {
-    // About one round in twenty loses a job. A load of the default length has hundreds of rounds.
-    const options = '--tests stock,orders --nemesis request/cut --liveness-bound 6s --seed 1';
-    const { failed, all } = await test(NODE_SHOP, '', options);
-    const [stock, orders] = failed;
-    expect(stock?.text, all).toContain('breaks always');
-    expect(orders?.text, all).toContain('breaks eventually');
-    expect(orders?.cause).toMatch(/During the round, .*(connection to \w+ broke|were cut)/);
-  });
+  it(
+    'oversells without faults, and loses a job when a connection to its database breaks',
+    { tags: 'essential' },
+    async () => {
+      // About one round in twenty loses a job. A load of the default length has hundreds of rounds.
+      const options = '--tests stock,orders --nemesis request/cut --liveness-bound 6s --seed 1';
+      const { failed, all } = await test(NODE_SHOP, '', options);
+      const [stock, orders] = failed;
+      expect(stock?.text, all).toContain('breaks always');
+      expect(orders?.text, all).toContain('breaks eventually');
+      expect(orders?.cause).toMatch(/During the round, .*(connection to \w+ broke|were cut)/);
+    },
+  );
 
   describe.each([
     ['Node.js', NODE_SHOP],
     ['Python', PYTHON_SHOP],
-  ])('the shop in %s', { timeout: 3_000_000 }, (_, shop) => {
-    it('shows each of its seven bugs in one of three default runs', async () => {
-      const found = new Set<string>();
-      for (const seed of [1, 2, 3])
-        for (const { name } of (await test(shop, '', `--seed ${seed}`)).failed) found.add(name);
-      expect(found).toEqual(new Set(BUGS));
+  ])('the shop in %s', { tags: 'long', timeout: 3_000_000 }, (_, shop) => {
+    it('shows each of its seven bugs in at least two of three default runs', async () => {
+      const finds: string[] = [];
+      for (const seed of [1, 2, 3]) {
+        const { failed } = await test(shop, '', `--seed ${seed}`);
+        finds.push(...failed.map(({ name }) => name));
+      }
+      const rare = BUGS.filter((bug) => finds.filter((name) => name === bug).length < 2);
+      expect(rare, `found: ${finds.join(', ')}`).toEqual([]);
     });
 
     it.each([1, 2, 3])('passes a default run once it is fixed, with seed %i', async (seed) => {

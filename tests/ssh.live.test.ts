@@ -119,6 +119,17 @@ describe.skipIf(obstacle !== undefined)(
       expect(await hosts.leftovers(await idOf('etcd'))).toEqual([]);
     });
 
+    it.each([
+      ['stale-paxos', '--bug local-read --fail-fast --time 60s', 1, /stale read/i],
+      ['correct-paxos', '--time 10s', 0, /VALID/],
+    ])('run the bundled service: %s', { tags: 'essential', concurrent: false }, async (name, flags, expected, said) => {
+      await using hosts = await TestHosts.start();
+      const argv = `--nemesis partition/one-node,kill --schedule independent --seed 3 ${flags}`.split(' ');
+      const { exitCode, stderr } = await test(hosts, name, ...argv);
+      expect([exitCode, stderr]).toEqual([expected, expect.stringMatching(said)]);
+      expect(await hosts.leftovers(await idOf(name))).toEqual([]);
+    });
+
     it('cut and hold single requests, with sudo for only a few commands', { tags: 'long' }, async () => {
       await using hosts = await TestHosts.start();
       const run = 'test --cluster ssh --system etcd --nemesis request --time 10s --seed 3 --name requests'.split(' ');

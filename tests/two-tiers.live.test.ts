@@ -1,4 +1,3 @@
-// @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -17,20 +16,21 @@ async function test(...argv: string[]) {
   return { verdict, kind, all: `${stderr}\n${stdout}` };
 }
 
-describe('gateways in front of a store without clients', { timeout: 300_000 }, () => {
-  it('lose writes in a default run if the store keeps no log', async () => {
+// These runs mostly wait.
+describe.concurrent('gateways in front of a store without clients', { timeout: 300_000 }, () => {
+  it('lose writes in a default run if the store keeps no log', { tags: 'essential' }, async () => {
     const ran = await test(...BUG);
     expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
     expect(ran.all).toContain('lost write');
   });
 
-  it('hide that bug if only they are killed', async () => {
+  it('hide that bug if only they are killed', { tags: 'long' }, async () => {
     const ran = await test(...BUG, '--nemesis', 'kill/one:gateway', '--time', '10s');
     expect(ran.verdict, ran.all).toBe('valid');
     expect(ran.all).toContain('store got no faults');
   });
 
-  it('are valid in a default run without the bug', async () => {
+  it('are valid in a default run without the bug', { tags: 'essential' }, async () => {
     const ran = await test();
     expect(ran.verdict, ran.all).toBe('valid');
     expect(ran.all).toContain('both tiers and their links got faults');
