@@ -1,0 +1,35 @@
+// Runs `npm run build`, unless this script has already built the same sources. npm calls it before the tests, and also
+// for every `npx faultline` in a clone. A needless build would delay that command, and replace the files of a run that
+// is still going on in another terminal.
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Every build empties this folder, so the record cannot outlive the build that it describes. */
+const RECORD = 'dist/bundle/sources.log';
+const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'vite.bundle.config.ts'];
+
+function filesIn(folder) {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => !/\.test\.ts$|__pycache__/.test(name)).map((name) => join(folder, name));
+}
+
+function describeFile(path) {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats?.isFile() ? [`${path} ${stats.size} ${stats.mtimeMs}`] : [];
+}
+
+/** The build includes V8's code cache, which depends on the version of Node.js. */
+function describeSources() {
+  const { include } = JSON.parse(readFileSync('tsconfig.build.json', 'utf8'));
+  const paths = [...SETTINGS, ...[...include, 'scripts'].flatMap(filesIn)];
+  return [process.version, ...paths.flatMap(describeFile)].join('\n');
+}
+
+const sources = describeSources();
+const isCurrent = existsSync(RECORD) && readFileSync(RECORD, 'utf8') === sources;
+if (!isCurrent) {
+  const { status } = spawnSync('npm run build', { shell: true, stdio: 'inherit' });
+  if (status === 0) writeFileSync(RECORD, sources);
+  process.exitCode = status ?? 1;
+}
