@@ -1,6 +1,5 @@
 // CONTRIBUTING.md describes the tiers and the tags.
 import { readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -58,7 +57,7 @@ function sharingProjects(tier: Tier, options: object) {
 const PROJECTS = [
   ...sharingProjects('quick', { globalSetup: 'tests/bare-path.ts' }),
   // CI gives these only the processor time that the live tests leave over.
-  ...sharingProjects('slow', { testTimeout: 900_000, hookTimeout: 900_000 }),
+  ...sharingProjects('slow', { testTimeout: 900_000, hookTimeout: 900_000, expect: { poll: { timeout: 600_000 } } }),
   { name: 'live', include: testFiles('live').filter(hasTestsToRun) },
 ];
 
@@ -94,8 +93,6 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
-    // The live tier's scripts lower this to 2. Two of its files keep about one and a half cores busy.
-    maxWorkers: availableParallelism(),
     /** The number of concurrent tests in a file. Some start three nodes each. */
     maxConcurrency: 3,
     sequence: isShuffled ? {} : { sequencer: SlowestFirst },

@@ -1,4 +1,4 @@
-/** Valid and invalid uses of faultline/checkers. tests/library.test.ts compiles this file against the built types. */
+/** Valid and invalid uses of faultline/checkers. tests/library.slow.test.ts compiles them against the built types. */
 import {
   checkIsolation,
   checkLinearizable,

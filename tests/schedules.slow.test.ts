@@ -85,7 +85,7 @@ describe('planning', () => {
 });
 
 describe('rounds', () => {
-  // steering.live.test.ts does the same for the races, which need five nodes.
+  // steering.slow.test.ts does the same for the races, which need five nodes.
   it.each(Object.keys(FAULT_SEQUENCES))('of %s leave the correct service valid', async (name) => {
     const { verdict, headline, rounds } = await play({ schedule: [name], time: 12_000, rate: 20 });
     expect(verdict, headline).toBe('valid');

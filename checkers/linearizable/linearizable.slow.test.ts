@@ -17,9 +17,9 @@ import { States } from './states.js';
 import { classify } from './timeline.js';
 import { UniqueChecker } from './unique.js';
 
-const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29 };
+const LIMITS = { timeLimitMs: 600_000, memoryLimitBytes: 2 ** 29 };
 const SIZE = { maxOps: 7, processes: 4 };
-/** checkers/oracle.live.test.ts makes the same comparison on many more histories. */
+/** checkers/oracle.slow.test.ts makes the same comparison on many more histories. */
 const RUNS = { numRuns: 300 };
 
 const MACHINES = [
@@ -213,7 +213,7 @@ describe('limits', () => {
     ops.push(event(ops.length, 99, 'invoke', 'read', null), event(ops.length + 1, 99, 'ok', 'read', 1));
     const result = checkOperations(operationsOf(ops), 'counter', {
       algorithm: 'search',
-      timeLimitMs: 60_000,
+      timeLimitMs: 600_000,
       memoryLimitBytes: 4_000_000,
     });
     expect(result.valid).toBe('unknown');

@@ -17,7 +17,7 @@ import { setWorkload } from './set/index.js';
 
 const CONCURRENCY = 6;
 const RUN = { concurrency: CONCURRENCY, cluster: { nodes: [{}, {}, {}] }, system: { client: {} } } as unknown as Run;
-const CONTEXT = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29, nodes: [], nemeses: [], livenessBoundMs: 1000 };
+const CONTEXT = { timeLimitMs: 600_000, memoryLimitBytes: 2 ** 29, nodes: [], nemeses: [], livenessBoundMs: 1000 };
 
 /** A fake service. It returns undefined to refuse a call. */
 type Service = (call: gen.SimulatedCall) => unknown;

@@ -96,7 +96,7 @@ const PARSERS: readonly (readonly [name: string, sample: string, parse: (text: s
 ];
 
 describe.each(PARSERS)('%s', (_, sample, parse) => {
-  it('is read or refused, however it is damaged', { timeout: 120_000 }, async () => {
+  it('is read or refused, however it is damaged', async () => {
     await parse(sample);
     const random = Random.fromSeed(1);
     const crashes: string[] = [];

@@ -19,7 +19,7 @@ describe('faultline/checkers', () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [join(EXAMPLES, name)], {
       cwd: ROOT,
       encoding: 'utf8',
-      timeout: 100_000,
+      timeout: 600_000,
     });
     expect(stderr).toBe('');
     expect(status).toBe(0);

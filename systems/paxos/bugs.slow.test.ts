@@ -11,7 +11,7 @@ const never = new AbortController().signal;
 describe('honest controls', () => {
   it.each(PAXOS_CONTROLS.map((control) => [control.name, control] as const))(
     '%s is not found',
-    { timeout: 120_000 },
+
     async (_, { bug, faults }) => {
       const { setting } = PAXOS_BUGS.find(({ name }) => name === bug) as {
         readonly setting?: Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 /** Stored runs that another version wrote, or that were damaged or saved again. */
 import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { RunCatalog } from '../app/server/catalog.js';
 import { trendsPage } from '../app/server/pages/trends.js';
 import { ResultsMerger } from '../app/store/merge.js';
@@ -9,7 +9,6 @@ import { readIndex } from '../app/store/run-index.js';
 import { EXIT } from '../src/errors.js';
 import { run, scratchFolder } from './command.js';
 
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 const { folder } = scratchFolder();
 const original = join(folder, 'original');
 

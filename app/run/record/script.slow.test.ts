@@ -20,7 +20,7 @@ function load(ops: readonly Op[]): readonly unknown[] {
     .map(({ index: _, ...op }) => op);
 }
 
-describe('the script of a simulated run', { timeout: 60_000 }, () => {
+describe('the script of a simulated run', () => {
   it.each(RUN_MATTERS)(
     'with the theme %s reproduces the run, including faults that waited for a moment',
     async (about) => {

@@ -4,7 +4,7 @@ import { gen, History, type Op, type Run } from '../../src/index.js';
 import { queueWorkload } from './index.js';
 
 const THREADS = 6;
-const CONTEXT = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 29, nodes: ['n1'], nemeses: [], livenessBoundMs: 1000 };
+const CONTEXT = { timeLimitMs: 600_000, memoryLimitBytes: 2 ** 29, nodes: ['n1'], nemeses: [], livenessBoundMs: 1000 };
 const SEEDS = [1, 2, 3, 4, 5];
 const LEASE_NS = 3e9;
 

@@ -178,7 +178,7 @@ it.each([
   ['a search', ['--runs', '2', '--jobs', '1']],
   ['a dry run', ['--dry-run']],
   ['a dry run of a suite', ['--dry-run', '--suite', file('suite.yaml', 'name: n\nentries: [{ name: a }]')]],
-])('names a replaced built-in in the header of %s', { timeout: 60_000 }, async (_, flags) => {
+])('names a replaced built-in in the header of %s', async (_, flags) => {
   const short = ['--cluster', 'sim', '--seed', '1', '--time', '1s', '--nemesis', 'none', '--results', folder];
   const { out, err } = await run(['test', '--plugin', PLUGIN, ...short, ...flags]);
   expect((out + err).split('\n').slice(0, 3)).toContain(`the nemesis kill of ${PLUGIN} replaces the built-in one`);

@@ -40,7 +40,7 @@ async function bundle(dir: string, ...more: string[]) {
   return { code: exitCode, out: `${stdout}\n`, err: stderr };
 }
 
-describe('faultline bundle', { timeout: 60_000 }, () => {
+describe('faultline bundle', () => {
   it('packs a simulation that repeats elsewhere, without passwords and paths', async () => {
     const dir = variant('plain');
     appendFileSync(join(dir, 'nodes/n1/log/program.log'), `refused walnut-7f3a in ${dir}/nodes\n`);

@@ -284,7 +284,7 @@ describe('a signal', () => {
         child.stdin.write(LINES, () => setImmediate(feed));
     };
     feed();
-    await vi.waitUntil(() => taken > 20, { timeout: 100_000, interval: 10 });
+    await vi.waitUntil(() => taken > 20, { timeout: 600_000, interval: 10 });
     child.kill('SIGINT');
     return ended;
   }

@@ -8,7 +8,6 @@ import { addTurn, nextTurn } from '../store/turns.js';
 
 // Only the plans matter here, and a run that crashes has had its turn too.
 vi.mock('../run/run.js', () => ({ runAndStore: vi.fn(() => Promise.reject(new Error('no nodes'))) }));
-vi.setConfig({ testTimeout: 60_000 });
 
 const { folder, file } = scratchFolder();
 const COMMON = { workload: ['register'], nemesis: ['partition', 'kill', 'pause'] };

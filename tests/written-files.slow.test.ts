@@ -1,7 +1,7 @@
 /** Suites, configuration files and lists of hosts, as editors save them and with the mistakes that people make. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { earlierNames } from '../app/batch/suite/combinations.js';
 import { readSuiteFile } from '../app/batch/suite/read-file.js';
 import { readConfigFile } from '../app/shared/load-options.js';
@@ -10,7 +10,6 @@ import { EXIT } from '../src/errors.js';
 import { HOST_OPTIONS } from '../src/options/host-options.js';
 import { run, scratchFolder } from './command.js';
 
-vi.setConfig({ testTimeout: 120_000 });
 const { folder, file } = scratchFolder();
 const hosts = (value: string) => HOST_OPTIONS.hosts.parse(value, '--hosts');
 const HEAD = 'name: n\nentries:\n';

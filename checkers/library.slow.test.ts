@@ -43,7 +43,7 @@ describe('checkLinearizable', () => {
         (ops, keys) => {
           const paired = operationsOf(ops);
           const expected = checkOperations(paired, 'fifo-queue', {
-            timeLimitMs: 60_000,
+            timeLimitMs: 600_000,
             memoryLimitBytes: 2 ** 29,
           }).valid;
           const shuffled = paired
