@@ -14,8 +14,8 @@ const IMAGE_TIMEOUT_MS = 600_000;
 /** `UPDATE_DOCS=1` rewrites outdated output instead of failing. `UPDATE_DOCS=all` rewrites all output. */
 const UPDATE = process.env['UPDATE_DOCS'] ?? '';
 
-/** The installation test covers install.md, which needs the real npm. */
-const RUN_PAGES = ['README.md', ...PAGES.filter((page) => /^docs\/(use|start)\/(?!install)/.test(page))].filter(
+/** The README and install.md need the real npm, and have tests of their own. */
+const RUN_PAGES = PAGES.filter((page) => /^docs\/(use|start)\/(?!install)/.test(page)).filter(
   (page) => readPage(textOf(page)).commands.length > 0,
 );
 
@@ -35,16 +35,13 @@ const LONG_PAGES = [
 /** Options that name the reader's own system. Other tests run them on systems that they start. */
 const READERS_SYSTEM = / --(compose|attach|at|client) /;
 
-/** Stand-ins on the PATH. Everything is already installed, and a real `npm test` would recurse. */
-const PROGRAMS = {
-  npx: `name=$1; shift; exec "${process.execPath}" "node_modules/.bin/$name" "$@"`,
-  npm: 'case "$*" in ci|test) exit 0;; *) echo "npm $* has no stub" >&2; exit 1;; esac',
-};
+/** A stand-in for npx, which starts faster. */
+const NPX = `#!/bin/sh
+name=$1; shift; exec "${process.execPath}" "node_modules/.bin/$name" "$@"`;
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-docs-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-for (const [name, script] of Object.entries(PROGRAMS))
-  writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+writeFileSync(join(folder, 'npx'), NPX, { mode: 0o755 });
 
 const noEngine = await engineObstacle();
 

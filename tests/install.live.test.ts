@@ -1,12 +1,13 @@
 // @module-tag long
 import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { bulkTmpdir, scratchFolder } from './command.js';
 import { readPage, type DocCommand } from './doc-commands.js';
 import { longerRuns } from './long-runs.js';
+import { userShell } from './user-shell.js';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const { folder } = scratchFolder(bulkTmpdir());
@@ -25,36 +26,12 @@ async function snapshot(): Promise<void> {
 const sections = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').split(/^## /m).slice(1);
 const [packed = [], fromGit = [], check = []] = sections.map((text) => readPage(text).commands);
 
-/** The environment of a user's shell, without the traces of `npm test`. npm uses its cache where it can. */
-const env = {
-  ...Object.fromEntries(
-    Object.entries(process.env).filter(
-      ([name]) => !/^npm_(?!config_)|^npm_config_(local_prefix|ignore_scripts)|^GITHUB_|^NODE_ENV/.test(name),
-    ),
-  ),
-  PATH: (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .filter((entry) => !entry.startsWith(ROOT))
-    .join(delimiter),
-  NODE_EXTRA_CA_CERTS: process.env['REGISTRY_CA_CERTS'] ?? '',
-  // npm and the compiler spend less time collecting garbage.
-  NODE_OPTIONS: '--max-semi-space-size=64',
-  // No compiler is needed: the native add-ons of ssh2 are optional.
-  CC: 'false',
-  CXX: 'false',
-  REPOSITORY: pathToFileURL(origin).href,
-  npm_config_prefer_offline: 'true',
-  npm_config_audit: 'false',
-  npm_config_update_notifier: 'false',
-  npm_config_yes: 'false',
-};
-
 async function installAndRun(name: string, install: readonly DocCommand[]): Promise<void> {
   const cwd = join(folder, name);
   mkdirSync(cwd);
   const imports = `node --input-type=module -e 'import { defineSystem } from "faultline"; import "faultline/checkers"'`;
   for (const { command, exitCode } of [...install, ...check, { command: imports, exitCode: 0 }]) {
-    const ran = await execa(command, { cwd, env, extendEnv: false, shell: true, reject: false, all: true });
+    const ran = await userShell(command, cwd, { REPOSITORY: pathToFileURL(origin).href });
     expect(ran.exitCode, `${command}\n${ran.all}`).toBe(exitCode);
   }
   const installed = realpathSync(join(cwd, 'node_modules/faultline'));

@@ -1,0 +1,101 @@
+// Runs the README's commands as they are written: at their full length, with the real npm, and on the systems it names.
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
+import { bareEnvironment } from './bare-machine.js';
+import { bulkTmpdir, scratchFolder } from './command.js';
+import { readPage, ROOT, textOf } from './doc-commands.js';
+import { effectiveNemeses } from './effective-nemeses.js';
+import { shopImages } from './shop.js';
+import { userShell } from './user-shell.js';
+
+/** The rest of a run's output depends on its timing. */
+const VERDICT = /^. (IN)?VALID /;
+
+const obstacle = await composeObstacle();
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+const { folder } = scratchFolder(bulkTmpdir());
+const project = join(folder, 'project');
+const sections = textOf('README.md').split(/^#+ /m);
+const headingOf = (section: string): string => section.slice(0, section.indexOf('\n'));
+
+/** Follows a section of the README in a folder, and returns what its last command has printed. */
+async function follow(heading: string, cwd: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+  const { commands, files } = readPage(sections.find((section) => headingOf(section) === heading) ?? '');
+  expect(commands).not.toEqual([]);
+  for (const { name, text } of files) writeFileSync(join(cwd, name), text);
+  let printed = '';
+  for (const { command, exitCode, output } of commands) {
+    // .ci/run itself begins with `npm ci` and `npm test`.
+    if (command === 'npm test') continue;
+    const ran = await userShell(command.replace(/^npm ci && /, ''), cwd, { FAULTLINE_SEED: '1', ...variables });
+    printed = ran.all;
+    expect(ran.exitCode, `${command}\n${printed}`).toBe(exitCode);
+    if (output !== undefined) expect(printed).toContain(VERDICT.exec(output)?.[0]);
+  }
+  return printed;
+}
+
+/** The variables of a machine that has only Node.js with its npx, and a shell. */
+async function bareMachine(): Promise<NodeJS.ProcessEnv> {
+  const bare = bareEnvironment(folder);
+  for (const name of ['npx', 'sh']) symlinkSync((await execa`which ${name}`).stdout, join(bare.PATH, name));
+  return { ...bare, FAULTLINE_RESULTS: join(folder, 'results') };
+}
+
+function copyOf(example: string): string {
+  const copy = join(project, example);
+  cpSync(join(ROOT, example), copy, { recursive: true });
+  return copy;
+}
+
+// As for a reader, the later sections need the installation and the files of earlier ones.
+describe('the README', { tags: 'essential', timeout: 600_000 }, () => {
+  it('has commands only in the sections that these tests follow', () => {
+    const headings = sections.filter((section) => readPage(section).commands.length > 0).map(headingOf);
+    const tests = readFileSync(import.meta.filename, 'utf8');
+    expect(headings.filter((heading) => !tests.includes(`follow('${heading}'`))).toEqual([]);
+  });
+
+  it('begins with a run that partitions, kills and skews clocks with nothing but Node.js', async () => {
+    expect(await follow('faultline', ROOT, await bareMachine())).toContain('No stale or lost data');
+    const nemeses = effectiveNemeses(join(folder, 'results/latest'));
+    expect(nemeses).toEqual(expect.arrayContaining(['partition', 'kill', 'clock']));
+  });
+
+  it('finds a bug on such a machine', async () => {
+    expect(await follow('See it find a bug', ROOT, await bareMachine())).toContain('stale read');
+  });
+
+  it('installs faultline in a project', async () => {
+    mkdirSync(project);
+    symlinkSync(ROOT, join(folder, 'faultline'));
+    await follow('Use it in your project', project);
+    expect(existsSync(join(project, 'node_modules/.bin/faultline'))).toBe(true);
+  });
+
+  it('tests an adapter, and writes a nightly job for it', async () => {
+    await follow('An adapter for another system', project);
+    await follow('A nightly job', project);
+    expect(readFileSync(join(project, 'faultline.suite.yaml'), 'utf8')).toContain('mydb');
+    expect(readFileSync(join(project, '.github/workflows/faultline.yml'), 'utf8')).toContain('faultline.suite.yaml');
+  });
+
+  describe.skipIf(obstacle !== undefined)(`with Docker${skipped}`, () => {
+    it('runs the nodes in containers', async () => {
+      expect(await follow('A Docker host', project)).toMatch(/\d failover/);
+    });
+
+    it('finds lost writes in a compose project', async () => {
+      const printed = await follow('A compose file', copyOf('examples/cases/redis-sentinel'), await composeImages());
+      expect(printed).toContain('lost write');
+    });
+
+    it('finds that the shop oversells', async () => {
+      const printed = await follow('An application', copyOf('examples/shop'), await shopImages());
+      expect(printed).toContain('breaks always');
+    });
+  });
+});
