@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { faultline } from './command.js';
 import { CASE_PAGES, PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
 
-const ALL_PAGES = ['README.md', ...PAGES, ...CASE_PAGES];
+const ALL_PAGES = ['README.md', 'CONTRIBUTING.md', ...PAGES, ...CASE_PAGES];
 
 const proseOf = (page: string): string => textOf(page).replace(/^```[^]*?^```/gm, '');
 
@@ -29,7 +29,7 @@ function anchorsOf(page: string): string[] {
 describe('the manual', () => {
   it.each(ALL_PAGES)('%s links only to files and headings that the package has', (page) => {
     const works = ({ file, anchor }: { file: string; anchor: string }): boolean =>
-      /^(docs|examples|README|LICENSE)/.test(file) &&
+      /^(docs|examples|README|CONTRIBUTING|LICENSE)/.test(file) &&
       existsSync(join(ROOT, file)) &&
       (anchor === '' || anchorsOf(file).includes(anchor));
     expect(linksOf(page).filter((link) => !works(link))).toEqual([]);
