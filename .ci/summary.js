@@ -1,10 +1,17 @@
-// Ends .ci/run: prints where the time went, every repeated run and every failure, and adds up the tests.
-// The arguments are the folder with the outcomes that .ci/steps records, and any other failures.
+// Ends .ci/run: prints where the time went, what was left out or repeated, and every failure, and adds up the tests.
+//
+//   summary.js FOLDER prepared|unprepared [FAILURE...]
+//
+// The folder has the outcomes that .ci/steps records. On a prepared machine, every essential test must have run.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 
 const SLOWEST_FILES = 20;
-const [folder, ...otherFailures] = process.argv.slice(2);
+const [folder, machine, ...otherFailures] = process.argv.slice(2);
+/** The files whose essential tests cannot run on this machine, separated by spaces. */
+const excused = (process.env.CI_MAY_SKIP ?? '').split(' ');
+
+const isSkipped = ({ status }) => status !== 'passed' && status !== 'failed';
 
 function read(name) {
   const path = join(folder, name);
@@ -33,10 +40,23 @@ function failuresOfStep({ name, code, files, log }) {
   return [`the step ${name} ${ending}\n${log.slice(-1500)}`];
 }
 
+function testsInFile({ name, assertionResults }) {
+  return assertionResults.map((test) => ({ ...test, file: relative('.', name) }));
+}
+
 /** Vitest also reports the tests of the other tier in a file, as skipped. */
 function testsOf({ name, files }) {
-  const tests = files.flatMap((file) => file.assertionResults);
-  return tests.filter(({ tags }) => tags.includes('long') === (name === 'long'));
+  return files.flatMap(testsInFile).filter(({ tags }) => tags.includes('long') === (name === 'long'));
+}
+
+/** An essential test that was also given the tag `long` counts as skipped. */
+function skippedEssentials({ name, files }) {
+  if (machine !== 'prepared' || name === 'long') return [];
+  return files
+    .flatMap(testsInFile)
+    .filter((test) => test.tags.includes('essential') && isSkipped(test))
+    .filter(({ file }) => !excused.includes(file))
+    .map(({ file, fullName }) => `${file} > ${fullName}\nThis test is essential, but it was skipped.`);
 }
 
 function minutes(seconds) {
@@ -83,19 +103,35 @@ function printRepeats(steps) {
   );
 }
 
+/** The title of a skipped test says what it lacks, so one title is shown for each file. */
+function printLeftOut(skipped) {
+  const checks = read('left-out').match(/.+/g) ?? [];
+  const files = [...new Set(skipped.map(({ file }) => file))].map((file) => {
+    const tests = skipped.filter((test) => test.file === file);
+    return `${tests.length} of the tests in ${file}, such as "${tests[0].fullName}"`;
+  });
+  printSection(
+    'Left out:',
+    [...checks, ...files].map((line) => `  ${line}`),
+  );
+}
+
 const steps = readdirSync(folder)
   .filter((name) => name.endsWith('.step'))
   .map((name) => readStep(basename(name, '.step')))
   .sort((a, b) => a.start - b.start);
+const tests = steps.flatMap(testsOf);
+const skipped = tests.filter(isSkipped);
 printSlowestFiles(steps);
 printSteps(steps);
 printRepeats(steps);
+printLeftOut(skipped);
 
-const failures = [...otherFailures, ...steps.flatMap(failuresOfStep)];
+const failures = [...otherFailures, ...steps.flatMap(failuresOfStep), ...steps.flatMap(skippedEssentials)];
 for (const failure of failures) console.log(`\nFAILED ${failure.slice(0, 2000)}`);
 
-const statuses = steps.flatMap(testsOf).map(({ status }) => status);
-const passed = statuses.filter((status) => status === 'passed').length;
-const skipped = statuses.filter((status) => status !== 'passed' && status !== 'failed').length;
-console.log(`\n${passed} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
+const passed = tests.filter(({ status }) => status === 'passed');
+const totals = [`${passed.length} passed`, `${failures.length} failed`];
+if (skipped.length > 0) totals.push(`${skipped.length} skipped`);
+console.log(`\n${totals.join(', ')}`);
 process.exitCode = failures.length > 0 ? 1 : 0;
