@@ -1,12 +1,12 @@
-// Runs `npm run build`, unless this script has already built the same sources. npm calls it before the tests, and also
-// for every `npx faultline` in a clone. A needless build would delay that command, and replace the files of a run that
-// is still going on in another terminal.
+// Runs the steps of the build, and records which sources they saw. With --if-changed, it does nothing if that record is
+// current. npm calls it that way before the tests, and for every `npx faultline` in a clone. A needless build would
+// delay that command, and replace the files of a run that is still going on in another terminal.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Every build empties this folder, so the record cannot outlive the build that it describes. */
-const RECORD = 'dist/bundle/sources.log';
+/** It must stay out of dist/bundle, whose hash names the images and has to be the same in every clone. */
+const RECORD = 'dist/sources.log';
 const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'vite.bundle.config.ts'];
 
 function filesIn(folder) {
@@ -22,14 +22,15 @@ function describeFile(path) {
 /** The build includes V8's code cache, which depends on the version of Node.js. */
 function describeSources() {
   const { include } = JSON.parse(readFileSync('tsconfig.build.json', 'utf8'));
-  const paths = [...SETTINGS, ...[...include, 'scripts'].flatMap(filesIn)];
+  const paths = [...SETTINGS, ...[...include, 'bin', 'scripts'].flatMap(filesIn)];
   return [process.version, ...paths.flatMap(describeFile)].join('\n');
 }
 
 const sources = describeSources();
 const isCurrent = existsSync(RECORD) && readFileSync(RECORD, 'utf8') === sources;
-if (!isCurrent) {
-  const { status } = spawnSync('npm run build', { shell: true, stdio: 'inherit' });
+if (!isCurrent || !process.argv.includes('--if-changed')) {
+  rmSync(RECORD, { force: true });
+  const { status } = spawnSync('npm run build:steps', { shell: true, stdio: 'inherit' });
   if (status === 0) writeFileSync(RECORD, sources);
   process.exitCode = status ?? 1;
 }
