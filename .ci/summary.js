@@ -56,7 +56,9 @@ function skippedEssentials({ name, files }) {
     .flatMap(testsInFile)
     .filter((test) => test.tags.includes('essential') && isSkipped(test))
     .filter(({ file }) => !excused.includes(file))
-    .map(({ file, fullName }) => `${file} > ${fullName}\nThis test is essential, but it was skipped.`);
+    .map(
+      ({ file, fullName }) => `${file} > ${fullName}\nThis test is essential, but it was skipped. See CONTRIBUTING.md.`,
+    );
 }
 
 function minutes(seconds) {

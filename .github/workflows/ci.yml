@@ -41,6 +41,7 @@ jobs:
           done
           echo '+cpu +cpuset +io +memory +pids' > /sys/fs/cgroup/cgroup.subtree_control
           mount --make-rshared /
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
         env:
           # The Kubernetes test cluster needs cgroup v1, which GitHub's runners do not have.
