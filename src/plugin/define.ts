@@ -83,6 +83,7 @@ const SHAPES = {
       startMs: SPAN,
       detectionMs: SPAN,
       failover: z.boolean().optional(),
+      readsClockFile: z.boolean().optional(),
       oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),
       statusMs: SPAN,
       ...OPTIONAL,
