@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { bareEnvironment } from './bare-machine.js';
 import { BIN, scratchFolder } from './command.js';
 import { effectiveNemeses } from './effective-nemeses.js';
+import { countFinds, firstSeeds } from './finds.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const { folder } = scratchFolder();
@@ -37,4 +38,12 @@ describe('with nothing but Node.js', { tags: 'essential', timeout: 180_000 }, ()
     expect(exitCode, all).toBe(0);
     expect(effectiveNemeses(latest)).toEqual(['clock', 'kill', 'partition']);
   });
+});
+
+it('most default runs find the lease bug with nothing but Node.js', { tags: 'long', timeout: 900_000 }, async () => {
+  const finds = await countFinds(firstSeeds(5), async (seed) => {
+    const { exitCode, all } = await faultline(`test --bug lease-wall-clock --seed ${seed}`);
+    return exitCode === 1 && all.includes('stale read');
+  });
+  expect(finds).toBeGreaterThanOrEqual(4);
 });
