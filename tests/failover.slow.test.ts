@@ -139,7 +139,7 @@ describe('a store that names its leader', () => {
     const results = await play({ kind: 'fixed' }, named);
     expect(evidenceOf(results)).toBe('valid: the leader was cut off for 60 s; no failover was seen');
     expect(results.rounds && roundsLine(results.rounds)).toMatch(
-      /^The leader was replaced in 0 of \d+ rounds? of faults\.$/,
+      /^0 of \d+ rounds? of faults caused at least one failover\.$/,
     );
     expect((await play({ kind: 'fixed', broken: true }, named)).verdict).toBe('invalid');
   });

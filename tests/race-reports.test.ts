@@ -58,8 +58,9 @@ describe('a steered round', () => {
     expect(text).toContain(results.faults[1]?.story?.toLowerCase());
     expect(results.rounds?.races).toEqual({ rounds: 1, steered: 1, elections: 2, won: 2 });
     expect(printed(results)).toMatch(
-      /races 1 of 1 attempt to steer elections worked. The chosen node won 2 of 2 elections. ✓ VALID/,
+      /races Messages were held back to steer leader elections. That worked in 1 of 1 round. ✓ VALID/,
     );
+    expect(results.rounds?.summary).toContain('The intended candidate won 2 of 2 steered elections.');
   });
 
   it('shows the nodes that were down, and does not call those cut off that hear the winner', () => {

@@ -11,8 +11,6 @@ export function failoversText(failovers: number, rounds: number): string {
   return `${failovers === 0 ? 'no round' : `${failovers} of ${plural(rounds, 'round')}`} replaced the leader`;
 }
 
-/** "3 of 4 attempts to steer elections worked. The chosen node won 5 of 6 elections." */
-export function racesText({ rounds, steered, elections, won }: NonNullable<PlayedRounds['races']>): string {
-  const wins = elections === 0 ? '' : ` The chosen node won ${won} of ${plural(elections, 'election')}.`;
-  return `${steered} of ${plural(rounds, 'attempt')} to steer elections worked.${wins}`;
+export function racesText({ rounds, steered }: NonNullable<PlayedRounds['races']>): string {
+  return `Messages were held back to steer leader elections. That worked in ${steered} of ${plural(rounds, 'round')}.`;
 }

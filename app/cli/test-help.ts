@@ -14,6 +14,7 @@ const COMMON_OPTIONS: readonly (readonly [keyof TestOptions, string])[] = [
   ['client', 'use the operations in this file for your database'],
   ['system', 'test a bundled system or one with your adapter'],
   ['plugin', 'load your adapter'],
+  ['cluster', 'where the nodes run: local, docker, ssh or sim'],
   ['option', 'set an option of the system'],
   ['workload', 'what the clients do, such as register or bank'],
   ['nemesis', 'faults to inject, such as partition,kill'],

@@ -8,7 +8,7 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
   const played = `${plural(list.length, 'round')} of faults`;
   if (failovers === undefined || failovers + aimed === 0) return `The run had ${played} in ${showSpan(loadMs)}.`;
   const length = measured === true ? ` A failover takes ${showSpan(unitMs)}.` : '';
-  return `The leader was replaced in ${failovers} of ${played}.${length}`;
+  return `${failovers} of ${played} caused at least one failover.${length}`;
 }
 
 /** Says why the load ended before its time, if it did. */

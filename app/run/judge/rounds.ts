@@ -121,11 +121,12 @@ function roundsIn({ ops, faults }: AnalyzedHistory, ends: readonly Op[]): readon
 }
 
 function summaryOf(figures: RoundFigures, unitFrom: RoundEnd['unitFrom'], roundCount: number): string {
-  const { unitMs, loadMs, measured, failovers, races, aimed, replaced } = figures;
+  const { unitMs, failovers, races, aimed, replaced } = figures;
   const sentences = [`${UNIT_WORDS[unitFrom]} ${showSpan(unitMs)}.`];
-  if (measured) sentences.push(`The run had time for ${plural(Math.floor(loadMs / unitMs), 'election')}.`);
   if (failovers !== undefined) sentences.push(`${capitalized(failoversText(failovers, roundCount))}.`);
   if (races !== undefined) sentences.push(racesText(races));
+  if (races !== undefined && races.elections > 0)
+    sentences.push(`The intended candidate won ${races.won} of ${plural(races.elections, 'steered election')}.`);
   if (aimed > replaced)
     sentences.push(`${plural(aimed - replaced, 'round')} waited in vain for another node to take over.`);
   return sentences.join(' ');
