@@ -112,7 +112,9 @@ export function deliveryGuarantees(
   return { ...guaranteeOf(), promises, inFull: true };
 }
 
-const DRAIN = 'null -> the list of all messages that were left; in a run a batch of them, and [] only if there is none';
+const DRAIN =
+  'null -> the list of all remaining messages; during a run, a client may return them in batches, and [] only ' +
+  'if none remain';
 
 const DELETE = {
   delete: 'null -> whether the key existed, or anything else',
@@ -122,12 +124,12 @@ const DELETE = {
 
 const QUEUE: ModelRow = {
   name: 'queue',
-  description: 'The queue of a broker, which may deliver a message again. `--promise` says what it must not do.',
+  description: 'The queue of a broker, which may deliver a message again. `--promise` selects the guarantees to check.',
   operations: {
     enqueue: 'a unique message -> anything',
     dequeue: 'null -> the message taken, or null if none is available',
     ack: 'a message that was dequeued -> anything',
-    nack: 'a message that was dequeued and must come again -> anything',
+    nack: 'a message that was dequeued and must be delivered again -> anything',
     drain: DRAIN,
   },
   ...deliveryGuarantees('queue', 'message', async (table, promise, options) =>
@@ -140,7 +142,9 @@ const QUEUE: ModelRow = {
 
 const LOG: ModelRow = {
   name: 'log',
-  description: 'Partitions that keep records at offsets, as in Kafka. Readers are assigned, or form consumer groups.',
+  description:
+    'Partitions that keep records at offsets, as in Kafka. Readers are assigned to partitions, or form consumer ' +
+    'groups.',
   operations: LOG_OPERATIONS,
   isLog: true,
   besides: ['markers'],
@@ -174,7 +178,7 @@ function bankRow(name: string, rule: string): ModelRow {
   };
   return {
     name,
-    description: `Accounts whose total never changes${rule}. \`--init\` gives the first balances, or their total.`,
+    description: `Accounts whose total never changes${rule}. \`--init\` gives the initial balances, or their total.`,
     operations: {
       transfer: '{ from, to, amount } -> anything',
       balances: 'null -> all balances, as a list or as an object by account',
@@ -256,11 +260,13 @@ function predicateGuarantee(level?: IsolationLevel): Guarantee {
 
 const PREDICATES: ModelRow = {
   name: 'predicates',
-  description: 'A table whose rows change at most once, with queries by a predicate. It shows phantoms.',
+  description: 'A table whose rows change at most once and are queried by predicate, which reveals phantoms.',
   operations: {
-    [RANGE_TXN]: 'steps such as ["select", [1, 2], null] and ["insert", id, bucket] -> the same with the rows found',
+    [RANGE_TXN]:
+      `steps such as ["select", [1, 2], null] and ["insert", id, bucket] -> the same steps, with each query's rows ` +
+      'filled in',
     txn: "the same, or the steps of Elle's closed-predicate",
-    init: 'the bucket of each row that every transaction sees from the start -> anything',
+    init: 'the bucket of each initial row -> anything',
   },
   ...predicateGuarantee(),
   hasStatements: true,

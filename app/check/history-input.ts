@@ -45,7 +45,7 @@ export const keyedOption: OptionSpec<boolean> = {
 
 export const orderOption: OptionSpec<string> = {
   flag: '--order <by>',
-  help: `what decides the order of events if these disagree: ${ORDERS.join(', ')}`,
+  help: `what to order the events by if their line order, indices and times disagree: ${ORDERS.join(', ')}`,
   parse: text,
 };
 

@@ -40,9 +40,9 @@ const OPTIONS = {
   level: option({
     flag: '--promise <name>',
     help:
-      'check a weaker guarantee: for transactions an isolation level such as snapshot-isolation, for registers ' +
-      'one such as sequential, for queues and logs one such as exactly-once+fifo, for sets, lists and counters ' +
-      'eventual (see faultline reference workloads)',
+      'check a weaker guarantee, such as snapshot-isolation (transactions), sequential (registers), ' +
+      'exactly-once+fifo (queues and logs) or eventual (sets, lists and counters); see faultline reference ' +
+      'workloads',
     defaultText: "strict-serializable or linearizable; for a stored run, the run's promise",
     parse: text,
   }),
@@ -58,7 +58,7 @@ const OPTIONS = {
   order: orderOption,
   timeLimit: option({
     flag: '--time-limit <duration>',
-    help: 'stop after this long for each history, reading included; the verdict is then "unknown"',
+    help: 'stop reading and checking a history after this long; the verdict is then "unknown"',
     defaultText: '60s',
     parse: duration(1),
   }),
@@ -92,7 +92,7 @@ export function checkCommand(context: CliContext, done: (code: number) => void):
   return commandWith('check', OPTIONS)
     .argument(
       '<run or file...>',
-      'a stored run such as results/latest, a run of Jepsen, history files, or - for standard input',
+      'a stored run such as results/latest, a Jepsen run, history files, or - for standard input',
     )
     .action(async (sources: readonly [string, ...string[]], flags: Record<string, unknown>) => {
       done(await check(sources, parseFlags(OPTIONS, flags), context));

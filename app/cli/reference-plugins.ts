@@ -37,8 +37,8 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   install: '`(node, run)` prepares a node before its first start, for example with `node.upload` or `node.exec`.',
   start: "Required. `(node, run)` returns the command line of a node's program, which must stay in the foreground.",
   ready:
-    '`(node, run, signal)` throws until the node answers, and is retried. By default, a node is ready when its ' +
-    'first port accepts connections.',
+    '`(node, run, signal)` checks that a node answers, and throws if it does not. faultline retries it until it ' +
+    'succeeds. By default, a node is ready when its first port accepts connections.',
   client: 'Required. An object with the fields below, or the result of `defineCommandClient`.',
   options:
     "The system's options with their defaults, such as `{ fsync: true }`, or a zod schema. An array lists " +
@@ -49,17 +49,21 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
     "`(node, nodes, options)` returns the name of a node's tier, if the nodes have different jobs. For a tier " +
     'without clients or data, return `{ name, hasClients: false }` or `{ name, keepsData: false }`.',
   ports:
-    "The ports that a node listens on. For names, as in the default `['client']`, faultline chooses the numbers. " +
-    "Fixed numbers, as in `{ client: 5432 }`, imply `needs: ['addresses']`.",
+    "The ports that a node listens on. If you list names, as in the default `['client']`, faultline chooses the " +
+    "port numbers. Fixed numbers, as in `{ client: 5432 }`, imply `needs: ['addresses']`.",
   peerPorts:
     "The ports that nodes use among themselves, which network faults affect. Use `['client']` if one port serves " +
     'both clients and peers. Defaults to `peer` if `ports` has it.',
   links: "`'packets'` gives each local node its own address where the machine allows it. Defaults to `'relays'`.",
-  needs: "`['addresses']` if the nodes tell each other their addresses. The system is then refused on relays.",
+  needs:
+    "Set it to `['addresses']` if the nodes tell each other their addresses. Each node then needs its own " +
+    'address, so the system cannot run with `--links relays`.',
   privateFolders:
     "Folders that local nodes must not share, such as `['/tmp']`. Each node gets an empty one. " +
     "Implies `needs: ['addresses']`.",
-  durable: '`false` if the system loses its data when its program exits. Faults that stop programs are then skipped.',
+  durable:
+    'Set it to `false` if the system loses its data when its program exits. Faults that stop programs are then ' +
+    'skipped.',
   stopSignal: 'The signal that stops the program gracefully. Defaults to `SIGTERM`.',
   promise:
     '`(options, workload, nodes)` returns a [promise](workloads.md#promises) that is weaker than linearizability, ' +
@@ -68,36 +72,41 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   startMs: 'The time within which a node must answer after it starts or restarts.',
   detectionMs: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
   electionTimeoutMs:
-    '`(options)` returns the longest election timeout. A cut of this length counts as a test. Independent ' +
-    'cuts of real nodes last that long, if it is at most a third of the load phase. Other faults keep their length.',
-  failover: '`false` if no other node can replace the primary. With `true`, VALID needs a failover.',
+    '`(options)` returns the longest election timeout. A partition that lasts this long [counts toward a VALID ' +
+    'verdict](../start/verdicts.md#which-faults-count). On real nodes, the `independent` schedule extends ' +
+    'partitions to this length, unless it exceeds a third of the load phase. Other faults are not extended.',
+  failover:
+    'Set it to `false` if no other node can replace the primary. If it is `true`, a run whose faults should have ' +
+    'caused a failover is VALID only if one happened.',
   oneLeaderPerTerm:
-    'Set if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` ' +
-    '[shows otherwise](../use/adapters.md#one-leader-for-each-term). It may be a function of the options.',
+    'Set it to `true` if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` [shows ' +
+    'otherwise](../use/adapters.md#one-leader-for-each-term). The field may also be a function of the options.',
   logPatterns:
     'Regular expressions and strings for [lines of a log](../use/log-findings.md) that show a bug, such as ' +
     '`[/^panic: /]`. A match makes the run INVALID.',
-  ignoredLogPatterns: 'Lines that are no finding although they match, such as that of a deliberate exit.',
+  ignoredLogPatterns:
+    'Patterns for log lines to ignore even though they match `logPatterns`, such as the message of a deliberate ' +
+    'exit.',
   onlyIfNamed: 'The nemeses that run only if `--nemesis` names them, each with the reason: `{ kill: why }`.',
   readsClock:
-    "`'vdso'` for a Go or static program, otherwise `'libc'`. It determines the support for " +
-    '[clock faults on arm64](../nodes/clock-faults.md#on-arm64).',
+    "How the program reads the clock: `'vdso'` if it is written in Go or statically linked, and otherwise " +
+    "`'libc'`. This determines whether it supports [clock faults on arm64](../nodes/clock-faults.md#on-arm64).",
   readsClockFile:
-    '`true` if the program reads the offset of its clock from a file, so that local nodes get ' +
-    '[clock faults without libfaketime](../nodes/clock-faults.md#without-libfaketime).',
+    'Set it to `true` if the program reads the offset of its clock from a file, so that local nodes get [clock ' +
+    'faults without libfaketime](../nodes/clock-faults.md#without-libfaketime).',
   unbearable:
     "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
     'They are skipped.',
   packages: "Debian packages to add to faultline's Docker image. On other clusters, install them yourself.",
   image: "A Docker image to use instead of faultline's.",
-  description: 'One line for lists. Defaults to the name.',
+  description: 'A one-line description of the system. Defaults to the name.',
   quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
   status:
     '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +
     'name), `term` (changes with each new leader), `role` (`leader`, `primary` or `master` if the node leads), ' +
-    '`wallMs` (its clock) and `counters` (such as `elections` and `electionsWon`). ' +
-    'It is used to aim faults at the leader, for which one node that knows the leader is enough, and to check ' +
-    '`oneLeaderPerTerm`.',
+    '`wallMs` (its clock) and `counters` (such as `elections` and `electionsWon`). faultline uses the result to ' +
+    'check `oneLeaderPerTerm` and to aim faults at the leader. To find the leader, it needs only one node that ' +
+    'knows it.',
   primaries:
     '`(run, signal)` returns the names of the current leaders, the newest first. Defaults to what `status` reports. ' +
     'If both are defined, faults use `primaries`, and leader changes are counted from `status` if it names a leader.',
@@ -108,9 +117,11 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
   powerLoss: '`(node, run)` discards the writes that were not synced, for `--nemesis power`.',
   survivesPower:
-    '`true` if acknowledged writes survive a power failure, which adds `power` to default runs. Otherwise the ' +
-    'reason and its cure. Either may come from a function `(options, nodes)`.',
-  appendOnlyFiles: '`(files)` returns the files that the program only appends to, in which writes may be torn.',
+    'Set it to `true` if acknowledged writes survive a power failure. Default runs then include `power`. ' +
+    'Otherwise, give a string that says why writes can be lost and which setting would prevent that. The field ' +
+    'may also be a function `(options, nodes)` that returns either value.',
+  appendOnlyFiles:
+    '`(files)` returns the files that the program only appends to. Faults may leave torn writes in these files.',
   simulate: 'An implementation of the system for the simulation.',
 };
 
@@ -126,12 +137,14 @@ export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>>
     '`(error)` returns true if the operation had no effect and never will. By default, only errors created with ' +
     '`failed` are definite.',
   readOnly:
-    'The operations that change nothing, so that any error counts as failed. Defaults to those of the workload.',
+    'The operations that change nothing. Any error in one of them counts as a definite failure. Defaults to the ' +
+    "workload's read-only operations.",
   routes:
     "Whether the driver picks its nodes by itself. By default, faultline finds out by watching the driver's sockets.",
   pauses:
-    'Set it to get long readers. `txn` and `balances` must then wait after their first read if the call has a ' +
-    '`pauseMs`. Leave it out if reads take locks.',
+    'Set it to `true` to test [transactions that pause between ' +
+    'reads](../use/transaction-workloads.md#long-readers). If a call has a `pauseMs`, `txn` and `balances` must ' +
+    'then wait that long after their first read. Leave it out if reads take locks.',
   close: '`(connection)` closes a connection.',
 };
 
@@ -145,7 +158,7 @@ export const TIME_LIMITS: readonly (readonly string[])[] = [
   ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
   ['An administrative call returns', formatDuration(ADMIN_CALL_MS), '`--admin-timeout`'],
   ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
-  ['A checker decides', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
+  ['A checker reaches its verdict', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
 ];
 
 /** The members of an exported interface that most adapters and nemeses need. */

@@ -69,8 +69,8 @@ async function optionsPage(context: CliContext, rows: readonly CommandRow[]): Pr
     '# Commands and options',
     '## `faultline test` and `faultline plan`',
     'A flag overrides its environment variable, which overrides a suite, which overrides `faultline.json`. ' +
-      '`--config <file>` reads another file instead of `faultline.json`. Every option but `--yes-harm-it` has a ' +
-      'variable, named like `FAULTLINE_CALL_TIMEOUT` for `--call-timeout`.',
+      '`--config <file>` reads another file instead of `faultline.json`. Every option except `--yes-harm-it` has ' +
+      'an environment variable, such as `FAULTLINE_CALL_TIMEOUT` for `--call-timeout`.',
     ...TEST_OPTION_GROUPS.flatMap(({ title, rows: options }) => [
       `### ${title}`,
       table(
@@ -116,17 +116,19 @@ function commandRows(command: Command, prefix: string): readonly Blocks[] {
 
 /** The kinds that only choose the nodes to hit. Several nemeses have all of them. */
 const TARGETS = ['one', 'minority', 'majority', 'all', 'leader'];
+const TARGET_LIST = andList(TARGETS.map(code));
 
 function faultsPage(): Blocks {
   return [
     '# Faults',
     'Select faults with `--nemesis NAME` or `--nemesis NAME/KIND`. `faultline doctor` lists those that work on ' +
-      `your cluster, and what the others need. The kinds ${TARGETS.map(code).join(', ')} are *targets*: ` +
-      'they choose the nodes to hit. The minority is the largest possible one.',
+      `your cluster, and what the others need. The kinds ${TARGET_LIST} ` +
+      'choose which nodes a fault hits. `minority` hits the largest possible minority.',
     ...Object.values(nemeses).flatMap(nemesisBlocks),
     '## `admin`',
-    'Makes the [administrative calls](../use/tiers.md) that the system offers, such as moving a shard. Its kinds are ' +
-      'their names. With `--at`, `--attach` and `--kube`, it runs only if named.',
+    'Makes the [administrative calls](../use/tiers.md) that the system offers, such as moving a shard. Select a ' +
+      'single call with `--nemesis admin/NAME`. With `--at`, `--attach` and `--kube`, the calls run only if you ' +
+      'ask for them with `--nemesis`.',
   ];
 }
 
@@ -134,12 +136,12 @@ function nemesisBlocks({ name, description, kinds, kindsIfNamed = [] }: Nemesis)
   const hasTargets = TARGETS.every((kind) => kind in kinds && !kindsIfNamed.includes(kind));
   const others = Object.entries(kinds).filter(([kind]) => !hasTargets || !TARGETS.includes(kind));
   const rows = others.map(([kind, text]) => [
-    code(kind),
-    kindsIfNamed.includes(kind) ? `${text} Runs only if named.` : text,
+    kindsIfNamed.includes(kind) ? `${code(kind)} (runs only if named)` : code(kind),
+    text,
   ]);
   return [
     `## ${code(name)}`,
-    `${description}${hasTargets ? ' Takes every target as a kind.' : ''}`,
+    hasTargets ? `${description} Choose the nodes with the kinds ${TARGET_LIST}.` : description,
     table(['kind', 'effect'], rows),
   ];
 }
@@ -159,7 +161,7 @@ function operationsTable(parts: readonly WithOperations[]): string {
     const base = parts.slice(0, index).find((other) => linesOf(other).every((line) => lines.includes(line)));
     const added = lines.filter((line) => !linesOf(base).includes(line));
     const shown =
-      added.length === lines.length || base === undefined ? added : [`those of ${code(base.name)}`, ...added];
+      added.length === lines.length || base === undefined ? added : [`the operations of ${code(base.name)}`, ...added];
     return [code(part.name), part.description, shown.join('<br>')];
   });
   return table(['name', 'description', 'operations: argument -> result'], rows);
@@ -189,7 +191,8 @@ function workloadsPage(): Blocks {
     promiseTable(isForRegisters),
     'These isolation levels are for transactions:',
     promiseTable(isLevel),
-    'These are for queues and logs. Join a delivery and an order with `+`, as in `at-least-once+fifo`:',
+    'These are for queues and logs. Use `+` to combine a delivery guarantee with an ordering guarantee, as in ' +
+      '`at-least-once+fifo`:',
     promiseTable((name) => isDelivery(name) && !name.includes('+')),
     'This is for sets, lists and counters:',
     promiseTable((name) => name === EVENTUAL),
@@ -234,7 +237,9 @@ function pluginsPage(): Blocks {
     '## `client`',
     definitions('field', CLIENT_FIELDS),
     '## `defineDatabase`',
-    'It takes [three functions](../use/known-databases.md#adding-a-database), `logPatterns` as above, and hints.',
+    '`defineDatabase` takes [three functions](../use/known-databases.md#adding-a-database), and accepts ' +
+      '`logPatterns` as `defineSystem` does. The following members help faultline find the database among the ' +
+      'services of a project.',
     ...COMMON_MEMBERS.flatMap(memberBlocks),
     '## Time limits',
     table(['step', 'default', 'set by'], TIME_LIMITS),

@@ -48,7 +48,7 @@ const linksNote = z.looseObject({
 export const coverage: Checker = {
   name: 'coverage',
   description: [
-    'Checks that the faults tested something. The verdict is unknown if a requested nemesis never took effect',
+    'The faults really put the system to the test. The verdict is unknown if a requested nemesis never took effect',
     '(with five or more nemeses, up to one in five only causes a warning), or if the nodes bypassed the links on',
     'which faults were requested. It is also unknown if no operation was answered before healing, or in the',
     'combined time of all faults that spared a majority and lasted at least a second.',

@@ -3,12 +3,12 @@ import { FaultlineError } from '../../src/index.js';
 import { orList } from '../../src/internal.js';
 
 const DELIVERIES = {
-  'exactly-once': 'No confirmed message is lost, and none comes twice.',
-  'at-least-once': 'No confirmed message is lost. A message may come twice.',
-  'at-most-once': 'No message comes twice. A message may be lost.',
+  'exactly-once': 'No confirmed message is lost, and none is delivered twice.',
+  'at-least-once': 'No confirmed message is lost. A message may be delivered twice.',
+  'at-most-once': 'No message is delivered twice. A message may be lost.',
 } as const;
 const ORDERS = {
-  fifo: 'A message that was confirmed before another was sent comes first.',
+  fifo: 'A message that was confirmed before another was sent is delivered first.',
   'fifo-per-producer': 'The messages of each producer keep their order.',
 } as const;
 

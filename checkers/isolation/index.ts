@@ -30,7 +30,7 @@ const STRICT_WITHOUT_TIME = 'strong-session-serializable';
 export function isolation({ model, level, init }: IsolationOptions): Checker {
   const checker: Checker = {
     name: 'isolation',
-    description: `Transactions keep an isolation level, here ${level}. ${LEVEL_SENTENCES[level]}`,
+    description: `Transactions satisfy the promised isolation level (${level}). ${LEVEL_SENTENCES[level]}`,
     judges: 'safety',
     model: modelOf(model),
     // Without real time, a transaction that begins later may still write that value.

@@ -8,28 +8,32 @@ export const STRICT = 'strict-serializable' satisfies IsolationLevel;
 /** What each level guarantees, in one sentence. */
 export const LEVEL_SENTENCES: Readonly<Record<IsolationLevel, string>> = {
   'strict-serializable': 'Transactions seem to run one at a time, in an order that agrees with real time.',
-  'strong-session-serializable': 'Transactions seem to run one at a time, in an order that keeps that of each session.',
+  'strong-session-serializable':
+    "Transactions seem to run one at a time, in an order that agrees with each session's order.",
   'serializable+linearizable-keys': 'Serializable, and transactions that share a key are ordered as in real time.',
-  'serializable+external-reads': 'Serializable, and a transaction that writes follows all that ended before it began.',
+  'serializable+external-reads':
+    'Serializable, and a transaction that writes is ordered after all those that ended before it began.',
   serializable: 'Transactions seem to run one at a time, in some order.',
-  'strong-snapshot-isolation': 'Snapshot isolation, and a snapshot holds all that committed before it was requested.',
+  'strong-snapshot-isolation':
+    'Snapshot isolation, and a snapshot includes everything committed before it was requested.',
   'strong-session-snapshot-isolation': "Snapshot isolation, and a snapshot holds the session's earlier transactions.",
-  'update-serializable': 'The transactions that write are serializable, together with any one that only reads.',
+  'update-serializable': 'The transactions that write, plus any single read-only transaction, are serializable.',
   'repeatable-read': "Serializable apart from phantoms. It forbids write skew, unlike most databases' REPEATABLE READ.",
   'snapshot-isolation': 'Each transaction reads one snapshot, and concurrent ones never both write a key and commit.',
   'parallel-snapshot-isolation': 'Causal, and no update is lost. Readers may see unrelated writes in different orders.',
-  'consistent-view': 'A transaction misses nothing of the transactions on which it depends.',
+  'consistent-view': 'A transaction sees all writes of the transactions on which it depends.',
   prefix: 'Each transaction reads a prefix of one order of commits. Updates may be lost.',
-  causal: 'A transaction sees its session, and all that the transactions it reads from had seen.',
+  causal: "A transaction sees its session's earlier writes, and everything seen by the transactions it reads from.",
   'read-atomic': "A transaction sees all of another one's writes or none, and the writes of its own session.",
-  'monotonic-view': 'After seeing a transaction, a later read misses nothing on which that one depended.',
+  'monotonic-view': 'Once a transaction has seen another, its later reads see everything that the other depended on.',
   'cursor-stability': 'Read committed, and no update is lost between a read and a write of the same key.',
-  'monotonic-atomic-view': 'After seeing one write of a transaction, a later read misses none of its others.',
+  'monotonic-atomic-view':
+    "Once a transaction has seen one write of another, its later reads see all of the other's writes.",
   'strong-read-committed': 'Read committed, and no transaction sees or overwrites one that began after it ended.',
   'strong-session-read-committed': 'Read committed, and no transaction sees or overwrites a later one of its session.',
   'read-committed': 'Transactions read only what was committed.',
   'strong-read-uncommitted': 'Read uncommitted, and the order of writes agrees with real time.',
-  'strong-session-read-uncommitted': 'Read uncommitted, and the order of writes keeps that of each session.',
+  'strong-session-read-uncommitted': "Read uncommitted, and the order of writes agrees with each session's order.",
   'read-uncommitted': 'The writes of two transactions are in the same order on every key.',
 };
 

@@ -88,7 +88,7 @@ export function log({ promise }: { readonly promise?: string | undefined } = {})
   const delivery = parseDelivery(promise);
   return {
     name: 'log',
-    description: `A log keeps the promise ${delivery.name}, and its readers get only records that were sent.`,
+    description: `A log keeps its promise (${delivery.name}), and its readers get only records that were sent.`,
     judges: 'safety',
     stands: ({ kind }) => STANDING.some((standing) => standing === kind),
     needsFinal: delivery.losesNothing,

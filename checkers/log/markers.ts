@@ -12,7 +12,7 @@ const STALLED = 0.5;
  */
 export const markers: Checker = {
   name: 'markers',
-  description: 'After healing, the readers of a log reach the records that they have sent to mark its end.',
+  description: 'After healing, the readers of a log send records that mark its end, and must then read up to them.',
   judges: 'liveness',
   check: async (history, { livenessBoundMs, concurrency = Infinity }) => {
     const start = phaseStart(history.ops, 'final')?.index ?? Infinity;

@@ -39,8 +39,8 @@ const LOST = 'lost-acknowledged';
 export const lost: Checker = {
   name: 'lost',
   description:
-    'No acknowledged element is missing from the final reads of a grow-only set or list, and no committed ' +
-    'write of a transaction. For each loss, reports the node that acknowledged it, the time, and the active fault.',
+    'The final reads include every acknowledged element of a grow-only set or list, and no committed write of a ' +
+    'transaction is lost. For each loss, reports the node that acknowledged it, the time, and the active fault.',
   judges: 'safety',
   // Until the final reads, a write that is missing may only be late.
   stands: () => false,

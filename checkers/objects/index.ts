@@ -25,7 +25,9 @@ const IGNORED_FROM = 3;
 export function objectStore({ parts }: { readonly parts: readonly ObjectPart[] }): Checker {
   return {
     name: 'object-store',
-    description: 'Reads and listings reflect every acknowledged write and delete, and conditions and bytes hold.',
+    description:
+      'Reads and listings reflect every acknowledged write and delete, conditional writes respect their ' +
+      'conditions, and objects are returned intact.',
     judges: 'safety',
     stands: () => true,
     check: async (history) => check(history, parts),

@@ -37,7 +37,8 @@ const NOTHING_READ = {
 export function predicates(level: IsolationLevel): Checker {
   return {
     name: 'predicates',
-    description: `Transactions with range queries keep an isolation level, here ${level}. ${LEVEL_SENTENCES[level]}`,
+    description:
+      `Transactions with range queries satisfy the promised isolation level (${level}). ` + LEVEL_SENTENCES[level],
     judges: 'safety',
     stands: () => true,
     check: async (history, { timeLimitMs, memoryLimitBytes, deadline, sqlBegin }) => {

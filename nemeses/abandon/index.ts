@@ -15,7 +15,7 @@ const { kindScopeNodes: _, ...unscoped } = defineNemesis({
   insideOperations: true,
   kinds: {
     writes: {
-      description: 'Gives up some of the writes, each at a random fraction of their recent latency.',
+      description: 'Abandons some writes, each after a random fraction of the time that recent writes took.',
       when: ({ scope }) => scope === undefined,
     },
   },

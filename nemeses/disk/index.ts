@@ -52,8 +52,8 @@ const KINDS = {
   },
   'lost-write': {
     description:
-      'Puts back what a chunk of a file held a second earlier, with its checksums, and restarts the node. ' +
-      'The node should repair the chunk or exit rather than serve old data.',
+      'Reverts a chunk of a file, including its checksums, to what it held a second earlier, and restarts the ' +
+      'node. The node should repair the chunk or exit rather than serve old data.',
     ...DESTRUCTIVE,
     onlyIfNamed: true,
   },

@@ -74,7 +74,7 @@ const KINDS = {
   outgoing: jamKind(outgoing, 'Jams the messages that one node sends.'),
   incoming: jamKind(incoming, 'Jams the messages to one node.'),
   'to-peers': jamKind(toPeers, 'Jams the messages from one node to the rest of its group, or to two other nodes.'),
-  side: jamKind(side, 'Jams the messages that reach a group, or half of the nodes, and then cuts these nodes off.'),
+  side: jamKind(side, 'Jams the messages to a group or to half of the nodes, and then cuts these nodes off.'),
 };
 
 const schema = z.object({
@@ -100,8 +100,8 @@ function drawLengths(random: Random): Lengths {
 export const jamNemesis = defineNemesis({
   name: 'jam',
   description:
-    'Stops operations between two steps: slows one direction of some links, and then holds their messages back. ' +
-    'A default run follows this with a kill, a pause, a power failure or a cut.',
+    'Stalls operations midway by slowing some links in one direction and then holding their messages back. A ' +
+    'default run follows this with a kill, a pause, a power failure or a partition.',
   needs: ['link-delay'],
   stateLabel: 'jammed',
   insideOperations: true,

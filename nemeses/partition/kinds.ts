@@ -124,8 +124,8 @@ export const PARTITION_KINDS = {
   },
   'leader-from-group': {
     description:
-      'Cuts a leader off from the other members of its group. It still reaches all other nodes. ' +
-      'Independent faults include this kind by default if the system reports groups.',
+      'Cuts a leader off from the other members of its group. It still reaches all other nodes. If the system ' +
+      'reports groups, the `independent` schedule includes this kind even if it is not named.',
     minNodes: 2,
     atLeader: true,
     onlyIfNamed: (run) => knownGroups(run).length === 0,
@@ -147,7 +147,7 @@ export const PARTITION_KINDS = {
     shape: apart,
   },
   between: {
-    description: 'Cuts only the links between named groups, as in `between:n1/n3`. Other nodes still reach all.',
+    description: 'Cuts only the links between named groups, as in `between:n1/n3`. All other links stay intact.',
     ...named,
     groups: {},
     shape: apart,

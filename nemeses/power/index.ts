@@ -24,7 +24,7 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
   },
   'unsynced-rename': {
     description:
-      'Cuts the power to all nodes, and also takes back the rename of a synced file if its folder was not synced.',
+      'Cuts the power to all nodes, and also undoes the rename of a synced file if its folder was not synced.',
     count: (nodes) => nodes,
     lengthFactor: 0.5,
     when: hasCaches,

@@ -24,12 +24,17 @@ const KINDS = {
   'stale-votes': kind(staleVotes, 'Holds back the votes for a candidate until the other nodes have moved on.'),
   'half-repaired': kind(
     halfRepaired,
-    'Lets a new leader begin to repair a log with a stale tail, and then lets that log decide the next election.',
+    "Lets a new leader begin to repair a follower's stale log entries, and then lets that follower's vote decide " +
+      'the next election.',
   ),
-  seesaw: kind(seesaw, 'Lets the same voters elect in turn two rivals that never hear each other.'),
+  seesaw: kind(
+    seesaw,
+    'Lets the same voters alternate between two rival leaders that cannot reach each other, as in Figure 8 of ' +
+      'the Raft paper.',
+  ),
   'unheard-winner': kind(
     unheardWinner,
-    "Holds back a winner's messages until its voters have been restarted and have served a rival.",
+    "Holds back a new leader's messages until its voters have been restarted and have elected a rival.",
     KILLING,
   ),
   'stale-acks': kind(staleAcks, 'Holds back the replies to a leader until it has been replaced and elected again.', {
@@ -37,10 +42,14 @@ const KINDS = {
   }),
   'half-caught-up': kind(
     halfCaughtUp,
-    'Lets a node that has just installed a snapshot be the only one that two quorums share.',
+    'Makes two quorums overlap in only one node, which has just installed a snapshot.',
     KILLING,
   ),
-  comeback: kind(comeback, 'Restarts a winner, and lets the nodes that missed its election elect it again.', KILLING),
+  comeback: kind(
+    comeback,
+    'Restarts a new leader, and has it reelected by the nodes that missed its first election.',
+    KILLING,
+  ),
 } satisfies Record<(typeof RACE_KINDS)[number], FaultKind>;
 
 /** Steers elections by opening the links one direction at a time. */

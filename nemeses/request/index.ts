@@ -38,7 +38,7 @@ const schema = z.object({
 /** Hits single messages between nodes, and leaves all other connections alone. */
 export const requestNemesis = defineNemesis({
   name: 'request',
-  description: 'Cuts or holds single requests and replies between nodes.',
+  description: 'Interrupts or delays individual requests and replies between nodes.',
   needs: ['link-delay'],
   insideOperations: true,
   kinds: KINDS,

@@ -82,7 +82,7 @@ export interface DatabaseHints {
   readonly port: number;
   /** Set if many other programs use that port too, so that it is no sign of this database. */
   readonly hasCommonPort?: true;
-  /** Whole words in the name of its image or program. Defaults to its names. */
+  /** Whole words that identify the database in an image or program name. Defaults to `name` and `aliases`. */
   readonly imageWords?: readonly string[];
   /** The variables, `--options` and keys of a configuration file that replace the default port. */
   readonly portVariables?: readonly string[];

@@ -23,7 +23,7 @@ export const DEPLOYMENT_OPTIONS = {
   attach: {
     flag: '--attach <project>',
     group: 'What to test',
-    help: 'test the running containers of a compose project, or those with label=key=value; see --yes-harm-it',
+    help: 'test the running containers of a compose project, or select them with label=key=value; see --yes-harm-it',
     ...TEXT,
     ...YIELDS_TO_DEPLOYMENT,
     parse: filled,
@@ -31,7 +31,7 @@ export const DEPLOYMENT_OPTIONS = {
   kube: {
     flag: '--kube <namespace/name>',
     group: 'What to test',
-    help: 'test the running pods of a StatefulSet, or those of namespace/label=value; see --yes-harm-it',
+    help: 'test the running pods of a StatefulSet, or select them with namespace/label=value; see --yes-harm-it',
     ...TEXT,
     ...YIELDS_TO_DEPLOYMENT,
     parse: filled,
@@ -39,7 +39,7 @@ export const DEPLOYMENT_OPTIONS = {
   helperImage: {
     flag: '--helper-image <image>',
     group: 'What to test',
-    help: 'the image that the pods of --kube pull to inject faults; build it with faultline image helper',
+    help: 'with --kube, the image of the helper containers that inject faults; build it with faultline image helper',
     defaultText: 'an image that was loaded into the cluster',
     ...TEXT,
     replacedBy: ['--compose', '--attach', '--at'],
@@ -48,7 +48,7 @@ export const DEPLOYMENT_OPTIONS = {
   at: {
     flag: '--at <addresses>',
     group: 'What to test',
-    help: 'test a running system without harming its nodes, at these host:port addresses separated by commas',
+    help: 'test a running system at these host:port addresses, separated by commas, without harming its nodes',
     ...NAMES,
     ...YIELDS_TO_DEPLOYMENT,
     parse: addresses,
@@ -58,7 +58,9 @@ export const DEPLOYMENT_OPTIONS = {
   service: {
     flag: '--service <names>',
     group: 'What to test',
-    help: 'the services of --compose, --attach or --kube to test as nodes; a single name selects its whole cluster',
+    help:
+      'the services of --compose, --attach or --kube to test as nodes; naming one service selects the whole ' +
+      'cluster that it belongs to',
     defaultText: 'faultline chooses them and prints its choice',
     ...NAMES,
     replacedBy: ['--at'],

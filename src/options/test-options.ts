@@ -64,7 +64,7 @@ export const TEST_OPTIONS = {
   tcpBackoff: {
     flag: '--tcp-backoff <limit>',
     group: 'Nodes',
-    help: 'how long local nodes with packets may wait to retransmit: short (1 s, on Linux 6.15 or later) or kernel',
+    help: 'with --links packets, the maximum TCP retransmission delay: short (1 s, on Linux 6.15 or later) or kernel',
     defaultText: 'short',
     ...choice('short', 'kernel'),
     plan: planField('tcpBackoff', z.enum(['short', 'kernel']).exactOptional(), 'short'),
@@ -114,7 +114,7 @@ export const TEST_OPTIONS = {
     flag: '--schedule <names>',
     group: 'Faults',
     help: 'the order of the faults (see faultline schedules); to mix sequences, separate their names by commas',
-    defaultText: 'portfolio, whose first run uses mixed; a run that cannot play sequences uses independent',
+    defaultText: '"portfolio", which starts with "mixed"; a run that cannot play sequences uses "independent"',
     ...NAMES,
     plan: planField('schedule', z.array(z.string()).exactOptional()),
   },
@@ -129,7 +129,9 @@ export const TEST_OPTIONS = {
   faultLength: {
     flag: '--fault-length <duration>',
     group: 'Faults',
-    help: 'minimum length of each independent fault; with a --schedule of sequences, the length of an election',
+    help:
+      'minimum length of each independent fault; if --schedule selects sequences, the failover time to assume ' +
+      'instead of measuring it',
     defaultText: '1 to 3 s, or longer if the system sets detectionMs',
     ...timeSpan(100),
     plan: planField('faultLengthMs', z.number().exactOptional()),
@@ -138,7 +140,7 @@ export const TEST_OPTIONS = {
     flag: '--concurrency <n>',
     group: 'Load',
     help: 'number of clients; 2n means two per node',
-    defaultText: '2n, or more for transactions and with sequences of faults',
+    defaultText: '2n, or more if the run has transactions or sequences of faults',
     parse: concurrency,
     format: ({ count, perNode }: Concurrency) => `${count}${perNode ? 'n' : ''}`,
     suiteType: z.union([z.int(), z.string()], { error: 'a number of clients, like 10 or 2n' }),
@@ -147,7 +149,7 @@ export const TEST_OPTIONS = {
     flag: '--rate <n>',
     group: 'Load',
     help: 'total operations per second over all clients; 0 means no limit',
-    defaultText: '100, or more for transactions and with sequences of faults',
+    defaultText: '100, or more if the run has transactions or sequences of faults',
     ...NUMBER,
     plan: planField('rate', z.number(), 100),
   },
@@ -172,7 +174,7 @@ export const TEST_OPTIONS = {
   parallel: {
     flag: '--parallel <n>',
     group: 'Several runs and CI',
-    help: 'with --runs or a suite, number of runs at once, each with its own local cluster or copy',
+    help: 'with --runs or a suite, number of runs at once, each with its own local cluster or compose project',
     defaultText: '1',
     ...count(1, 32),
     suiteHelp: 'most runs in progress while one of this entry is; 1 lets its runs have the machine to themselves',
@@ -181,8 +183,8 @@ export const TEST_OPTIONS = {
   turn: {
     flag: '--turn <n>',
     group: 'Several runs and CI',
-    help: 'choose which schedules a suite or --runs uses; turn 2 continues with those that follow turn 1',
-    defaultText: 'the next one according to the results folder; 1 with --seed',
+    help: 'where a suite or --runs starts in the rotation of schedules; turn 2 continues where turn 1 ended',
+    defaultText: 'the turn after the last one in the results folder, or 1 with --seed',
     parse: count(1, 1_000_000).parse,
     repeatIn: 'batch',
   },
@@ -255,7 +257,7 @@ export const TEST_OPTIONS = {
   pull: {
     flag: '--pull <when>',
     group: 'Nodes',
-    help: 'when to pull or build an image: if it is missing, or never, so that no registry is contacted',
+    help: 'when to pull or build an image: missing (only if it is absent) or never (no registry is contacted)',
     defaultText: 'missing',
     ...choice('missing', 'never'),
     plan: planField('pull', z.enum(['missing', 'never']).exactOptional()),
@@ -300,7 +302,7 @@ export const TEST_OPTIONS = {
   shard: {
     flag: '--shard <i/n>',
     group: 'Several runs and CI',
-    help: 'split the runs into n shards and run only shard i; with auto or auto/n, the shard is detected',
+    help: 'split the runs into n shards and run only shard i; auto or auto/n reads the shard from the CI environment',
     parse: shard,
     repeatIn: 'batch',
   },

@@ -7,7 +7,7 @@ export type LogPattern = RegExp | string;
 export interface LogPatterns {
   /** Panics, failed assertions and reports of corruption. A line that matches makes the run INVALID. */
   readonly logPatterns?: readonly LogPattern[];
-  /** Lines that are no finding although they match, such as that of a deliberate exit after a lost quorum. */
+  /** Lines to ignore even though they match, such as the message of a deliberate exit after a lost quorum. */
   readonly ignoredLogPatterns?: readonly LogPattern[];
 }
 

@@ -7,8 +7,8 @@ export const etcdOptions = z.strictObject({
     .enum(['linearizable', 'serializable'])
     .default('linearizable')
     .describe(
-      'read mode; with serializable, nodes answer from their local copy and the run checks sequential consistency, ' +
-        'or for sets, lists and counters eventual consistency',
+      'read mode; with serializable, nodes answer from their local copy and the run checks sequential consistency ' +
+        '(eventual consistency for sets, lists and counters)',
     ),
   heartbeatMs: z.int().min(10).default(100).describe('interval between heartbeats (--heartbeat-interval)'),
   electionTimeoutMs: z
@@ -28,7 +28,7 @@ export const etcdOptions = z.strictObject({
     .int()
     .min(1)
     .default(2)
-    .describe("TTL of a lock's lease with the bug lease-lock; etcd grants at least 1.5 election timeouts"),
+    .describe("TTL of a lock's lease when the lease-lock bug is enabled; etcd grants at least 1.5 election timeouts"),
   bugs: z
     .array(z.enum(ETCD_BUGS.map(({ name }) => name)))
     .default([])

@@ -12,7 +12,7 @@ export const mariadbOptions = z.strictObject({
       'bit mask of the statements that wait until their node has caught up (wsrep_sync_wait); ' +
         "with 0, which is MariaDB's default, reads can be stale",
     ),
-  isolation: isolationOption.default('repeatable-read').describe('the level of transactions'),
+  isolation: isolationOption.default('repeatable-read').describe('transaction isolation level'),
   snapshotIsolation: z
     .boolean()
     .default(true)
@@ -30,7 +30,7 @@ export const mariadbOptions = z.strictObject({
     .default(1)
     .describe(
       'when commits reach the disk (innodb_flush_log_at_trx_commit); with 0, killing all nodes loses acknowledged ' +
-        'writes, and with 2, a power failure can',
+        'writes, and with 2, a power failure can lose them',
     ),
 });
 

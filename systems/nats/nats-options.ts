@@ -13,8 +13,9 @@ export const natsOptions = z.strictObject({
     .enum(['confirmed', 'leader', 'direct'])
     .default('confirmed')
     .describe(
-      'read mode: confirmed republishes the value conditionally, leader asks the stream leader, and direct ' +
-        'asks any replica; the last two are checked only for monotonic reads, as NATS promises',
+      'read mode: "confirmed" republishes the value on the condition that it is still the latest, "leader" asks ' +
+        'the stream leader, and "direct" asks any replica; the last two are checked only for monotonic reads, as ' +
+        'NATS promises',
     ),
   bugs: z
     .array(z.enum(NATS_BUGS.map(({ name }) => name)))

@@ -25,12 +25,12 @@ const options = z.strictObject({
     .describe('add to a counter by reading and then writing it in a READ COMMITTED transaction, which loses updates'),
   isolation: isolationOption
     .optional()
-    .describe('the level of transactions; by default serializable, or with reads=own repeatable-read'),
+    .describe('transaction isolation level; defaults to serializable, or to repeatable-read with reads=own'),
   reads: readsOption
     .default('primary')
     .describe(
-      "where registers are read, and where transactions go that only read; at a client's own node, which may be a " +
-        'standby, they can be stale and show a long fork',
+      "which node serves register reads and read-only transactions: the primary, or the client's own node; if that " +
+        'is a standby, reads can be stale and show a long fork',
     ),
   synchronousCommit: z
     .enum(['on', 'off'])
@@ -40,15 +40,18 @@ const options = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'commit half of the transactions with synchronous_commit=off, which brings out long forks but loses commits in ' +
-        'a crash; by default only if standbys are read at repeatable-read, and then in a way that loses none',
+      'commit half of the transactions with synchronous_commit=off, which exposes long forks but loses commits in ' +
+        'a crash; if unset, such commits are used only when standbys are read at repeatable-read, and a run with ' +
+        'faults flushes each one so that no acknowledged commit is lost',
     ),
 });
 
 /** The adapter for PostgreSQL, which must be installed on the nodes. */
 export const postgresSystem = defineSystem({
   name: 'postgres',
-  description: 'PostgreSQL: one server, or with more nodes a primary and its standbys (PostgreSQL must be installed).',
+  description:
+    'A single PostgreSQL server, or a primary with standbys if there are several nodes (PostgreSQL must be ' +
+    'installed).',
   readsClock: 'libc',
   links: 'packets',
   peerPorts: ['client'],

@@ -10,15 +10,15 @@ const MAX_AMOUNT = balance / 2;
 const BALANCES = { f: 'balances', value: null };
 /** Balances do not show how far a replica has come, so the final reads give it time to catch up. */
 const CATCH_UP_MS = 1000;
-const OPENING = `account 0 to ${accounts - 1}, each with ${balance}`;
+const OPENING = `accounts 0 to ${accounts - 1}, each with ${balance}`;
 const PAID = { expected: [true], when: 'although the money was there', hint: 'Return true after the commit.' };
 
 /** Moves money between the accounts of one bank, which the client's setup opens, and reads all balances. */
 export const bankWorkload: Workload = {
   name: 'bank',
   description:
-    'Transfers money between accounts and reads all balances. The total must never change, which needs snapshot ' +
-    `isolation or more. The client's setup opens ${OPENING}.`,
+    'Transfers money between accounts and reads all balances. The total must never change, which needs at least ' +
+    `snapshot isolation. The client's setup opens ${OPENING}.`,
   operations: {
     transfer: '{ from, to, amount } -> the same; fails with insufficient-funds if `from` has less than `amount`',
     balances: 'null -> all balances, as a list or as an object by account',

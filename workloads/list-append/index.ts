@@ -10,7 +10,7 @@ export const listAppendWorkload: Workload = {
     'promises, by default strict serializability.',
   operations: {
     txn:
-      'steps such as ["r", list, null] and ["append", list, 5] -> the same with the lists read; ' +
+      `steps such as ["r", list, null] and ["append", list, 5] -> the same steps, with each read's list filled in; ` +
       'each key has its own lists',
   },
   ...transactions('append', [UPDATES, READS, MIXED]),

@@ -10,8 +10,9 @@ const RECORDS = '[[offset, value], ...]';
 export const logWorkload: Workload = {
   name: 'log',
   description:
-    'Sends unique records to three partitions, which assigned readers and a consumer group follow. After healing, ' +
-    'every node is read from the beginning. Detects records that were lost, skipped, moved or never sent.',
+    'Sends unique records to three partitions, and reads them with both assigned readers and a consumer group. ' +
+    'After healing, the log is read from the beginning at every node. Detects records that were lost, skipped, ' +
+    'moved or never sent.',
   operations: {
     send: 'a record (a 32-bit integer) -> its offset, or null if the broker does not say',
     poll: `an offset, or 0 for the beginning -> ${RECORDS}: the next records from there on, or [] if there are none`,

@@ -6,12 +6,12 @@ import { A, B, C } from '../shared/trial.js';
 export const multiRegisterWorkload: Workload = {
   name: 'multi-register',
   description:
-    'Runs transactions that read and write several registers, and always read what they write. They must keep the ' +
-    'isolation level that the system promises, by default strict serializability.',
+    'Runs transactions that read and write several registers, and read each register that they write. They must ' +
+    'keep the isolation level that the system promises, by default strict serializability.',
   operations: {
     txn:
-      'steps such as ["r", register, null] and ["w", register, 5] -> the same with the values read, null if never ' +
-      'written; each key has its own registers',
+      `steps such as ["r", register, null] and ["w", register, 5] -> the same steps, with each read's value filled ` +
+      'in, null if never written; each key has its own registers',
   },
   ...transactions('w', [UPDATES, UPDATES, READS]),
   audits: true,

@@ -58,14 +58,14 @@ function objectWorkload(name: string, description: string, parts: readonly Objec
 
 export const objectStoreWorkload = objectWorkload(
   'object-store',
-  'Tests what people rely on in an object store: read after write and after delete, If-Match, create if absent, ' +
-    'list after write, and intact bytes. A finding ends only its own part.',
+  'Tests the promises of an object store: read after write and after delete, If-Match, create if absent, list ' +
+    'after write, and intact bytes. If one promise is broken, the run goes on testing the others.',
   ['overwrite', 'delete', 'if-match', 'create', 'list'],
 );
 
 export const plainObjectsWorkload = objectWorkload(
   'plain-objects',
-  'The workload object-store without conditional writes, for a store that is known to lack them.',
+  'Runs the object-store workload without conditional writes, for a store that is known to lack them.',
   ['overwrite', 'delete', 'list'],
 );
 

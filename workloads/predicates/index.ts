@@ -32,8 +32,8 @@ export const predicatesWorkload: Workload = {
     'isolation level that the system promises, by default strict serializability.',
   operations: {
     [RANGE_TXN]:
-      'steps such as ["select", [from, to], null] and ["insert", id, bucket] -> the same with the rows found; ' +
-      'each key has its own rows',
+      `steps such as ["select", [from, to], null] and ["insert", id, bucket] -> the same steps, with each query's ` +
+      'rows filled in; each key has its own rows',
   },
   ...TRANSACTION_LOAD,
   statements: RANGE_STATEMENTS,

@@ -17,7 +17,9 @@ export const queueWorkload: Workload = {
     'forbids them.',
   operations: {
     enqueue: 'an element (a 32-bit integer) -> anything',
-    dequeue: 'null -> the element taken, or null if none is available; if the client has ack, it must not acknowledge',
+    dequeue:
+      'null -> the element taken, or null if none is available; if the client defines ack, dequeue must not ' +
+      'acknowledge the element',
     drain: 'null -> a list of elements taken; [] only if the queue is empty and no element awaits redelivery',
     ack: 'the element that this client has just dequeued -> anything; removes it for good',
     nack: 'the element that this client has just dequeued -> anything; asks for another delivery',

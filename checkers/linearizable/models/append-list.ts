@@ -22,7 +22,7 @@ export const appendList: Model<ListNode> = {
   description: 'A list that is appended to and read as a whole.',
   operations: {
     read: 'null -> the list; null counts as the empty list',
-    append: 'an element -> the new length, or anything else; not checked if every append only repeats its element',
+    append: 'an element -> the new length, or anything else; results are ignored if every append returns its argument',
   },
   init: (initial) => {
     return (Array.isArray(initial) ? (initial as readonly unknown[]) : []).reduce<ListNode>(

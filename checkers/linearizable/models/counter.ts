@@ -15,7 +15,7 @@ export const counterModel: Model<Total> = {
   description: 'A counter: add changes the total, and read returns it.',
   operations: {
     read: 'null -> the total; null counts as 0',
-    add: 'a number -> the new total, or anything else; not checked if every add only repeats its number',
+    add: 'a number -> the new total, or anything else; results are ignored if every add returns its argument',
   },
   init: (initial) => (isNumber(initial) ? totalOf(initial) : 0),
   complaint: (op) => {
@@ -67,7 +67,8 @@ export const growOnlyCounter: Model<Total> = {
   operations: {
     read: 'null -> the total; null counts as 0',
     add:
-      'a non-negative number -> the new total, or anything else; ' + 'not checked if every add only repeats its number',
+      'a non-negative number -> the new total, or anything else; results are ignored if every add returns its ' +
+      'argument',
   },
   complaint: (op) =>
     counterModel.complaint?.(op) ??

@@ -19,7 +19,7 @@ export const listAppend: Model<Lists> = {
   description: 'Lists that transactions read and append to atomically.',
   operations: {
     txn:
-      'a list of ["r", key, null] and ["append", key, element] -> the same with the lists read; ' +
+      `a list of ["r", key, null] and ["append", key, element] -> the same steps, with each read's list filled in; ` +
       'null counts as the empty list',
   },
   init: () => ({ lists: {}, roots: new Map() }),

@@ -17,7 +17,9 @@ export const multiRegister: Model<Registers> = {
   name: 'multi-register',
   description: 'Registers that transactions read and write atomically.',
   operations: {
-    txn: 'a list of ["read" or "r", key, null] and ["write" or "w", key, value] -> the same with the values read',
+    txn:
+      `a list of ["read" or "r", key, null] and ["write" or "w", key, value] -> the same steps, with each read's ` +
+      'value filled in',
   },
   init: (initial) => {
     const byKey = initial !== null && typeof initial === 'object' && !Array.isArray(initial);
