@@ -93,7 +93,7 @@ describe('a defined system', () => {
   it('names the system and the part that failed', async () => {
     const slip = (): never => (NODE as unknown as { lissten(): never }).lissten();
     await expect(defineSystem({ ...mydb, start: slip }).start(NODE, RUN)).rejects.toThrow(
-      /^system "mydb": start: .*lissten is not a function \(plugin.test.ts:\d+\)$/,
+      /^system "mydb": start: .*lissten is not a function \(plugin.slow.test.ts:\d+\)$/,
     );
     await expect(defineSystem({ ...mydb, ready: slip }).ready(NODE, RUN, AbortSignal.timeout(10_000))).rejects.toThrow(
       /^system "mydb": ready: .*lissten is not a function/,

@@ -25,7 +25,7 @@ import { outcomeOf, withKeys } from './values.js';
 
 type Exports = Record<string, unknown>;
 const PASSWORD = 'p@ss "word"';
-const FILE = 'system.test.ts';
+const FILE = 'system.live.test.ts';
 
 const send = (method: string) => (node: Endpoint, key: string, body?: unknown) =>
   fetch(`http://${node.host}:${node.port}/${key}`, { method, body: method === 'GET' ? null : String(body) });
