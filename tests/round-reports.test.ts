@@ -80,7 +80,7 @@ describe('the report of a run with rounds', () => {
 
   it('states what was not reached without a warning', async () => {
     const text = await summaryOf(withoutEffect(/kill/));
-    expect(text).toMatch(/replaced in 2 of 2 rounds.*✓ VALID.*not tested in this run: kill, clock\./s);
+    expect(text).toMatch(/2 of 2 rounds of faults caused.*✓ VALID.*not tested in this run: kill, clock\./s);
     expect(text).not.toContain('warning');
   });
 
