@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { BUILT_MODULE, builtModules } from './tests/built-modules.js';
 import { ROOT, testFiles, type Tier } from './tests/source-files.js';
 
 /** Tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
@@ -43,14 +44,42 @@ function hasTestsToRun(name: string): boolean {
   return isLongRun ? LONG_MARK.test(textOf(name)) : !hasFileTag(name, 'long');
 }
 
-/** Loading the modules takes longer than most tests do, so the files of a tier share a process unless they opt out. */
+/** The scripts in package.json build first, and then set this mode. Without it, unit tests need no build. */
+const plugins = process.argv.includes('--mode=built') ? [builtModules] : [];
+
+const COMMON = {
+  server: { deps: { external: [BUILT_MODULE] } },
+  tags: [{ name: 'long', skip: !isLongRun }, { name: 'essential' }, { name: 'own-process' }],
+  exclude: ['dist/**', 'node_modules/**', 'results/**'],
+  setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],
+  // A larger young generation means fewer garbage collections.
+  execArgv: ['--max-semi-space-size=64'],
+  // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
+  env: {
+    NODE_EXTRA_CA_CERTS: '',
+    REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
+    FAULTLINE_PULL: 'never',
+  },
+  // These only end a hang. A busy machine can make a test several times slower.
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  expect: { poll: { timeout: 60_000 } },
+  /** The number of concurrent tests in a file. Some start three nodes each. */
+  maxConcurrency: 3,
+};
+
+/**
+ * Loading the modules takes longer than most tests do, so the files of a tier share a process unless they opt out.
+ * Those that do also get the sources in any mode, because compiled modules cannot be mocked.
+ */
 function sharingProjects(tier: Tier, options: object) {
   const files = testFiles(tier).filter(hasTestsToRun);
   const separate = files.filter((name) => hasFileTag(name, 'own-process'));
   const sharing = files.filter((name) => !separate.includes(name));
+  const setupFiles = [...COMMON.setupFiles, 'tests/leaks.ts'];
   return [
-    { ...options, name: tier, include: sharing, isolate: false, setupFiles: ['tests/leaks.ts'] },
-    { ...options, name: `${tier}-own-process`, include: separate },
+    { plugins, test: { ...COMMON, ...options, name: tier, include: sharing, isolate: false, setupFiles } },
+    { test: { ...COMMON, ...options, name: `${tier}-own-process`, include: separate } },
   ];
 }
 
@@ -58,7 +87,7 @@ const PROJECTS = [
   ...sharingProjects('quick', { globalSetup: 'tests/bare-path.ts' }),
   // CI gives these only the processor time that the live tests leave over.
   ...sharingProjects('slow', { testTimeout: 900_000, hookTimeout: 900_000, expect: { poll: { timeout: 600_000 } } }),
-  { name: 'live', include: testFiles('live').filter(hasTestsToRun) },
+  { plugins, test: { ...COMMON, name: 'live', include: testFiles('live').filter(hasTestsToRun) } },
 ];
 
 function rank({ moduleId }: TestSpecification): number {
@@ -77,24 +106,8 @@ const isShuffled = process.argv.some((word) => word.startsWith('--sequence.shuff
 
 export default defineConfig({
   test: {
-    projects: PROJECTS.map((test) => ({ extends: true, test })),
-    tags: [{ name: 'long', skip: !isLongRun }, { name: 'essential' }, { name: 'own-process' }],
-    exclude: ['dist/**', 'node_modules/**', 'results/**'],
-    setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],
-    // A larger young generation means fewer garbage collections.
-    execArgv: ['--max-semi-space-size=64'],
-    // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
-    env: {
-      NODE_EXTRA_CA_CERTS: '',
-      REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
-      FAULTLINE_PULL: 'never',
-    },
-    // These only end a hang. A busy machine can make a test several times slower.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    expect: { poll: { timeout: 60_000 } },
-    /** The number of concurrent tests in a file. Some start three nodes each. */
-    maxConcurrency: 3,
+    projects: PROJECTS,
+    ...COMMON,
     sequence: isShuffled ? {} : { sequencer: SlowestFirst },
   },
 });

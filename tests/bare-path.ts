@@ -16,6 +16,6 @@ export function setup(project: TestProject): (() => void) | undefined {
     const program = folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
     if (program !== undefined) symlinkSync(program, join(bare, name));
   }
-  project.config.env['PATH'] = bare;
+  project.config.env = { ...project.config.env, PATH: bare };
   return () => rmSync(bare, { recursive: true });
 }

@@ -1,3 +1,4 @@
+// @module-tag own-process
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
