@@ -16,11 +16,38 @@ const BUGS_MODULE = './sharded/bugs.mjs';
 const { BUGS } = (await import(BUGS_MODULE)) as { readonly BUGS: readonly BugInfo[] };
 /** A run has only a few failovers of each shard, and most bugs need a transaction to be under way at one. */
 const SEEDS = [1, 2, 3, 4, 5];
+/** Most default runs must find these bugs. The rates of the others on real processes have not been measured. */
+const COMMON = [
+  'ack-before-replication',
+  'decision-before-replication',
+  'disconnect-means-abort',
+  'gc-ignores-readers',
+];
 /** A default run that finds nothing takes about five minutes. */
 const RUN_MS = 420_000;
 /** It needs a read between two prepares, and a failover so quick that the second is the new leader's first request. */
 const OUT_OF_REACH = ['read-timestamps-lost-at-failover'];
 const VIRTUAL_SEEDS = firstSeeds(200);
+/** How many of the first 20 virtual seeds must find a bug: half the measured count. Rarer bugs get all the seeds. */
+const LEAST_VIRTUAL_FINDS: Readonly<Record<string, number>> = {
+  'ack-before-replication': 10,
+  'locks-lost-at-failover': 9,
+  'decisions-lost-at-failover': 7,
+  'reads-before-catching-up': 2,
+  'timeout-means-abort': 10,
+  'deposed-leader-reads': 1,
+  'vote-before-replication': 3,
+  'move-ignores-locks': 6,
+  'former-owner-reads': 10,
+  'read-timestamps-lost-at-failover': 1,
+  'abort-not-recorded': 2,
+  'late-prepare': 2,
+  'move-loses-data-at-failover': 2,
+  'move-repeated': 4,
+  'decision-before-replication': 7,
+  'disconnect-means-abort': 4,
+  'gc-ignores-readers': 9,
+};
 let runs = 0;
 
 async function test(...argv: string[]) {
@@ -70,7 +97,7 @@ describe('a sharded store', { timeout: 600_000 }, () => {
   it.each(cases)('shows %s with %s in default runs', { timeout: SEEDS.length * RUN_MS }, async (bug, options) => {
     const finds = async (seed: number): Promise<boolean> =>
       (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
-    expect(await countFinds(SEEDS, finds)).toBeGreaterThanOrEqual(1);
+    expect(await countFinds(SEEDS, finds)).toBeGreaterThanOrEqual(COMMON.includes(bug) ? 3 : 1);
   });
 
   it.each([
@@ -86,7 +113,9 @@ describe('a sharded store', { timeout: 600_000 }, () => {
 
   it.each(BUGS)('shows $name in virtual time', async ({ name }) => {
     const finds = async (seed: number): Promise<boolean> => (await runVirtually(seed, [name])).valid === false;
-    expect(await countFinds(VIRTUAL_SEEDS, finds)).toBeGreaterThanOrEqual(1);
+    const least = LEAST_VIRTUAL_FINDS[name];
+    const seeds = least === undefined ? VIRTUAL_SEEDS : firstSeeds(20);
+    expect(await countFinds(seeds, finds)).toBeGreaterThanOrEqual(least ?? 1);
   });
 
   it('is correct in virtual time with each of those seeds', async () => {
