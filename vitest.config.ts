@@ -72,19 +72,20 @@ const COMMON = {
  * Loading the modules takes longer than most tests do, so the files of a tier share a process unless they opt out.
  * Those that do also get the sources in any mode, because compiled modules cannot be mocked.
  */
-function sharingProjects(tier: Tier, options: object) {
+function sharingProjects(tier: Tier, timeouts = {}) {
   const files = testFiles(tier).filter(hasTestsToRun);
   const separate = files.filter((name) => hasFileTag(name, 'own-process'));
   const sharing = files.filter((name) => !separate.includes(name));
+  const options = { ...COMMON, ...timeouts, globalSetup: 'tests/bare-path.ts' };
   const setupFiles = [...COMMON.setupFiles, 'tests/leaks.ts'];
   return [
-    { plugins, test: { ...COMMON, ...options, name: tier, include: sharing, isolate: false, setupFiles } },
-    { test: { ...COMMON, ...options, name: `${tier}-own-process`, include: separate } },
+    { plugins, test: { ...options, name: tier, include: sharing, isolate: false, setupFiles } },
+    { test: { ...options, name: `${tier}-own-process`, include: separate } },
   ];
 }
 
 const PROJECTS = [
-  ...sharingProjects('quick', { globalSetup: 'tests/bare-path.ts' }),
+  ...sharingProjects('quick'),
   // CI gives these only the processor time that the live tests leave over.
   ...sharingProjects('slow', { testTimeout: 900_000, hookTimeout: 900_000, expect: { poll: { timeout: 600_000 } } }),
   { plugins, test: { ...COMMON, name: 'live', include: testFiles('live').filter(hasTestsToRun) } },

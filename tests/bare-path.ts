@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 
-/** The programs besides Node.js that a quick test may start. Even a minimal Linux system has them. */
+/** The programs besides Node.js that a quick or slow test may start. Even a minimal Linux system has them. */
 const BASICS = ['sh', 'cat', 'env', 'rm', 'sleep', 'true', 'yes', 'head', 'setsid'];
 
 /** Hides all other programs from a project's tests, so that one that needs more also fails on its author's machine. */

@@ -22,7 +22,7 @@ beforeAll(async () => {
   const options = '--cluster sim --seed 12 --time 5s --bug local-read'.split(' ');
   const { stderr } = await faultline('test', ...options, '--plugin', plugin, '--results', join(folder, 'results'));
   expect(stderr).toContain('INVALID');
-}, 60_000);
+});
 
 /** A copy of the run, with these fields in its JSON files. */
 function variant(name: string, changes: Record<string, object> = {}): string {

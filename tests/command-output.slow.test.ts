@@ -98,7 +98,7 @@ it('list fits a run into 80 columns and keeps its folder usable', async () => {
   const { stdout } = await execa(process.execPath, [BIN, 'list'], { cwd, env: { COLUMNS: '80' } });
   expect(stdout).toMatch(/^VERDICT +BUGS +FOLDER\n(?=.{1,80}$)\w+ +own-value\S*… +\S+$/);
   expect(existsSync(join(cwd, stdout.split(' ').at(-1) ?? '', 'plan.json'))).toBe(true);
-}, 60_000);
+});
 
 it('doctor starts with what is ready, and lists only what is missing', () => {
   const local: HostReport = {

@@ -261,4 +261,4 @@ it('a message storm fails the simulated cluster without stopping time', async ()
     code: 'storm',
     message: expect.stringMatching(/more than 500000 events occurred within second 0 of virtual time/) as unknown,
   });
-}, 120_000);
+});
