@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { QUEUE_PROGRAM } from './queues.js';
 import { titled } from './testing/obstacle.js';
 
 interface Outcome {
@@ -9,7 +9,7 @@ interface Outcome {
   readonly failure: string;
 }
 
-const IN_FOLDER = { cwd: QUEUE_PROGRAM, encoding: 'utf8', timeout: 120_000 } as const;
+const IN_FOLDER = { cwd: join(import.meta.dirname, 'nfqueue'), encoding: 'utf8', timeout: 120_000 } as const;
 
 const noPython = spawnSync('python3', ['-c', 'import json, unittest']).status === 0 ? undefined : 'missing: python3';
 const noLinter = spawnSync('flake8', ['--version']).status === 0 ? undefined : 'missing: flake8';

@@ -17,7 +17,9 @@ const config: KeeperConfig = {
   address: '192.0.2.1',
 };
 
-/** The agent's program exists only in the bundle, so here it exits immediately, as if it had been killed. */
+/** A stand-in for sudo that runs nft, and is killed instead of running the agent. */
+const KILLING_PREFIX = ['sh', '-c', 'if [ "$0" = nft ]; then exec nft "$@"; fi; kill -9 $$'];
+
 describe.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('a killed link agent', () => {
   it('leaves no rules after its keeper disposes of it', async () => {
     const tables = (): string => spawnSync('nft', ['list', 'tables'], { encoding: 'utf8' }).stdout;
@@ -25,7 +27,7 @@ describe.skipIf(spawnSync('nft', ['list', 'tables']).status !== 0)('a killed lin
     spawnSync('nft', ['add', 'table', 'inet', links]);
     try {
       expect(tables()).toContain(links);
-      await new LinkAgent(config, [], () => undefined)[Symbol.asyncDispose]();
+      await new LinkAgent(config, KILLING_PREFIX, () => undefined)[Symbol.asyncDispose]();
       expect(tables()).not.toContain(links);
     } finally {
       spawnSync('nft', ['delete', 'table', 'inet', links]);
