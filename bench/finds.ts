@@ -1,0 +1,107 @@
+// Gives each bug of a system default runs, and prints how many find it and how soon: npm run finds -- [BUG...]
+import { program } from 'commander';
+import { decisiveFindings } from '../app/analysis/results.js';
+import { clusters, systems } from '../app/registry/built-ins.js';
+import { usePlugins } from '../app/registry/registered.js';
+import { checkedParts } from '../app/run/controller/record-task.js';
+import { judgeInterim } from '../app/run/judge/interim.js';
+import { judgeRun } from '../app/run/judge/judge.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { recordRun } from '../app/run/record/record.js';
+import { runInMemory, type MemoryRun } from '../app/run/run.js';
+import { lookUp } from '../app/shared/suggest.js';
+import type { StoredPlan } from '../app/store/schema.js';
+import { phaseStart, roundStartNote } from '../src/history/notes.js';
+import type { Op } from '../src/history/op.js';
+import type { BugInfo } from '../src/plugin/system.js';
+
+const NODES = 5;
+const NS_PER_SECOND = 1e9;
+/** A simulated history is checked each time that it has grown by this factor. */
+const GROWTH = 1.6;
+
+type Ran = Pick<MemoryRun, 'ops' | 'results'>;
+
+program
+  .name('npm run finds --')
+  .argument('[bugs...]', 'the default is every bug that gives wrong answers')
+  .option('--system <name>', 'a system with switchable bugs', 'paxos')
+  .option('--plugin <file>', "the system's adapter")
+  .option('--option <name=value...>', 'options of the system', [])
+  .option('--cluster <name>', 'sim or local', 'sim')
+  .option('--seed <n>', 'the seed of the first run', '1')
+  .option('--runs <n>', 'the runs for each bug', '1')
+  .parse();
+const {
+  plugin,
+  seed,
+  runs,
+  option: pairs,
+  ...target
+} = program.opts<{
+  system: string;
+  cluster: string;
+  seed: string;
+  runs: string;
+  option: string[];
+  plugin?: string;
+}>();
+if (plugin !== undefined) await usePlugins([plugin]);
+
+const option = Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string]));
+const { signal } = new AbortController();
+const provider = lookUp('cluster', target.cluster, clusters);
+const host = await provider.examine({ nodeCount: NODES, signal });
+const bugs = lookUp('system', target.system, systems).bugs?.filter(isWanted) ?? [];
+
+function isWanted({ name, survives, kind }: BugInfo): boolean {
+  if (program.args.length > 0) return program.args.includes(name);
+  return survives === undefined && kind === 'safety';
+}
+
+/** Simulates a run that ends at its first violation, as a real one does. */
+async function simulate(plan: StoredPlan): Promise<Ran> {
+  const ops: Op[] = [];
+  let checked = 0;
+  const check = async (isAudited: boolean) => {
+    if (ops.length < GROWTH * checked) return undefined;
+    checked = ops.length;
+    return judgeInterim(plan, [...ops], isAudited);
+  };
+  const parts = { ...checkedParts(plan), interim: { observe: () => undefined, check } };
+  const outcome = await recordRun(plan, parts, { runId: 'sim', runDir: '/run', event: (op) => ops.push(op) }, signal);
+  return { ops, results: await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 }) };
+}
+
+/** Returns the seconds of load until the first wrong answer, or Infinity if there was none. */
+async function timeToFind({ name, workloads }: BugInfo, runSeed: number): Promise<number> {
+  const options = {
+    ...target,
+    option,
+    nodes: NODES,
+    schedule: ['mixed'],
+    bug: [name],
+    workload: workloads.slice(0, 1),
+  };
+  const plan = planRun(options, runSeed, 0, host);
+  const { ops, results } = await (provider.virtual === undefined ? runInMemory(plan, signal) : simulate(plan));
+  const findings = results.verdict === 'invalid' && results.kind === 'safety' ? decisiveFindings(results) : [];
+  const proof = ops[Math.min(...findings.map((finding) => Math.max(...finding.ops)))];
+  const end = proof ?? phaseStart(ops, 'heal');
+  const seconds = ((end?.time ?? 0) - (phaseStart(ops, 'load')?.time ?? 0)) / NS_PER_SECOND;
+  const round = ops
+    .slice(0, end?.index)
+    .flatMap((op) => roundStartNote(op) ?? [])
+    .at(-1);
+  const outcome = findings.length === 0 ? 'missed' : `found in ${round?.sequence ?? 'calm'}`;
+  process.stdout.write(`${name}\t${runSeed}\t${seconds.toFixed(1)} s\t${outcome}\n`);
+  return findings.length === 0 ? Infinity : seconds;
+}
+
+const times: number[] = [];
+for (let run = 0; run < Number(runs); run++) {
+  for (const bug of bugs) times.push(await timeToFind(bug, Number(seed) + times.length));
+}
+const median = times.toSorted((a, b) => a - b)[times.length >> 1] ?? Infinity;
+const count = `${times.filter(Number.isFinite).length} of ${times.length} runs found their bug`;
+process.stdout.write(`${count}. The median time was ${median.toFixed(1)} s, with a miss counted as never.\n`);
