@@ -1,0 +1,21 @@
+/** The rounds of a single node that promises durability: write briefly, cut the power, restart at once, and read. */
+import type { Round, Step } from '../../store/rounds.js';
+import type { Dice } from './dice.js';
+
+export const POWER_CYCLE = 'power-cycle';
+
+/** `number` counts a run's power cycles from 0. Every second cut comes right after an acknowledgment. */
+export function powerCycle(dice: Dice, number: number): Round {
+  const step = number % 2 === 0 ? cutAfterAcknowledgment(dice) : cutDuringWrites(dice);
+  return { sequence: POWER_CYCLE, steps: [step], calm: 0 };
+}
+
+/** No write follows the acknowledged ones, because its syncs could make them durable too. */
+function cutAfterAcknowledgment({ fault }: Dice): Step {
+  return { fault: fault('power/one', 'power/all'), at: 'any', to: {}, onlyReads: true };
+}
+
+function cutDuringWrites({ fault, between }: Dice): Step {
+  const from = { ms: Math.round(between(50, 300)) };
+  return { fault: fault('power/mid-update', 'power/one', 'power/all'), at: 'any', from, to: {} };
+}
