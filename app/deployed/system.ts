@@ -41,6 +41,7 @@ export function withClientFile(system: System, path: string): System {
     failover: file.failover,
     oneLeaderPerTerm: file.oneLeaderPerTerm,
     detectionMs: file.detectionMs,
+    leaseMs: file.leaseMs,
     survivesPower: file.survivesPower?.bind(file),
   });
   // The level of the system's transactions is its own client's choice, which the file does not follow.

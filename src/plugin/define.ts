@@ -82,6 +82,7 @@ const SHAPES = {
       stopSignal: z.enum(STOP_SIGNALS).optional(),
       startMs: SPAN,
       detectionMs: SPAN,
+      leaseMs: SPAN,
       failover: z.boolean().optional(),
       readsClockFile: z.boolean().optional(),
       oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),

@@ -25,6 +25,7 @@ export interface DeployedSystem extends Pick<
   | 'oneLeaderPerTerm'
   | 'primaries'
   | 'detectionMs'
+  | 'leaseMs'
   | 'mayHaveLeases'
   | 'minKeys'
   | 'recoveryMs'

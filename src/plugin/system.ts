@@ -161,6 +161,11 @@ export interface System<Options = unknown> extends LogPatterns {
    */
   readonly detectionMs?: number;
   /**
+   * How long the system's locks and leases last, in milliseconds. In the `lock` workload, a grant may then expire this
+   * long after it was requested. By default, a lock is held until it is released.
+   */
+  readonly leaseMs?: number;
+  /**
    * Returns the longest election timeout that the given parsed options allow, in milliseconds. A cut of this length
    * counts as a test. Independent cuts of real nodes last that long, if it is at most a third of the load phase.
    */

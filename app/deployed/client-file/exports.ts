@@ -36,7 +36,10 @@ export interface ClientFile {
   readonly status: StatusExport;
   readonly admin: Admin<FileNode> | undefined;
   /** What the file says about the system. It overrules a known database, but adds to its patterns. */
-  readonly traits: Pick<System, 'detectionMs' | 'failover' | 'oneLeaderPerTerm' | 'survivesPower' | keyof LogPatterns>;
+  readonly traits: Pick<
+    System,
+    'detectionMs' | 'leaseMs' | 'failover' | 'oneLeaderPerTerm' | 'survivesPower' | keyof LogPatterns
+  >;
   /** Whether `txn` knows the step of long readers. */
   readonly pauses: boolean;
   /** What the file exports in vain. */
@@ -85,11 +88,12 @@ function unusedWarning(exports: Exports): string | undefined {
 }
 
 function traitsOf(settings: Settings): ClientFile['traits'] {
-  const { logPatterns, ignoredLogPatterns, detectionMs, failover, oneLeaderPerTerm, survivesPower } = settings;
+  const { logPatterns, ignoredLogPatterns, detectionMs, leaseMs, failover, oneLeaderPerTerm, survivesPower } = settings;
   return defined({
     logPatterns,
     ignoredLogPatterns,
     detectionMs,
+    leaseMs,
     failover,
     oneLeaderPerTerm,
     survivesPower: survivesPower === undefined ? undefined : () => survivesPower,

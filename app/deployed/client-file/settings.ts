@@ -10,6 +10,8 @@ const name = z.string().min(1);
 const services = z.union([z.array(name), name.transform((one) => [one])]);
 const callable = z.custom<UserFunction>((value) => typeof value === 'function');
 const portNumber = z.union([z.number(), name.transform(Number)]).pipe(z.int().min(1).max(65535));
+/** A smaller number is probably meant as seconds. */
+const milliseconds = z.union([z.number(), name.transform(Number)]).pipe(z.number().min(100));
 const SETTINGS = z
   .object({
     nodes: services.refine((list) => list.length > 0),
@@ -23,8 +25,8 @@ const SETTINGS = z
     promise: z.union([name, z.record(name, name)]),
     command: z.tuple([name], z.string()),
     handledStatuses: z.record(name, z.array(z.int().refine(mayBeHandled))),
-    // A smaller number is probably meant as seconds.
-    detectionMs: z.union([z.number(), name.transform(Number)]).pipe(z.number().min(100)),
+    detectionMs: milliseconds,
+    leaseMs: milliseconds,
     // A function of this name is a helper of the file's own.
     failover: z.union([z.boolean(), callable.transform(() => undefined)]),
     oneLeaderPerTerm: z.boolean(),
@@ -49,6 +51,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   command: "['python3', 'client.py']",
   handledStatuses: '{ read: [409], setup: [400] }',
   detectionMs: '10_000',
+  leaseMs: '10_000',
   failover: 'false',
   oneLeaderPerTerm: 'true',
   survivesPower: 'true',

@@ -119,6 +119,7 @@ describe('the exports', () => {
     [{ read, write, detectionTime: 5000 }, 'Did you mean detectionMs?'],
     [{ read, write, failOver: false }, 'Did you mean failover?'],
     [{ read, write, detectionMs: 10 }, 'detectionMs = 10_000'],
+    [{ read, write, leaseMs: 10 }, 'leaseMs = 10_000'],
     [{ read, write, failover: 'false' }, 'failover = false'],
     [{ read, write, handledStatuses: [409] }, 'handledStatuses = { read: [409], setup: [400] }'],
     [{ read, write, handledStatuses: { read: [503] } }, 'handledStatuses cannot be'],

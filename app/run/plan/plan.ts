@@ -158,6 +158,7 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
       deployed,
       advice: withSuggestion(adviceFor(workload.name), system, workload.name),
       sqlBegin: sqlBeginFor(workload.name),
+      leaseMs: system.leaseMs,
     }),
   };
 }
