@@ -80,7 +80,7 @@ describe('the report of a run with rounds', () => {
 
   it('states what was not reached without a warning', async () => {
     const text = await summaryOf(withoutEffect(/kill/));
-    expect(text).toMatch(/2 of 2 rounds of faults caused.*✓ VALID.*not tested in this run: kill, clock\./s);
+    expect(text).toMatch(/2 of 2 rounds of faults caused.*✓ VALID.*Not tested: kill and clock faults\./s);
     expect(text).not.toContain('warning');
   });
 
@@ -100,12 +100,12 @@ describe('the report of a run with rounds', () => {
   it('corrects the expected length of the load', () => {
     let text = '';
     const screen = { write: (more: string) => void (text += more), terminal: true, columns: () => 80, color: false };
-    const progress = new Progress({ ...screen, totalMs: 60_000, leastMs: 30_000 });
+    const progress = new Progress({ ...screen, totalMs: 60_000, isOpenEnded: true });
     progress.phase('load');
-    for (const op of changed(({ f }) => f === 'round-end', { unitMs: 267 })) progress.event(op);
+    for (const op of changed(({ f }) => f === 'round', { loadMs: 40_000 })) progress.event(op);
     progress.phase('load');
     progress.end();
-    expect(text).toMatch(/of at least 30 s.*of about 40 s/s);
+    expect(text).toMatch(/of about 60 s.*of about 40 s/s);
   });
 });
 

@@ -4,7 +4,7 @@ import { judgeRun } from '../app/run/judge/judge.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { partsOf } from '../app/run/plan/target.js';
 import { PORTFOLIO } from '../app/run/plan/portfolio.js';
-import { nemesesIn } from '../app/run/plan/rounds.js';
+import { nemesesIn } from '../app/store/rounds.js';
 import { FAULT_SEQUENCES } from '../app/run/plan/sequences.js';
 import type { RunParts } from '../app/run/record/provision.js';
 import { recordRun } from '../app/run/record/record.js';

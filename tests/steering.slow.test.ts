@@ -11,7 +11,6 @@ import { runInMemory } from '../app/run/run.js';
 import { fewerRounds } from '../app/search/shrink/rounds.js';
 import { isRace } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
-import { RACES_MS } from '../app/store/timing.js';
 import { claimNote, leaderNote } from '../src/history/notes.js';
 import { faultsOf, History, type Op, type Run, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
@@ -204,19 +203,15 @@ describe('a round that goes wrong', () => {
 });
 
 describe('steered rounds among others', async () => {
-  const drawn = planRun({ cluster: 'sim', schedule: ['mixed'], option, rate: 20 }, 1, 0);
-  // Every second round is a race, and the usual load is short.
-  const [probe, depose, ...rest] = drawn.rounds ?? [];
-  const rounds = [probe, ...rest.filter(isRace).flatMap((race) => [race, depose])].filter((round) => !!round);
-  const plan = { ...drawn, rounds, timeMs: 32_000, leastTimeMs: 32_000 };
+  const plan = planRun({ cluster: 'sim', schedule: ['mixed'], option, rate: 20 }, 1, 0);
   const { ops, results } = await runInMemory(plan, never);
   const sequences = results.rounds?.list.map(({ sequence }) => sequence) ?? [];
 
-  it('extend the load by a bounded time, and are then skipped', () => {
-    expect(results.rounds?.loadMs).toBeGreaterThan(plan.timeMs + RACES_MS / 2);
-    expect(results.rounds?.loadMs).toBeLessThan(plan.timeMs + 15_000);
-    expect(sequences.slice(1, 4)).toEqual(rounds.slice(1, 4).map(({ sequence }) => sequence));
-    expect(sequences.join()).toContain('depose,depose');
+  it('take turns with them, and leave time for every nemesis', () => {
+    const firstRace = sequences.indexOf('second-winner');
+    expect(sequences.slice(0, firstRace)).toContain('depose');
+    expect(sequences.slice(firstRace)).toEqual(expect.arrayContaining(['stale-votes', 'freeze']));
+    expect(results.rounds?.unreached).toEqual([]);
   });
 
   it('stay out of a fixed load that has no room for them, which the report mentions', async () => {

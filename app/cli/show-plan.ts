@@ -14,9 +14,9 @@ import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { usesClockFile } from '../run/plan/obstacles.js';
 import { usesLayer } from '../run/plan/power.js';
 import { buildRun, clusterNeeds } from '../run/record/provision.js';
-import { isRace } from '../store/rounds.js';
+import { assumedElectionMs, expectedLoadMs } from '../store/round-length.js';
 import type { StoredPlan } from '../store/schema.js';
-import { RACES_MS } from '../store/timing.js';
+import { isOpenEnded, loadLimitMs } from '../store/timing.js';
 import { formatDuration, hang, hangCommand, printable, showTime, wrapMessage } from '../shared/text.js';
 import { roundsLines } from './show-rounds.js';
 
@@ -58,14 +58,16 @@ function earlyEndLines({ stopsEarly, calmMs, burst, app }: StoredPlan): readonly
   return [`The load ends at its first violation.${calm}${rate}`, ''];
 }
 
-function loadText({ leastTimeMs, timeMs, timing, playsOnce, rounds = [] }: StoredPlan): string {
-  const most = formatDuration(timeMs);
-  if (playsOnce === true) return `The load lasts until the last round is over, and at most ${most}.`;
-  if (leastTimeMs === undefined) return `The load lasts ${most}.`;
-  const longer = timing?.failover === true ? ', and longer if they are slow' : '';
-  const least = formatDuration(leastTimeMs);
-  const usual = `The load lasts ${least} to ${most}, depending on how long elections take${longer}.`;
-  return rounds.some(isRace) ? `${usual} Steered rounds add up to ${formatDuration(RACES_MS)}.` : usual;
+function loadText(plan: StoredPlan): string {
+  const most = formatDuration(loadLimitMs(plan));
+  if (plan.playsOnce === true) return `The load lasts until the last round is over, and at most ${most}.`;
+  if (!isOpenEnded(plan)) return `The load lasts ${most}.`;
+  const election = formatDuration(assumedElectionMs(plan));
+  const condition = plan.timing?.failover === true ? ` if an election takes ${election}` : '';
+  return (
+    `The load lasts about ${formatDuration(expectedLoadMs(plan))}${condition}. ` +
+    `It goes on until the owed rounds are over, but for at most ${most}.`
+  );
 }
 
 /** Lists the independent faults. A run with rounds has some only if one of its nemeses cannot join the rounds. */
@@ -86,8 +88,8 @@ function adminLines({ admin }: StoredPlan): readonly string[] {
 function callsLines(plan: StoredPlan, ops: readonly Op[], width: number): readonly string[] {
   const calls = ops.filter((op) => typeof op.process === 'number' && op.type === 'invoke');
   const shown = calls.slice(0, MAX_SHOWN);
-  const mayEndSooner = plan.leastTimeMs !== undefined || plan.playsOnce === true;
-  const count = mayEndSooner ? `up to ${calls.length}` : calls.length;
+  const isEstimate = isOpenEnded(plan) || plan.playsOnce === true;
+  const count = isEstimate ? `about ${calls.length}` : calls.length;
   return [
     `Client operations (${count} in the load phase if none is delayed; the first ${shown.length}):`,
     ...shown.flatMap((op) => callLines(op, width)),

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { When } from '../store/rounds.js';
+import type { StoredPlan } from '../store/schema.js';
 import { roundsLines } from './show-rounds.js';
 
 it.each<[When, string]>([
@@ -15,5 +16,5 @@ it.each<[When, string]>([
   [{ plus: 2, ms: 2500 }, 'for 2.5 s'],
 ])('describes the length %j as "%s"', (to, words) => {
   const round = { sequence: 'single', calm: 0, steps: [{ fault: 'pause/one', at: 'any' as const, to }] };
-  expect(roundsLines({ rounds: [round] }, Infinity).at(-1)).toBe(`    1. pause/one, ${words}`);
+  expect(roundsLines({ rounds: [round] } as StoredPlan, Infinity).at(-1)).toBe(`    1. pause/one, ${words}`);
 });

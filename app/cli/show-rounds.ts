@@ -1,26 +1,56 @@
 import { asWritten } from '../../src/history/scope.js';
+import { FAMILIES } from '../run/plan/families.js';
 import { formatDuration, hang } from '../shared/text.js';
-import { PROBE, type Step, type When } from '../store/rounds.js';
+import { familiesOf, type Family } from '../store/families.js';
+import { assumedElectionMs, expectedRounds, roundMs } from '../store/round-length.js';
+import { isInsideGroup, type Round, type Step, type When } from '../store/rounds.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** Describes the rounds of a plan in words. */
-export function roundsLines(
-  { rounds = [], shardRounds = [], playsOnce }: Pick<StoredPlan, 'rounds' | 'shardRounds' | 'playsOnce'>,
-  width: number,
-): readonly string[] {
-  const probes = rounds[0]?.sequence === PROBE ? '; the first measures how long an election takes' : '';
+export function roundsLines(plan: StoredPlan, width: number): readonly string[] {
+  const { rounds = [], playsOnce } = plan;
+  const electionMs = assumedElectionMs(plan);
+  const linesOf = (round: Round): readonly string[] => roundLines(round, electionMs, width);
+  if (plan.families === undefined)
+    return [`Rounds (played in order, ${playsOnce ? 'once' : 'until the load ends'}):`, ...rounds.flatMap(linesOf)];
+  const owed = expectedRounds(rounds);
+  const families = familiesOf(plan).toSorted((a, b) => a.priority - b.priority);
   return [
-    `Rounds (played ${playsOnce ? 'once' : 'until the load ends'}${probes}):`,
-    ...rounds.flatMap(({ sequence, steps, between, patient, optional }, i) => [
-      `  round ${i + 1}: ${sequence}`,
-      ...steps.flatMap((step, k) => hang(`    ${k + 1}. `, stepText(step), width)),
-      ...(between === undefined ? [] : [`    It is skipped unless ${between.join(' and ')} talk to each other.`]),
-      ...(optional === true ? ['    It is skipped if steered rounds have used up their share of the time.'] : []),
-      ...(patient === true ? ['    The next round waits until every node serves again.'] : []),
-    ]),
-    ...(shardRounds.length === 0 ? [] : ['  If the system has shards, each of them also gets these faults:']),
-    ...shardRounds.flatMap(({ steps }) => steps.flatMap((step) => hang('    - ', stepText(step), width))),
+    `Rounds that the run owes, with their lengths if an election takes ${formatDuration(electionMs)}. ` +
+      'Families of the same priority take turns.',
+    ...families.flatMap((family) => {
+      const own = owed.filter((round) => round.family === family.name);
+      // The cuts of this probe depend on the nodes, and `probeLines` gives their length.
+      const shown = family.where === 'each-minority' ? [] : own;
+      return own.length === 0 ? [] : ['', familyText(family), ...shown.flatMap(linesOf)];
+    }),
+    ...extraLines(rounds),
   ];
+}
+
+function familyText({ name, priority, budgetMs }: Family): string {
+  const budget = budgetMs === undefined ? '' : `, owed for up to ${formatDuration(budgetMs)}`;
+  const description = FAMILIES.find((family) => family.name === name)?.description ?? '';
+  return `${name} (priority ${priority}${budget}): ${description}`;
+}
+
+function roundLines(round: Round, electionMs: number, width: number): readonly string[] {
+  const { sequence, steps, between, patient, optional } = round;
+  const seconds = Math.round(roundMs(round, electionMs) / 1000);
+  return [
+    `  ${sequence}, about ${formatDuration(1000 * seconds)}`,
+    ...steps.flatMap((step, i) => hang(`    ${i + 1}. `, stepText(step), width)),
+    ...(between === undefined ? [] : [`    It is skipped unless ${between.join(' and ')} talk to each other.`]),
+    ...(optional === true ? ['    It is skipped if no leader is known, or if elections are too slow.'] : []),
+    ...(patient === true ? ['    The next round waits until every node serves again.'] : []),
+  ];
+}
+
+function extraLines(rounds: readonly Round[]): readonly string[] {
+  const isOwed = (name: string): boolean =>
+    rounds.some(({ sequence, owed }) => sequence === name && owed !== undefined);
+  const extra = [...new Set(rounds.map(({ sequence }) => sequence))].filter((name) => !isOwed(name));
+  return extra.length === 0 ? [] : ['', `If time is left, these sequences follow: ${extra.join(', ')}.`];
 }
 
 /** "once step 1 is in force: kill/one at the leader, for 2 elections" */
@@ -28,7 +58,7 @@ function stepText(step: Step): string {
   const start = startText(step.from ?? {});
   const targets = targetsText(step);
   const scoped = step.tier === undefined ? asWritten(step.fault) : `${step.fault}:${step.tier}`;
-  const named = step.with?.['inside'] === true ? `${scoped}, within its group,` : scoped;
+  const named = isInsideGroup(step) ? `${scoped}, within its group,` : scoped;
   const fault = targets === '' ? named : `${named} at ${targets}`;
   const course = `${fault}, ${endText(step.to)}`;
   return start === '' ? course : `${start}: ${course}`;

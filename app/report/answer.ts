@@ -5,7 +5,7 @@ import { resultAnswer } from '../shared/result-answer.js';
 import { clip, plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
 import { MARKED_LABEL, NodeNames } from '../store/node-names.js';
-import { unreachedText } from './rounds.js';
+import { untestedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
 import { namedResults } from './named-results.js';
 
@@ -39,9 +39,9 @@ export function answerOf(stored: StoredResults): Answer {
   // A headline is written to fit with names as short as n1.
   const sentence = clip(headline, new NodeNames(results).hasLabels ? 2 * MAX_SENTENCE : MAX_SENTENCE);
   if (results.verdict === 'valid') {
-    const next = advice ?? (faults.length === 0 ? UNDER_FAULTS : AFTER_VALID);
-    const unreached = results.rounds && unreachedText(results.rounds);
-    const more = unreached === undefined ? next : `${unreached} ${next}`;
+    const next = advice ?? usualAdvice(results);
+    const untested = results.rounds && untestedText(results.rounds);
+    const more = [untested, next].filter(Boolean).join(' ');
     return { verdict: 'valid', sentence, extent: validExtent(results), advice: more };
   }
   // Nothing is known about a history that could not be read in time.
@@ -58,6 +58,13 @@ export function answerOf(stored: StoredResults): Answer {
   ];
   const verdict = results.verdict === 'invalid' && results.kind === 'liveness' ? 'stuck' : results.verdict;
   return { verdict, sentence, extent, cause, calls, advice };
+}
+
+/** If sequences are left, the command that plays them is the advice. */
+function usualAdvice({ faults, rounds }: StoredResults): string | undefined {
+  if (faults.length === 0) return UNDER_FAULTS;
+  const left = rounds?.untested?.sequences ?? [];
+  return left.length > 0 ? undefined : AFTER_VALID;
 }
 
 function validExtent(results: StoredResults): readonly string[] {

@@ -1,7 +1,8 @@
 import { showSpan } from '../analysis/round-words.js';
-import { plural } from '../shared/text.js';
+import { andList, plural } from '../shared/text.js';
+import { COMPLETE } from '../store/families.js';
 import type { PlayedRounds } from '../store/rounds.js';
-import type { StoredResults } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 
 /** What the rounds achieved, in one line. It gives the length of an election only if that was measured. */
 export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {
@@ -21,13 +22,40 @@ export function earlyEndText(results: StoredResults): string | undefined {
 }
 
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */
-export function unreachedText({ unreached = [], racesNote }: PlayedRounds, isFull = false): string | undefined {
+export function untestedText(rounds: PlayedRounds, isFull = false): string | undefined {
+  const { racesNote } = rounds;
   const note = isFull ? racesNote : racesNote && briefReason(racesNote);
+  const gaps = gapsIn(rounds, isFull);
   const sentences = [
-    ...(unreached.length === 0 ? [] : [`Faults not tested in this run: ${unreached.join(', ')}.`]),
+    ...(gaps.length === 0 ? [] : [`Not tested: ${gaps.join('; ')}.`]),
     ...(note === undefined ? [] : [`Races in elections were not tested, because ${note}`]),
   ];
   return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+function gapsIn({ unreached = [], untested }: PlayedRounds, namesSequences: boolean): readonly string[] {
+  const { sequences = [], allSequences = 0, longestLag, membership, longestPauseMs = 0 } = untested ?? {};
+  const faults = unreached.filter((name) => name !== 'members' || membership !== true);
+  const names = namesSequences ? ` (${sequences.join(', ')})` : '';
+  const gaps: string[] = [];
+  if (sequences.length > 0) gaps.push(`${sequences.length} of ${plural(allSequences, 'fault sequence')}${names}`);
+  if (faults.length > 0) gaps.push(`${andList(faults)} faults`);
+  if (membership === true) gaps.push('membership changes');
+  if (longestLag === 0) gaps.push('snapshots');
+  else if (longestLag !== undefined) gaps.push(`snapshots, unless a lag of ${plural(longestLag, 'write')} needs one`);
+  if (longestPauseMs > 0) gaps.push(`pauses and leases over ${showSpan(longestPauseMs)}`);
+  else if (untested?.longestPauseMs === 0 && !faults.includes('pause')) gaps.push('pauses');
+  return gaps;
+}
+
+/** The command that plays the sequences that a valid run has left out, if there are any. */
+export function restCommand({ command, schedule = [] }: StoredPlan, results: StoredResults): string | undefined {
+  const sequences = results.rounds?.untested?.sequences ?? [];
+  if (results.verdict !== 'valid' || sequences.length === 0 || command === '') return undefined;
+  const open = command.replace(/ --time \S+/, '');
+  // What a complete run without --time has left out had no effect, so only those sequences need another try.
+  const rest = schedule.includes(COMPLETE) && open === command ? sequences.join() : COMPLETE;
+  return open.replace(/ --seed \d+/, '').replace(` --schedule ${schedule.join()}`, ` --schedule ${rest}`);
 }
 
 /** Drops the remedy. Of "cannot do this without that: a tool is missing", it keeps only the last part. */

@@ -9,6 +9,7 @@ import { withMeaning } from '../report/console/plain-faults.js';
 import { Progress } from '../report/console/progress.js';
 import { isLive, wantsColor } from '../shared/style.js';
 import { summaryText, type SummaryOptions } from '../report/console/summary.js';
+import { restCommand } from '../report/rounds.js';
 import type { NextStep } from '../shared/answer.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
@@ -16,11 +17,12 @@ import { diskError } from '../shared/full-disk.js';
 import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
 import { nodesText } from '../store/deployed.js';
 import { faultNames } from '../store/fault-names.js';
+import { expectedLoadMs } from '../store/round-length.js';
 import { TOUR } from '../store/rounds.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
-import { isOpenEnded } from '../store/timing.js';
+import { awaitsFailover, isOpenEnded } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
@@ -62,7 +64,9 @@ export function nextSteps({ folder, plan, results }: FinishedRun): readonly Next
   const run = shellWord(shortPath(folder.dir));
   // On real nodes, `replay` repeats the recorded faults, so it needs some.
   const replays = results.verdict === 'invalid' && (plan.world !== undefined || results.faults.length > 0);
+  const rest = restCommand(plan, results);
   return [
+    ...(rest === undefined ? [] : [['the rest', rest] as const]),
     ...page('report', FILES.report),
     ...page('why', 'explain.html', 'messages.html'),
     ['repeat', replays ? `faultline replay ${run}` : plan.command],
@@ -146,16 +150,16 @@ function fewerClientsLines(plan: StoredPlan): readonly string[] {
 
 /** Says why a run may take minutes. */
 export function probeLines(plan: StoredPlan): readonly string[] {
-  const { timing, client, deployed, timeMs } = plan;
-  if (timing === undefined || !isOpenEnded(plan) || timing.declared?.by === 'electionTimeoutMs') return [];
+  const { timing, client, deployed } = plan;
+  if (timing === undefined || !awaitsFailover(plan) || timing.declared?.by === 'electionTimeoutMs') return [];
   const { declared, namesLeader, quietMs } = timing;
-  const [load, quiet, most] = [timeMs, quietMs, 2 * quietMs].map(formatDuration);
+  const [load, quiet, most] = [expectedLoadMs(plan), quietMs, 2 * quietMs].map(formatDuration);
   const hasTour = plan.rounds?.some(({ sequence }) => sequence === TOUR) === true;
-  const tour = hasTour ? ' The faults for each tier and shard can add a few minutes.' : '';
+  const tour = hasTour ? ' Shards can add a few minutes.' : '';
   if (declared !== undefined)
-    return [`length: usually up to ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${tour}`];
+    return [`length: about ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${tour}`];
   if (namesLeader)
-    return [`length: one to three minutes of load, or more if failovers are slow. A failover may take ${most}.${tour}`];
+    return [`length: two to four minutes of load, or more if failovers are slow. A failover may take ${most}.${tour}`];
   const remedy = (client ?? deployed) === undefined ? 'status in the adapter' : 'a client file that exports primary';
   return [
     `length: a few minutes. No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
@@ -171,9 +175,7 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
   const nodes = [`nodes: ${nodesText(deployed)}`, ...(conditions === undefined ? [] : [conditions])];
   if (deployed.deployment.compose !== undefined) return [...nodes, PRIVATE_COPY];
   const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;
-  const length = isOpenEnded(plan)
-    ? `${formatDuration(leastTimeMs ?? timeMs)} or more`
-    : `${leastTimeMs === undefined ? '' : 'up to '}${formatDuration(timeMs)}`;
+  const length = leastTimeMs === undefined ? formatDuration(timeMs) : `${formatDuration(leastTimeMs)} or more`;
   const data = footprintOf(plan, runId);
   const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
   const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
@@ -235,9 +237,8 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     color: hasColor(context),
     logWidth: messageWidth(context),
     totalMs: plan.timeMs,
-    leastMs: plan.leastTimeMs,
+    isOpenEnded: isOpenEnded(plan),
     playsOnce: plan.playsOnce,
-    timing: plan.timing,
     traits: plan.nemesisTraits,
     names: NodeNames.ofPlan(plan),
   });

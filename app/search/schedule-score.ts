@@ -54,6 +54,7 @@ export function comparablePlan(
   // A simulation draws a world for independent faults, so they borrow the calm one of a plan with rounds.
   const calm = { ...planned({ schedule: ['mixed'] }), ...common, schedule: ['independent'] };
   delete calm.rounds;
+  delete calm.families;
   delete calm.rereads;
   return calm;
 }

@@ -25,7 +25,17 @@ const NONE = '–';
 /** From this ratio on, a change is shown as a factor instead of a percentage. */
 const MANY_TIMES = 5;
 /** These fields differ between any two runs, or duplicate other fields. */
-const NOT_COMPARED = ['rounds', 'format', 'command', 'origin', 'nemesisTraits', 'timing', 'systemOptions.bugs'];
+const NOT_COMPARED = [
+  'rounds',
+  'families',
+  'sequences',
+  'format',
+  'command',
+  'origin',
+  'nemesisTraits',
+  'timing',
+  'systemOptions.bugs',
+];
 /** The fields that say what was tested come first, whatever their order in the plan. */
 const LEADING_FIELDS = ['seed', 'suite', 'system', 'systemOptions', 'bugs', 'cluster', 'nodes', 'workload', 'faults'];
 

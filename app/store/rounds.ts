@@ -4,10 +4,10 @@ import { z } from 'zod';
 export const PROBE = 'probe';
 export const TOUR = 'tour';
 export const SHARDS = 'shards';
+/** A round with one fault. */
+export const SINGLE = 'single';
 /** The sequences whose faults hit single calls or messages anywhere, and stop no node. */
-export const GENTLE: readonly string[] = ['abandoned-calls', 'cut-requests', 'held-requests'];
-/** The sequences that outlast most leases. */
-export const LONGEST: readonly string[] = ['longest-pause', 'longest-cut'];
+export const REQUEST_SEQUENCES: readonly string[] = ['abandoned-calls', 'cut-requests', 'held-requests'];
 
 /** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
 const whenSchema = z.object({
@@ -67,14 +67,34 @@ const stepSchema = z.object({
 export const roundSchema = z.object({
   sequence: z.string(),
   steps: z.array(stepSchema),
+  /** One of the plan's `families`. Rounds without a family are played in order. */
+  family: z.string().exactOptional(),
+  /** Set if the run owes this round: once, or as long as no fault of its nemesis has taken effect. */
+  owed: z.enum(['once', 'until-effective']).exactOptional(),
+  /** In a shrunk plan, the group in which the round had played, or the node that had stood in for a leader. */
+  group: z.string().exactOptional(),
+  node: z.string().exactOptional(),
   /** The two tiers that the round cuts apart. It is skipped while they have not talked to each other. */
   between: z.array(z.string()).length(2).exactOptional(),
   /** Whether every node gets the liveness bound to serve again. If one does not, the load ends. */
   patient: z.boolean().exactOptional(),
-  /** Marks a steered round that is skipped if steering has used up its share of the load. */
+  /** Marks a steered round that is skipped if the system names no leader, or if its elections take too long. */
   optional: z.literal(true).exactOptional(),
   /** The pause after the service has recovered from the round, in elections. */
   calm: z.number().min(0),
+});
+
+/** What a run has left out, apart from whole nemeses. */
+const untestedSchema = z.object({
+  /** The sequences that fit the system but were not played to their end, and the number of all that fit. */
+  sequences: z.array(z.string()),
+  allSequences: z.int(),
+  /** Longer leases cannot have expired. Absent for a single node. */
+  longestPauseMs: z.number().exactOptional(),
+  /** The most writes that a replica missed at once. Absent if that is known to have made it need a snapshot. */
+  longestLag: z.int().exactOptional(),
+  /** Set if the members of a replicated system never changed. */
+  membership: z.literal(true).exactOptional(),
 });
 
 /** What the rounds of a run achieved. */
@@ -93,6 +113,7 @@ export const playedRoundsSchema = z.object({
   measured: z.boolean().exactOptional(),
   /** The nemeses that were available, but that the rounds did not get to test. */
   unreached: z.array(z.string()).exactOptional(),
+  untested: untestedSchema.exactOptional(),
   /** The rounds that were to steer elections, those that did, and how often a chosen node was to win and won. */
   races: z.object({ rounds: z.int(), steered: z.int(), elections: z.int(), won: z.int() }).exactOptional(),
   /** Why elections could not be steered in this setup, and how to change that. */
@@ -111,7 +132,17 @@ export function isRace({ steps }: Pick<Round, 'steps'>): boolean {
   return steps.some(({ to }) => to.after === 'played');
 }
 
+/** Whether a step cuts a node off only from its own group. */
+export function isInsideGroup(step: Step): boolean {
+  return step.with?.['inside'] === true;
+}
+
+export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {
+  return new Set(rounds.flatMap(({ steps }) => steps.map(({ fault }) => fault.replace(/[/:].*/s, ''))));
+}
+
 export type PlayedRounds = z.infer<typeof playedRoundsSchema>;
+export type Untested = z.infer<typeof untestedSchema>;
 export type When = z.infer<typeof whenSchema>;
 export type Step = z.infer<typeof stepSchema>;
 export type Round = z.infer<typeof roundSchema>;

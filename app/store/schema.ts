@@ -4,6 +4,7 @@ import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { testResultSchema } from './app-tests.js';
 import { deployedSchema } from './deployed.js';
 import { reachSchema } from './reach.js';
+import { familySchema } from './families.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 import { sourcesSchema } from './sources.js';
 import { scopedFaultSchema, tierSchema } from './tiers.js';
@@ -74,7 +75,13 @@ export const planSchema = z.object({
   linksNote: z.string().exactOptional(),
   /** Whether the load ends as soon as each round has been played once. */
   playsOnce: z.literal(true).exactOptional(),
-  /** The rounds that each shard gets in turn, if the system turns out to have shards or may have some. */
+  /** The families among which the rounds are divided. */
+  families: z.array(familySchema).exactOptional(),
+  /** Every sequence that `--schedule complete` would play. Absent if the schedule has only named sequences. */
+  sequences: z.array(z.string()).exactOptional(),
+  /** See `System.compactsAfter`. */
+  compactsAfter: z.number().exactOptional(),
+  /** The rounds for each shard, in the plans of versions before 0.34. */
   shardRounds: z.array(roundSchema).exactOptional(),
   /** Why the rounds cannot steer elections, followed by what would help. */
   racesNote: z.string().exactOptional(),
@@ -124,8 +131,8 @@ export const planSchema = z.object({
   /** The rounds of faults, which repeat if the load outlasts them. If absent, each nemesis acts independently. */
   rounds: z.array(roundSchema).exactOptional(),
   /**
-   * If set, the length of the load depends on the measured elections: it is between this and `timeMs`, unless measuring
-   * the first one takes up most of that.
+   * If set, the length of the load depends on the measured elections: it is between this and `timeMs`, unless the rounds
+   * that the run owes take longer.
    */
   leastTimeMs: z.number().exactOptional(),
   /** Set if --liveness-bound gave `livenessBoundMs`, so that nodes which lag get no more time than that. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { RoundEnd, Timing } from '../../src/history/rounds.js';
+import { COMPLETE } from './families.js';
 
 export const timingSchema = z.object({
   failover: z.boolean(),
@@ -17,40 +18,55 @@ export const timingSchema = z.object({
 
 /** The default of `Timing.quietMs`. Stock databases notice a lost primary within 5 to 15 s. */
 export const QUIET_MS = 30_000;
-/** Without --time, only a system that fails over slowly gets rounds for longer than this. */
+/** Without --time, a load lasts this long, unless failovers are very quick or the owed rounds take longer. */
 export const USUAL_LOAD_MS = 60_000;
+/** The length of an election if none has been measured or declared. */
+export const GUESSED_ELECTION_MS = 1000;
 /** A load on real nodes begins with this many milliseconds without faults. */
 export const CALM_MS = 3000;
 /** Without --time and --rate, the calm has this many operations a second, because some replicas lag only under load. */
 export const BURST_RATE = 1000;
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
 const ELECTIONS_IN_LOAD = 150;
-/** Without --time, steered rounds extend the load by at most this many milliseconds. */
-export const RACES_MS = 10_000;
-/** Without --time, the rounds for each shard extend the load by at most this many milliseconds. */
-export const SHARDS_MS = 90_000;
+/** Without --time, the load ends after this long, or this multiple of its usual length, even if it still owes rounds. */
+const LIMIT = { ms: 900_000, factor: 3 };
+/** The limit for `--schedule complete`, which has room for elections of half a minute. */
+const COMPLETE_LIMIT_MS = 7_200_000;
 /** However long the probe took, the other rounds get this many elections, up to the limit. */
 const AFTER_PROBE = { elections: 6, mostMs: 150_000 };
 /** A correct system may need several attempts to elect a leader after its faults. */
 const ELECTIONS_TO_RECOVER = 5;
 
 interface Lengths {
+  readonly schedule?: readonly string[] | undefined;
   readonly timeMs: number;
   readonly leastTimeMs?: number | undefined;
   readonly timing?: Timing | undefined;
 }
 
-/** Whether the load goes on for as long as it takes to see a failover, even past `timeMs`. */
-export function isOpenEnded({ leastTimeMs, timing }: Lengths): boolean {
-  return leastTimeMs !== undefined && timing?.failover === true;
+/** Whether the load goes on past `timeMs` until it owes no more rounds. */
+export function isOpenEnded({ leastTimeMs }: Lengths): boolean {
+  return leastTimeMs !== undefined;
 }
 
-/** The length of the load phase if an election takes `unitMs`, and the probe has ended `probedMs` into it. */
-export function loadMsOf(plan: Lengths, { unitMs, probedMs }: { unitMs: number; probedMs: number }): number {
+/** Whether the load goes on for as long as it takes to see a failover. */
+export function awaitsFailover(plan: Lengths): boolean {
+  return isOpenEnded(plan) && plan.timing?.failover === true;
+}
+
+/** The time after which the load ends in any case. */
+export function loadLimitMs(plan: Lengths): number {
+  if (!isOpenEnded(plan)) return plan.timeMs;
+  const limitMs = Math.max(LIMIT.ms, LIMIT.factor * plan.timeMs);
+  return plan.schedule?.includes(COMPLETE) === true ? Math.max(limitMs, COMPLETE_LIMIT_MS) : limitMs;
+}
+
+/** The length of a load that owes nothing, if an election takes `unitMs` and the probe has ended `probedMs` into it. */
+export function usualLoadMs(plan: Lengths, { unitMs, probedMs }: { unitMs: number; probedMs: number }): number {
   const { timeMs, leastTimeMs = timeMs } = plan;
   const usualMs = Math.min(timeMs, Math.max(leastTimeMs, ELECTIONS_IN_LOAD * unitMs));
   const restMs = Math.max(leastTimeMs, Math.min(AFTER_PROBE.mostMs, AFTER_PROBE.elections * unitMs));
-  return isOpenEnded(plan) ? Math.max(usualMs, probedMs + restMs) : usualMs;
+  return awaitsFailover(plan) ? Math.max(usualMs, probedMs + restMs) : usualMs;
 }
 
 /** The time that the system gets to recover, given the latest round. A slow election must not look like being stuck. */

@@ -10,6 +10,12 @@ export interface RoundStart {
   readonly leader: string | null;
   /** The tier or group in which the round plays, and whose leader `leader` is. */
   readonly scope?: Scope;
+  /** The node that the round treats as the leader of a shard that the system does not report. */
+  readonly node?: string;
+  /** The round's position in the plan, from 0. Absent for a probe, and if the plan is a plain list. */
+  readonly planned?: number;
+  /** How long a load without --time is now expected to last in all. */
+  readonly loadMs?: number;
 }
 
 /** One wait for a leader to be replaced. */

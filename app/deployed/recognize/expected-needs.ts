@@ -12,7 +12,7 @@ export type FaultOptions = Partial<Pick<TestOptions, 'nemesis' | 'schedule' | 'o
 export const DISK_NEEDS: readonly Capability[] = ['power-loss', 'full-disk'];
 
 /** The schedules whose first run has every nemesis that the system can bear. */
-const COMPLETE_SCHEDULES = ['portfolio', 'mixed', 'independent'];
+const COMPLETE_SCHEDULES = ['portfolio', 'mixed', 'complete', 'independent'];
 
 /** Everything that the faults of `--nemesis` may need on this many nodes, whatever the database. */
 export function possibleNeeds({ nemesis: words = ['all'] }: FaultOptions, nodeCount: number): readonly Capability[] {

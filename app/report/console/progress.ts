@@ -1,11 +1,9 @@
 import type { TraitsByNemesis } from '../../../src/history/harm.js';
 import { isRunnerNote, NEWS, type Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { Timing } from '../../../src/history/rounds.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
 import { clip, clipWords, plural, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
-import { loadMsOf } from '../../store/timing.js';
 import { termWords } from '../../analysis/notes.js';
 import type { NodeNames } from '../../store/node-names.js';
 import { plainFault } from './plain-faults.js';
@@ -26,12 +24,10 @@ export interface ProgressOptions {
   readonly color: boolean;
   /** The length of the load phase in milliseconds. */
   readonly totalMs: number;
-  /** If set, the load lasts between this and `totalMs`, depending on how long elections take. */
-  readonly leastMs?: number | undefined;
+  /** Whether the rounds decide how long the load lasts, so that `totalMs` is only the first estimate. */
+  readonly isOpenEnded?: boolean;
   /** Whether the load ends with its last round, so that `totalMs` is only a limit. */
   readonly playsOnce?: boolean | undefined;
-  /** With `leastMs`, a slow failover can make the load last longer than `totalMs`. */
-  readonly timing?: Timing | undefined;
   /** What the nodes are called. Defaults to n1, n2 and so on. */
   readonly names?: NodeNames;
   readonly traits?: TraitsByNemesis | undefined;
@@ -158,14 +154,12 @@ export class Progress {
     return (this.#clock.now() - this.#phaseStarted) / NS_PER_MS;
   }
 
-  /** The expected length of the load. With rounds, each measured election corrects it. */
+  /** The expected length of the load. Each round corrects it. */
   #load(): { readonly ms: number; readonly words: string } {
-    const { totalMs, leastMs, timing, playsOnce } = this.#options;
-    if (leastMs === undefined) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${seconds(totalMs)}` };
-    const expectedMs = loadMsOf({ timeMs: totalMs, leastTimeMs: leastMs, timing }, this.#tally);
-    // Steered rounds, the rounds for each shard and long cuts extend the load.
-    const ms = Math.max(expectedMs, this.#elapsedMs());
-    return { ms, words: `${this.#tally.isProbing ? 'at least' : 'about'} ${seconds(ms)}` };
+    const { totalMs, isOpenEnded = false, playsOnce } = this.#options;
+    if (!isOpenEnded) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${seconds(totalMs)}` };
+    const ms = Math.max(this.#tally.loadMs ?? totalMs, this.#elapsedMs());
+    return { ms, words: `about ${seconds(ms)}` };
   }
 
   #timeInPhase(): string {

@@ -1,18 +1,8 @@
 import { adminWords, isAdminEvent } from '../../../src/history/admin.js';
-import {
-  groupsNote,
-  leaderNote,
-  leadingNote,
-  phaseOf,
-  roundEndNote,
-  roundStartNote,
-  type LeaderNote,
-} from '../../../src/history/notes.js';
+import { groupsNote, leaderNote, leadingNote, roundStartNote, type LeaderNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
 import { faultWords, termWords } from '../../analysis/notes.js';
 import { faultNote, nemesisIn, type FaultNote } from '../../../src/history/faults.js';
-import { PROBE, SHARDS, TOUR } from '../../store/rounds.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { plural } from '../../shared/text.js';
 import { PLAIN_NAMES, type NodeNames } from '../../store/node-names.js';
@@ -44,10 +34,8 @@ export class Tally {
   leaders = 0;
   /** The active faults, by nemesis. */
   readonly faults = new Map<string, Happening>();
-  /** The length of an election, once a round has ended. */
-  unitMs = 0;
-  #loadNs = 0;
-  #probedNs: number | undefined;
+  /** The expected length of a load without --time, once a round has begun. */
+  loadMs: number | undefined;
   readonly #recent: Happening[] = [];
 
   constructor(
@@ -57,15 +45,6 @@ export class Tally {
 
   get open(): number {
     return this.invoked - this.ok - this.fail - this.info;
-  }
-
-  get isProbing(): boolean {
-    return this.#probedNs === undefined;
-  }
-
-  /** How far into the load the probe and the tours have ended, or how long they have taken so far. */
-  get probedMs(): number {
-    return ((this.#probedNs ?? this.time) - this.#loadNs) / NS_PER_MS;
   }
 
   /** "leaders in 2 of 3 groups". Undefined if the system has no groups. */
@@ -87,12 +66,7 @@ export class Tally {
   }
 
   #note(op: Op): void {
-    if (phaseOf(op) === 'load') this.#loadNs = op.time;
-    const round = roundStartNote(op);
-    if (round !== undefined && ![PROBE, TOUR, SHARDS].includes(round.sequence)) this.#probedNs ??= op.time;
-    // Without a leader, other rounds come between the long cuts of the probe.
-    if (round?.sequence === PROBE && round.leader === null) this.#probedNs = undefined;
-    this.unitMs = roundEndNote(op)?.unitMs ?? this.unitMs;
+    this.loadMs = roundStartNote(op)?.loadMs ?? this.loadMs;
     const groups = groupsNote(op);
     if (groups !== undefined) this.#keepGroups(Object.keys(groups));
     const leader = leaderNote(op);

@@ -2,13 +2,14 @@ import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
 import { clip, plural } from '../../shared/text.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { answerOf } from '../answer.js';
+import { restCommand } from '../rounds.js';
 import type { Fact } from '../setup.js';
 import { troublesOf } from '../verdict.js';
 import { html, type Markup } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { jumpButton, link } from './parts.js';
 import type { PagesBeside } from './tables.js';
-import { runnable } from '../../shared/invocation.js';
+import { runnable, runnableCommand } from '../../shared/invocation.js';
 
 /** For results that have no advice of their own. A violation needs none: its first button is the next step. */
 const ADVICE: Readonly<Partial<Record<Answer['verdict'], string>>> = {
@@ -21,7 +22,7 @@ const TO_TIMELINE = link('#timeline', 'Timeline and logs');
 /** The top of the report: the verdict, what happened, and what to do next. `lead` is the finding that it is about. */
 export function answerBlock(
   results: StoredResults,
-  command: string,
+  plan: StoredPlan,
   lead: ReportFinding | undefined,
   pages: PagesBeside,
 ): Markup {
@@ -31,11 +32,14 @@ export function answerBlock(
   const headline = failed.length === 1 ? `The test ${failed[0]?.name} failed.` : sentence;
   const { mark, word } = VERDICT_LOOKS[verdict];
   const badge = html`<span class="badge"><span aria-hidden="true">${mark} </span>${word}</span>`;
+  const command = runnableCommand(plan.command);
+  const rest = restCommand(plan, results);
   const troubles = troublesOf(results).length;
   return html`<div class="answer ${results.verdict}"><h1>${badge} ${headline}</h1>
     <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
     </p>${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
     ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${runnable(advice)}</p>`}
+    ${rest !== undefined && html`<p id="rest">To play the other sequences: <code>${runnableCommand(rest)}</code></p>`}
     <div class="steps" role="group" aria-label="Next steps">
       ${failed.length > 0 ? TO_TIMELINE : nextSteps(verdict, lead, pages)}
       <button type="button" id="copy-command" title="${command}" hidden>Copy command to repeat</button></div>

@@ -26,7 +26,6 @@ import { packed, pageData } from './page-data.js';
 import { timelineSection } from './timeline.js';
 import { standalonePage } from './page.js';
 import { link, listItems, planSentence, section } from './parts.js';
-import { runnableCommand } from '../../shared/invocation.js';
 import { namedResults } from '../named-results.js';
 import { groupsSection, tiersSection } from './tiers.js';
 
@@ -78,7 +77,7 @@ export function renderHtml(input: ReportInput, history = AnalyzedHistory.forRepo
   const setup = setupLine(setupFacts(plan, run, results, logs));
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}${setupComesFirst && setup}
-    ${answerBlock(results, runnableCommand(plan.command), lead, { explanation, messages })}
+    ${answerBlock(results, plan, lead, { explanation, messages })}
     ${tests && testsBlock(tests, ofTests, circumstances)}
     ${results.verdict === 'valid' && figuresLine(results)}
     ${proof ?? progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}

@@ -3,7 +3,7 @@ import { isClientOp, type Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showTime } from '../../shared/text.js';
 import type { PlayedRounds } from '../../store/rounds.js';
-import { unreachedText } from '../rounds.js';
+import { untestedText } from '../rounds.js';
 import { html, type Markup } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { folded, link, mark, section, tableOf } from './parts.js';
@@ -53,13 +53,15 @@ export function roundsSection(
     html`${text} ${i === flagged && flag}${figure(i)}`,
   ]);
   const table = tableOf('Rounds', ['round', 'start', 'what happened'], rows);
-  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${unreachedText(rounds, true)}</p>`, table);
+  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${untestedText(rounds, true)}</p>`, table);
 }
 
 /** The same for an application. There, a round is something else: a few calls of one test. */
-export function scheduleSection({ list, unreached = [] }: PlayedRounds): Markup {
+export function scheduleSection(rounds: PlayedRounds): Markup {
+  const { list } = rounds;
   const rows = list.map(({ fromMs, text }) => [html`<span class="n">${showTime(fromMs * NS_PER_MS, 1)}</span>`, text]);
-  const left = unreached.length > 0 && html`<p>Faults not tested in this run: ${unreached.join(', ')}.</p>`;
+  const untested = untestedText(rounds);
+  const left = untested !== undefined && html`<p>${untested}</p>`;
   const table = rows.length > 0 && tableOf('Schedule', ['start', 'what happened'], rows);
   return section(
     'rounds',

@@ -24,6 +24,7 @@ import { groupIn, groupWords, isAimedAtPart } from '../../analysis/cut-words.js'
 import { tiersOf } from '../../store/tiers.js';
 import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
+import { untestedIn } from './untested.js';
 
 /** A round with its faults, and the events until the next one began. */
 interface Played extends RoundStart, Pick<RoundEnd, 'elections' | 'reactions' | 'cutShort'> {
@@ -55,7 +56,8 @@ export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): rea
   const { rounds, nemeses, nemesisTraits, namesNemeses, script } = plan;
   if (namesNemeses === true) return [];
   // A single node gets abandoned writes unasked, and its client may be impossible to interrupt.
-  if (plan.nodes === 1 && nemeses.length > 1) return nemeses.filter((name) => nemesisTraits?.[name]?.hitsClients);
+  const isIndependentOnOneNode = plan.nodes === 1 && rounds === undefined;
+  if (isIndependentOnOneNode && nemeses.length > 1) return nemeses.filter((name) => nemesisTraits?.[name]?.hitsClients);
   if (rounds === undefined || script?.faults !== undefined) return [];
   // A schedule of nothing but races has tested nothing unless one was steered.
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
@@ -89,6 +91,8 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
   const startOf = (phase: Phase): number => (phaseStart(ops, phase) ?? last).time;
   const { unitMs, unitFrom } = last.value as RoundEnd;
   const shortened = ops.some((op) => isRunnerNote(op, VIOLATED));
+  // A user who names the sequences knows that the others are left out.
+  const isGeneral = (plan.sequences ?? plan.app) !== undefined;
   const figures: RoundFigures = {
     unitMs,
     loadMs: Math.round((startOf('heal') - startOf('load')) / NS_PER_MS),
@@ -98,6 +102,7 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
     ...defined({ failovers: coverage.failovers, races: racesOf(faults.filter(isRace)), racesNote: plan.racesNote }),
     measured: unitFrom === 'leader',
     unreached: coverage.unreached,
+    ...(isGeneral && { untested: untestedIn(played, plan, (fault) => writesMissedIn(fault, writes)) }),
   };
   const summary = plan.timing?.failover === false ? NO_FAILOVER : summaryOf(figures, unitFrom, list.length);
   return { ...figures, summary, list };
@@ -225,6 +230,13 @@ function writesText(fault: RecordedFault, writes: readonly Operation[]): readonl
   if (during.length === 0) return [];
   if (acknowledged === 0) return [`none of ${plural(during.length, 'write')} was acknowledged`];
   return [`${acknowledged} of ${during.length} writes were acknowledged`];
+}
+
+function writesMissedIn(fault: RecordedFault, writes: readonly Operation[]): number {
+  const { nemesis, kind, harm } = fault;
+  const isCutOff = SPLITS.test(`${nemesis}/${kind}`) || (nemesis === 'partition' && kind === 'one-way');
+  const isAway = isCutOff || harm.state === 'killed' || nemesis === 'pause';
+  return isAway ? writesDuring(fault, writes).filter((write) => isAcknowledgedDuring(fault, write)).length : 0;
 }
 
 function writesDuring({ from, undoing }: RecordedFault, writes: readonly Operation[]): readonly Operation[] {

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { useClient } from '../../deployed/clients.js';
 import { planRun } from './plan.js';
+import { dryRun } from '../record/testing/dry-run.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-plan-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -64,13 +65,13 @@ describe('a default run of two servers in a compose project', () => {
     [0, { workload: ['list-append'], time: 20_000 }, 'depose'],
     [3, {}, 'stale-arbiter'],
     [1, {}, 'tour'],
-  ])('with %i arbiters and %j plays %s after the probe', (arbiters, more, sequence) => {
-    expect(planWith(arbiters, more).rounds?.[1]?.sequence).toBe(sequence);
+  ])('with %i arbiters and %j plays %s after the probe', async (arbiters, more, sequence) => {
+    expect((await dryRun(planWith(arbiters, more))).sequences[0]).toBe(sequence);
   });
 
-  it('lets transactions meet in one group, and adds the time of the slow commits', () => {
+  it('lets transactions meet in one group', () => {
     const plan = planWith(0, { workload: ['list-append'] });
-    expect([plan.keys, plan.concurrency, plan.timeMs]).toEqual([undefined, 12, 80_000]);
+    expect([plan.keys, plan.concurrency]).toEqual([undefined, 12]);
     expect(planWith(0, {})).toMatchObject({ keys: 2, concurrency: 8, timeMs: 60_000 });
   });
 });

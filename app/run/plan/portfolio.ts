@@ -1,78 +1,56 @@
-import { isReplicated } from '../../../src/control/tiers.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
+import { COMPLETE } from '../../store/families.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { tiersOf } from '../../store/tiers.js';
 
-interface Blend {
+/** A schedule that concentrates on one subject. */
+interface Subject {
   readonly description: string;
-  /** Those that find the most bugs come first, or twice. Those that a run does not allow are left out. */
+  /** Those that find the most bugs come first. One that is listed twice is repeated twice as often. */
   readonly sequences: readonly string[];
 }
 
-const blend = (description: string, names: string): Blend => ({ description, sequences: names.split(' ') });
+const subject = (description: string, names: string): Subject => ({ description, sequences: names.split(' ') });
 
-/** Schedules that mix several sequences. */
-export const BLENDS: Readonly<Record<string, Blend>> = {
-  mixed: blend(
-    'Mixes the sequences that find the most bugs with single faults of the remaining nemeses.',
-    'depose blackout second-winner narrow-quorums stale-votes lost-replies half-repaired handover outcast ' +
-      'ignorant-quorum long-tail clock-ahead freeze behind revote restart-while-cut leader-after-leader overstay ' +
-      'members amnesia seesaw',
-  ),
-  quorums: blend(
+/** Together, the first three have every sequence that `mixed` may leave out. */
+export const SUBJECTS: Readonly<Record<string, Subject>> = {
+  quorums: subject(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut handover seesaw amnesia long-tail half-caught-up behind lost-replies half-repaired revote ' +
-      'narrow-quorums catch-up members ignorant-quorum outcast',
+    'restart-while-cut amnesia members behind half-caught-up revote catch-up seesaw handover long-tail ' +
+      'lost-replies half-repaired narrow-quorums ignorant-quorum outcast',
   ),
-  leaders: blend(
+  leaders: subject(
     'Mixes the sequences that leave two nodes believing that they lead.',
-    'overstay handover depose stale-acks lost-replies freeze stale-votes handover outcast second-winner ' +
-      'restart-while-cut late-replies ignorant-quorum overstay leader-after-leader late-replies late half-deaf ' +
-      'bridge seesaw',
+    'overstay late-replies stale-acks leader-after-leader freeze handover late half-deaf bridge clock-ahead depose ' +
+      'lost-replies stale-votes outcast second-winner restart-while-cut ignorant-quorum handover overstay late-replies',
   ),
-  restarts: blend(
+  restarts: subject(
     'Mixes the sequences that test what a node remembers after a restart.',
-    'restart-while-cut amnesia blackout unheard-winner ignorant-quorum comeback narrow-quorums second-winner ' +
-      'behind amnesia half-repaired catch-up long-tail revote catch-up damage',
+    'restart-while-cut amnesia unheard-winner damage comeback ignorant-quorum blackout narrow-quorums catch-up ' +
+      'second-winner behind half-repaired long-tail revote amnesia catch-up',
   ),
-  windows: blend(
+  windows: subject(
     'Mixes the sequences that hit operations between two of their steps.',
     'abandoned-calls cut-requests strike held-requests strike long-pause strike long-cut',
   ),
-  races: blend(
+  races: subject(
     'Plays the sequences that steer elections.',
     'second-winner stale-votes half-repaired unheard-winner stale-acks comeback half-caught-up seesaw',
   ),
 };
 
-/** Sequences change places only within blocks of this size, so that the best ones still come early. */
-const BLOCK = 3;
+export const MIXED = 'mixed';
 
-/** Varies the order of a blend's sequences. The first stays, because a slow system may have time for no other. */
-export function varied(sequences: readonly string[], random: Random): readonly string[] {
-  const starts = [...sequences.keys()].filter((i) => i % BLOCK === 1);
-  const others = starts.flatMap((start) => random.shuffle(sequences.slice(start, start + BLOCK)));
-  return [...sequences.slice(0, 1), ...others];
-}
-
-/** The sequences that `mixed` plays first. A slow system has time for only a few rounds. */
-export function openingsOf(plan: Pick<StoredPlan, 'workload' | 'deployed' | 'tiers'>): readonly string[] {
-  const hasTransactions = workloads[plan.workload]?.clientsPerGroup !== undefined;
-  const replicated = tiersOf(plan)?.filter(isReplicated) ?? [];
-  // A tier behind the servers usually elects their leader, as etcd does for Patroni. Three nodes can spare one.
-  const hasArbiters = replicated.some(({ hasClients, nodes }) => !hasClients && nodes.length >= 3);
-  const openings: string[] = [];
-  if (hasTransactions && plan.deployed !== undefined) openings.push('slow-commits');
-  if (hasArbiters && replicated.some(({ hasClients }) => hasClients)) openings.push('stale-arbiter');
-  return openings;
+/** Whether a schedule has the families of a default run. */
+export function isDefaultSchedule(name: string): boolean {
+  return name === MIXED || name === COMPLETE;
 }
 
 export const INDEPENDENT = 'independent';
 
 /** The schedules through which several runs take turns. */
-export const PORTFOLIO: readonly string[] = ['mixed', 'quorums', 'leaders', 'restarts', INDEPENDENT];
+export const PORTFOLIO: readonly string[] = [MIXED, 'quorums', 'leaders', 'restarts', INDEPENDENT];
 
 /**
  * Returns the position in a portfolio of the run with this `number` in its turn. The workloads repeat after `period`

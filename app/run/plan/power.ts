@@ -7,8 +7,10 @@ import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
 
+export const MID_UPDATE = 'power/mid-update';
+
 /** The kinds of fault that must watch a program's calls, which only the layer under its data folder can. */
-export const LAYER_KINDS: readonly string[] = ['power/mid-update', 'power/unsynced-rename'];
+export const LAYER_KINDS: readonly string[] = [MID_UPDATE, 'power/unsynced-rename'];
 
 export const ZERO_TAIL = 'power/zero-tail';
 

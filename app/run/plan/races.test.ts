@@ -6,7 +6,7 @@ import { FaultTable } from './fault-table.js';
 import { whyNotSteered } from './obstacles.js';
 import { planRun } from './plan.js';
 import { targetOf } from './target.js';
-import { BLENDS } from './portfolio.js';
+import { SUBJECTS } from './portfolio.js';
 import { planSchedule } from './schedule.js';
 import { RACES } from './sequences.js';
 
@@ -27,16 +27,17 @@ function scheduleOf(adapter: object, links: Support = { ok: true, by: 'relays', 
 }
 
 describe('steered rounds on real nodes', () => {
-  it('come early in a default run, and give way to the others', () => {
+  it('are owed by a default run, if they fit', () => {
     const plan = planOf({});
-    const early = plan.rounds?.slice(0, 16) ?? [];
+    const early = plan.rounds?.filter(({ owed }) => owed) ?? [];
     expect(racesOf({ rounds: early }).toSorted()).toEqual(['half-repaired', 'second-winner', 'stale-votes']);
     expect(early.map(({ optional = false }) => optional)).toEqual(early.map(isRace));
     expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
   });
 
-  it('leave the longest out of a short load', () => {
-    expect(racesOf(planOf({ schedule: ['quorums'], time: 39_000 }))).toEqual(['half-caught-up', 'half-repaired']);
+  it('get a round that is never skipped if --nemesis names them beside others', () => {
+    const { rounds = [] } = planOf({ nemesis: ['partition', 'race'], time: 15_000 });
+    expect(racesOf({ rounds: rounds.filter(({ optional, owed }) => owed && !optional) })).toHaveLength(1);
   });
 
   it('are all in the first four runs', () => {
@@ -54,7 +55,6 @@ describe('steered rounds on real nodes', () => {
   it.each<[Options, number]>([
     [{ schedule: ['races'] }, 8],
     [{ nemesis: ['race'] }, 8],
-    [{ nemesis: ['partition', 'race'], time: 15_000 }, 4],
     [{ nemesis: ['race'], cluster: 'sim' }, 8],
     [{ nemesis: ['race/seesaw'] }, 1],
     [{ nemesis: ['kill'], schedule: ['comeback'] }, 1],
@@ -69,7 +69,7 @@ describe('steered rounds on real nodes', () => {
 
   it('join a schedule that has none if --nemesis names them', () => {
     expect(racesOf(planOf({ nemesis: ['partition', 'race'], schedule: ['depose'] }))).toEqual(
-      BLENDS['races']?.sequences,
+      SUBJECTS['races']?.sequences,
     );
   });
 
@@ -85,7 +85,8 @@ describe('steered rounds on real nodes', () => {
 
   it.each([{ onlyIfNamed: { kill: 'it forgets' } }, { unbearable: { 'kill majority': 'no' } }, { durable: false }])(
     'kill no node of a system with %j',
-    (adapter) => expect(racesOf(scheduleOf(adapter)).toSorted()).toEqual(['half-repaired', 'seesaw', 'stale-votes']),
+    (adapter) =>
+      expect(racesOf(scheduleOf(adapter)).toSorted()).toEqual(['half-repaired', 'seesaw', 'stale-acks', 'stale-votes']),
   );
 
   it.each<[object, Support | undefined, string]>([

@@ -2,17 +2,17 @@ import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { Faults } from './dice.js';
+import { diceOf, type Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
-import { BLENDS, INDEPENDENT } from './portfolio.js';
+import { INDEPENDENT, isDefaultSchedule, SUBJECTS } from './portfolio.js';
 import { namesRaces } from './races.js';
-import { isPossible } from './rounds.js';
-import { RACES, SEQUENCES } from './sequences.js';
+import { FAULT_SEQUENCES, RACES, SEQUENCES } from './sequences.js';
 
 /** The faults and sequences from which a run can fill its rounds. */
 export class Repertoire {
   readonly faults: Faults;
-  readonly #table: FaultTable;
+  readonly table: FaultTable;
+  readonly #isSingleNode: boolean;
   readonly #random: Random;
   /** Whether `--nemesis` names races, which play only in rounds. */
   readonly needsRounds: boolean;
@@ -22,8 +22,9 @@ export class Repertoire {
   /** The `added` nemeses join those of the plan. `random` is only forked, to try sequences out. */
   constructor(plan: StoredPlan, added: readonly string[], table: FaultTable, random: Random) {
     const names = [...plan.nemeses, ...added];
-    this.faults = plan.nodes === 1 ? [] : allowedFaults(names, table, plan.paces);
-    this.#table = table;
+    this.faults = allowedFaults(names, table, plan.paces);
+    this.#isSingleNode = plan.nodes === 1;
+    this.table = table;
     this.#random = random;
     this.needsRounds = namesRaces(plan);
     const asksForKills = this.needsRounds || plan.nemeses.includes('kill');
@@ -32,23 +33,37 @@ export class Repertoire {
 
   /** Whether the run can follow a schedule. */
   allows(schedule: string): boolean {
-    return schedule === INDEPENDENT ? !this.needsRounds : this.sequencesOf([schedule]).length > 0;
+    if (schedule === INDEPENDENT) return !this.needsRounds;
+    // The only sequence for a single node is its power cycle.
+    if (this.#isSingleNode) return isDefaultSchedule(schedule) && this.faults.includes('power/one');
+    if (isDefaultSchedule(schedule)) return this.playable(Object.keys({ ...FAULT_SEQUENCES, ...RACES })).length > 0;
+    return this.sequencesOf([schedule]).length > 0;
   }
 
-  /** Returns the sequences that these blends and sequences stand for, as far as the run has their faults. */
+  /** Returns the sequences that these subjects and sequences stand for, as far as the run has their faults. */
   sequencesOf(names: readonly string[]): readonly string[] {
-    return names
-      .flatMap((name) => this.#candidates(name))
-      .filter((sequence) => isPossible(sequence, this.faults, this.#random.fork('trial')));
+    return names.flatMap((name) => {
+      const subject = SUBJECTS[name];
+      if (subject !== undefined) return this.playable(subject.sequences);
+      if (this.#sparesNodes && name in RACES) return this.playable([name]);
+      // The system need not promise to survive a sequence that is requested by name.
+      return this.#isPossible(name) ? [name] : [];
+    });
   }
 
-  /** A blend has only what the system promises to survive. A sequence that is requested by name need not be. */
-  #candidates(name: string): readonly string[] {
-    const blend = BLENDS[name];
-    if (blend !== undefined) return suitable(blend.sequences, this.#table);
-    if (this.#sparesNodes && name in RACES) return suitable([name], this.#table);
-    return [name];
+  /** Keeps the sequences whose faults the run has, and that the system promises to survive. */
+  playable(sequences: readonly string[]): readonly string[] {
+    return suitable(sequences, this.table).filter((name) => this.#isPossible(name));
   }
+
+  #isPossible(sequence: string): boolean {
+    return isPossible(sequence, this.faults, this.#random.fork('trial'));
+  }
+}
+
+/** Whether a run allows all the faults that a sequence requires. */
+export function isPossible(sequence: string, faults: Faults, random: Random): boolean {
+  return SEQUENCES[sequence]?.steps(diceOf(faults, random)).every(({ fault }) => fault !== '') === true;
 }
 
 /** Lists the kinds of these nemeses from which rounds may be drawn. `paces` has the kinds that `--nemesis` names. */

@@ -5,8 +5,8 @@ import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { PORTFOLIO } from './portfolio.js';
 import { allowedFaults } from './repertoire.js';
-import { nemesesIn } from './rounds.js';
 import { workloadCycle } from './workloads.js';
+import { dryRun } from '../record/testing/dry-run.js';
 
 type Options = Partial<TestOptions>;
 const planOf = (options: Options, number = 0) => planRun({ links: 'relays', ...options }, 1, number);
@@ -21,7 +21,8 @@ describe('the default schedule on real nodes', () => {
     { nemesis: ['clock'] },
     { nemesis: ['partition/one-node', 'kill'] },
     { faultLength: 2000 },
-    { nodes: 1 },
+    { nodes: 1, nemesis: ['kill', 'pause'] },
+    { nodes: 1, time: 29_000 },
     { time: 9999 },
     { nemesis: MANY, time: 34_000 },
     { system: 'mariadb', cluster: 'docker', time: 39_000 },
@@ -35,9 +36,10 @@ describe('the default schedule on real nodes', () => {
       expect(planOf({}, number).command).toContain(`--schedule ${name}`);
   });
 
-  it('starts with a round for each named nemesis', () => {
-    const { rounds = [], namesNemeses } = planOf({ nemesis: MANY, time: 35_000 });
-    expect([nemesesIn(rounds.slice(0, MANY.length)), namesNemeses]).toEqual([new Set(MANY), true]);
+  it('has time for each named nemesis', async () => {
+    const plan = planOf({ nemesis: MANY, time: 35_000 });
+    const { effects } = await dryRun(plan, { electionMs: 1250 });
+    expect([effects, plan.namesNemeses]).toEqual([new Set(MANY), true]);
   });
 
   it('fills no disk that was not prepared for it', () => {

@@ -6,6 +6,8 @@ import { RACE } from './names.js';
 import { WINDOWS } from './window-sequences.js';
 
 export const CUT = 'partition/one-node';
+/** A run that allows this fault also allows other cuts after which some nodes still reach both sides. */
+export const PARTIAL_CUT = 'partition/bridge';
 const CUT_MINORITY = 'partition/majority-minority';
 const SUBTLE = ['disk/misdirected-write', 'disk/lost-write'];
 
@@ -30,11 +32,6 @@ const clockBack = (
   to = ending(0),
 ): readonly Step[] => maybe({ fault: fault('clock/bump'), at: 'leader', from, to, with: { offsetsMs: [-30_000] } }, 1);
 
-/** The last step of `depose`, which keeps the new leader down for this many elections. */
-export function killOfSuccessor(fault: string, elections: number): Step {
-  return { fault, at: 'leader', from: ending(0), to: { plus: elections } };
-}
-
 /** The sequences that are made of ordinary faults. */
 export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
@@ -42,7 +39,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
     steps: ({ fault, maybe, between }) => [
       { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), standby: true },
       ...clockBack({ fault, maybe }),
-      ...maybe(killOfSuccessor(fault('kill/one'), between(0.3, 1.2))),
+      ...maybe({ fault: fault('kill/one'), at: 'leader', from: ending(0), to: { plus: between(0.3, 1.2) } }),
     ],
   },
   'leader-after-leader': {
@@ -314,10 +311,10 @@ const CLOCK_AHEAD: Sequence = {
 };
 
 /** Long enough for a few long forks at a PostgreSQL standby. */
-export const SLOW_COMMITS_MS = 20_000;
+const SLOW_COMMITS_MS = 20_000;
 
-/** The sequences that open a blend in the runs that they suit. */
-const OPENINGS: Readonly<Record<string, Sequence>> = {
+/** The sequences for systems of a particular shape. */
+const SPECIAL: Readonly<Record<string, Sequence>> = {
   'slow-commits': {
     description: "Slows the leader's fsyncs, so that transactions begin and end while others are committing.",
     steps: ({ fault }) => [
@@ -363,7 +360,7 @@ function mayKillMajority(table: FaultTable): boolean {
 export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   ...FAULT_SEQUENCES,
   'clock-ahead': CLOCK_AHEAD,
-  ...OPENINGS,
+  ...SPECIAL,
   ...WINDOWS,
   ...RACES,
 };

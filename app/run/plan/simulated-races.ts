@@ -1,5 +1,6 @@
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
+import { nemesesIn } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import type { Faults } from './dice.js';
@@ -9,8 +10,8 @@ import { traitsOfNamed } from './nemeses.js';
 import { concurrencyOn, withDrawnOptions, type Pinned } from './pinned.js';
 import { loadOf } from './portfolio.js';
 import { defaultRaces } from './races.js';
-import { allowedFaults, suitable } from './repertoire.js';
-import { drawRounds, isPossible, nemesesIn } from './rounds.js';
+import { allowedFaults, isPossible, suitable } from './repertoire.js';
+import { RoundDrawer } from './round-drawer.js';
 
 /**
  * Every sixth seed steers elections, which costs about five times as much as another run. A random share would leave
@@ -44,7 +45,8 @@ export function drawRaces(plan: StoredPlan, { system, provider }: RunParts, pinn
   const systemOptions = drawOptions(plan, nodes, system, pinned, random);
   if (systemOptions === undefined) return undefined;
 
-  const rounds = drawRounds({ sequences, singles: [], faults, count: sequences.length + 1 }, random);
+  const draw = new RoundDrawer({ faults }, random);
+  const rounds = [...draw.probe(), ...draw.requested(sequences)];
   const acting = [...nemesesIn(rounds)];
   const { perNode, keys, rereads } = loadOf(random);
   return {

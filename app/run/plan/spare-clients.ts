@@ -4,7 +4,7 @@
  */
 import type { StoredPlan } from '../../store/schema.js';
 import type { Choices } from './choices.js';
-import { isWellKnown } from './windows.js';
+import { isWellKnown } from './known-systems.js';
 
 /** The number of clients with the spare ones. It stays below the usual limit of 100 connections to a database. */
 const CLIENTS = 64;

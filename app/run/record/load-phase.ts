@@ -44,7 +44,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
     load.start(limited);
     await finish(intervals.betweenIndependentFaults(), recording, load);
   } else {
-    const conductor = new Conductor(recording, intervals, rounds);
+    const conductor = new Conductor(recording, intervals);
     load.start(conductor.steer(limited));
     await finish(conductor.conduct(), recording, load);
   }

@@ -8,6 +8,8 @@ import { withCaveat } from '../../shared/caveat.js';
 import { defined } from '../../shared/defined.js';
 import { isInUse } from '../../store/deployed.js';
 import { shellWord } from '../../shared/text.js';
+import { familiesOf } from '../../store/families.js';
+import { SHARDS, type Round } from '../../store/rounds.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
@@ -147,7 +149,9 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
  */
 async function learnGroups({ plan, parts, run, nemeses, signal }: Recording): Promise<void> {
   const isIndependent = nemeses.size > 0 && plan.rounds === undefined && parts.provider.virtual === undefined;
-  if (!isIndependent && plan.shardRounds === undefined) return;
+  const isForShards = ({ sequence, group }: Round): boolean => sequence === SHARDS || group !== undefined;
+  const mayHaveShards = familiesOf(plan).some(({ rounds }) => rounds.some(isForShards));
+  if (!isIndependent && !mayHaveShards) return;
   const groups = await groupsOf(run, signal);
   rememberGroups(run, Object.fromEntries(groups.map(({ name, nodes }) => [name, nodes])));
 }

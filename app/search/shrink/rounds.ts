@@ -3,9 +3,8 @@ import type { Op } from '../../../src/history/op.js';
 import type { RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { nemeses } from '../../registry/built-ins.js';
-import { nemesesIn } from '../../run/plan/rounds.js';
 import { defined } from '../../shared/defined.js';
-import { isRace, PROBE, type Round, type When } from '../../store/rounds.js';
+import { isRace, nemesesIn, PROBE, type Round, type When } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { ddmin } from './ddmin.js';
@@ -44,18 +43,17 @@ export async function fewerRounds(
 }
 
 /** A round as the history shows it. */
-interface Turn {
-  readonly sequence: string;
+interface Turn extends RoundStart {
   readonly ms: number;
 }
 
 function timedRounds({ rounds = [] }: StoredPlan, ops: readonly Op[]): readonly TimedRound[] {
   const turns = turnsIn(ops);
   const isProbe = ({ sequence }: Turn | Round): boolean => sequence === PROBE;
-  const others = matched(
-    rounds.filter((round) => !isProbe(round)),
-    turns.filter((turn) => !isProbe(turn)),
-  );
+  const otherTurns = turns.filter((turn) => !isProbe(turn));
+  const otherRounds = rounds.filter((round) => !isProbe(round));
+  const isList = rounds[0]?.family === undefined;
+  const others = isList ? matched(otherRounds, otherTurns) : otherTurns.flatMap((turn) => pinned(rounds, turn) ?? []);
   // If the system names no leader, the probe is played several times, between the other rounds.
   const probeMs = turns.filter(isProbe).reduce((sum, { ms }) => sum + ms, 0);
   const probe = rounds.find(isProbe);
@@ -66,12 +64,19 @@ function turnsIn(ops: readonly Op[]): readonly Turn[] {
   const notes = ops.filter((op) => isRunnerNote(op, 'round'));
   const end = phaseStart(ops, 'heal') ?? ops.at(-1);
   return notes.map(({ time, value }, i) => ({
-    sequence: (value as RoundStart).sequence,
+    ...(value as RoundStart),
     ms: (((notes[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS,
   }));
 }
 
-/** Finds the planned round of each turn. A turn that has none, such as a second try, extends the one before it. */
+/** Returns the planned round of a turn, tied to the place where it played. */
+function pinned(rounds: readonly Round[], { planned = -1, scope, node, ms }: Turn): TimedRound | undefined {
+  const round = rounds[planned];
+  const group = scope?.sort === 'group' ? scope.name : undefined;
+  return round && { ...round, ...defined({ group, node }), ms };
+}
+
+/** Finds each turn's round in a plain list. A turn that has none, such as a second try, extends the one before it. */
 function matched(rounds: readonly Round[], turns: readonly Turn[]): readonly TimedRound[] {
   const played: TimedRound[] = [];
   let next = 0;
@@ -94,7 +99,7 @@ const allowedMs = (round: TimedRound): number => (isRace(round) ? 2 : 1) * round
 
 /** Makes plans that are just long enough for their rounds. They keep the measured election, so they need no probe. */
 function planner(original: StoredPlan, ops: readonly Op[]) {
-  const { leastTimeMs: _, ...plan } = original;
+  const { leastTimeMs: _least, families: _families, sequences: _sequences, ...plan } = original;
   const mostMs = isOpenEnded(original) ? Infinity : plan.timeMs;
   const unitMs = ops.flatMap((op) => roundEndNote(op) ?? []).at(-1)?.unitMs;
   const loadNs = phaseStart(ops, 'load')?.time ?? 0;
@@ -104,7 +109,7 @@ function planner(original: StoredPlan, ops: readonly Op[]) {
     ...defined({ faultLengthMs: unitMs }),
     command: '',
     script: { ...plan.script },
-    rounds: rounds.map(({ ms: _ms, optional: _optional, ...round }) => round),
+    rounds: rounds.map(({ ms: _ms, optional: _optional, family: _family, owed: _owed, ...round }) => round),
     ...(rounds.some(isRace) ? { playsOnce: true } : {}),
     nemeses: plan.nemeses.filter((name) => nemesesIn(rounds).has(name) || nemeses[name]?.drawFault === undefined),
     timeMs: Math.min(

@@ -1,6 +1,4 @@
 import { join } from 'node:path';
-import { isRace } from '../../store/rounds.js';
-import { loadMsOf, RACES_MS } from '../../store/timing.js';
 import { FILES } from '../../store/run-folder.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { readRunFiles } from '../run-files.js';
@@ -34,13 +32,10 @@ export class LiveRun {
     return this.#plan?.app !== undefined;
   }
 
-  /** The expected length of the load phase, which each measured election corrects. Undefined without a plan. */
+  /** The expected length of the load phase, which each round corrects. Undefined without a plan. */
   get plannedMs(): number | undefined {
     if (this.#plan?.leastTimeMs === undefined) return this.#plan?.timeMs;
-    const { seconds, tally } = this.tracker;
-    const mostMs = this.#plan.timeMs + (this.#plan.rounds?.some(isRace) === true ? RACES_MS : 0);
-    const expected = Math.max(Math.min(seconds, mostMs / 1000), loadMsOf(this.#plan, tally) / 1000);
-    return Math.ceil(expected) * 1000;
+    return Math.ceil((this.tracker.tally.loadMs ?? this.#plan.timeMs) / 1000) * 1000;
   }
 
   /** Reads new events. Concurrent callers share one read. */

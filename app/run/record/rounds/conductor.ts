@@ -4,27 +4,28 @@ import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { defined } from '../../../shared/defined.js';
-import { GENTLE, isRace, PROBE, type Round, type Step } from '../../../store/rounds.js';
+import { REQUEST_SEQUENCES, type Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
 import type { Recording } from '../recording.js';
 import { reviveNodes } from '../run-nodes.js';
 import { AdminWatch } from './admin-watch.js';
-import { drawIn } from './aim.js';
-import { LoadLength } from './load-length.js';
-import { Places, type Place } from './places.js';
-import { Playlist, type Turn } from './playlist.js';
+import { Effects } from './effects.js';
+import { Placement } from './placement.js';
+import { Places } from './places.js';
 import { Prober } from './prober.js';
-import { RunningRound, type Probe, type RoundContext } from './round.js';
+import type { Outcome, PlacedRound } from './round-queue.js';
+import { RunningRound, type RoundContext } from './round.js';
+import { Scheduler } from './scheduler.js';
 import { ClientProgress } from './client-progress.js';
 import { Standby } from './standby.js';
-import { RoundTimer } from './round-timer.js';
+import { RECOVERY, RoundTimer } from './round-timer.js';
 import { Talks } from './talks.js';
 
 const WARM_UP_MS = 300;
-/** The longest wait between rounds for nodes that lag behind and for the share of successes, in elections. */
-const RECOVERY = 3;
+/** How often a load without --time asks whether it may end. */
+const END_POLL_MS = 500;
 /** Rounds pause while a smaller share of all operations has succeeded, relative to the time without faults. */
 const MIN_SHARE = 0.85;
 const MAX_CRASHES_PER_NODE = 2;
@@ -35,23 +36,22 @@ const USUAL_MS = 3000;
 /** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
 type Usual = Readonly<Record<'serving' | 'reading' | 'share', number>>;
 
-/** Plays the rounds of a plan one after the other, and lets the service recover between them. */
+/** Plays the rounds that the scheduler picks, and lets the service recover between them. */
 export class Conductor {
   readonly #context: RoundContext & { readonly recording: Recording };
   readonly #end = new AbortController();
   readonly #places: Places;
-  readonly #length: LoadLength;
-  readonly #playlist: Playlist;
+  readonly #effects = new Effects();
+  readonly #prober: Prober;
+  readonly #scheduler: Scheduler;
   readonly #talks: Talks;
   #usual: Usual = { serving: 0, reading: 0, share: 0 };
   #number = 0;
   #crashes = 0;
-  #isProbing = false;
 
   constructor(
     private readonly recording: Recording,
     private readonly intervals: Intervals,
-    rounds: readonly Round[],
   ) {
     const { run, plan, loadOver } = recording;
     const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, loadOver]));
@@ -64,9 +64,10 @@ export class Conductor {
     );
     this.#context = { recording, timer, standby, admin: new AdminWatch(timer), progress: new ClientProgress() };
     this.#places = new Places(run);
-    this.#length = new LoadLength(plan, timer, run.clock.now());
-    this.#playlist = new Playlist(rounds, recording, this.#places, this.#length);
     this.#talks = new Talks(recording);
+    this.#prober = new Prober(this.#context, this.#places, (timeNs) => this.#allServeSince(timeNs));
+    const placement = new Placement(recording, this.#places, this.#talks, timer);
+    this.#scheduler = new Scheduler({ plan, timer, placement, prober: this.#prober, effects: this.#effects });
   }
 
   /** Whether the load phase is over. */
@@ -88,19 +89,20 @@ export class Conductor {
     const { timer, progress, admin } = this.#context;
     const { plan, run } = this.recording;
     const endInTime = (): void => {
-      const leftMs = isOpenEnded(plan) ? this.#length.leftMs : 0;
-      if (leftMs > 0) cancel = run.clock.after(leftMs, endInTime);
+      const leftMs = isOpenEnded(plan) ? this.#scheduler.leftMs : 0;
+      if (leftMs > 0) cancel = run.clock.after(Math.min(leftMs, END_POLL_MS), endInTime);
       else this.stop();
     };
     let cancel = run.clock.after(plan.timeMs, endInTime);
     this.recording.observer = (op) => {
       progress.observe(op);
       admin.observe(op);
+      this.#effects.observe(op);
       this.#places.observe(op);
     };
     try {
       await this.#playAll();
-      await timer.sleep(plan.playsOnce === true ? 1 : this.#length.leftMs / timer.unitMs);
+      await timer.sleep(plan.playsOnce === true ? 1 : this.#scheduler.leftMs / timer.unitMs);
     } catch (error) {
       if (!this.isOver) throw error;
     } finally {
@@ -114,63 +116,15 @@ export class Conductor {
     const { timer } = this.#context;
     this.#usual = await this.#warmUp();
     await this.intervals.calm(timer.signal);
-    let goesOn = await this.#playNext();
-    // A round that starts later could not have an effect.
-    while (goesOn && this.#length.leftMs > timer.unitMs) goesOn = await this.#playNext();
-  }
-
-  /** Plays or skips the next round. Returns false if no further one can be played. */
-  async #playNext(): Promise<boolean> {
-    const { timer } = this.#context;
-    const length = this.#length;
-    const turn = this.#playlist.next();
-    if (turn === undefined) return false;
-    const { round } = turn;
-    await this.#talks.update();
-    if (this.#skips(turn)) return true;
-    if (isRace(round) && length.isTooLateForRace) return false;
-    if (GENTLE.includes(round.sequence)) await this.#written();
-    const startNs = this.recording.run.clock.now();
-    const isProbe = this.#number === 0 && round.sequence === PROBE && !this.#isProbing;
-    if (isProbe && this.recording.run.system.failover !== false) await this.#probe(round);
-    else await this.#playOrRetry(turn);
-    length.count(round, timer.msSince(startNs));
-    if (!this.#isProbing && !this.#playlist.isTouring) length.endOpening();
-    await timer.sleep(round.calm);
-    await this.intervals.auditIfDue(length.leftMs);
-    timer.signal.throwIfAborted();
-    return true;
-  }
-
-  #skips({ round, place }: Turn): boolean {
-    const [a, b] = round.between ?? [];
-    if (a !== undefined && b !== undefined) return !this.#talks.has(a, b);
-    if (!isRace(round)) return false;
-    const trial = this.recording.run.random.fork('trial');
-    const fits = (step: Step): boolean => drawIn(place, step, trial, this.recording) !== undefined;
-    if (place.scope !== undefined && !round.steps.every(fits)) return true;
-    if (round.optional !== true) return false;
-    return !place.leaders.hasSeen || this.#length.isTooLateForRace || this.#length.hasRacedEnough;
-  }
-
-  async #probe(round: Round): Promise<void> {
-    const prober = new Prober(this.#context, this.#places, this.#length, {
-      play: (cut, place, probe) => this.#play(cut, place, probe),
-      playNext: () => this.#playNext(),
-      allServeSince: (timeNs) => this.#context.progress.servedSince(timeNs).length >= this.#usual.serving,
-      isTouring: () => this.#playlist.isTouring,
-      recoveryMs: () => this.#recoveryMs,
-    });
-    this.#isProbing = true;
-    await prober.probe(round);
-    this.#isProbing = false;
-  }
-
-  /** A default run plays each sequence only once, and one late message can spoil a steered round. */
-  async #playOrRetry({ round, place }: Turn): Promise<void> {
-    const { isUnsteered } = await this.#play(round, place);
-    const mayRetry = round.optional === true && isOpenEnded(this.recording.plan) && !this.#length.hasRacedEnough;
-    if (isUnsteered && mayRetry) await this.#play(round, place);
+    await this.#prober.start();
+    for (;;) {
+      await this.#talks.update();
+      const played = await this.#scheduler.playNext((placed) => this.#play(placed));
+      if (played === undefined) return;
+      await timer.sleep(played.round.calm);
+      await this.intervals.auditIfDue(this.#scheduler.leftMs);
+      timer.signal.throwIfAborted();
+    }
   }
 
   async #warmUp(): Promise<Usual> {
@@ -191,16 +145,25 @@ export class Conductor {
   }
 
   /** Plays a round, and lets the service recover from it. */
-  async #play(round: Round, place: Place, probe?: Probe): Promise<RunningRound> {
+  async #play({ round, place, probe }: PlacedRound): Promise<Outcome> {
     const { timer } = this.#context;
-    const { leaders, scope } = place;
-    const { recorder, run } = this.recording;
+    const { leaders, scope, node } = place;
+    const { recorder, run, plan } = this.recording;
+    if (REQUEST_SEQUENCES.includes(round.sequence)) await this.#written();
     leaders.reset();
     let leader: string | undefined;
     const isLed = async (): Promise<boolean> => (leader = await leaders.current(timer.signal)) !== undefined;
     await timer.until(isLed, leaders.hasSeen ? RECOVERY * timer.unitMs : 0);
     const number = ++this.#number;
-    const start: RoundStart = { number, sequence: round.sequence, leader: leader ?? null, ...defined({ scope }) };
+    const planned = round.family === undefined || probe !== undefined ? undefined : plan.rounds?.indexOf(round);
+    const loadMs = isOpenEnded(plan) ? Math.round(timer.elapsedMs + this.#scheduler.leftMs) : undefined;
+    const start: RoundStart = {
+      number,
+      sequence: round.sequence,
+      leader: leader ?? null,
+      ...defined({ scope, node, planned, loadMs }),
+    };
+    const earlierEffects = this.#effects.count;
     recorder.note('runner', 'round', start);
     const running = new RunningRound(this.#context, round, place, run.random.fork(`round ${number}`), probe);
     await running.play().finally(() => {
@@ -216,9 +179,15 @@ export class Conductor {
       };
       recorder.note('runner', 'round-end', end);
     });
+    const endNs = run.clock.now();
     await this.#recover(round);
     if (running.elections.some(({ to }) => to !== null)) await this.#awaitReplicas();
-    return running;
+    const hasRecovered = this.#context.progress.servedSince(endNs).length > 0;
+    return { running, hadEffect: this.#effects.count > earlierEffects, hasRecovered };
+  }
+
+  #allServeSince(timeNs: number): boolean {
+    return this.#context.progress.servedSince(timeNs).length >= this.#usual.serving;
   }
 
   /** Waits until the service is about as good as before the first fault. */
@@ -232,7 +201,7 @@ export class Conductor {
     const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
     const running = states.filter((state) => state === 'running').length;
     const allServe = (): boolean => progress.servedSince(endNs).length >= Math.min(serving, running);
-    await timer.until(() => allServe() && progress.share >= MIN_SHARE * share, this.#recoveryMs);
+    await timer.until(() => allServe() && progress.share >= MIN_SHARE * share, timer.recoveryMs);
     // A node that cannot catch up may still forward writes.
     const allRead = (): boolean => allServe() && progress.readSince(endNs).length >= Math.min(reading, running);
     // Further faults could free a node that is stuck, so the final phase judges this state.
@@ -242,12 +211,8 @@ export class Conductor {
   /** A new leader serves before its replicas follow it. Until they do, none could replace it. */
   async #awaitReplicas(): Promise<void> {
     const { parts, run } = this.recording;
-    await parts.rejoined?.(run, run.clock.within(this.#recoveryMs, this.#context.timer.signal)).catch(() => undefined);
-  }
-
-  /** A run with time for few elections must not spend it waiting. */
-  get #recoveryMs(): number {
-    return Math.min(RECOVERY * this.#context.timer.unitMs, this.recording.plan.timeMs / 10);
+    const { recoveryMs, signal } = this.#context.timer;
+    await parts.rejoined?.(run, run.clock.within(recoveryMs, signal)).catch(() => undefined);
   }
 
   /** A node that has crashed would miss all further rounds. One that keeps crashing stays down until the healing. */

@@ -1,58 +1,73 @@
 import { minoritySize } from '../../../../src/control/grudges.js';
 import { tiersBeside } from '../../../../src/control/tiers.js';
 import { knownGroups } from '../../../../src/plugin/known-groups.js';
+import { familiesOf } from '../../../store/families.js';
 import type { Round } from '../../../store/rounds.js';
-import { isOpenEnded } from '../../../store/timing.js';
+import { awaitsFailover } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
-import type { LoadLength } from './load-length.js';
-import type { Place, Places } from './places.js';
-import type { Probe, RoundContext, RunningRound } from './round.js';
+import type { Places } from './places.js';
+import type { PlacedRound, RoundQueue } from './round-queue.js';
+import type { RoundContext, RunningRound } from './round.js';
 
 const CUT_MINORITY = 'partition/majority-minority';
 /** A probe misses the leader if there is none at that moment. */
 const LEADER_PROBES = 3;
-/** Without a known leader, the other rounds get this much time before the first long cut. */
-const HEAD_START_MS = 15_000;
-/** With --time, the long cuts and their recoveries keep this multiple of their length for themselves. */
-const CUTS_RESERVE = 1.25;
 
-/** What the probe needs from the conductor. */
-export interface Player {
-  /** Plays a round, and lets the service recover from it. */
-  play(round: Round, place: Place, probe: Probe): Promise<RunningRound>;
-  /** Plays the next of the other rounds. Returns false if there is none. */
-  playNext(): Promise<boolean>;
-  /** Whether as many nodes serve as before the first fault. */
-  allServeSince(timeNs: number): boolean;
-  /** Whether some tier or group has not had its first faults yet. */
-  isTouring(): boolean;
-  recoveryMs(): number;
-}
+/** Yields the rounds of the probe, and receives each after it has been played. */
+type ProbeRounds = AsyncGenerator<PlacedRound, undefined, RunningRound>;
 
-/** Finds out how long a failover takes. */
+/** Finds out how long a failover takes. Each of its rounds depends on what the earlier ones have shown. */
 export class Prober {
+  #rounds: ProbeRounds | undefined;
+  #next: PlacedRound | undefined;
+
+  /** `allServeSince` tells whether as many nodes serve as before the first fault. */
   constructor(
     private readonly context: RoundContext & { readonly recording: Recording },
     private readonly places: Places,
-    private readonly length: LoadLength,
-    private readonly player: Player,
+    private readonly allServeSince: (timeNs: number) => boolean,
   ) {}
 
-  async probe(round: Round): Promise<void> {
+  /** Looks for a leader. Call it before the first round. */
+  async start(): Promise<void> {
+    const round = familiesOf(this.context.recording.plan).find(({ where }) => where === 'leader')?.rounds[0];
+    if (round === undefined) return;
+    this.#rounds = this.#probe(round);
+    this.#next = (await this.#rounds.next()).value;
+  }
+
+  /** The rounds that take the leader away, or those that take each minority away. */
+  queueFor(where: 'leader' | 'each-minority'): RoundQueue {
+    const whereOf = ({ probe }: PlacedRound) => (probe?.nodes === undefined ? 'leader' : 'each-minority');
+    return {
+      owed: () => (this.#next !== undefined && whereOf(this.#next) === where ? [this.#next] : []),
+      further: () => undefined,
+      played: async (_placed, { running }) => {
+        this.#next = (await this.#rounds?.next(running))?.value;
+      },
+    };
+  }
+
+  async *#probe(round: Round): ProbeRounds {
     const { timer, recording } = this.context;
+    if (recording.run.system.failover === false) {
+      // There is nothing to measure, so this is an ordinary fault.
+      yield { round, place: this.places.whole };
+      return;
+    }
     const candidates = this.#candidates;
-    await this.#tryAll(candidates, round, () => this.#isLed());
+    yield* this.#tryAll(candidates, round, () => this.#isLed());
     const place = this.places.replicatedGroups.find(({ leaders }) => leaders.hasSeen) ?? this.places.whole;
     for (let i = 0; place.leaders.hasSeen && i < LEADER_PROBES; i++) {
-      const running = await this.player.play(round, place, timer.leaderPatience);
-      const isKnown = await timer.until(() => running.learnLate(), this.player.recoveryMs());
+      const running = yield { round, place, probe: timer.leaderPatience };
+      const isKnown = await timer.until(() => running.learnLate(), timer.recoveryMs);
       const leader = running.elections[0]?.from;
       if (leader === undefined) continue;
-      if (isKnown || !isOpenEnded(recording.plan)) return;
+      if (isKnown || !awaitsFailover(recording.plan)) return;
       // Without an election, the other rounds stay short. The followers may still react to a long cut.
       const sets = place.scope === undefined ? candidates : [place.scope.nodes];
       const followers = sets.map((nodes) => nodes.filter((node) => node !== leader));
-      return this.#tryAll(followers, round);
+      return yield* this.#tryAll(followers, round);
     }
   }
 
@@ -79,22 +94,19 @@ export class Prober {
   }
 
   /** Takes each of the nodes away once, a minority at a time, and watches the clients' writes. */
-  async #tryAll(sets: readonly (readonly string[])[], round: Round, isLed?: () => Promise<boolean>): Promise<void> {
+  async *#tryAll(sets: readonly (readonly string[])[], round: Round, isLed?: () => Promise<boolean>): ProbeRounds {
     const { timer, recording } = this.context;
     const { clock } = recording.run;
     const cuts = this.#minorities(sets, round);
     const { quietMs, mostMs, isShortened } = timer.groupPatience(cuts.length);
     let outageMs = mostMs;
     for (let nodes = cuts.shift(); nodes !== undefined && (await isLed?.()) !== true; nodes = cuts.shift()) {
-      if (isLed !== undefined && !isShortened) await this.#playOthers((cuts.length + 1) * quietMs);
       const isSeveral = nodes.length > 1;
       const fault = isSeveral ? { fault: CUT_MINORITY } : {};
       // The clients of an old primary must keep writing, so none waits.
       const steps = round.steps.map((step) => ({ ...step, standby: false, ...fault }));
       const probe = { nodes, quietMs, mostMs: isSeveral ? quietMs : outageMs };
-      const startNs = clock.now();
-      const { reactions } = await this.player.play({ ...round, steps }, this.places.whole, probe);
-      if (isLed !== undefined) this.length.longCutsMs += timer.msSince(startNs);
+      const { reactions } = yield { round: { ...round, steps }, place: this.places.whole, probe };
       // Shortened cuts cannot earn a verdict. They only measure an election for the other rounds.
       if (isShortened && timer.hasMeasured) return;
       const hasStopped = reactions[0]?.writes === 'stopped';
@@ -106,18 +118,8 @@ export class Prober {
       // The nodes that come back must be ready to take over.
       const healedNs = clock.now();
       await clock.sleep(quietMs / 10, timer.signal);
-      await timer.until(() => this.player.allServeSince(healedNs), quietMs);
+      await timer.until(() => this.allServeSince(healedNs), quietMs);
     }
-  }
-
-  /** Lets the other rounds stay ahead of the long cuts, of which `remainingMs` are still to come. */
-  async #playOthers(remainingMs: number): Promise<void> {
-    const { length, player } = this;
-    const { plan } = this.context.recording;
-    const isBehind = (): boolean => player.isTouring() || length.elapsedMs < 2 * length.longCutsMs + HEAD_START_MS;
-    const hasTime = (): boolean => isOpenEnded(plan) || length.leftMs > CUTS_RESERVE * remainingMs + HEAD_START_MS;
-    let goesOn = true;
-    while (goesOn && isBehind() && hasTime()) goesOn = await player.playNext();
   }
 
   /** Divides each set of nodes into minorities. One cut takes a minority of each set. */

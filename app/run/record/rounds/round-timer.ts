@@ -5,12 +5,13 @@ import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { defined } from '../../../shared/defined.js';
 import type { When } from '../../../store/rounds.js';
 import type { StoredPlan } from '../../../store/schema.js';
-import { isOpenEnded, QUIET_MS } from '../../../store/timing.js';
+import { awaitsFailover, GUESSED_ELECTION_MS, QUIET_MS } from '../../../store/timing.js';
 
 /** In a shorter election, clients would get hardly any operations in. */
 const MIN_UNIT_MS = 250;
-const GUESSED_UNIT_MS = 1000;
 const MAX_SAMPLES = 9;
+/** The longest wait between rounds for nodes that lag behind and for the share of successes, in elections. */
+export const RECOVERY = 3;
 /** The share of a probe that its cuts take up. The rest is recovery. */
 const CUTS_SHARE = 0.9;
 
@@ -22,6 +23,7 @@ export interface Patience {
 
 /** Measures time in elections: how long this system takes to replace a leader. */
 export class RoundTimer {
+  readonly #startNs: number;
   readonly #samples: number[] = [];
   #boundMs: number | undefined;
   #source: RoundEnd['unitFrom'] = 'guess';
@@ -31,13 +33,25 @@ export class RoundTimer {
     private readonly run: Run,
     private readonly plan: StoredPlan,
     readonly signal: AbortSignal,
-  ) {}
+  ) {
+    this.#startNs = run.clock.now();
+  }
+
+  /** The time since the load began. */
+  get elapsedMs(): number {
+    return this.msSince(this.#startNs);
+  }
+
+  /** The longest wait for the service to recover. A run with time for few elections must not spend it waiting. */
+  get recoveryMs(): number {
+    return Math.min(RECOVERY * this.unitMs, this.plan.timeMs / 10);
+  }
 
   /** The median of the first elections, unless --fault-length sets it. */
   get unitMs(): number {
     const { faultLengthMs, system } = this.run;
     const median = this.#samples.toSorted((a, b) => a - b)[(this.#samples.length - 1) >> 1];
-    return faultLengthMs ?? Math.max(MIN_UNIT_MS, median ?? this.#boundMs ?? system.detectionMs ?? GUESSED_UNIT_MS);
+    return faultLengthMs ?? Math.max(MIN_UNIT_MS, median ?? this.#boundMs ?? system.detectionMs ?? GUESSED_ELECTION_MS);
   }
 
   get unitFrom(): RoundEnd['unitFrom'] {
@@ -62,7 +76,7 @@ export class RoundTimer {
     const noticedMs =
       declared?.by === '--fault-length' ? declared.ms : noticedFaultMs(defined({ detectionMs: declared?.ms }));
     const fullMs = noticedMs ?? this.#quietMs;
-    const isShortened = declared === undefined && !isOpenEnded(this.plan) && groups * fullMs > CUTS_SHARE * timeMs;
+    const isShortened = declared === undefined && !awaitsFailover(this.plan) && groups * fullMs > CUTS_SHARE * timeMs;
     const quietMs = isShortened ? Math.min(this.#probeMs, timeMs / 2) / groups : fullMs;
     return { quietMs, mostMs: 2 * fullMs, isShortened };
   }
@@ -74,7 +88,7 @@ export class RoundTimer {
   /** With --time, the probe leaves room for other rounds. It needs less if the verdict does not depend on it. */
   get #probeMs(): number {
     const { timeMs, timing } = this.plan;
-    if (isOpenEnded(this.plan)) return Infinity;
+    if (awaitsFailover(this.plan)) return Infinity;
     return (timing !== undefined && timing.declared === undefined ? 2 : 1) * (timeMs / 3);
   }
 

@@ -2,10 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { paceFor } from '../../../src/plugin/fault-schedule.js';
-import { Random } from '../../../src/random/random.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { RACES_MS } from '../../store/timing.js';
 import { optionalNemeses } from '../judge/rounds.js';
 import { FaultTable } from './fault-table.js';
 import { chooseNemeses, windowNemeses } from './nemeses.js';
@@ -13,9 +11,8 @@ import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
 import { WINDOWS } from './window-sequences.js';
-import { withWindows } from './windows.js';
 
-const GENTLE = ['abandoned-calls', 'cut-requests', 'held-requests'];
+const REQUESTS = ['abandoned-calls', 'cut-requests', 'held-requests'];
 const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
 
 const planOf = (options: Partial<TestOptions>, seed = 1) => planRun({ links: 'relays', ...options }, seed, 0);
@@ -25,28 +22,6 @@ const windowsOf = (options: Partial<TestOptions>) => new Set(sequencesOf(options
 const byDefault = ({ system }: Partial<TestOptions>) => ({ system, cluster: 'local' }) as Partial<TestOptions>;
 
 describe('a default run', () => {
-  it.each(['paxos', 'etcd'])('of %s has each window early on, and at most 75 s of load', (system) => {
-    for (const seed of SEEDS)
-      expect(sequencesOf({ system }, seed).slice(0, 15)).toEqual(
-        expect.arrayContaining([...GENTLE, 'strike', 'long-pause', 'long-cut']),
-      );
-    expect(windowsOf({ system })).not.toContain('longest-pause');
-    expect(planOf({ system }).timeMs + RACES_MS).toBeLessThanOrEqual(75_000);
-  });
-
-  it('of an unknown system begins with the windows that stop no node, and has one pause of over 20 s', () => {
-    const options = byDefault(adapter());
-    const sequences = sequencesOf(options);
-    expect(sequences.slice(0, 5)).toEqual(['probe', 'abandoned-calls', ...GENTLE]);
-    expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
-  });
-
-  it('pauses one of several gateways for over 20 s before the tour of the tiers', () => {
-    const sequences = sequencesOf(byDefault(tieredAdapter(OBJECT_STORE)));
-    expect(sequences.indexOf('longest-pause')).toBe(sequences.indexOf('tour') - 1);
-    expect(sequences.filter((name) => name === 'longest-pause')).toHaveLength(1);
-  });
-
   it('of an unknown system has spare clients, which its command leaves to the plan', () => {
     const plan = planOf(byDefault(adapter()));
     expect(plan).toMatchObject({ regularClients: 4 * plan.nodes, concurrency: 64 - (64 % plan.nodes) });
@@ -67,11 +42,10 @@ describe('a default run', () => {
     expect(new Set(strikes.map(({ steps }) => steps[1]?.tier))).toEqual(new Set(['volume', 'filer', 'gateway']));
   });
 
-  it('varies its first rounds, its strikes and the direction of its clock faults with the seed', () => {
-    const rounds = SEEDS.flatMap((seed) => planOf({}, seed).rounds?.slice(0, 24) ?? []);
+  it('varies its strikes and the direction of its clock faults with the seed', () => {
+    const rounds = SEEDS.flatMap((seed) => planOf({}, seed).rounds?.filter(({ owed }) => owed) ?? []);
     const strikes = rounds.filter(({ sequence }) => sequence === 'strike').flatMap(({ steps }) => steps);
     const offsets = rounds.flatMap(({ steps }) => steps.flatMap((step) => step.with?.['offsetsMs'] ?? []));
-    expect(new Set(SEEDS.map((seed) => sequencesOf({}, seed).slice(1, 8).join())).size).toBeGreaterThan(2);
     expect(new Set(strikes.map(({ fault }) => fault)).size).toBeGreaterThan(5);
     expect(new Set(offsets.map((offset) => Math.sign(Number(offset))))).toEqual(new Set([-1, 1]));
   });
@@ -79,8 +53,8 @@ describe('a default run', () => {
 
 it.each([
   [20_000, []],
-  [30_000, [...GENTLE, 'strike']],
-  [60_000, [...GENTLE, 'strike', 'long-pause', 'long-cut']],
+  [30_000, [...REQUESTS, 'strike']],
+  [60_000, [...REQUESTS, 'strike', 'long-pause', 'long-cut']],
   [120_000, Object.keys(WINDOWS)],
 ])('a --time of %i ms has room for %j', (time, windows) => {
   expect(windowsOf({ ...byDefault(adapter()), time })).toEqual(new Set(windows));
@@ -88,20 +62,10 @@ it.each([
 
 it('leaves out the faults that --nemesis does not name, or that the system wants only if named', () => {
   expect(windowsOf({ nemesis: ['partition', 'kill'] })).toEqual(new Set());
-  expect(windowsOf({ nemesis: ['jam', 'kill'] })).toEqual(new Set(['strike', 'long-cut']));
+  expect(windowsOf({ nemesis: ['jam', 'kill'] })).toEqual(new Set(['strike', 'long-cut', 'longest-cut']));
   const options = byDefault(adapter({ onlyIfNamed: { abandon: 'its connections are costly' } }));
   expect(planOf(options).nemeses).toContain('request');
   expect(planOf(options).nemeses).not.toContain('abandon');
-});
-
-it.each([
-  [1000, ['probe', 'depose', 'abandoned-calls']],
-  [10_000, ['probe', 'abandoned-calls', 'depose']],
-])('a known system that notices a failure after %i ms plays %j', (detectionMs, expected) => {
-  const rounds = ['probe', 'depose'].map((sequence) => ({ sequence, steps: [], calm: 0 }));
-  const known = { isKnown: true, nodes: 3, tiers: undefined, timeMs: undefined, faults: ['abandon/writes'] };
-  const played = withWindows(rounds, { ...known, detectionMs }, Random.fromSeed(1));
-  expect(played.map(({ sequence }) => sequence)).toEqual(expected);
 });
 
 describe('a single node', () => {

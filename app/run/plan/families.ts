@@ -1,0 +1,249 @@
+/**
+ * What a run plays. Each entry is a family of rounds, and says which runs get it and what they owe it.
+ *
+ * A run first plays the owed rounds, by priority, then the extra ones, and only then repeats. Families of equal rank
+ * divide the time by their shares (see `nextRound`). A sequence whose faults the run does not have is left out, and so
+ * is one that an earlier family has taken. `npm run finds` measures what a change to this table does.
+ */
+import { PRIORITY } from '../../store/families.js';
+import { REQUEST_SEQUENCES } from '../../store/rounds.js';
+import { USUAL_LOAD_MS } from '../../store/timing.js';
+import type { FamilyRule } from './family.js';
+import { MID_UPDATE } from './power.js';
+import { powerCycle } from './power-cycles.js';
+import { hiddenShardRounds, shardRounds } from './shard-rounds.js';
+import { tierRounds } from './tier-rounds.js';
+
+/** A shorter --time has room only for failovers. The other two are needed for faults of 5 s and of 22 s. */
+export const LEAST_TIME_MS = { usual: 30_000, long: 60_000, longest: 120_000 };
+
+/** In each of these lists, the sequences that find the most bugs come first. */
+const OWED_FAILOVERS = [
+  'depose',
+  'blackout',
+  'narrow-quorums',
+  'lost-replies',
+  'handover',
+  'outcast',
+  'ignorant-quorum',
+  'long-tail',
+  'clock-ahead',
+  'freeze',
+];
+const EXTRA_FAILOVERS = [
+  'restart-while-cut',
+  'revote',
+  'leader-after-leader',
+  'overstay',
+  'members',
+  'amnesia',
+  'late-replies',
+  'late',
+  'half-deaf',
+  'bridge',
+  'damage',
+];
+const FAILOVERS = [...OWED_FAILOVERS, ...EXTRA_FAILOVERS];
+const OWED_RACES = ['second-winner', 'stale-votes', 'half-repaired'];
+const EXTRA_RACES = ['unheard-winner', 'stale-acks', 'comeback', 'half-caught-up', 'seesaw'];
+const SNAPSHOTS = ['behind', 'catch-up'];
+
+const POWER_CYCLES = 30;
+/** How often a nemesis may try another kind of fault, if none has taken effect. */
+const TRIES = 3;
+
+export const FAMILIES: readonly FamilyRule[] = [
+  {
+    name: 'probe',
+    description: 'Measures how long a failover takes. That time is called an election.',
+    suits: (run) => run.needsProbe,
+    // With nothing to measure, the faults for single requests go first, so that a finding has no other fault to blame.
+    priority: (run) => (run.system.failover === false && run.isDefault ? PRIORITY.eachPart : PRIORITY.probe),
+    share: 100,
+    where: 'leader',
+    owed: (draw) => draw.probe(),
+  },
+  {
+    name: 'requested-faults',
+    description: 'Injects the faults at named nodes, and those of plug-ins.',
+    priority: PRIORITY.requested,
+    share: 5,
+    owed: (draw, run) => run.requestedFaults.map((fault) => draw.single(fault)),
+  },
+  {
+    name: 'requested-sequences',
+    description: 'Plays the sequences that the options name.',
+    priority: PRIORITY.requested,
+    share: 60,
+    owed: (draw, run) => draw.requested(run.requestedSequences),
+    repeats: (draw, run, count) => draw.requested(draw.shuffled(run.requestedSequences, count)),
+  },
+  {
+    name: 'requests',
+    description: 'Abandons, cuts and delays single requests.',
+    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.usual,
+    // These faults find little in databases, and much in services that are built on them.
+    priority: (run) => (run.isKnown ? PRIORITY.usual : PRIORITY.early),
+    share: 6,
+    // A slow service has only about ten writes abandoned in one round.
+    owed: (draw, run) => draw.each(run.isKnown ? REQUEST_SEQUENCES : ['abandoned-calls', ...REQUEST_SEQUENCES]),
+    repeats: (draw, _run, count) => draw.repeats(REQUEST_SEQUENCES, count),
+  },
+  {
+    name: 'slow-commits',
+    description: 'Lets transactions begin and end while others are committing.',
+    suits: (run) => run.isDefault && run.hasReplicatedTransactions && run.timeMs > USUAL_LOAD_MS,
+    priority: PRIORITY.early,
+    share: 2,
+    owed: (draw) => draw.once(['slow-commits']),
+  },
+  {
+    name: 'arbiters',
+    description: 'Misleads the tier that elects the leader of another.',
+    suits: (run) => run.isDefault && run.hasArbiters && run.timeMs > USUAL_LOAD_MS,
+    priority: PRIORITY.early,
+    share: 5,
+    owed: (draw) => draw.once(['stale-arbiter']),
+  },
+  {
+    name: 'shards',
+    description: 'Removes the leader of every shard in several ways, if the system reports shards.',
+    suits: (run) => run.mayHaveShards,
+    priority: PRIORITY.eachPart,
+    share: 60,
+    budgetMs: 120_000,
+    where: 'each-group',
+    owed: ({ faults }, run) => shardRounds(faults, run.callTimeoutMs),
+  },
+  {
+    name: 'tiers',
+    description: 'Kills and pauses a node of every tier, and cuts the tiers apart.',
+    priority: PRIORITY.eachPart,
+    share: 10,
+    owed: ({ faults }, { tiered }) => (tiered === undefined ? [] : tierRounds(tiered, faults)),
+  },
+  {
+    name: 'power-cuts',
+    description: 'Cuts the power in the middle of updates to files. Each cut meets only one step of an update.',
+    suits: (run) => run.isGeneral && run.hasElections && run.faults.includes(MID_UPDATE),
+    share: 15,
+    budgetMs: 20_000,
+    owed: (draw) => [...draw.once(['blackout']), ...times(3, () => draw.midUpdate())],
+  },
+  {
+    name: 'subject',
+    description: "Plays the sequences of the schedule's subject.",
+    suits: (run) => run.hasElections,
+    share: 60,
+    budgetMs: 240_000,
+    owed: (draw, run) => draw.once(run.subjectSequences),
+    repeats: (draw, run, count) => draw.repeats(run.subjectSequences, count),
+  },
+  {
+    name: 'failovers',
+    description: 'Combines two or three faults around a change of leader.',
+    suits: (run) => run.isDefault && run.hasElections,
+    share: 40,
+    budgetMs: 45_000,
+    // A short run has time for only the best few.
+    owed: (draw, run) => draw.once(run.timeMs < LEAST_TIME_MS.usual ? OWED_FAILOVERS : draw.varied(OWED_FAILOVERS)),
+    extra: (draw) => draw.once(EXTRA_FAILOVERS),
+    repeats: (draw, _run, count) => draw.repeats(FAILOVERS, count),
+  },
+  {
+    name: 'races',
+    description: 'Steers elections.',
+    suits: (run) => run.isDefault && run.hasElections,
+    share: 25,
+    budgetMs: 20_000,
+    owed: (draw) => draw.once(OWED_RACES),
+    extra: (draw) => draw.once(EXTRA_RACES),
+  },
+  {
+    name: 'snapshots',
+    description: 'Keeps followers away until they need a snapshot.',
+    suits: (run) => run.isDefault && run.hasElections && run.timeMs >= LEAST_TIME_MS.usual,
+    share: 6,
+    owed: (draw) => draw.once(['behind']),
+    extra: (draw) => draw.once(SNAPSHOTS),
+    repeats: (draw, _run, count) => draw.repeats(SNAPSHOTS, count),
+  },
+  {
+    name: 'strikes',
+    description: 'Stops operations between two steps, and then removes their node.',
+    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.usual,
+    share: 8,
+    owed: (draw) => draw.inAnyTier(draw.once(['strike'])),
+    repeats: (draw, _run, count) => draw.inAnyTier(draw.repeats(['strike'], count)),
+  },
+  {
+    name: 'timeouts',
+    description: 'Outlasts the timeouts of locks and transactions.',
+    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.long,
+    share: 8,
+    budgetMs: 20_000,
+    owed: (draw) => draw.inAnyTier(draw.once(['long-cut', 'long-pause'])),
+    repeats: (draw, _run, count) => draw.inAnyTier(draw.repeats(['long-cut', 'long-pause'], count)),
+  },
+  {
+    name: 'leases',
+    description: 'Pauses a node for longer than its leases last.',
+    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.longest,
+    // Stateless servers often exclude each other with leases.
+    priority: (run) => (run.hasGateways ? PRIORITY.early : PRIORITY.usual),
+    share: 5,
+    // The known systems have no long leases.
+    owed: (draw, run) => draw.once(run.isKnown ? [] : ['longest-pause']),
+    extra: (draw) => draw.once(['longest-pause']),
+  },
+  {
+    name: 'long-partitions',
+    description: 'Keeps the participants of a transaction apart until they give up on each other.',
+    // With fewer nodes, no cut leaves a majority of some shard on each side.
+    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.longest && run.nodes >= 5,
+    share: 5,
+    owed: (draw, run) => draw.inAnyTier(draw.once(run.isKnown ? [] : ['longest-cut'])),
+    extra: (draw) => draw.inAnyTier(draw.once(['longest-cut'])),
+  },
+  {
+    name: 'power-cycles',
+    description: 'Cuts the power to a single node again and again.',
+    suits: (run) => run.nodes === 1,
+    share: 40,
+    budgetMs: 60_000,
+    owed: ({ dice }) => times(POWER_CYCLES, (number) => powerCycle(dice, number)),
+  },
+  {
+    name: 'hidden-shards',
+    description: 'Treats every node as the leader of a shard, if the system may have shards that it does not report.',
+    suits: (run) => run.mayHaveShards && !run.isKnown,
+    share: 10,
+    budgetMs: 30_000,
+    where: 'each-node',
+    owed: ({ faults }, run) => hiddenShardRounds(faults, run.callTimeoutMs),
+  },
+  {
+    name: 'blind-probe',
+    description: 'Cuts off every node in turn, if the system names no leader or none has taken over.',
+    suits: (run) => run.needsProbe && run.system.failover !== false,
+    // VALID depends on these long cuts. They can wait only if the load waits for them.
+    priority: (run) => (run.timeMs === Infinity ? PRIORITY.usual : PRIORITY.probe),
+    share: 100,
+    where: 'each-minority',
+    owed: (draw) => draw.probe(),
+  },
+  {
+    // It comes last, because it begins with the nemeses that the other families do not use.
+    name: 'single-faults',
+    description: 'Lets every nemesis take effect.',
+    suits: (run) =>
+      run.namesNemeses || run.tiered !== undefined || (run.isDefault && run.timeMs >= LEAST_TIME_MS.usual),
+    share: 10,
+    owed: (draw, run) => times(TRIES, () => draw.untilEffective(run.nemeses)).flat(),
+    repeats: (draw, run, count) => draw.shuffled(run.nemeses, count).map((name) => draw.single(name)),
+  },
+];
+
+function times<T>(count: number, make: (number: number) => T): T[] {
+  return Array.from({ length: count }, (_, number) => make(number));
+}

@@ -1,0 +1,79 @@
+/** The shape of a family of rounds, and how a table of families becomes the rounds of a plan. */
+import { defined } from '../../shared/defined.js';
+import { PRIORITY, type StoredFamily } from '../../store/families.js';
+import type { Round } from '../../store/rounds.js';
+import type { RoundDrawer } from './round-drawer.js';
+import type { RunShape } from './run-shape.js';
+
+/** With --time, no budget is more than this share of the load. */
+const BUDGET_SHARE = 0.25;
+/** A plan has a repeat for every two seconds of load, up to the limit. A family that runs out starts over. */
+const REPEATS = { everyMs: 2000, most: 120 };
+
+export interface FamilyRule extends Omit<StoredFamily, 'priority'> {
+  readonly description: string;
+  /** By default, every run gets the family. */
+  readonly suits?: (run: RunShape) => boolean;
+  /** Defaults to `PRIORITY.usual`. */
+  readonly priority?: number | ((run: RunShape) => number);
+  /** The rounds that every run owes the family. */
+  readonly owed: (draw: RoundDrawer, run: RunShape) => readonly Round[];
+  /** Further sequences, for a run that has time left. `--schedule complete` owes them too. */
+  readonly extra?: (draw: RoundDrawer, run: RunShape) => readonly Round[];
+  /** Rounds with other random choices, for a run that has played everything. */
+  readonly repeats?: (draw: RoundDrawer, run: RunShape, count: number) => readonly Round[];
+}
+
+export interface DrawnFamilies {
+  readonly families: StoredFamily[];
+  readonly rounds: Round[];
+}
+
+/** Draws the rounds of the families that suit a run, with enough repeats for a load of `loadMs`. */
+export function drawFamilies(
+  table: readonly FamilyRule[],
+  run: RunShape,
+  draw: RoundDrawer,
+  loadMs: number,
+): DrawnFamilies {
+  const rules = table.filter((rule) => rule.suits?.(run) !== false);
+  // All owed rounds are drawn first, so that no family loses one to the extra rounds of another.
+  const owed = rules.map((rule) => asOwed(rule.owed(draw, run)));
+  const drawn = rules
+    .map((rule, i) => ({ rule, firsts: inOrder(owed[i] ?? [], rule.extra?.(draw, run) ?? [], run) }))
+    .filter(({ firsts }) => firsts.length > 0);
+
+  const repeatingShares = drawn.reduce((sum, { rule }) => sum + (rule.repeats === undefined ? 0 : rule.share), 0);
+  const repeatsPerShare = Math.min(REPEATS.most, loadMs / REPEATS.everyMs) / repeatingShares;
+  const rounds = drawn.flatMap(({ rule, firsts }) => {
+    const repeats = rule.repeats?.(draw, run, Math.ceil(rule.share * repeatsPerShare)) ?? [];
+    return [...firsts, ...repeats].map((round) => ({ family: rule.name, ...round }));
+  });
+  return { families: drawn.map(({ rule }) => storedFamily(rule, run)), rounds };
+}
+
+function asOwed(rounds: readonly Round[]): readonly Round[] {
+  return rounds.map((round) => ({ owed: 'once', ...round }));
+}
+
+/** A complete run begins with what a default run leaves out. */
+function inOrder(owed: readonly Round[], extra: readonly Round[], { isComplete }: RunShape): readonly Round[] {
+  return isComplete ? [...asOwed(extra), ...owed] : [...owed, ...extra];
+}
+
+function storedFamily(rule: FamilyRule, run: RunShape): StoredFamily {
+  const { name, share, where, priority = PRIORITY.usual } = rule;
+  return {
+    name,
+    priority: typeof priority === 'number' ? priority : priority(run),
+    share,
+    ...defined({ where, budgetMs: budgetOf(rule, run) }),
+  };
+}
+
+function budgetOf({ budgetMs, where }: FamilyRule, { isComplete, timeMs }: RunShape): number | undefined {
+  if (budgetMs === undefined) return undefined;
+  // Shards that may not even exist are never worth more.
+  if (isComplete && where !== 'each-node') return undefined;
+  return Math.min(budgetMs, BUDGET_SHARE * timeMs);
+}

@@ -1,0 +1,59 @@
+/** The rounds that take faults to every shard. */
+import { isInsideGroup, SHARDS, type Round, type Step } from '../../store/rounds.js';
+import type { Faults } from './dice.js';
+import { CUT, PARTIAL_CUT, replaced } from './sequences.js';
+import { SHARD_WINDOWS } from './window-sequences.js';
+
+const CALM = 0.2;
+/** The longest that a cut inside a group waits for the calls at the old leader to time out. */
+const CALLS_MS = 4000;
+
+/**
+ * Cuts a leader off after it has acknowledged a write, but before its followers know that the write is committed. Its
+ * successor gets only reads, because a write would bring it up to date.
+ */
+const UNANNOUNCED_COMMIT: readonly Step[] = [
+  { fault: 'slow/leader-delay', at: 'leader', delay: 0.15, to: { after: 'started', step: 1 } },
+  {
+    fault: CUT,
+    at: 'same',
+    from: { after: 'started', step: 0, plus: 0.3 },
+    to: replaced(0.5),
+    onlyReads: true,
+    with: { drop: 'reset' },
+  },
+];
+
+/** The ways to lose a leader. A run plays each in every shard, because a bug may be in any one of them. */
+export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
+  const steps: readonly Step[] = [
+    { fault: 'kill/one', at: 'leader', to: replaced(0.3) },
+    // A slow system has no time for all of them, and only this one loses writes in Redis Cluster.
+    { fault: CUT, at: 'leader', to: replaced(0.5) },
+    // In some systems, nodes outside the group decide on a failover, so there may be none.
+    {
+      fault: CUT,
+      at: 'leader',
+      // The clients of the old leader must get out of the calls that it cannot answer.
+      to: { ...replaced(0.8), most: 3, leastMs: Math.min(CALLS_MS, callTimeoutMs * 1.25) },
+      standby: true,
+      with: { inside: true, drop: 'stall' },
+    },
+    { fault: 'pause/one', at: 'leader', to: replaced(0.3), standby: true },
+  ];
+  const isAllowed = (step: Step): boolean =>
+    faults.includes(step.fault) && (!isInsideGroup(step) || faults.includes(PARTIAL_CUT));
+  // The last write before a cut often goes to another shard, so that round comes twice.
+  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT, ...SHARD_WINDOWS, UNANNOUNCED_COMMIT]
+    .filter((round) => round.every(isAllowed))
+    .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
+}
+
+/** The same for shards whose members are unknown. A cut from two random nodes stands in for one from the group. */
+export function hiddenShardRounds(faults: Faults, callTimeoutMs: number): Round[] {
+  const standIn = (step: Step): Step => ({ ...step, fault: 'partition/one-from-two', with: { drop: 'stall' } });
+  return shardRounds(faults, callTimeoutMs).map((round) => ({
+    ...round,
+    steps: round.steps.map((step) => (isInsideGroup(step) ? standIn(step) : step)),
+  }));
+}

@@ -1,0 +1,130 @@
+import { familiesOf, type Family } from '../../../store/families.js';
+import { expectedRounds, roundMs, roundsMs } from '../../../store/round-length.js';
+import type { StoredPlan } from '../../../store/schema.js';
+import { isOpenEnded, loadLimitMs, usualLoadMs } from '../../../store/timing.js';
+import type { Effects } from './effects.js';
+import { nextRound, type Candidate } from './next-round.js';
+import type { Placement } from './placement.js';
+import type { Prober } from './prober.js';
+import { PlannedQueue, type Outcome, type PlacedRound, type RoundQueue } from './round-queue.js';
+import type { RoundTimer } from './round-timer.js';
+
+/** A system that has served no client after this many rounds in a row is stuck, and its load is not extended. */
+const ROUNDS_UNTIL_STUCK = 2;
+
+/** A family, and what it has had. */
+interface Account {
+  readonly family: Family;
+  readonly queue: RoundQueue;
+  spentMs: number;
+}
+
+interface Offer extends Candidate {
+  readonly account: Account;
+  readonly placed: PlacedRound;
+}
+
+/** What the scheduler learns about the run from others. */
+export interface SchedulerContext {
+  readonly plan: StoredPlan;
+  readonly timer: Pick<RoundTimer, 'unitMs' | 'elapsedMs'>;
+  readonly placement: Placement;
+  readonly prober: Pick<Prober, 'queueFor'>;
+  readonly effects: Pick<Effects, 'has'>;
+}
+
+/** Keeps account of what a run has played and what it still owes. That decides the next round, and when the load ends. */
+export class Scheduler {
+  readonly #accounts: readonly Account[];
+  readonly #playedSequences = new Set<string>();
+  /** How far into the load the latest round of the probe ended. */
+  #probedMs = 0;
+  #roundsWithoutService = 0;
+
+  constructor(private readonly context: SchedulerContext) {
+    this.#accounts = familiesOf(context.plan).map((family) => ({ family, queue: this.#queueOf(family), spentMs: 0 }));
+  }
+
+  /** The expected time until the load ends. Without --time, it lasts until nothing is owed. */
+  get leftMs(): number {
+    const { plan, timer } = this.context;
+    const { unitMs, elapsedMs } = timer;
+    const untilLimitMs = loadLimitMs(plan) - elapsedMs;
+    if (!isOpenEnded(plan)) return untilLimitMs;
+    const usualMs = usualLoadMs(plan, { unitMs, probedMs: this.#probedMs }) - elapsedMs;
+    const isStuck = this.#roundsWithoutService >= ROUNDS_UNTIL_STUCK;
+    return Math.min(untilLimitMs, Math.max(usualMs, isStuck ? 0 : this.#owedMs));
+  }
+
+  /** Picks the next round, and lets `play` play it. Returns that round, or undefined if the load should end. */
+  async playNext(play: (placed: PlacedRound) => Promise<Outcome>): Promise<PlacedRound | undefined> {
+    const { timer, placement } = this.context;
+    const { leftMs } = this;
+    const offers = this.#accounts.flatMap((account) => this.#offerOf(account) ?? []);
+    const offer = nextRound(offers, leftMs);
+    if (offer === undefined || !this.#isWorthStarting(offer, leftMs)) return undefined;
+
+    const { account, placed } = offer;
+    const startMs = timer.elapsedMs;
+    const outcome = await play(placed);
+    await account.queue.played(placed, outcome);
+    account.spentMs += timer.elapsedMs - startMs;
+    placement.played(placed.round, account.family);
+    this.#playedSequences.add(placed.round.sequence);
+    this.#roundsWithoutService = outcome.hasRecovered ? 0 : this.#roundsWithoutService + 1;
+    if (placed.probe !== undefined) this.#probedMs = timer.elapsedMs;
+    return placed;
+  }
+
+  #offerOf(account: Account): Offer | undefined {
+    const { family, queue, spentMs } = account;
+    const [owed] = queue.owed(spentMs);
+    const placed = owed ?? queue.further();
+    if (placed === undefined) return undefined;
+    return {
+      account,
+      placed,
+      priority: family.priority,
+      share: family.share,
+      spentMs,
+      roundMs: cutMsOf(placed) ?? roundMs(placed.round, this.context.timer.unitMs),
+      isOwed: owed !== undefined,
+      isNew: !this.#playedSequences.has(placed.round.sequence),
+    };
+  }
+
+  #isWorthStarting({ isOwed, placed }: Offer, leftMs: number): boolean {
+    const { plan, timer } = this.context;
+    if (!isOwed && plan.playsOnce === true) return false;
+    if (isOwed && isOpenEnded(plan)) return leftMs > 0;
+    const isNeeded = this.#playedSequences.size === 0 || placed.probe !== undefined;
+    // In less than an election, a round could not have an effect.
+    return isNeeded || leftMs > timer.unitMs;
+  }
+
+  get #owedMs(): number {
+    const { unitMs } = this.context.timer;
+    let sumMs = 0;
+    for (const { family, queue, spentMs } of this.#accounts) {
+      const rounds = expectedRounds(queue.owed(spentMs).map(({ round }) => round));
+      const budgetLeftMs = Math.max(1, (family.budgetMs ?? Infinity) - spentMs);
+      sumMs += roundsMs(rounds, unitMs, budgetLeftMs);
+    }
+    return sumMs;
+  }
+
+  #queueOf(family: Family): RoundQueue {
+    const { plan, placement, prober, effects } = this.context;
+    if (family.where === 'leader' || family.where === 'each-minority') return prober.queueFor(family.where);
+    return new PlannedQueue(family, {
+      placesFor: (round) => placement.placesFor(round, family),
+      hasTakenEffect: (nemesis) => effects.has(nemesis),
+      retries: isOpenEnded(plan),
+    });
+  }
+}
+
+/** A probe that knows no leader cuts nodes off for a fixed time. */
+function cutMsOf({ probe }: PlacedRound): number | undefined {
+  return probe?.nodes === undefined ? undefined : probe.quietMs;
+}

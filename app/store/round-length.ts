@@ -1,0 +1,82 @@
+/** Estimates how long rounds take. `electionMs` is the time that the system needs to replace its leader. */
+import type { StoredFamily } from './families.js';
+import { nemesesIn, PROBE, type Round, type When } from './rounds.js';
+import type { StoredPlan } from './schema.js';
+import { GUESSED_ELECTION_MS, loadLimitMs, usualLoadMs } from './timing.js';
+
+/** How long a fault usually waits for each condition, in elections. */
+const WAITS = { started: 0, replaced: 1, wrote: 1.2, behind: 3, played: 8 };
+/** The time until the service has recovered from a round. */
+const RECOVERY_MS = 500;
+
+/** When the fault of a step begins and ends. */
+interface Span {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The delay of a point in a round, after its condition holds. */
+function delayMsOf({ plus = 0, ms, leastMs = 0, mostMs = Infinity }: When, electionMs: number): number {
+  return ms ?? Math.min(Math.max(plus * electionMs, leastMs), mostMs);
+}
+
+export function roundMs({ steps, calm }: Round, electionMs: number): number {
+  const spans: Span[] = [];
+  const timeOf = (when: When, baseMs: number): number => {
+    const { after = 'started', step } = when;
+    const { fromMs, toMs } = spans[step ?? -1] ?? { fromMs: baseMs, toMs: baseMs };
+    const conditionMs = after === 'ending' || after === 'ended' ? toMs : fromMs + WAITS[after] * electionMs;
+    return conditionMs + delayMsOf(when, electionMs);
+  };
+  // A step may wait for a later one, whose times are known only in the next pass.
+  for (const [i, { from = {}, to }] of [...steps.entries(), ...steps.entries()]) {
+    const fromMs = timeOf(from, 0);
+    spans[i] = { fromMs, toMs: timeOf(to, fromMs) };
+  }
+  return Math.max(0, ...spans.map(({ toMs }) => toMs)) + calm * electionMs + RECOVERY_MS;
+}
+
+/** The time that these rounds take if each begins within the budget. */
+export function roundsMs(rounds: readonly Round[], electionMs: number, budgetMs = Infinity): number {
+  return rounds.reduce((sumMs, round) => (sumMs < budgetMs ? sumMs + roundMs(round, electionMs) : sumMs), 0);
+}
+
+/** Of these rounds, returns those that a run must play if every fault takes effect at the first try. */
+export function expectedRounds(rounds: readonly Round[]): readonly Round[] {
+  const used = new Set(nemesesIn(rounds.filter(({ owed }) => owed === 'once')));
+  return rounds.filter((round) => {
+    if (round.owed !== 'until-effective') return round.owed === 'once';
+    const unused = [...nemesesIn([round])].filter((name) => !used.has(name));
+    for (const name of unused) used.add(name);
+    return unused.length > 0;
+  });
+}
+
+/** The time that a plan's owed rounds take, apart from the probe and the rounds for shards. */
+export function owedMsOf(
+  { rounds, families }: { readonly rounds: readonly Round[]; readonly families: readonly StoredFamily[] },
+  electionMs: number,
+): number {
+  const expected = expectedRounds(rounds);
+  let sumMs = 0;
+  for (const { name, where, budgetMs } of families) {
+    const own = expected.filter(({ family }) => family === name);
+    if (where === undefined) sumMs += roundsMs(own, electionMs, budgetMs);
+  }
+  return sumMs;
+}
+
+/** The length of an election before one has been measured. */
+export function assumedElectionMs({ timing }: StoredPlan): number {
+  return timing?.declared?.ms ?? GUESSED_ELECTION_MS;
+}
+
+/** The length of a load without --time, to the nearest ten seconds, if the system has one leader and no shards. */
+export function expectedLoadMs(plan: StoredPlan): number {
+  const { rounds = [], families = [], calmMs = 0 } = plan;
+  const unitMs = assumedElectionMs(plan);
+  const probes = rounds.slice(0, 1).filter(({ sequence }) => sequence === PROBE);
+  const probedMs = calmMs + roundsMs(probes, unitMs);
+  const loadMs = Math.max(usualLoadMs(plan, { unitMs, probedMs }), probedMs + owedMsOf({ rounds, families }, unitMs));
+  return 10_000 * Math.round(Math.min(loadLimitMs(plan), loadMs) / 10_000);
+}
