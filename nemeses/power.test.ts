@@ -109,6 +109,13 @@ describe('a power failure of nodes with write caches', () => {
     expect((await power.stop()).effect.observed).toBe(true);
   });
 
+  it('waits for no write and leaves nothing to luck if it is abrupt', async () => {
+    const { start, cuts, calls } = fakeRun({});
+    await start('one', { luck: 7, abrupt: true });
+    expect(calls()).toBe('SIGKILL, cut');
+    expect(cuts).toMatchObject([{ seed: undefined }]);
+  });
+
   it('gives each node its own luck, which the plan determines', async () => {
     const seedsOf = async (luck?: number) => {
       const { start, cuts } = fakeRun({}, {});

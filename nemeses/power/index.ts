@@ -61,7 +61,11 @@ export const powerNemesis = defineNemesis({
   stateLabel: 'without power',
   kinds: KINDS,
   parameters: {
-    schema: z.object({ luck: z.int().optional(), steps: z.array(z.enum(UPDATE_STEPS)).readonly().optional() }),
+    schema: z.object({
+      luck: z.int().optional(),
+      steps: z.array(z.enum(UPDATE_STEPS)).readonly().optional(),
+      abrupt: z.boolean().optional(),
+    }),
     draw: (kind, random, run) =>
       hasCaches(run)
         ? {

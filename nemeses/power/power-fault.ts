@@ -26,6 +26,8 @@ interface PowerStart extends DowningStart {
   /** Decides what reaches the disk without a sync. */
   readonly luck?: number | undefined;
   readonly steps?: readonly UpdateStep[] | undefined;
+  /** Set if the cut waits for no write, and takes back everything that is not durable. */
+  readonly abrupt?: boolean | undefined;
 }
 
 /** Cuts the power to nodes: through their disks' caches, or else as the cluster or the system does it. */
@@ -83,12 +85,12 @@ export class PowerFault extends Downing<PowerStart> {
 
   async #cut(node: Node, cache: WriteCache): Promise<string> {
     const { clock } = this.run;
-    const { kind, luck, steps } = this.start;
-    const after = await this.#freeze(cache, steps);
+    const { kind, luck, steps, abrupt = false } = this.start;
+    const after = abrupt ? undefined : await this.#freeze(cache, steps);
     const cutNs = clock.now();
     await killForSure(node);
     const seed =
-      luck === undefined
+      luck === undefined || abrupt
         ? undefined
         : Random.fromSeed(luck)
             .fork(node.name)

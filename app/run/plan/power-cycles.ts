@@ -12,7 +12,7 @@ export function powerCycle(dice: Dice, number: number): Round {
 
 /** No write follows the acknowledged ones, because its syncs could make them durable too. */
 function cutAfterAcknowledgment({ fault }: Dice): Step {
-  return { fault: fault('power/one', 'power/all'), at: 'any', to: {}, onlyReads: true };
+  return { fault: fault('power/one', 'power/all'), at: 'any', to: {}, onlyReads: true, with: { abrupt: true } };
 }
 
 function cutDuringWrites({ fault, between }: Dice): Step {
