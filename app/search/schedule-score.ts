@@ -56,6 +56,7 @@ export function comparablePlan(
   delete calm.rounds;
   delete calm.families;
   delete calm.rereads;
+  delete calm.keepsLastWrites;
   return calm;
 }
 

@@ -114,6 +114,8 @@ export const planSchema = z.object({
   keys: z.int().min(1).exactOptional(),
   /** Whether the workload replaces keys early and reads them again later. */
   rereads: z.boolean().exactOptional(),
+  /** Whether the workload reads the last writes before a crash or a failover, and does not overwrite them. */
+  keepsLastWrites: z.boolean().exactOptional(),
   /**
    * The hosts to use as nodes and how to reach them. Contains names and paths, but no secrets. If absent, the cluster
    * creates its own nodes.

@@ -431,8 +431,23 @@ export interface Run<Options = unknown> {
   readonly announce?: (line: string) => void;
   /** For the generator of a workload with `parts`: those that a finding has ended. It grows during the load. */
   readonly endedParts?: ReadonlySet<string>;
+  /**
+   * For the generators of a workload: returns the disruptions so far, as a new object after each change. If it is set,
+   * the workload should not overwrite the last writes before a disruption, because that would hide their loss.
+   */
+  readonly disruptions?: () => Disruptions;
   /** Tells the user what the start is waiting for. The text completes "waiting for", and must contain no password. */
   readonly waiting?: (what: string) => void;
+}
+
+/** The faults of a run that can crash a node or replace a leader. */
+export interface Disruptions {
+  /** How many have been injected. */
+  readonly count: number;
+  /** Whether one is being injected, and so may take effect at any moment. */
+  readonly isStarting: boolean;
+  /** The key of the last write that was acknowledged before the latest one. */
+  readonly lastWrittenKey?: Key | undefined;
 }
 
 /** The fields of an `OperationForm` that matter to every kind of client. */

@@ -62,6 +62,8 @@ export function keysOfPart(name: ObjectPart, run: Run): RotatingKeys {
     width: 1,
     wideKeys: 8,
     memory: 4,
+    // A listing shows every name that was added, and a second create reveals that the first is lost.
+    ...(name !== 'list' && name !== 'create' && { disruptions: run.disruptions }),
     // A create is refused by design, so its failures must use up the key.
     ...(name !== 'create' && { writers: writersOf(run), spareFailures: 100 }),
     choose: ({ serial, seen, draw }) => choose(serial * VALUE_STRIDE + offset, seen, draw),

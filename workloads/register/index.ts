@@ -22,13 +22,14 @@ export const registerWorkload: Workload = {
   },
   optional: ['cas'],
   generator: (run) => {
-    const { keys, rereads, system } = run;
+    const { keys, rereads, disruptions, system } = run;
     const compares = system.client.operations?.includes('cas') !== false;
     return rotatingKeys({
       width: keys ?? 4,
       opsPerKey: 160,
       memory: 3,
       rereads,
+      disruptions,
       writers: writersOf(run),
       choose: ({ serial, seen, draw }) => {
         const kind = draw(0);
@@ -44,7 +45,10 @@ export const registerWorkload: Workload = {
     });
   },
   takesSpareClients: true,
-  final: (run, keys, round) => finalPhase(run, keys, { probe: (value) => ({ f: 'write', value }) }, round),
+  final: (run, keys, round) => {
+    const spared = run.disruptions?.().lastWrittenKey;
+    return finalPhase(run, keys, { probe: (value) => ({ f: 'write', value }), spared }, round);
+  },
   checkers: [{ checker: 'linearizable', options: { model: 'cas-register', init: null } }],
   forms: {
     read: readForm('number'),

@@ -27,6 +27,8 @@ export interface FinalPhase {
    * an attempt with an unknown outcome may still take effect.
    */
   readonly probe: (value: number) => Pick<OpDraft, 'f' | 'value'>;
+  /** A key that gets no probe if there are others, because a probe would hide the loss of its last write. */
+  readonly spared?: Key | undefined;
   /** The operation that reveals the final state of a key. Defaults to a read. */
   readonly look?: Pick<OpDraft, 'f' | 'value'>;
   /** Makes each node visit the keys in a different order. Use it if nodes cannot work on one key concurrently. */
@@ -47,8 +49,9 @@ export interface FinalPhase {
  */
 export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, round = 0): Generator {
   const nodes = clientNodes(run.cluster).length;
+  const writable = keys.length > 1 ? keys.filter((key) => key !== plan.spared) : keys;
   // A store may repair a key whenever it is written, and a probe would then hide that it does so at no other time.
-  const latest = run.promise === EVENTUAL ? ['probes'] : keys.slice(-4);
+  const latest = run.promise === EVENTUAL ? ['probes'] : writable.slice(-4);
   // The clients of a node share the keys if there are many, as there are with `rereads`.
   const isShared = (plan.manyKeys === true || run.rereads === true) && plan.apart !== true;
   const readers = isShared ? Math.max(1, Math.floor(run.concurrency / nodes)) : 1;

@@ -1,6 +1,7 @@
 import {
   changesData,
   clientNodes,
+  type Disruptions,
   type Generator,
   type GeneratorContext,
   type Key,
@@ -19,6 +20,9 @@ import { EVENTUAL, withThread } from '../../src/internal.js';
  * A wide load has dozens of keys instead. It also revisits the keys on which a write had an unknown outcome, and stops
  * writing to half of them, because the next write would hide what the interrupted one has done. Afterward it revisits
  * them once more, because a node that was paused or cut off may only then finish the write.
+ *
+ * With `disruptions`, the half of the keys that was written last before a crash or a failover is revisited too, and
+ * never written again. The other half stays in use, so that a new leader changes what the old one has stored.
  */
 export interface RotatingKeys {
   /** The number of keys in use at a time. */
@@ -54,6 +58,8 @@ export interface RotatingKeys {
   readonly writers?: ThreadPredicate;
   /** See Run.rereads. */
   readonly rereads?: boolean | undefined;
+  /** See Run.disruptions. Set it if a write can hide the loss of an earlier one. */
+  readonly disruptions?: Run['disruptions'] | undefined;
 }
 
 /** Describes the effect of `writersOf`, for workload descriptions. */
@@ -101,7 +107,7 @@ const REVISITS = { every: 4, answers: 3, answersAfterward: 2, keys: 64 };
 
 type OpNext = Extract<Next, { readonly kind: 'op' }>;
 
-/** A key on which a write had an unknown outcome, and the number of operations that must yet succeed on it. */
+/** A key whose last write may or may not be there, and the number of operations that must yet succeed on it. */
 interface Doubt {
   readonly key: Key;
   readonly answers: number;
@@ -117,13 +123,17 @@ interface State {
   readonly doubts: readonly Doubt[];
   /** The first keys that have become doubtful in the present wide load. */
   readonly doubted: readonly Key[];
+  /** The keys of the last acknowledged writes since the latest disruption, newest first. */
+  readonly lastWritten: readonly Key[];
+  /** The disruptions that this state has taken into account. */
+  readonly disruptions: Disruptions | undefined;
 }
 
 /** The endless generator of a RotatingKeys plan. */
 export function rotatingKeys(plan: RotatingKeys): Generator {
   const { width } = plan;
   const state = { window: freshKeys(0, width), nextKey: width, narrowKeys: width, serial: 1, doubts: [], doubted: [] };
-  return new RotatingKeysGenerator(plan, state);
+  return new RotatingKeysGenerator(plan, { ...state, lastWritten: [], disruptions: plan.disruptions?.() });
 }
 
 /** Creates the state of a new key, named k0, k1 and so on. */
@@ -150,6 +160,31 @@ function doubtingAgain(state: State): State {
   return { ...state, doubts: [...state.doubts, ...again], doubted: [] };
 }
 
+/** Replaces a key with a new one, if it is in use. */
+function retired(state: State, key: Key): State {
+  const { window, nextKey } = state;
+  const at = window.findIndex((inUse) => inUse.key === key);
+  return at < 0 ? state : { ...state, window: window.with(at, freshKey(nextKey)), nextKey: nextKey + 1 };
+}
+
+/** Retires the keys that were written last, and has them revisited. */
+function keepingLastWrites(state: State): State {
+  const { lastWritten, doubts } = state;
+  const others = doubts.filter(({ key }) => !lastWritten.includes(key));
+  const added = lastWritten.map((key) => ({ key, answers: REVISITS.answers }));
+  return { ...lastWritten.reduce(retired, state), doubts: [...others, ...added], lastWritten: [] };
+}
+
+/**
+ * Returns the place in the window of the next operation's key. A starting fault may already have struck, and a client
+ * may hold a write back until the node returns. So the key that was written last is skipped, if there is another.
+ */
+function placeOfNext({ window, lastWritten, disruptions }: State, drawn: number): number {
+  const at = Math.floor(drawn * window.length);
+  const isSkipped = disruptions?.isStarting === true && window[at]?.key === lastWritten[0];
+  return isSkipped ? (at + 1) % window.length : at;
+}
+
 class RotatingKeysGenerator implements Generator {
   /**
    * Caches the result, because the generator is polled many times before its operation is due. The result depends only
@@ -165,6 +200,8 @@ class RotatingKeysGenerator implements Generator {
   ) {}
 
   next(context: GeneratorContext): Next {
+    const current = this.#afterDisruptions();
+    if (current !== this) return current.next(context);
     const { writers, staysNarrow } = this.plan;
     const { path } = context;
     const free = writers === undefined ? undefined : context.on(writers).free;
@@ -180,10 +217,18 @@ class RotatingKeysGenerator implements Generator {
     return thread === undefined ? this.#answer.next : { kind, op: withThread(op, thread), rest };
   }
 
+  #afterDisruptions(): RotatingKeysGenerator {
+    const { state } = this;
+    const disruptions = this.plan.disruptions?.();
+    if (disruptions === state.disruptions) return this;
+    const hasStruck = disruptions?.count !== state.disruptions?.count;
+    return this.#with({ ...(hasStruck ? keepingLastWrites(state) : state), disruptions });
+  }
+
   #next(context: GeneratorContext, mayChange: boolean, isWide: boolean): OpNext {
     const { plan } = this;
     const state = resized(this.state, isWide ? plan.width + (plan.wideKeys ?? WIDE_KEYS) : plan.width);
-    const { nextKey, narrowKeys, serial, doubts, doubted } = state;
+    const { nextKey, narrowKeys, serial, doubts, doubted, lastWritten, disruptions } = state;
     const base = serial * DRAWS_PER_OP;
     const drawn = context.draw(base);
     const earlierKey = this.#keyToLookAt(state, drawn);
@@ -191,7 +236,7 @@ class RotatingKeysGenerator implements Generator {
       const { f, value } = plan.look?.(serial) ?? { f: READ, value: null };
       return { kind: 'op', op: { f, value, key: earlierKey }, rest: this.#with({ ...state, serial: serial + 1 }) };
     }
-    const at = Math.floor(drawn * state.window.length);
+    const at = placeOfNext(state, drawn);
     const { key, used, spared, seen } = state.window[at] ?? freshKey(0);
     const draw = (i: number): number => context.draw(base + 1 + i);
     const { f, value } = mayChange
@@ -205,6 +250,8 @@ class RotatingKeysGenerator implements Generator {
       serial: serial + 1,
       doubts,
       doubted,
+      lastWritten,
+      disruptions,
     });
     return { kind: 'op', op: { f, value, key }, rest };
   }
@@ -224,32 +271,40 @@ class RotatingKeysGenerator implements Generator {
     return rereads === true && this.state.narrowKeys < BRIEF_KEYS ? opsPerKey / 3 : opsPerKey;
   }
 
-  update(_context: GeneratorContext, event: Op): Generator {
+  update(context: GeneratorContext, event: Op): Generator {
     if (event.type === 'invoke' || event.key === undefined) return this;
-    const state = event.type === 'info' ? this.#doubting(event, event.key) : this.#learning(event);
+    const current = this.#afterDisruptions();
+    if (current !== this) return current.update(context, event);
+    const state = event.type === 'info' ? this.#doubting(event, event.key) : this.#learning(event, event.key);
     return state === this.state ? this : this.#with(state);
   }
 
   #doubting(event: Op, key: Key): State {
     const { state, plan } = this;
-    const { window, nextKey, serial, doubts } = state;
+    const { window, serial, doubts } = state;
     const isWide = window.length > plan.width;
     if (!isWide || !changesData(event) || doubts.length >= REVISITS.keys) return state;
     if (doubts.some((doubt) => doubt.key === key)) return state;
     const doubted = [...new Set([...state.doubted, key])].slice(0, REVISITS.keys);
     const doubting = { ...state, doubts: [...doubts, { key, answers: REVISITS.answers }], doubted };
-    const at = window.findIndex((inUse) => inUse.key === key);
-    if (at < 0 || serial % 2 === 0) return doubting;
-    return { ...doubting, window: window.with(at, freshKey(nextKey)), nextKey: nextKey + 1 };
+    return serial % 2 === 0 ? doubting : retired(doubting, key);
   }
 
-  #learning(event: Op): State {
+  #learning(event: Op, key: Key): State {
     const { state } = this;
     const window = this.#windowAfter(event);
-    const doubts = event.type === 'ok' ? answered(state.doubts, event.key) : state.doubts;
-    if (window === state.window && doubts === state.doubts) return state;
-    const { nextKey, narrowKeys, serial, doubted } = state;
-    return { window, nextKey, narrowKeys, serial, doubts, doubted };
+    const doubts = event.type === 'ok' ? answered(state.doubts, key) : state.doubts;
+    const lastWritten = this.#lastWrittenAfter(event, key);
+    if (window === state.window && doubts === state.doubts && lastWritten === state.lastWritten) return state;
+    const { nextKey, narrowKeys, serial, doubted, disruptions } = state;
+    return { window, nextKey, narrowKeys, serial, doubts, doubted, lastWritten, disruptions };
+  }
+
+  #lastWrittenAfter(event: Op, key: Key): readonly Key[] {
+    const { lastWritten, disruptions } = this.state;
+    if (disruptions === undefined || event.type !== 'ok' || !changesData(event)) return lastWritten;
+    const earlier = lastWritten.filter((other) => other !== key);
+    return [key, ...earlier].slice(0, Math.ceil(this.plan.width / 2));
   }
 
   #windowAfter(event: Op): readonly KeyState[] {
@@ -266,13 +321,13 @@ class RotatingKeysGenerator implements Generator {
     return window.with(at, { key, used, spared, seen: [observed.value, ...seen].slice(0, memory) });
   }
 
-  #with(state: State): Generator {
+  #with(state: State): RotatingKeysGenerator {
     return new RotatingKeysGenerator(this.plan, state);
   }
 }
 
 /** Counts a success on a key. Returns the same list if the key is not in it. */
-function answered(doubts: readonly Doubt[], key: Key | undefined): readonly Doubt[] {
+function answered(doubts: readonly Doubt[], key: Key): readonly Doubt[] {
   const doubt = doubts.find((each) => each.key === key);
   if (doubt === undefined) return doubts;
   const others = doubts.filter((each) => each !== doubt);

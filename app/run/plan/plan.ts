@@ -58,8 +58,9 @@ export function planRun(options: Options, firstSeed: number, number: number, hos
   const draft = draftPlan(options, choices, (firstSeed + number) % 2 ** 32);
   const plan = withPowerAdvice(withEnoughKeys(withSchedule(draft, number), system), table, provider);
   if (plan.nemeses.length === 0) return plan;
+  const isSwarm = provider.virtual !== undefined && plan.rounds === undefined;
   // This comes last, because a simulation draws the nodes and the options on which the timing depends.
-  return { ...plan, timing: timingOf(plan, options, system) };
+  return { ...plan, ...(!isSwarm && { keepsLastWrites: true }), timing: timingOf(plan, options, system) };
 }
 
 /** Catches misspelled names before a deployment is started to find out what it supports. */

@@ -30,7 +30,7 @@ const SUSPECTED_LAG_MS = 5000;
 /** Runs the workload's final operations, which show which data survived and whether every client is served again. */
 export async function finalPhase(recording: Recording): Promise<void> {
   const { plan, parts, events, hasProof } = recording;
-  const run = regularRun(plan, recording.run);
+  const run = regularRun(plan, recording.workloadRun);
   const awaiting = hasProof ? undefined : parts.awaiting;
   recording.begin('final', (awaiting === undefined ? 1 : 2) * recording.recoveryMs);
   const firstEvent = events.length;

@@ -52,7 +52,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
 
 /** The workload's own load. If it steers itself, its end is also that of the faults. */
 function unscripted(recording: Recording, startNs: number): Generator {
-  const { plan, parts, run, recorder, endedParts } = recording;
+  const { plan, parts, workloadRun: run, recorder, endedParts } = recording;
   if (parts.workload.parts !== undefined) return clientSchedule(plan, parts, { ...run, endedParts }, startNs);
   if (parts.workload.steersItself !== true) return clientSchedule(plan, parts, run, startNs);
   const announce = (line: string): void => void recorder.note('runner', NEWS, line);

@@ -14,6 +14,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { livenessBoundOf } from '../../store/timing.js';
 import { Activity } from './activity.js';
 import { started } from './deadlines.js';
+import { DisruptionWatch } from './disruption-watch.js';
 import { earlyEndNote, FailFast } from './fail-fast.js';
 import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
 import { aiming, atMoment } from './moments.js';
@@ -54,6 +55,7 @@ export class Recording {
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
   readonly #shardNotes: ShardNotes;
+  readonly #disruptions: DisruptionWatch | undefined;
   #latestRound: RoundEnd | undefined;
   #processes: readonly number[] | undefined;
   /** The number of calls to each nemesis. */
@@ -69,11 +71,18 @@ export class Recording {
     this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
     this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
     this.activity = new Activity(parts.nemeses.flatMap(({ name, insideOperations }) => (insideOperations ? name : [])));
+    this.#disruptions = plan.keepsLastWrites === true ? new DisruptionWatch(parts.nemeses) : undefined;
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
     // An adapter may have a member of its own that is called `shardOf`.
     this.#shardNotes = new ShardNotes(plan.deployed?.database === undefined ? {} : run.system, this.recorder);
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
+  }
+
+  /** The run for the workload's generators. */
+  get workloadRun(): Run {
+    const watch = this.#disruptions;
+    return watch === undefined ? this.run : { ...this.run, disruptions: () => watch.current };
   }
 
   /** False once the run is interrupted or halted. */
@@ -202,6 +211,7 @@ export class Recording {
       if (op.key !== undefined) this.keys.add(op.key);
     } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
     this.activity.observe(op);
+    this.#disruptions?.observe(op);
     if ((this.parts.awaiting ?? this.parts.suspectedLag) !== undefined) this.events.push(op);
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
