@@ -23,7 +23,8 @@ export interface Sequence {
   readonly suits?: (table: FaultTable) => boolean;
   /** Whether it can leave a node stuck in a way that the next election would hide. */
   readonly patient?: true;
-  steps(dice: Dice): readonly Step[];
+  /** `leaseMs` is the length of the system's leases, if it states one. */
+  steps(dice: Dice, leaseMs?: number): readonly Step[];
 }
 
 export function diceOf(faults: Faults, random: Random): Dice {

@@ -34,6 +34,14 @@ describe('a default run', () => {
     expect(planOf({})).not.toHaveProperty('regularClients');
   });
 
+  it.each([
+    [{}, 22_000],
+    [{ leaseMs: 60_000 }, 62_000],
+  ])('of a system with %j pauses a node for %i ms', (parts, leastMs) => {
+    const pause = planOf(byDefault(adapter(parts))).rounds?.find(({ sequence }) => sequence === 'longest-pause');
+    expect(pause).toMatchObject({ owed: 'once', steps: [{ to: { leastMs: leastMs - 1000 } }, { to: { leastMs } }] });
+  });
+
   it('strikes every tier', () => {
     const options = byDefault(tieredAdapter(OBJECT_STORE));
     const strikes = SEEDS.flatMap(

@@ -193,7 +193,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     priority: (run) => (run.hasGateways ? PRIORITY.early : PRIORITY.usual),
     share: 5,
     // The known systems have no long leases.
-    owed: (draw, run) => draw.once(run.isKnown ? [] : ['longest-pause']),
+    owed: (draw, run) => draw.once(run.isKnown && run.leaseMs === undefined ? [] : ['longest-pause']),
     extra: (draw) => draw.once(['longest-pause']),
   },
   {

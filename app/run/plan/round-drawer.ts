@@ -21,6 +21,7 @@ export interface DrawerSetting {
   readonly faults: Faults;
   /** Keeps the sequences that a run can play without being asked to. */
   readonly playable?: (sequences: readonly string[]) => readonly string[];
+  readonly leaseMs?: number | undefined;
   readonly tiered?: Tiered | undefined;
 }
 
@@ -52,7 +53,7 @@ export class RoundDrawer {
 
   /** A round for each of the sequences that the user has asked for. */
   requested(sequences: readonly string[]): Round[] {
-    return sequences.map((name) => this.#round(name, SEQUENCES[name]?.steps(this.dice) ?? []));
+    return sequences.map((name) => this.#round(name, SEQUENCES[name]?.steps(this.dice, this.setting.leaseMs) ?? []));
   }
 
   /** A round for each of these sequences that the run can play. */

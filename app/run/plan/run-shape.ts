@@ -39,6 +39,7 @@ export interface RunShape {
 
   readonly system: System;
   readonly nodes: number;
+  readonly leaseMs: number | undefined;
   /** Whether the system is bundled or a known database. Others may be applications, or have long leases. */
   readonly isKnown: boolean;
   readonly hasElections: boolean;
@@ -88,6 +89,7 @@ export function shapeOf(
     callTimeoutMs: plan.callTimeoutMs,
     system,
     nodes: plan.nodes,
+    leaseMs: plan.leaseMs,
     isKnown: isWellKnown(plan, system),
     hasElections: elects,
     needsProbe: elects || !isGeneral,

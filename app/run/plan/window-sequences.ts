@@ -7,8 +7,10 @@ import type { Dice, Sequence } from './dice.js';
 
 /** Longer than the timeouts of most locks and transactions. */
 const LONG_MS = 5000;
-/** Longer than most leases, which last 10 to 20 s. */
-export const LONGEST_MS = 22_000;
+/** Most leases last 10 to 20 s. */
+const USUAL_LEASE_MS = 20_000;
+/** The time in which others take over an expired lease and use it. */
+const AFTER_LEASE_MS = 2000;
 
 /** The bounds of holds. The end of a round releases every message, so longer holds would only be fewer. */
 const HOLDS_MS = [
@@ -21,8 +23,6 @@ const SIDE = 'jam/side';
 const AFTER_FAILOVER: When = { after: 'replaced', plus: 0.3 };
 const AFTER_JAM: When = { after: 'started', step: 0 };
 const UNTIL_STRIKE: When = { after: 'started', step: 1 };
-/** The held requests arrive while their sender is still paused, so it cannot take them back. */
-const BEFORE_WAKING: When = { ...UNTIL_STRIKE, plus: 1, leastMs: LONGEST_MS - 1000 };
 /** A cut that only stalled would deliver the jammed messages in the end. */
 const LOSING = { drop: 'reset' };
 
@@ -82,15 +82,19 @@ export const WINDOWS: Readonly<Record<string, Sequence>> = {
   },
   'longest-pause': {
     description:
-      'Pauses a node for 22 s and holds its last requests back, so that they arrive after its leases expire.',
-    steps: ({ fault }) => [
-      { fault: fault('jam/outgoing'), at: 'front', beside: 'leader', with: CAREFULLY, to: BEFORE_WAKING },
-      { fault: fault('pause/one'), at: 'same', from: AFTER_JAM, to: lasting(LONGEST_MS) },
-    ],
+      'Pauses a node for 22 s or beyond `leaseMs`, and delivers its last requests after its leases have expired.',
+    steps: ({ fault }, leaseMs = USUAL_LEASE_MS) => {
+      // The held requests arrive while their sender is still paused, so it cannot take them back.
+      const beforeWaking: When = { ...UNTIL_STRIKE, plus: 1, leastMs: leaseMs + AFTER_LEASE_MS / 2 };
+      return [
+        { fault: fault('jam/outgoing'), at: 'front', beside: 'leader', with: CAREFULLY, to: beforeWaking },
+        { fault: fault('pause/one'), at: 'same', from: AFTER_JAM, to: lasting(leaseMs + AFTER_LEASE_MS) },
+      ];
+    },
   },
   'longest-cut': {
     description: 'Plays `long-cut` for 22 s, and loses the messages that were under way in both directions.',
-    steps: ({ fault }) => [{ ...longCut(fault(SIDE), LONGEST_MS), with: { loses: true } }],
+    steps: ({ fault }) => [{ ...longCut(fault(SIDE), USUAL_LEASE_MS + AFTER_LEASE_MS), with: { loses: true } }],
   },
 };
 
