@@ -53,8 +53,8 @@ it('corrects the length of the load once an election has been measured', async (
   folder.write(`${RUN}/plan.json`, { ...plan, leastTimeMs: 20_000, timeMs: 60_000 });
   append({ process: 'runner', type: 'info', f: 'phase', value: 'load' });
   const events = eventsOf(await folder.app().request(`/events/${RUN}`));
-  expect(await until(events, '0 s of')).toContain('0 s of 1 min');
-  append({ process: 'runner', type: 'info', f: 'round-end', value: { unitMs: 298 }, time: 3 * NS_PER_S });
+  expect(await until(events, '0 s of')).toContain('0 s of 60 s');
+  append({ process: 'runner', type: 'info', f: 'round', value: { loadMs: 44_700 }, time: 3 * NS_PER_S });
   expect(await until(events, '2 s of')).toContain('2 s of 45 s');
   await events.return(undefined);
 });
