@@ -79,6 +79,20 @@ describe('a default run', () => {
   });
 });
 
+describe('a run with --time', () => {
+  it('of two minutes has the longest pause and every nemesis', async () => {
+    const plan = ownPlan(adapter(), { time: 2 * MINUTE_MS });
+    const { sequences, effects } = await dryRun(plan, { electionMs: 1000 });
+    expect(sequences).toContain('longest-pause');
+    expect(effects).toEqual(new Set(plan.nemeses));
+  });
+
+  it('reaches a named nemesis although its named sequences could take all the time', async () => {
+    const plan = planOf({ schedule: ['races'], nemesis: ['race', 'disk'], time: 20_000 });
+    expect((await dryRun(plan)).effects).toContain('disk');
+  });
+});
+
 describe('the sequences that a default run leaves out', () => {
   it('are played by a long --time before any comes again', async () => {
     const plan = planOf({ time: 5 * MINUTE_MS });

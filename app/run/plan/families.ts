@@ -11,6 +11,7 @@ import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FamilyRule } from './family.js';
 import { MID_UPDATE } from './power.js';
 import { powerCycle } from './power-cycles.js';
+import type { RunShape } from './run-shape.js';
 import { hiddenShardRounds, shardRounds } from './shard-rounds.js';
 import { tierRounds } from './tier-rounds.js';
 
@@ -81,7 +82,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'requests',
     description: 'Abandons, cuts and delays single requests.',
-    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.usual,
+    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.usual,
     // These faults find little in databases, and much in services that are built on them.
     priority: (run) => (run.isKnown ? PRIORITY.usual : PRIORITY.early),
     share: 6,
@@ -92,7 +93,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'slow-commits',
     description: 'Lets transactions begin and end while others are committing.',
-    suits: (run) => run.isDefault && run.hasReplicatedTransactions && run.timeMs > USUAL_LOAD_MS,
+    suits: (run) => run.isDefault && run.hasReplicatedTransactions && run.fixedTimeMs > USUAL_LOAD_MS,
     priority: PRIORITY.early,
     share: 2,
     owed: (draw) => draw.once(['slow-commits']),
@@ -100,7 +101,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'arbiters',
     description: 'Misleads the tier that elects the leader of another.',
-    suits: (run) => run.isDefault && run.hasArbiters && run.timeMs > USUAL_LOAD_MS,
+    suits: (run) => run.isDefault && run.hasArbiters && run.fixedTimeMs > USUAL_LOAD_MS,
     priority: PRIORITY.early,
     share: 5,
     owed: (draw) => draw.once(['stale-arbiter']),
@@ -146,7 +147,8 @@ export const FAMILIES: readonly FamilyRule[] = [
     share: 40,
     budgetMs: 45_000,
     // A short run has time for only the best few.
-    owed: (draw, run) => draw.once(run.timeMs < LEAST_TIME_MS.usual ? OWED_FAILOVERS : draw.varied(OWED_FAILOVERS)),
+    owed: (draw, run) =>
+      draw.once(run.fixedTimeMs < LEAST_TIME_MS.usual ? OWED_FAILOVERS : draw.varied(OWED_FAILOVERS)),
     extra: (draw) => draw.once(EXTRA_FAILOVERS),
     repeats: (draw, _run, count) => draw.repeats(FAILOVERS, count),
   },
@@ -162,7 +164,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'snapshots',
     description: 'Keeps followers away until they need a snapshot.',
-    suits: (run) => run.isDefault && run.hasElections && run.timeMs >= LEAST_TIME_MS.usual,
+    suits: (run) => run.isDefault && run.hasElections && run.fixedTimeMs >= LEAST_TIME_MS.usual,
     share: 6,
     owed: (draw) => draw.once(['behind']),
     extra: (draw) => draw.once(SNAPSHOTS),
@@ -171,7 +173,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'strikes',
     description: 'Stops operations between two steps, and then removes their node.',
-    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.usual,
+    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.usual,
     share: 8,
     owed: (draw) => draw.inAnyTier(draw.once(['strike'])),
     repeats: (draw, _run, count) => draw.inAnyTier(draw.repeats(['strike'], count)),
@@ -179,7 +181,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'timeouts',
     description: 'Outlasts the timeouts of locks and transactions.',
-    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.long,
+    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.long,
     share: 8,
     budgetMs: 20_000,
     owed: (draw) => draw.inAnyTier(draw.once(['long-cut', 'long-pause'])),
@@ -188,9 +190,9 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'leases',
     description: 'Pauses a node for longer than its leases last.',
-    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.longest,
-    // Stateless servers often exclude each other with leases.
-    priority: (run) => (run.hasGateways ? PRIORITY.early : PRIORITY.usual),
+    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.longest,
+    // Stateless servers often exclude each other with leases. With --time, the shorter rounds could use it all up.
+    priority: (run) => (run.hasGateways || hasFixedTime(run) ? PRIORITY.early : PRIORITY.usual),
     share: 5,
     // The known systems have no long leases.
     owed: (draw, run) => draw.once(run.isKnown && run.leaseMs === undefined ? [] : ['longest-pause']),
@@ -200,7 +202,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     name: 'long-partitions',
     description: 'Keeps the participants of a transaction apart until they give up on each other.',
     // With fewer nodes, no cut leaves a majority of some shard on each side.
-    suits: (run) => run.isDefault && run.timeMs >= LEAST_TIME_MS.longest && run.nodes >= 5,
+    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.longest && run.nodes >= 5,
     share: 5,
     owed: (draw, run) => draw.inAnyTier(draw.once(run.isKnown ? [] : ['longest-cut'])),
     extra: (draw) => draw.inAnyTier(draw.once(['longest-cut'])),
@@ -227,7 +229,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     description: 'Cuts off every node in turn, if the system names no leader or none has taken over.',
     suits: (run) => run.needsProbe && run.system.failover !== false,
     // VALID depends on these long cuts. They can wait only if the load waits for them.
-    priority: (run) => (run.timeMs === Infinity ? PRIORITY.usual : PRIORITY.probe),
+    priority: (run) => (hasFixedTime(run) ? PRIORITY.probe : PRIORITY.usual),
     share: 100,
     where: 'each-minority',
     owed: (draw) => draw.probe(),
@@ -237,12 +239,18 @@ export const FAMILIES: readonly FamilyRule[] = [
     name: 'single-faults',
     description: 'Lets every nemesis take effect.',
     suits: (run) =>
-      run.namesNemeses || run.tiered !== undefined || (run.isDefault && run.timeMs >= LEAST_TIME_MS.usual),
+      run.namesNemeses || run.tiered !== undefined || (run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.usual),
+    // The verdict requires an effect of each nemesis that the user has named.
+    priority: (run) => (run.namesNemeses && hasFixedTime(run) ? PRIORITY.requested : PRIORITY.usual),
     share: 10,
     owed: (draw, run) => times(TRIES, () => draw.untilEffective(run.nemeses)).flat(),
     repeats: (draw, run, count) => draw.shuffled(run.nemeses, count).map((name) => draw.single(name)),
   },
 ];
+
+function hasFixedTime({ fixedTimeMs }: RunShape): boolean {
+  return fixedTimeMs !== Infinity;
+}
 
 function times<T>(count: number, make: (number: number) => T): T[] {
   return Array.from({ length: count }, (_, number) => make(number));

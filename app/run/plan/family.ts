@@ -71,9 +71,9 @@ function storedFamily(rule: FamilyRule, run: RunShape): StoredFamily {
   };
 }
 
-function budgetOf({ budgetMs, where }: FamilyRule, { isComplete, timeMs }: RunShape): number | undefined {
+function budgetOf({ budgetMs, where }: FamilyRule, { isComplete, fixedTimeMs }: RunShape): number | undefined {
   if (budgetMs === undefined) return undefined;
   // Shards that may not even exist are never worth more.
   if (isComplete && where !== 'each-node') return undefined;
-  return Math.min(budgetMs, BUDGET_SHARE * timeMs);
+  return Math.min(budgetMs, BUDGET_SHARE * fixedTimeMs);
 }

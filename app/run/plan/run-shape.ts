@@ -24,7 +24,7 @@ export interface RunShape {
   /** Whether the schedule is meant to reach the whole system, unlike named sequences and `races`. */
   readonly isGeneral: boolean;
   /** The user's --time, or Infinity. */
-  readonly timeMs: number;
+  readonly fixedTimeMs: number;
   /** The sequences of a schedule such as `leaders`. */
   readonly subjectSequences: readonly string[];
   /** The sequences that --schedule or --nemesis name. */
@@ -79,7 +79,7 @@ export function shapeOf(
     isDefault,
     isComplete: schedule.includes(COMPLETE),
     isGeneral,
-    timeMs: options.time ?? Infinity,
+    fixedTimeMs: options.time ?? Infinity,
     subjectSequences: repertoire.sequencesOf(subjects),
     requestedSequences: [...namedSequences, ...namedRaces.filter((name) => !namedSequences.includes(name))],
     requestedFaults: [...faults.filter(namesTargets), ...plugIns],

@@ -8,6 +8,7 @@ it.each([
   ['an owed round to a new one', { ...OVERSERVED, isOwed: true }, { isNew: true, priority: 0 }],
   ['the higher priority among owed rounds', { ...OVERSERVED, isOwed: true, priority: 1 }, { isOwed: true }],
   ['an owed round even if it cannot end in time', { isOwed: true, roundMs: 90_000 }, {}],
+  ['the owed round that can end in time', { ...OVERSERVED, isOwed: true }, { isOwed: true, roundMs: 90_000 }],
   ['a new sequence to a repeat', { ...OVERSERVED, isNew: true }, { priority: 0 }],
   ['a repeat that can end in time to a new sequence that cannot', OVERSERVED, { isNew: true, roundMs: 90_000 }],
   ['the family that has had less time', { spentMs: 4000 }, {}],

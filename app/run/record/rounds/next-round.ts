@@ -17,14 +17,15 @@ export interface Candidate {
  * Picks the round to play when `leftMs` of the load remain:
  *
  * 1. Owed rounds come first, by priority.
- * 2. Of the others, those that can end in time come first, and among these the sequences that are new.
+ * 2. Then come the rounds that can end in time. If none is owed, new sequences come before repeats.
  * 3. A tie goes to the family that will then be furthest below its share, so a long round waits for short ones.
  */
 export function nextRound<T extends Candidate>(candidates: readonly T[], leftMs: number): T | undefined {
   const owed = candidates.filter(({ isOwed }) => isOwed);
   const urgent = lowest(owed, ({ priority }) => priority);
-  const inTime = preferred(candidates, ({ roundMs }) => roundMs <= leftMs);
-  const best = urgent.length > 0 ? urgent : preferred(inTime, ({ isNew }) => isNew);
+  const endsInTime = ({ roundMs }: T): boolean => roundMs <= leftMs;
+  const unowed = preferred(preferred(candidates, endsInTime), ({ isNew }) => isNew);
+  const best = urgent.length > 0 ? preferred(urgent, endsInTime) : unowed;
   return lowest(best, ({ spentMs, roundMs, share }) => (spentMs + roundMs) / share)[0];
 }
 

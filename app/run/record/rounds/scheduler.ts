@@ -119,7 +119,8 @@ export class Scheduler {
     return new PlannedQueue(family, {
       placesFor: (round) => placement.placesFor(round, family),
       hasTakenEffect: (nemesis) => effects.has(nemesis),
-      retries: isOpenEnded(plan),
+      // A plain list has no time to spare, unless its load waits for it.
+      retries: plan.families !== undefined || isOpenEnded(plan),
     });
   }
 }
