@@ -137,6 +137,10 @@ describe('shards', () => {
     expect((await shardPlaces(ownPlan())).slice(0, 5)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
+  it('that may not exist get no more time in a long run', async () => {
+    expect(await shardPlaces(ownPlan(adapter(), { time: 10 * MINUTE_MS }))).toEqual(await shardPlaces(ownPlan()));
+  });
+
   it('get no time in three nodes, or under one leader for each term', async () => {
     const oneLeaderPerTerm = { durable: true, survivesPower: false, detectsDataLoss: false };
     expect(await shardPlaces(ownPlan(adapter(), { nodes: 3 }))).toEqual([]);

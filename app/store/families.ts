@@ -1,6 +1,6 @@
 /** The families of rounds in a stored plan. `app/run/plan/families.ts` decides which ones a run gets. */
 import { z } from 'zod';
-import { PROBE, type Round } from './rounds.js';
+import { forHiddenShard, PROBE, type Round } from './rounds.js';
 
 /** The schedule that owes every sequence. */
 export const COMPLETE = 'complete';
@@ -16,6 +16,8 @@ export const familySchema = z.object({
   share: z.number().positive(),
   /** Once the family has had this much time, the run owes it nothing more. This keeps the runs of slow systems short. */
   budgetMs: z.number().exactOptional(),
+  /** Set if the family gets no time beyond its budget, even in a long or complete run. */
+  isCapped: z.literal(true).exactOptional(),
   /**
    * Where its rounds play. By default, the groups or tiers with elections take turns. `leader` and `each-minority` are
    * the two ways to measure a failover. `each-group` plays every round in every group that the system reports.
@@ -43,6 +45,7 @@ interface PlannedRounds {
 const OLD_EXTENSION = 1.5;
 /** They gave the shards this much time, but at most a quarter of --time. */
 const OLD_SHARDS_MS = { reported: 120_000, hidden: 30_000 };
+const OLD_HIDDEN_SHARE = 0.3;
 
 export function familiesOf(plan: PlannedRounds): readonly Family[] {
   const { rounds = [], families = [] } = plan;
@@ -66,10 +69,16 @@ function oldShardFamilies({ shardRounds, timeMs, leastTimeMs }: PlannedRounds): 
   if (shardRounds === undefined) return [];
   const mostMs = leastTimeMs === undefined ? timeMs / 4 : Infinity;
   const reported = owedFamily('shards', shardRounds, PRIORITY.eachPart);
-  const hidden = owedFamily('hidden-shards', shardRounds, PRIORITY.usual);
+  const hidden = owedFamily('hidden-shards', shardRounds.map(forHiddenShard), PRIORITY.usual);
   return [
     { ...reported, where: 'each-group', budgetMs: Math.min(mostMs, OLD_SHARDS_MS.reported) },
-    { ...hidden, where: 'each-node', budgetMs: Math.min(mostMs, OLD_SHARDS_MS.hidden) },
+    {
+      ...hidden,
+      where: 'each-node',
+      share: OLD_HIDDEN_SHARE,
+      isCapped: true,
+      budgetMs: Math.min(mostMs, OLD_SHARDS_MS.hidden),
+    },
   ];
 }
 

@@ -6,13 +6,13 @@
  * is one that an earlier family has taken. `npm run finds` measures what a change to this table does.
  */
 import { PRIORITY } from '../../store/families.js';
-import { REQUEST_SEQUENCES } from '../../store/rounds.js';
+import { forHiddenShard, REQUEST_SEQUENCES } from '../../store/rounds.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FamilyRule } from './family.js';
 import { MID_UPDATE } from './power.js';
 import { powerCycle } from './power-cycles.js';
 import type { RunShape } from './run-shape.js';
-import { hiddenShardRounds, shardRounds } from './shard-rounds.js';
+import { shardRounds } from './shard-rounds.js';
 import { tierRounds } from './tier-rounds.js';
 
 /** A shorter --time has room only for failovers. The other two are needed for faults of 5 s and of 22 s. */
@@ -221,8 +221,9 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.mayHaveShards && !run.isKnown,
     share: 10,
     budgetMs: 30_000,
+    isCapped: true,
     where: 'each-node',
-    owed: ({ faults }, run) => hiddenShardRounds(faults, run.callTimeoutMs),
+    owed: ({ faults }, run) => shardRounds(faults, run.callTimeoutMs).map(forHiddenShard),
   },
   {
     name: 'blind-probe',
@@ -232,6 +233,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     priority: (run) => (hasFixedTime(run) ? PRIORITY.probe : PRIORITY.usual),
     share: 100,
     where: 'each-minority',
+    // The cuts are made from the probe's round while the run goes on.
     owed: (draw) => draw.probe(),
   },
   {

@@ -20,7 +20,7 @@ export interface FamilyRule extends Omit<StoredFamily, 'priority'> {
   readonly owed: (draw: RoundDrawer, run: RunShape) => readonly Round[];
   /** Further sequences, for a run that has time left. `--schedule complete` owes them too. */
   readonly extra?: (draw: RoundDrawer, run: RunShape) => readonly Round[];
-  /** Rounds with other random choices, for a run that has played everything. */
+  /** Rounds with other random choices, for a run that has played everything. Without them, the same ones repeat. */
   readonly repeats?: (draw: RoundDrawer, run: RunShape, count: number) => readonly Round[];
 }
 
@@ -62,18 +62,17 @@ function inOrder(owed: readonly Round[], extra: readonly Round[], { isComplete }
 }
 
 function storedFamily(rule: FamilyRule, run: RunShape): StoredFamily {
-  const { name, share, where, priority = PRIORITY.usual } = rule;
+  const { name, share, where, isCapped, priority = PRIORITY.usual } = rule;
   return {
     name,
     priority: typeof priority === 'number' ? priority : priority(run),
     share,
-    ...defined({ where, budgetMs: budgetOf(rule, run) }),
+    ...defined({ where, isCapped, budgetMs: budgetOf(rule, run) }),
   };
 }
 
-function budgetOf({ budgetMs, where }: FamilyRule, { isComplete, fixedTimeMs }: RunShape): number | undefined {
+function budgetOf({ budgetMs, isCapped }: FamilyRule, { isComplete, fixedTimeMs }: RunShape): number | undefined {
   if (budgetMs === undefined) return undefined;
-  // Shards that may not even exist are never worth more.
-  if (isComplete && where !== 'each-node') return undefined;
+  if (isComplete && isCapped !== true) return undefined;
   return Math.min(budgetMs, BUDGET_SHARE * fixedTimeMs);
 }

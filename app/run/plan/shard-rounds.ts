@@ -48,12 +48,3 @@ export function shardRounds(faults: Faults, callTimeoutMs: number): Round[] {
     .filter((round) => round.every(isAllowed))
     .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
 }
-
-/** The same for shards whose members are unknown. A cut from two random nodes stands in for one from the group. */
-export function hiddenShardRounds(faults: Faults, callTimeoutMs: number): Round[] {
-  const standIn = (step: Step): Step => ({ ...step, fault: 'partition/one-from-two', with: { drop: 'stall' } });
-  return shardRounds(faults, callTimeoutMs).map((round) => ({
-    ...round,
-    steps: round.steps.map((step) => (isInsideGroup(step) ? standIn(step) : step)),
-  }));
-}

@@ -55,7 +55,7 @@ export class PlannedQueue implements RoundQueue {
     const { budgetMs = Infinity } = family;
     return family.rounds.flatMap((round) => {
       const plays = this.#playsOf(round);
-      const limitMs = plays === 0 ? budgetMs : BUDGET_TO_FINISH * budgetMs;
+      const limitMs = plays === 0 || family.isCapped === true ? budgetMs : BUDGET_TO_FINISH * budgetMs;
       if (spentMs >= limitMs || !this.#isOwed(round)) return [];
       const places = context.placesFor(round).slice(plays);
       return places.map((place) => ({ round, place }));
@@ -63,6 +63,7 @@ export class PlannedQueue implements RoundQueue {
   }
 
   further(): PlacedRound | undefined {
+    if (this.family.isCapped === true) return undefined;
     let next: PlacedRound | undefined;
     let fewestPasses = Infinity;
     for (const round of this.family.rounds) {
