@@ -83,7 +83,7 @@ function isForWindows({ name, insideOperations }: Nemesis): boolean {
 /** The names of the nemeses that `--nemesis all` selects. */
 export function defaultNemeses(table: FaultTable): readonly string[] {
   const names = ordinaryNemeses().map(({ name }) => name);
-  // A single node has no rounds, which would add it. A simulated run must keep the history of its seed.
+  // A single node may have no rounds to add it. A simulated run must keep the history of its seed.
   if (table.run.nodes === 1 && table.run.cluster !== 'sim') names.push(ABANDON);
   return [...new Set(names)].filter((name) => table.row(name).use === 'default');
 }

@@ -22,7 +22,7 @@ import { drawFamilies, type DrawnFamilies } from './family.js';
 import type { FaultTable } from './fault-table.js';
 import { meansAll, RACE } from './names.js';
 import { traitsOfNamed, windowNemeses } from './nemeses.js';
-import { INDEPENDENT, MIXED, PORTFOLIO, portfolioIndex, SUBJECTS } from './portfolio.js';
+import { INDEPENDENT, isDefaultSchedule, MIXED, PORTFOLIO, portfolioIndex, SUBJECTS } from './portfolio.js';
 import { namesRaces, planRaces } from './races.js';
 import { Repertoire } from './repertoire.js';
 import { RoundDrawer } from './round-drawer.js';
@@ -109,10 +109,10 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const { table, provider } = setting;
   const asked = askedSchedule(plan, options);
   if (plan.nemeses.length === 0) return undefined;
-  const isDefault = options.schedule === undefined && !namesRaces(plan);
+  const isUnnamed = options.schedule === undefined && !namesRaces(plan);
   // A simulation draws its own schedule later.
-  if (isDefault && provider.virtual !== undefined) return undefined;
-  if (isDefault && !suitsRounds(plan, options, table.system)) return undefined;
+  if (isUnnamed && provider.virtual !== undefined) return undefined;
+  if (isUnnamed && !suitsRounds(plan, options, table.system)) return undefined;
 
   const askedRace = asked.find((name) => name === 'races' || name in RACES);
   const { addsRaces, racesNote } = planRaces(plan, table, { isAll: meansAll(options.nemesis), schedule: askedRace });
@@ -120,7 +120,7 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const forWindows = meansAll(options.nemesis) && plan.nodes > 1 ? windowNemeses(table) : [];
   const repertoire = new Repertoire(plan, [...forRaces, ...forWindows], table, random);
   const entries = PORTFOLIO.filter((name) => name !== INDEPENDENT && repertoire.allows(name));
-  if (isDefault && entries.length === 0) return undefined;
+  if (isUnnamed && entries.length === 0) return undefined;
 
   const schedule = asked[0] === 'portfolio' ? [portfolioEntry(entries, plan, options, setting)] : [...asked];
   refuseImpossible(schedule, repertoire, plan);
@@ -165,7 +165,8 @@ function refuseImpossible(schedule: readonly string[], repertoire: Repertoire, {
   if (refused === undefined) return;
   if (refused === INDEPENDENT)
     throw usageError('--nemesis race plays only in rounds', 'Remove it, or choose another --schedule.');
-  const lack = nodes === 1 ? 'more than one node' : 'faults that this run does not have';
+  const onOneNode = isDefaultSchedule(refused) ? 'more than one node, or power failures' : 'more than one node';
+  const lack = nodes === 1 ? onOneNode : 'faults that this run does not have';
   const possible = Object.keys(SCHEDULES).filter((name) => repertoire.allows(name));
   throw usageError(`--schedule ${refused} needs ${lack}`, `Choose from: ${possible.join(', ')}.`);
 }
