@@ -3,6 +3,10 @@ import { andList, plural } from '../shared/text.js';
 import { COMPLETE } from '../store/families.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { isOpenEnded } from '../store/timing.js';
+
+/** At a higher rate than this, the history of a complete run may not fit into memory. */
+const LONG_RUN_RATE = 200;
 
 /** What the rounds achieved, in one line. It gives the length of an election only if that was measured. */
 export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {
@@ -49,13 +53,15 @@ function gapsIn({ unreached = [], untested }: PlayedRounds, namesSequences: bool
 }
 
 /** The command that plays the sequences that a valid run has left out, if there are any. */
-export function restCommand({ command, schedule = [] }: StoredPlan, results: StoredResults): string | undefined {
+export function restCommand(plan: StoredPlan, results: StoredResults): string | undefined {
+  const { command, schedule = [], rate } = plan;
   const sequences = results.rounds?.untested?.sequences ?? [];
   if (results.verdict !== 'valid' || sequences.length === 0 || command === '') return undefined;
-  const open = command.replace(/ --time \S+/, '');
-  // What a complete run without --time has left out had no effect, so only those sequences need another try.
-  const rest = schedule.includes(COMPLETE) && open === command ? sequences.join() : COMPLETE;
-  return open.replace(/ --seed \d+/, '').replace(` --schedule ${schedule.join()}`, ` --schedule ${rest}`);
+  // What such a run has left out does not fit the system, or has had no effect twice.
+  if (schedule.includes(COMPLETE) && isOpenEnded(plan)) return undefined;
+  const dropped = ['--seed', '--time', ...(rate > LONG_RUN_RATE ? ['--rate'] : [])];
+  const open = dropped.reduce((text, flag) => text.replace(new RegExp(` ${flag} \\S+`), ''), command);
+  return open.replace(` --schedule ${schedule.join()}`, ` --schedule ${COMPLETE}`);
 }
 
 /** Drops the remedy. Of "cannot do this without that: a tool is missing", it keeps only the last part. */

@@ -101,7 +101,7 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
     ...defined({ failovers: coverage.failovers, races: racesOf(faults.filter(isRace)), racesNote: plan.racesNote }),
     measured: unitFrom === 'leader',
     unreached: coverage.unreached,
-    ...(isGeneral && { untested: untestedIn(played, plan, (fault) => writesMissedIn(fault, writes)) }),
+    ...(isGeneral && { untested: untestedIn(played, plan, coverage, (fault) => writesMissedIn(fault, writes)) }),
   };
   const summary = plan.timing?.failover === false ? NO_FAILOVER : summaryOf(figures, unitFrom, list.length);
   return { ...figures, summary, list };

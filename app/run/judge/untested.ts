@@ -1,12 +1,15 @@
 /** Finds what a run has left out, so that VALID does not seem to say more than it does. */
+import { isReplicated } from '../../../src/control/tiers.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
+import type { RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Untested } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { tiersOf } from '../../store/tiers.js';
+import type { Coverage } from './figures.js';
 
 /** A round as the history shows it. */
-interface PlayedRound {
-  readonly sequence: string;
+interface PlayedRound extends Pick<RoundStart, 'sequence' | 'scope'> {
   readonly faults: readonly RecordedFault[];
   readonly cutShort?: true;
 }
@@ -15,24 +18,38 @@ interface PlayedRound {
 export function untestedIn(
   rounds: readonly PlayedRound[],
   plan: StoredPlan,
+  { uncounted }: Pick<Coverage, 'uncounted'>,
   writesMissedIn: (fault: RecordedFault) => number,
 ): Untested {
   const { sequences = [], compactsAfter = Infinity, timing, nodes, app } = plan;
-  const whole = rounds.filter(({ faults, cutShort }) => cutShort !== true && faults.some(tookEffect));
+  const counts = (fault: RecordedFault): boolean => tookEffect(fault) && !(fault.startIndex in uncounted);
+  const whole = rounds.filter(({ faults, cutShort }) => cutShort !== true && faults.some(counts));
   const played = new Set(whole.map(({ sequence }) => sequence));
   const faults = rounds.flatMap((round) => round.faults).filter(tookEffect);
   const pauses = faults.filter(({ nemesis, undoing }) => nemesis === 'pause' && Number.isFinite(undoing));
   const longestPauseMs = greatest(pauses.map(({ from, undoing }) => Math.round((undoing - from) / NS_PER_MS)));
-  const longestLag = greatest(faults.map(writesMissedIn));
-  const isReplicated = timing?.failover === true && app === undefined;
+  const longestLag = greatest(faultsAtReplicas(rounds, plan).map(writesMissedIn));
+  const hasReplicas = timing?.failover === true && app === undefined;
   const changedMembers = faults.some(({ nemesis }) => nemesis === 'members');
   return {
     sequences: sequences.filter((name) => !played.has(name)),
     allSequences: sequences.length,
     ...(nodes > 1 && { longestPauseMs }),
-    ...(isReplicated && longestLag < compactsAfter && { longestLag }),
-    ...(isReplicated && !changedMembers && { membership: true }),
+    ...(hasReplicas && longestLag < compactsAfter && { longestLag }),
+    ...(hasReplicas && !changedMembers && { membership: true }),
   };
+}
+
+/** The faults that hit a node which should get every write. In a system with shards, no node does. */
+function faultsAtReplicas(rounds: readonly PlayedRound[], plan: StoredPlan): readonly RecordedFault[] {
+  const groups = new Set(rounds.flatMap(({ scope }) => (scope?.sort === 'group' ? scope.name : [])));
+  if (groups.size > 1) return [];
+  const faults = rounds.flatMap((round) => round.faults).filter(tookEffect);
+  const replicated = tiersOf(plan)?.filter(isReplicated);
+  if (replicated === undefined) return faults;
+  // Of several such tiers, one without clients may only elect the leader.
+  const replicas = replicated.flatMap(({ nodes, hasClients }) => (hasClients || replicated.length === 1 ? nodes : []));
+  return faults.filter(({ targets }) => targets.some((node) => replicas.includes(node)));
 }
 
 function tookEffect({ effect }: RecordedFault): boolean {
