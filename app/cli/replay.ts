@@ -25,6 +25,7 @@ import { adminNames } from '../store/fault-names.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { isOpenEnded } from '../store/timing.js';
 import { earlierRun } from '../check/earlier-run.js';
 import { hasRecurred, recurrenceText } from '../check/recurrence.js';
 import { hasTestFileChanged, withProjectFound } from '../check/stored-tests.js';
@@ -68,8 +69,9 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const layout = await reopenTarget(plan, context);
       const { attach, kube } = plan.deployed?.deployment ?? {};
       const nemesis = [...plan.nemeses, ...adminNames(plan)];
+      const time = isOpenEnded(plan) ? undefined : plan.timeMs;
       if (layout !== undefined && nemesis.length > 0)
-        requireConsent({ attach, kube, nemesis, time: plan.timeMs }, layout, { ...flags, attach, kube });
+        requireConsent({ attach, kube, nemesis, time }, layout, { ...flags, attach, kube });
       noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
       done(await replay(folder, withStoredLinks(plan), options, context));

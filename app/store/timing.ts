@@ -29,7 +29,8 @@ export const BURST_RATE = 1000;
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
 const ELECTIONS_IN_LOAD = 150;
 /** Without --time, the load ends after this long, or this multiple of its usual length, even if it still owes rounds. */
-const LIMIT = { ms: 900_000, factor: 3 };
+export const LONG_LOAD_MS = 900_000;
+const LIMIT_FACTOR = 3;
 /** The limit for `--schedule complete`, which has room for elections of half a minute. */
 const COMPLETE_LIMIT_MS = 7_200_000;
 /** However long the probe took, the other rounds get this many elections, up to the limit. */
@@ -57,7 +58,7 @@ export function awaitsFailover(plan: Lengths): boolean {
 /** The time after which the load ends in any case. */
 export function loadLimitMs(plan: Lengths): number {
   if (!isOpenEnded(plan)) return plan.timeMs;
-  const limitMs = Math.max(LIMIT.ms, LIMIT.factor * plan.timeMs);
+  const limitMs = Math.max(LONG_LOAD_MS, LIMIT_FACTOR * plan.timeMs);
   return plan.schedule?.includes(COMPLETE) === true ? Math.max(limitMs, COMPLETE_LIMIT_MS) : limitMs;
 }
 

@@ -9,7 +9,9 @@ import { pluginFlags } from '../../shared/plugin-files.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
+import { expectedLoadMs } from '../../store/round-length.js';
 import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
+import { isOpenEnded } from '../../store/timing.js';
 import { isBorrowed } from '../record/provision.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
@@ -158,7 +160,9 @@ function remedyForFewWrites(plan: StoredPlan): string {
   return `Raise ${more}. Or run longer, with ${longerTime(plan)}.`;
 }
 
-function longerTime({ timeMs }: StoredPlan): string {
+function longerTime(plan: StoredPlan): string {
+  // A load without --time has lasted at least as long as its owed rounds.
+  const timeMs = isOpenEnded(plan) ? Math.max(plan.timeMs, expectedLoadMs(plan)) : plan.timeMs;
   return `--time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s`;
 }
 

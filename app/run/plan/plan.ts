@@ -11,8 +11,10 @@ import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { isInUse } from '../../store/deployed.js';
+import { COMPLETE } from '../../store/families.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import { LONG_LOAD_MS } from '../../store/timing.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { APP_CALL_TIMEOUT_MS, applicationSchedule, settleMsOf } from './application.js';
@@ -193,6 +195,9 @@ function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, s
   if (options.about !== undefined)
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
   const { rate, ...contended } = contendedLoad(plan, load.served, options.concurrency !== undefined);
+  // The rate bounds the size of the history, and a complete run lasts much longer than its quickest case.
+  const isLong = options.time === undefined && scheduled.schedule?.includes(COMPLETE) === true;
+  const loadMs = isLong ? Math.max(LONG_LOAD_MS, scheduled.timeMs) : scheduled.timeMs;
   const reopened: Options = {
     ...settled,
     schedule: scheduled.schedule,
@@ -201,7 +206,7 @@ function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, s
     faultLength: options.faultLength,
     nemesis: options.nemesis,
     concurrency: { count: contended.concurrency, perNode: false },
-    rate: load.rateFor(scheduled.timeMs) ?? rate,
+    rate: load.rateFor(loadMs) ?? rate,
   };
   const calmWorld = choices.provider.virtual?.setting.parse({});
   const regular: StoredPlan = {

@@ -13,7 +13,7 @@ interface Subject {
 
 const subject = (description: string, names: string): Subject => ({ description, sequences: names.split(' ') });
 
-/** Together, the first three have every sequence that `mixed` may leave out. */
+/** Together, the first three have every failover and race that `mixed` may leave out. */
 export const SUBJECTS: Readonly<Record<string, Subject>> = {
   quorums: subject(
     'Mixes the sequences that make a quorum depend on a single node.',

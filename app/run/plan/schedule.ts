@@ -16,7 +16,7 @@ import { COMPLETE } from '../../store/families.js';
 import { owedMsOf } from '../../store/round-length.js';
 import { nemesesIn, type Round } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { USUAL_LOAD_MS } from '../../store/timing.js';
+import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
 import { FAMILIES, LEAST_TIME_MS } from './families.js';
 import { drawFamilies, type DrawnFamilies } from './family.js';
 import type { FaultTable } from './fault-table.js';
@@ -189,7 +189,9 @@ function chooseLength(plan: StoredPlan, options: Options, drawn: DrawnFamilies, 
   // With rounds, --fault-length is the length of an election.
   const detectionMs = options.faultLength ?? system.detectionMs ?? 0;
   const slowMs = Math.min(MAX_SLOW_LOAD_MS, DETECTIONS * detectionMs);
-  const owedMs = 1000 * Math.round(owedMsOf(drawn, QUICK_ELECTION_MS) / 1000);
+  // Without a failover, nothing is measured, so the length of the rounds is known now.
+  const electionMs = timingOf(plan, options, system).failover ? QUICK_ELECTION_MS : detectionMs || GUESSED_ELECTION_MS;
+  const owedMs = 1000 * Math.round(owedMsOf(drawn, electionMs) / 1000);
   return { timeMs: Math.max(USUAL_LOAD_MS, slowMs, owedMs, plan.timeMs), leastTimeMs: LEAST_LOAD_MS };
 }
 
