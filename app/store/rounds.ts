@@ -8,6 +8,8 @@ export const SHARDS = 'shards';
 export const SINGLE = 'single';
 /** The sequences whose faults hit single calls or messages anywhere, and stop no node. */
 export const REQUEST_SEQUENCES: readonly string[] = ['abandoned-calls', 'cut-requests', 'held-requests'];
+/** The round that cuts the power to a single node, and restarts it at once. */
+export const POWER_CYCLE = 'power-cycle';
 
 /** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
 const whenSchema = z.object({

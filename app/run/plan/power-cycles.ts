@@ -1,8 +1,7 @@
 /** The rounds of a single node that promises durability: write briefly, cut the power, restart at once, and read. */
-import type { Round, Step } from '../../store/rounds.js';
+import { POWER_CYCLE, type Round, type Step } from '../../store/rounds.js';
 import type { Dice } from './dice.js';
-
-export const POWER_CYCLE = 'power-cycle';
+import { MID_UPDATE } from './power.js';
 
 /** `number` counts a run's power cycles from 0. Every second cut comes right after an acknowledgment. */
 export function powerCycle(dice: Dice, number: number): Round {
@@ -12,10 +11,11 @@ export function powerCycle(dice: Dice, number: number): Round {
 
 /** No write follows the acknowledged ones, because its syncs could make them durable too. */
 function cutAfterAcknowledgment({ fault }: Dice): Step {
-  return { fault: fault('power/one', 'power/all'), at: 'any', to: {}, onlyReads: true, with: { abrupt: true } };
+  return { fault: fault('power/one'), at: 'any', to: {}, onlyReads: true, with: { abrupt: true } };
 }
 
 function cutDuringWrites({ fault, between }: Dice): Step {
-  const from = { ms: Math.round(between(50, 300)) };
-  return { fault: fault('power/mid-update', 'power/one', 'power/all'), at: 'any', from, to: {} };
+  const from = { ms: Math.round(between(0, 200)) };
+  // An update has many steps at which to cut, so that kind gets twice the share.
+  return { fault: fault(MID_UPDATE, MID_UPDATE, 'power/one'), at: 'any', from, to: {} };
 }

@@ -4,7 +4,7 @@ import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { defined } from '../../../shared/defined.js';
-import { REQUEST_SEQUENCES, type Round } from '../../../store/rounds.js';
+import { POWER_CYCLE, REQUEST_SEQUENCES, type Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
@@ -32,6 +32,8 @@ const MAX_CRASHES_PER_NODE = 2;
 /** The writes that show how the service works without faults, if nothing else can show a failover. */
 const USUAL_WRITES = 60;
 const USUAL_MS = 3000;
+/** The load between two power cycles, during which the clients also read what the cut has left. */
+const BETWEEN_CUTS = { writes: 5, mostMs: 500, pollMs: 10 };
 
 /** The service before the first fault: how many nodes answered at all and to reads, and the share of successes. */
 type Usual = Readonly<Record<'serving' | 'reading' | 'share', number>>;
@@ -191,13 +193,15 @@ export class Conductor {
   }
 
   /** Waits until the service is about as good as before the first fault. */
-  async #recover({ patient }: Round): Promise<void> {
+  async #recover({ sequence, patient }: Round): Promise<void> {
     const { serving, reading, share } = this.#usual;
     const { timer, progress } = this.#context;
     const { cluster, clock } = this.recording.run;
     await this.#reviveCrashed();
     const endNs = clock.now();
     await this.#served();
+    // The node is down for most of a power cycle, so the usual share of successes is out of reach.
+    if (sequence === POWER_CYCLE) return this.#writeBriefly();
     const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
     const running = states.filter((state) => state === 'running').length;
     const allServe = (): boolean => progress.servedSince(endNs).length >= Math.min(serving, running);
@@ -206,6 +210,12 @@ export class Conductor {
     const allRead = (): boolean => allServe() && progress.readSince(endNs).length >= Math.min(reading, running);
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (patient === true && !(await timer.until(allRead, this.recording.livenessBoundMs))) this.stop();
+  }
+
+  async #writeBriefly(): Promise<void> {
+    const { timer, progress } = this.#context;
+    const goal = progress.writes + BETWEEN_CUTS.writes;
+    await timer.until(() => progress.writes >= goal, BETWEEN_CUTS.mostMs, BETWEEN_CUTS.pollMs);
   }
 
   /** A new leader serves before its replicas follow it. Until they do, none could replace it. */
