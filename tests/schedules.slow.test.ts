@@ -46,7 +46,7 @@ describe('planning', () => {
   it.each<[Partial<TestOptions>, string]>([
     [{ schedule: ['depos'] }, 'Did you mean depose?'],
     [{ schedule: ['depose', 'independent'] }, 'cannot be mixed'],
-    [{ schedule: ['mixed'], nodes: 1 }, 'more than one node'],
+    [{ schedule: ['mixed'], nodes: 1, nemesis: ['kill'] }, 'more than one node'],
     [{ schedule: ['freeze'], nemesis: ['kill'] }, 'faults that this run does not have'],
     [{ schedule: ['freeze'], about: 'disks' }, '--about cannot be combined'],
   ])('refuses %j', (options, message) => {

@@ -1,0 +1,62 @@
+import { describe, expect, it } from 'vitest';
+import type { RecordedFault } from '../../../src/history/faults.js';
+import type { StoredPlan } from '../../store/schema.js';
+import { untestedIn } from './untested.js';
+
+const PLAN = { nodes: 3, sequences: ['depose', 'freeze'], timing: { failover: true } };
+const LAG = 300;
+
+const fault = (nemesis: string, more = {}) =>
+  ({ nemesis, startIndex: 1, targets: ['n1'], from: 0, undoing: 4e9, effect: { observed: true }, ...more }) as unknown;
+const round = (more = {}, faults = [fault('pause')]) => ({
+  sequence: 'freeze',
+  faults: faults as RecordedFault[],
+  ...more,
+});
+const untested = (rounds = [round()], plan = {}, uncounted = {}) =>
+  untestedIn(rounds, { ...PLAN, ...plan } as StoredPlan, { uncounted }, () => LAG);
+
+it('lists the other sequences, the longest pause, the longest lag and membership', () => {
+  const expected = { sequences: ['depose'], allSequences: 2, longestPauseMs: 4000, longestLag: LAG, membership: true };
+  expect(untested()).toEqual(expected);
+});
+
+it.each([
+  ['was cut short', round({ cutShort: true }), {}],
+  ['had no effect', round({}, [fault('pause', { effect: { observed: false } })]), {}],
+  ['was too short to count', round(), { 1: 'it ended before any known timeout' }],
+])('does not count a sequence that %s', (_, played, uncounted) => {
+  expect(untested([played], {}, uncounted).sequences).toEqual(PLAN.sequences);
+});
+
+it('does not list membership once it has changed', () => {
+  expect(untested([round({}, [fault('members')])])).not.toHaveProperty('membership');
+});
+
+it('lists nothing about replicas for a single node', () => {
+  expect(untested([round()], { nodes: 1, timing: { failover: false } })).toEqual({
+    sequences: ['depose'],
+    allSequences: 2,
+  });
+});
+
+describe('snapshots', () => {
+  it('count as tested only after a lag that the system says is long enough', () => {
+    expect(untested([round()], { compactsAfter: LAG }).longestLag).toBeUndefined();
+    expect(untested([round()], { compactsAfter: LAG + 1 }).longestLag).toBe(LAG);
+  });
+
+  it('are not tested by pausing a gateway', () => {
+    const tiers = [
+      { name: 'gateway', nodes: ['n1'], keepsData: false, hasClients: true },
+      { name: 'storage', nodes: ['n2', 'n3'], keepsData: true, hasClients: false },
+    ];
+    expect(untested([round()], { tiers }).longestLag).toBe(0);
+    expect(untested([round({}, [fault('pause', { targets: ['n2'] })])], { tiers }).longestLag).toBe(LAG);
+  });
+
+  it('are not tested by writes that may have gone to other shards', () => {
+    const rounds = ['a', 'b'].map((name) => round({ scope: { sort: 'group', name, nodes: ['n1'] } }));
+    expect(untested(rounds, { compactsAfter: 1 }).longestLag).toBe(0);
+  });
+});
