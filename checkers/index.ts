@@ -13,6 +13,7 @@ import { coverage } from './coverage/index.js';
 import { linearizable, modelOf, usersModelOf, type AnyModel } from './linearizable/index.js';
 import { TRANSACTION_MODELS } from './linearizable/models/index.js';
 import { withMonitor } from './linearizable/monitor.js';
+import { withLeases } from './leases/index.js';
 import { liveness } from './liveness/index.js';
 import { log } from './log/index.js';
 import { markers } from './log/markers.js';
@@ -76,7 +77,8 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
     const model = usersModelOf(chosen.model);
     const isRegister = REGISTERS.some((name) => model === modelOf(name));
     const checker = isRegister ? withLostWrites(linearizable(chosen), chosen.init) : linearizable(chosen);
-    return withMonitor(checker, model, chosen.init);
+    const monitored = withMonitor(checker, model, chosen.init);
+    return model === modelOf('owner-mutex') ? withLeases(monitored) : monitored;
   },
   consistency: (options) => consistency(parsed('consistency', CONSISTENCY_OPTIONS, options)),
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),

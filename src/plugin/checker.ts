@@ -188,6 +188,8 @@ export interface CheckContext {
   readonly livenessBoundMs: number;
   /** See `System.sqlBegin`. */
   readonly sqlBegin?: string | undefined;
+  /** See `System.leaseMs`. */
+  readonly leaseMs?: number | undefined;
   /** The models that the workload's checkers use, if they declare any. */
   readonly models?: readonly SequentialModel<unknown>[];
 }
@@ -228,7 +230,7 @@ export interface Checker {
    * Creates a monitor that checks the same guarantee during a run, for --fail-fast. Whenever the monitor reports an
    * anomaly, `check` must find that history invalid too.
    */
-  monitor?(context: Pick<CheckContext, 'initial'>): HistoryMonitor;
+  monitor?(context: Pick<CheckContext, 'initial' | 'leaseMs'>): HistoryMonitor;
   /**
    * For a guarantee that lets nodes lag: returns a read for each key on which they have not caught up yet. After the
    * workload's final phase, the runner makes these reads at every node, marked as final, and asks again with the events

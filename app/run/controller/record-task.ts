@@ -87,7 +87,7 @@ export function checkedParts(plan: StoredPlan): RunParts {
   const safety = checkers.filter(({ judges }) => judges === 'safety');
   return {
     ...parts,
-    monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({}) ?? []) : [],
+    monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({ leaseMs: plan.leaseMs }) ?? []) : [],
     ...(awaiting.length > 0 && { awaiting }),
     hasPluginWorkload: !isBuiltInWorkload(plan.workload),
     mayAudit: parts.workload.audits === true && safety.every(takesPartialHistories),

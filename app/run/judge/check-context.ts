@@ -25,5 +25,6 @@ export function planContext(
     livenessBoundMs: livenessBoundOf(plan, round),
     concurrency: plan.concurrency,
     sqlBegin: plan.sqlBegin,
+    leaseMs: plan.leaseMs,
   };
 }

@@ -1,0 +1,122 @@
+/** Checks locks whose grants expire. */
+import {
+  answeredBy,
+  NS_PER_MS,
+  type Anomaly,
+  type Checker,
+  type CheckResult,
+  type History,
+  type HistoryMonitor,
+  type Key,
+  type Op,
+  type Operation,
+} from '../../src/index.js';
+import { formatDuration, plural, showTime } from '../../src/internal.js';
+import { showProcess, showValue } from '../shared/words.js';
+import { ageMsOf, grantsOf, overlapsIn, type Grant, type Overlap } from './grants.js';
+
+/** No lease is this short, so a second grant within this time has another cause. */
+const SHORTEST_LEASE_MS = 100;
+
+/** Makes the checker of locks with owners respect `leaseMs`, and suggest it if a lease would explain its findings. */
+export function withLeases(checker: Checker): Checker {
+  return {
+    ...checker,
+    async check(history, context) {
+      if (context.leaseMs !== undefined) return checkLeases(history, context.leaseMs);
+      const result = await checker.check(history, context);
+      const isRun = context.nodes.length > 0;
+      const advice = isRun && result.valid === false ? leaseAdvice(history) : undefined;
+      if (advice === undefined) return result;
+      return { ...result, anomalies: result.anomalies.map((anomaly) => ({ ...anomaly, advice })) };
+    },
+    monitor(context) {
+      const usual = context.leaseMs === undefined ? checker.monitor?.(context) : undefined;
+      return usual ?? new LeaseMonitor(context.leaseMs ?? Infinity);
+    },
+  };
+}
+
+function locksOf(history: History): readonly (readonly Grant[])[] {
+  return [...history.byKey().values()].map(grantsOf);
+}
+
+function checkLeases(history: History, leaseMs: number): CheckResult {
+  const locks = locksOf(history);
+  const overlaps = locks.flatMap((grants) => overlapsIn(grants, leaseMs).next().value ?? []);
+  const valid = overlaps.length === 0;
+  const subject = valid ? 'no lock' : plural(overlaps.length, 'lock');
+  const size = `${plural(locks.length, 'key')}, ${plural(locks.flat().length, 'grant')}`;
+  return {
+    valid,
+    summary: `${subject} granted twice within a lease of ${formatDuration(leaseMs)} (${size})`,
+    anomalies: overlaps.map((overlap) => anomalyOf(overlap, leaseMs)),
+    extent: { unit: 'key', total: locks.length, affected: overlaps.length },
+  };
+}
+
+function anomalyOf(overlap: Overlap, leaseMs: number): Anomaly {
+  const { first, second } = overlap;
+  const { key, value, index } = second.invoke;
+  const lock = key === undefined ? 'the lock' : `the lock on ${key}`;
+  const age = `at most ${formatDuration(Math.ceil(ageMsOf(overlap)))} into a lease of ${formatDuration(leaseMs)}`;
+  const granted = `${answeredBy(second) ?? 'The system'} granted ${lock} to ${showValue(value)}`;
+  const story = `${acquired(first)} and had not released it when ${acquired(second)}`;
+  return {
+    kind: 'double-grant',
+    brief: `${granted} while ${showValue(first.invoke.value)} held it, ${age}.`,
+    message: `Two clients held ${lock} at once: ${story}, ${age}.`,
+    ops: [first, second].flatMap(({ invoke, completion }) => [invoke.index, completion.index]).sort((a, b) => a - b),
+    culprit: index,
+    ...(key !== undefined && { key }),
+  };
+}
+
+function acquired(grant: Grant): string {
+  const { index, time } = grant.completion;
+  return `${showProcess(grant)} acquired it as ${showValue(grant.invoke.value)} at #${index} (${showTime(time)})`;
+}
+
+/** A lease explains the overlaps if none came early, and no grant is known to have lasted longer. */
+function leaseAdvice(history: History): string | undefined {
+  const locks = locksOf(history);
+  const overlaps = locks.flatMap((grants) => [...overlapsIn(grants, Infinity)]);
+  const leaseMs = overlaps.reduce((least, overlap) => Math.min(least, ageMsOf(overlap)), Infinity);
+  if (overlaps.length === 0 || leaseMs < SHORTEST_LEASE_MS) return undefined;
+  const lastedLonger = ({ completion, release }: Grant): boolean =>
+    release?.completion?.type === 'ok' && release.invoke.time - completion.time > leaseMs * NS_PER_MS;
+  if (locks.flat().some(lastedLonger)) return undefined;
+  return (
+    `A lease of up to ${formatDuration(Math.floor(leaseMs))} would explain this. ` +
+    'If the lock is meant to expire, set leaseMs in the client file or adapter.'
+  );
+}
+
+/** Looks at a lock's calls whenever it is granted. The workload replaces its locks, so each has few calls. */
+class LeaseMonitor implements HistoryMonitor {
+  /** The calls on each lock that have not failed, by their invocation. */
+  readonly #locks = new Map<Key | undefined, Map<Op, Operation>>();
+  readonly #open = new Map<Op['process'], Op>();
+
+  constructor(private readonly leaseMs: number) {}
+
+  observe(event: Op): Anomaly | undefined {
+    const { process, key, type, f } = event;
+    if (typeof process !== 'number') return undefined;
+    const calls = this.#locks.get(key) ?? new Map<Op, Operation>();
+    this.#locks.set(key, calls);
+    if (type === 'invoke') {
+      this.#open.set(process, event);
+      calls.set(event, { invoke: event });
+      return undefined;
+    }
+    const invoke = this.#open.get(process);
+    if (invoke === undefined) return undefined;
+    this.#open.delete(process);
+    if (type === 'fail') calls.delete(invoke);
+    else calls.set(invoke, { invoke, completion: event });
+    if (f !== 'acquire' || type !== 'ok') return undefined;
+    const [overlap] = overlapsIn(grantsOf([...calls.values()]), this.leaseMs);
+    return overlap && anomalyOf(overlap, this.leaseMs);
+  }
+}
