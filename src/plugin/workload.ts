@@ -1,6 +1,6 @@
 import type { Generator } from '../generator/types.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
-import type { Key } from '../history/op.js';
+import type { Key, Op } from '../history/op.js';
 import type { Checker } from './checker.js';
 import type { Run } from './system.js';
 
@@ -59,6 +59,8 @@ export interface Workload {
    * faults then end too.
    */
   readonly steersItself?: true;
+  /** Receives each event of a nemesis, so that a load that steers itself can time its calls by a fault. */
+  observeFault?(event: Op, run: Run): void;
   /**
    * The names of independent parts of the load. A finding that names its `part` ends only that one, and the generator
    * learns this from `run.endedParts`. The load ends early only once all have ended.

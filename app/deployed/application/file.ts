@@ -15,10 +15,16 @@ export const READ = 'read';
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
 const MAX_TESTS = 100;
+const MAX_LEASE_MS = 3_600_000;
 
 export interface Test extends AppTest<unknown> {
   readonly name: string;
   readonly calls: number;
+}
+
+/** Whether a round of this test can still be read and judged long after it began. */
+export function isLasting({ read, expires }: Test): boolean {
+  return read !== undefined && expires !== true;
 }
 
 const callable = <F>() => z.custom<F>((value) => typeof value === 'function');
@@ -35,6 +41,7 @@ const SETTINGS = z
     connect: callable<(address: Endpoint) => unknown>(),
     // A smaller number is probably meant as seconds.
     settleMs: number.pipe(z.number().min(500)),
+    leaseMs: number.pipe(z.literal(0).or(z.number().min(500).max(MAX_LEASE_MS))),
     neverKill: services,
     leaveOut: services,
     alsoStart: services,
@@ -49,6 +56,7 @@ const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
   login: 'async (api) => ({ authorization: ... })',
   connect: '({ host, port }) => new Client(host, port)',
   settleMs: '30_000',
+  leaseMs: '10_000',
   neverKill: "['cache']",
   leaveOut: "['frontend']",
   alsoStart: "['mailer']",

@@ -68,13 +68,39 @@ export class Steering {
     const open = this.#standings.filter(({ passed }) => passed < PATIENCE);
     const [standing] = open.sort((a, b) => a.playing - b.playing || a.played - b.played);
     if (standing === undefined) return undefined;
+    return this.#begin(standing) ?? this.begin();
+  }
+
+  /** Begins a round of a test that is passing. */
+  beginOf(test: Test): Turn {
+    return this.#begin(this.#standingOf(test)) as Turn;
+  }
+
+  /** Ends a round that made no action, so that it is neither judged nor read again. */
+  discard({ test, key }: Turn): void {
+    this.#standingOf(test).playing--;
+    this.#events.delete(key);
+    this.#unprepared.add(key);
+  }
+
+  /** The calls so far of a round that has not ended. */
+  callsOf({ key }: Turn): readonly Operation[] {
+    return History.from(this.#events.get(key) ?? []).operations;
+  }
+
+  #standingOf(test: Test): Standing {
+    return this.#standings.find((one) => one.test === test) as Standing;
+  }
+
+  /** Ends the test instead if its failure cannot be made smaller. */
+  #begin(standing: Standing): Turn | undefined {
     const { test, smallest, recentNs, quickestNs = FIRST_GUESS_NS } = standing;
     const key = keyOf(test, ++this.#serial);
     const random = this.run.random.fork(`round ${key}`);
     const script = smallest === undefined ? drawScript(test, random) : drawSmaller(smallest, random);
     if (script === undefined) {
       standing.passed = PATIENCE;
-      return this.begin();
+      return undefined;
     }
     standing.playing++;
     standing.played++;
@@ -83,9 +109,10 @@ export class Steering {
   }
 
   /** Judges a round, and returns whether any call was answered. Throws a usage error for a mistake in its test. */
-  end({ test, key }: Turn): boolean {
-    const standing = this.#standings.find((one) => one.test === test) as Standing;
-    const round = History.from(this.#events.get(key) ?? []).operations;
+  end(turn: Turn): boolean {
+    const { test, key } = turn;
+    const standing = this.#standingOf(test);
+    const round = this.callsOf(turn);
     this.#events.delete(key);
     standing.playing--;
     if (!round.some(isAnswered)) return false;

@@ -5,8 +5,10 @@ import type { Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { APP_WORKLOAD } from '../../store/app-tests.js';
+import { acrossPause } from './across-pause.js';
 import { checkerOf } from './checker.js';
-import { READ, SETUP, type AppFile, type Test } from './file.js';
+import { isLasting, READ, SETUP, type AppFile, type Test } from './file.js';
+import { PauseWatch, until } from './pause-watch.js';
 import { play } from './play.js';
 import { keyOf, testOf } from './round.js';
 import { CLIENTS } from './script.js';
@@ -21,6 +23,7 @@ const LANES = { perTest: 2, least: 4, most: 14 };
 export function workloadOf(file: AppFile): Workload {
   const { tests, path } = file;
   const steerings = new WeakMap<Run['cluster'], Steering>();
+  const watches = new WeakMap<Run['cluster'], PauseWatch>();
   const operations = [SETUP, READ, ...tests.flatMap(({ actions }) => Object.keys(actions))];
   return {
     name: APP_WORKLOAD,
@@ -33,29 +36,49 @@ export function workloadOf(file: AppFile): Workload {
     generator: (run) => {
       const steering = new Steering(tests, run);
       steerings.set(run.cluster, steering);
-      return load(steering, run);
+      const watch = new PauseWatch();
+      watches.set(run.cluster, watch);
+      return load(steering, watch, run);
     },
+    observeFault: (event, run) => watches.get(run.cluster)?.observe(event),
     // A load that follows a script has no steering.
     final: (run, keys) => final(steerings.get(run.cluster) ?? new Steering(tests, run), keys, run),
     checkers: [checkerOf(file)],
   };
 }
 
+/** The usual rounds, which give way to those across a pause that outlasts the leases. */
+function load(steering: Steering, watch: PauseWatch, run: Run): gen.Generator {
+  function* parts(): Iterable<gen.Generator> {
+    for (;;) {
+      yield usualRounds(steering, run, () => watch.isPauseComing);
+      const pause = watch.take();
+      if (pause === undefined) return;
+      yield* acrossPause(pause, steering, run);
+    }
+  }
+  return gen.onUpdate(gen.fromIterable(parts()), (generator, event) => {
+    steering.observe(event);
+    return generator;
+  });
+}
+
 /** Neighboring clients talk to different replicas, so each lane takes a range of them. */
-function load(steering: Steering, { concurrency, rate }: Run): gen.Generator {
+function usualRounds(steering: Steering, { concurrency, rate }: Run, isOver: () => boolean): gen.Generator {
   const lanes = Math.max(1, Math.floor(concurrency / CLIENTS));
   const callGapNs = rate === 0 ? 0 : Math.round((lanes * NS_PER_S) / rate);
   function* rounds(): Iterable<gen.Generator> {
-    for (let turn = steering.begin(); turn !== undefined; turn = steering.begin()) {
-      yield play(turn, callGapNs);
+    // A round would take the end of an earlier call for that of its own.
+    yield until(isOver, gen.synchronize(gen.concat()));
+    while (!isOver()) {
+      const turn = steering.begin();
+      if (turn === undefined) return;
+      yield until(isOver, play(turn, callGapNs));
       if (!steering.end(turn)) yield gen.sleep(UNSERVED_MS);
     }
   }
   const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, gen.fromIterable(rounds())] as const);
-  return gen.onUpdate(gen.reserve(others, gen.fromIterable(rounds())), (generator, event) => {
-    steering.observe(event);
-    return generator;
-  });
+  return gen.reserve(others, gen.fromIterable(rounds()));
 }
 
 /** Lets each client play one more round, to show that the application has recovered, and reads the others again. */
@@ -63,7 +86,7 @@ function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): 
   const { passing } = steering;
   const isWorthReading = (key: Key): boolean => {
     const test = testOf(key, { tests: passing });
-    return test?.read !== undefined && test.expires !== true && steering.wasPrepared(key);
+    return test !== undefined && isLasting(test) && steering.wasPrepared(key);
   };
   const lastRound = (_: unknown, thread: number): gen.Generator => {
     const test = passing[Math.floor(thread / CLIENTS) % passing.length];

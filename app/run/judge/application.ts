@@ -7,6 +7,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showSpan } from '../../analysis/round-words.js';
 import { hitSpans, type HitSpan } from '../../analysis/hits.js';
 import { counts, operationCount } from '../../analysis/results.js';
+import { AFTER_LEASE_MS } from '../../deployed/application/pause-watch.js';
 import { defined } from '../../shared/defined.js';
 import { andList, formatDuration, plural, shellWord } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
@@ -17,6 +18,9 @@ import type { Evidence, Headline } from './evidence.js';
 
 const AFTER_PASS = 'A pass is a sample. To try other timings and faults, add --runs 3.';
 const AFTER_PASS_AT = 'A pass is a sample: a longer --time finds rarer races. To test under faults, use --compose.';
+const AFTER_LOST_LEASE =
+  'If a lock expired during the pause, make the write depend on a version or a fencing token. ' +
+  'To get to this fault sooner, add --schedule longest-pause.';
 /** A read that comes this long after the other calls belongs to the end of the run. */
 const LATE_NS = 3000 * NS_PER_MS;
 
@@ -56,6 +60,8 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const { steps = [], calmRounds } = test;
   const wrong = steps.findLast(({ isWrong }) => isWrong);
   if (wrong === undefined) return {};
+  const pause = faults.find((fault) => isAcrossPause(steps, wrong, fault));
+  if (pause !== undefined && test.broken !== 'eventually') return leaseDiagnosis(test, pause, names);
   const before = steps.filter((step) => step.event !== wrong.event);
   const isLate = before.length > 0 && wrong.startNs - lastEndOf(before) > LATE_NS;
   const fromNs = steps[0]?.startNs ?? 0;
@@ -78,6 +84,21 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   if (!wasCalm && toNs > (faults[0]?.from ?? 0))
     sentences.push(`The test passed ${plural(calmRounds, 'round')} before the first fault.`);
   return { cause: sentences.join(' '), ...defined({ advice: adviceFor(test, wrong, isLate, afterward) }) };
+}
+
+/** Whether a round began before a pause that outlasts leases, went on during it, and was wrong only afterward. */
+function isAcrossPause(steps: readonly TestStep[], wrong: TestStep, { harm, from, undoing }: RecordedFault): boolean {
+  const isLongest = harm.state === 'paused' && undoing - from > AFTER_LEASE_MS * NS_PER_MS;
+  if (!isLongest || wrong.startNs < undoing) return false;
+  const isMeanwhile = ({ startNs, endNs = Infinity }: TestStep): boolean => startNs > from && endNs < undoing;
+  return steps.some(({ startNs }) => startNs < from) && steps.some(isMeanwhile);
+}
+
+function leaseDiagnosis({ steps = [] }: TestResult, pause: RecordedFault, names: NodeNames): Partial<TestResult> {
+  const open = steps.find(({ startNs, endNs = Infinity }) => startNs < pause.from && endNs > pause.from);
+  const when = open === undefined ? 'During the round' : `During the first call of ${open.call}`;
+  const sequel = 'Other calls used the same data meanwhile, and the wrong answer came after the pause.';
+  return { cause: `${when}, ${faultClause(pause, steps, names)}. ${sequel}`, advice: AFTER_LOST_LEASE };
 }
 
 function lastEndOf(steps: readonly TestStep[]): number {

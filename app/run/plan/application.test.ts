@@ -6,10 +6,8 @@ import type { StoredDeployed } from '../../store/deployed.js';
 import { planRun } from './plan.js';
 
 const { file } = scratchFolder();
-const app = file(
-  'app.mjs',
-  'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };',
-);
+const TESTS = 'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };';
+const app = file('app.mjs', TESTS);
 await useApplication({ app });
 
 type Instances = StoredDeployed['instances'];
@@ -69,5 +67,51 @@ describe('the faults of an application', () => {
   it('leave a job queue a minute to notice a killed worker', () => {
     expect(planOf(SHOP).livenessBoundMs).toBeGreaterThan(60_000);
     expect(planOf(SHOP, { nemesis: ['none'] }).livenessBoundMs).toBeLessThan(30_000);
+  });
+});
+
+describe('the longest pause of an application', () => {
+  const twice = (...services: string[]): Instances =>
+    SHOP.flatMap((one) => (services.includes(one.service) ? [one, { ...one, label: `${one.label}-2` }] : one));
+  const pausesOf = (instances: Instances, options?: Partial<TestOptions>) =>
+    planOf(instances, options)
+      .rounds?.filter(({ sequence }) => sequence === 'longest-pause')
+      .map(({ steps: [, pause] }) => `${pause?.tier} ${pause?.to.ms}`);
+
+  async function withLease(leaseMs: number): Promise<Partial<TestOptions>> {
+    const options = { app: file(`lease-${leaseMs}.mjs`, `${TESTS} export const leaseMs = ${leaseMs};`) };
+    await useApplication(options);
+    return options;
+  }
+
+  it('goes to each of its own services that has replicas', () => {
+    expect(pausesOf(twice('api', 'db', 'worker'))).toEqual(['api 35000', 'worker 35000']);
+    expect(pausesOf(SHOP)).toEqual([]);
+  });
+
+  it('delays no other fault', () => {
+    expect(planOf(twice('api')).rounds?.at(-1)?.sequence).toBe('longest-pause');
+  });
+
+  it('outlasts leaseMs, and the load makes room for it', async () => {
+    const options = await withLease(300_000);
+    expect(pausesOf(twice('api'), options)).toEqual(['api 305000']);
+    expect(planOf(twice('api'), options).timeMs).toBeGreaterThan(planOf(SHOP).timeMs + 305_000);
+  });
+
+  it('is left out if leaseMs is 0', async () => {
+    expect(pausesOf(twice('api'), await withLease(0))).toEqual([]);
+  });
+
+  it('takes at most a third of --time', () => {
+    expect(pausesOf(twice('api'), { time: 119_000 })).toEqual([]);
+    expect(pausesOf(twice('api'), { time: 120_000 })).toEqual(['api 35000']);
+  });
+
+  it('can be played alone, if the time is enough', () => {
+    const schedule = ['longest-pause'];
+    expect(pausesOf(twice('api'), { schedule })).toEqual(['api 35000']);
+    expect(planOf(twice('api'), { schedule }).nemeses.toSorted()).toEqual(['jam', 'pause']);
+    expect(() => planOf(twice('api'), { schedule, time: 30_000 })).toThrow('at least 46 s');
   });
 });

@@ -1,9 +1,13 @@
 /** Plans the faults of a run with `--app`: those that a correct application must survive. */
 import type { Tier } from '../../../src/control/tiers.js';
 import { joinKind } from '../../../src/history/node-groups.js';
+import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
+import { isLasting } from '../../deployed/application/file.js';
+import { AFTER_LEASE_MS } from '../../deployed/application/pause-watch.js';
 import { applicationOf } from '../../deployed/applications.js';
+import { formatDuration } from '../../shared/text.js';
 import type { Round, Step, When } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
@@ -23,6 +27,16 @@ const CALM = { ms: 6000, share: 0.2 };
 /** The time for `eventually`. Job queues commonly need a minute to notice that a worker has died. */
 const SETTLE_MS = { afterFaults: 75_000, otherwise: 20_000 };
 
+const LONGEST_PAUSE = 'longest-pause';
+/** Without `leaseMs`, the longest pause outlasts leases of this length. */
+const COMMON_LEASE_MS = 30_000;
+/** The jam before that pause. The load sets up its rounds in the lead time, and a call can then take 20 slow steps. */
+const LONGEST_JAM = { leadMs: 1500, delayMs: 100, slowMs: 2000 };
+/** What its round takes beside the pause itself. */
+const AROUND_PAUSE_MS = 5000;
+/** The longest pauses are left out if they would take more than this share of --time. */
+const PAUSES_SHARE = 1 / 3;
+
 const AFTER_FIRST: When = { after: 'started', step: 0 };
 const UNTIL_SECOND: When = { after: 'started', step: 1 };
 const SHORT_HOLDS_MS = [50, 500];
@@ -37,10 +51,13 @@ export function settleMsOf(options: Partial<TestOptions>, { nemeses }: ChosenFau
 /** Returns undefined without `--app`, and if the options name other faults or another schedule. */
 export function applicationSchedule(
   plan: StoredPlan,
-  { app, nemesis, schedule = ['mixed'], time }: Partial<TestOptions>,
+  options: Partial<TestOptions>,
   table: FaultTable,
 ): PlannedSchedule | undefined {
-  if (app === undefined || !meansAll(nemesis) || schedule.join() !== 'mixed') return undefined;
+  const { app, nemesis, schedule = ['mixed'], time } = options;
+  const isMixed = schedule.join() === 'mixed';
+  if (app === undefined || !meansAll(nemesis)) return undefined;
+  if (!isMixed && schedule.join() !== LONGEST_PAUSE) return undefined;
   const tiers = tiersOf(plan) ?? [];
   const faults = allowedFaults([...plan.nemeses, ...windowNemeses(table)], table);
   const isAllowed = ({ fault, tier }: Step): boolean => {
@@ -51,12 +68,47 @@ export function applicationSchedule(
     return faults.includes(fault) && (target === undefined || suitsTier(fault, target, table));
   };
   const random = Random.fromSeed(plan.seed).fork('schedule');
-  const rounds = roundsOf(rolesOf(tiers, plan, random)).filter(({ steps }) => steps.every(isAllowed));
+  const roles = rolesOf(tiers, plan, random);
+  const isPlayable = ({ steps }: Round): boolean => steps.every(isAllowed);
+  const leaseMs = leaseMsOf(options);
+  const pauses = longestPauses(roles, plan, leaseMs).filter(isPlayable);
+  const pausesMs = pauses.length * (leaseMs + AFTER_LEASE_MS + AROUND_PAUSE_MS);
+  if (!isMixed && time !== undefined) requireTime(time, pausesMs);
+  const wanted = isMixed ? mixedRounds(roles, pauses, pausesMs, time) : pauseRounds(roles, pauses);
+  const rounds = wanted.filter(isPlayable);
   if (rounds.length === 0) return undefined;
-  const timeMs = time ?? MOST_LOAD_MS;
+  const timeMs = time ?? MOST_LOAD_MS + pausesMs;
   const calmMs = Math.min(CALM.ms, Math.round(CALM.share * timeMs));
   const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };
-  return { schedule: ['mixed'], rounds, ...nemesesOf(rounds, plan, false), ...length };
+  return { schedule: [...schedule], rounds, ...nemesesOf(rounds, plan, false), ...length };
+}
+
+/** The lease that a pause must outlast. It is 0 if there is none, or if no test could show its loss. */
+function leaseMsOf(options: Partial<TestOptions>): number {
+  const { tests = [], leaseMs = COMMON_LEASE_MS } = applicationOf(options)?.file ?? {};
+  return tests.some(isLasting) ? leaseMs : 0;
+}
+
+/** A pause that is cut short tests no lease. */
+function requireTime(timeMs: number, pausesMs: number): void {
+  const neededMs = CALM.ms + pausesMs;
+  if (pausesMs === 0 || timeMs >= neededMs) return;
+  throw usageError(
+    `--schedule ${LONGEST_PAUSE} needs a --time of at least ${formatDuration(neededMs)}`,
+    'Remove --time, or export a shorter leaseMs from the test file.',
+  );
+}
+
+/** The longest pauses come last, so that they delay no other fault. With --time, the load might end before that. */
+function mixedRounds(roles: Roles, pauses: readonly Round[], pausesMs: number, timeMs: number | undefined): Round[] {
+  if (timeMs === undefined) return [...firstRounds(roles), ...laterRounds(roles), ...pauses];
+  const fitting = pausesMs <= PAUSES_SHARE * timeMs ? pauses : [];
+  return [...firstRounds(roles), ...fitting, ...laterRounds(roles)];
+}
+
+/** The stores are paused too, because a run in which no fault hits the data cannot be VALID. */
+function pauseRounds({ stores }: Roles, pauses: readonly Round[]): Round[] {
+  return pauses.length === 0 ? [] : [...pauses, ...each(stores, 'pause/one', 2000)];
 }
 
 /** The services by their part. A server is undefined if it is the only node, which has no tier. */
@@ -79,12 +131,8 @@ function rolesOf(tiers: readonly Tier[], { deployed }: StoredPlan, random: Rando
 }
 
 /** The faults that find the most come first, and a worker dies early, because its jobs may be stuck for a minute. */
-function roundsOf({ servers, workers, stores }: Roles): readonly Round[] {
-  const cuts = servers.flatMap((tier) => (tier === undefined ? [] : stores.map((store) => ({ tier, store }))));
-  const each = (tiers: Roles['servers'], fault: string, ms: number): readonly Round[] =>
-    tiers.map((tier) => round('tour', stop(fault, tier, ms)));
-  // Without other services, there is nothing to jam.
-  const alone = servers.filter((tier) => tier === undefined);
+function firstRounds(roles: Roles): readonly Round[] {
+  const { servers, workers, stores } = roles;
   return [
     round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
     held(SHORT_HOLDS_MS, 3000),
@@ -92,10 +140,18 @@ function roundsOf({ servers, workers, stores }: Roles): readonly Round[] {
     ...each(stores, 'pause/one', 2000),
     ...servers.map(longPause),
     ...workers.map((tier) => strike(tier, 'jam/outgoing')),
-    ...cuts.map(killWhileCut),
+    ...cutsOf(roles).map(killWhileCut),
+  ];
+}
+
+function laterRounds(roles: Roles): readonly Round[] {
+  const { servers, workers, stores } = roles;
+  // Without other services, there is nothing to jam.
+  const alone = servers.filter((tier) => tier === undefined);
+  return [
     held(LONG_HOLDS_MS, 3000),
     round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
-    ...cuts.map(outage),
+    ...cutsOf(roles).map(outage),
     ...servers.map((tier) => strike(tier, 'jam/incoming')),
     ...servers.map((tier) => slow(tier, 10)),
     ...each([...stores, ...alone], 'kill/one', 500),
@@ -110,6 +166,14 @@ function roundsOf({ servers, workers, stores }: Roles): readonly Round[] {
 interface Cut {
   readonly tier: Tier;
   readonly store: Tier;
+}
+
+function cutsOf({ servers, stores }: Roles): readonly Cut[] {
+  return servers.flatMap((tier) => (tier === undefined ? [] : stores.map((store) => ({ tier, store }))));
+}
+
+function each(tiers: Roles['servers'], fault: string, ms: number): readonly Round[] {
+  return tiers.map((tier) => round('tour', stop(fault, tier, ms)));
 }
 
 function round(sequence: string, ...steps: Step[]): Round {
@@ -130,8 +194,9 @@ function slow(tier: Tier | undefined, delayMs: number): Round {
 }
 
 /** Stops a service between two steps of its calls, and then hits it with another fault. */
-function afterJam(sequence: string, jam: string, blow: Step): Round {
-  return round(sequence, { ...blow, fault: jam, to: UNTIL_SECOND }, { ...blow, at: 'same', from: AFTER_FIRST });
+function afterJam(sequence: string, jam: string, blow: Step, parameters?: Step['with']): Round {
+  const first = { ...blow, fault: jam, to: UNTIL_SECOND, ...(parameters && { with: parameters }) };
+  return round(sequence, first, { ...blow, at: 'same', from: AFTER_FIRST });
 }
 
 function strike(tier: Tier | undefined, jam: string): Round {
@@ -140,6 +205,18 @@ function strike(tier: Tier | undefined, jam: string): Round {
 
 function longPause(tier: Tier | undefined): Round {
   return afterJam('long-pause', 'jam/incoming', stop('pause/one', tier, 4000));
+}
+
+/** One for each service in which another replica could take over a lease. */
+function longestPauses({ servers, workers }: Roles, { nodes }: StoredPlan, leaseMs: number): readonly Round[] {
+  const replicated = [...servers, ...workers].filter((tier) => (tier?.nodes.length ?? nodes) > 1);
+  return leaseMs === 0 ? [] : replicated.map((tier) => longestPause(tier, leaseMs));
+}
+
+/** The jam's `leaseMs` tells the load that this pause is coming. The calm lets the replica finish its old calls. */
+function longestPause(tier: Tier | undefined, leaseMs: number): Round {
+  const pause = stop('pause/one', tier, leaseMs + AFTER_LEASE_MS);
+  return { ...afterJam(LONGEST_PAUSE, 'jam/incoming', pause, { ...LONGEST_JAM, leaseMs }), calm: 1 };
 }
 
 function cutOff({ tier, store }: Cut, to: When, drop: string): Step {

@@ -1,6 +1,7 @@
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
+import { isFaultEvent } from '../../../src/history/faults.js';
 import { isRunnerNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
@@ -212,6 +213,7 @@ export class Recording {
     } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
     this.activity.observe(op);
     this.#disruptions?.observe(op);
+    if (isFaultEvent(op)) this.parts.workload.observeFault?.(op, this.run);
     if ((this.parts.awaiting ?? this.parts.suspectedLag) !== undefined) this.events.push(op);
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
