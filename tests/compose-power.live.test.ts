@@ -10,9 +10,11 @@ import { dockerProvider } from '../clusters/docker/index.js';
 import { LABEL } from '../clusters/docker/labels.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { docker } from '../clusters/docker/testing/running-project.js';
-import { findBase, SERVERS } from '../clusters/docker/testing/stand-in.js';
+import { findBase, imageVariables, SERVERS } from '../clusters/docker/testing/stand-in.js';
+import { standIn as python } from '../clusters/docker/testing/stand-ins/python.js';
 import { EXIT, Random, realClock, type Node } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
+import { ROOT } from './doc-commands.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const PATIENT = { timeout: 120_000, interval: 200 };
@@ -82,6 +84,15 @@ describe.skipIf(obstacle !== undefined)(
         '--compose compose.yaml --fault-length 200ms',
       );
       expect(output).toContain('set appendfsync always');
+    });
+
+    it('takes the last commit from SQLite in a default run, and names the missing sync', async () => {
+      const cwd = join(ROOT, 'examples/cases/sqlite-lost-commit');
+      const node = execa({ cwd, env: await imageVariables(python), reject: false, all: true });
+      const argv = 'test --compose compose.yaml --client client.mjs --seed 1'.split(' ');
+      const { exitCode, all } = await node`node ${BIN} ${argv} --results ${scratch}`;
+      expect(exitCode, all).toBe(EXIT.invalid);
+      expect(all.replace(/\s+/g, ' ')).toContain('removal of store.db-journal, because the folder had not been synced');
     });
 
     it('takes none from Redis with always', { tags: 'long' }, async () => {

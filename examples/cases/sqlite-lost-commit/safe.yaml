@@ -1,0 +1,4 @@
+services:
+  store:
+    environment:
+      SYNCHRONOUS: EXTRA
