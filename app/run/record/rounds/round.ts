@@ -1,6 +1,5 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
 import { changesData } from '../../../../src/history/changes.js';
-import { raceIn } from '../../../../src/history/race.js';
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
 import type { FaultCourse, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
@@ -72,8 +71,6 @@ interface Hit {
 export class RunningRound {
   readonly elections: Election[] = [];
   readonly reactions: Reaction[] = [];
-  /** Whether the round tried in vain to steer an election. */
-  isUnsteered = false;
   readonly #hits = new Map<number, Hit>();
   readonly #milestones = new Map<string, AbortController>();
   /** The last step in line for each nemesis, which has one fault at a time. */
@@ -160,8 +157,7 @@ export class RunningRound {
     }
     hit.endingNs = run.clock.now();
     this.#reach('ending', index);
-    const end = await this.#stop(nemesis);
-    this.isUnsteered ||= raceIn(end)?.failure !== undefined;
+    await this.#stop(nemesis);
     if (step.to.after === 'played') await this.#readBack();
   }
 
@@ -182,12 +178,12 @@ export class RunningRound {
     standby.allowOnly((op) => !changesData(op, recording.run.readOnly));
   }
 
-  /** Repeats a stop that fails, because the later rounds would play under its fault. Returns the result. */
-  async #stop(nemesis: string): Promise<unknown> {
+  /** Repeats a stop that fails, because the later rounds would play under its fault. */
+  async #stop(nemesis: string): Promise<void> {
     const { recording, timer } = this.context;
     for (let attempt = 1; ; attempt++) {
       const end = await recording.callNemesis(nemesis, { f: 'stop', value: null });
-      if (end !== undefined || attempt === STOP_ATTEMPTS) return end;
+      if (end !== undefined || attempt === STOP_ATTEMPTS) return;
       await recording.run.clock.sleep(STOP_PAUSE_MS, timer.signal);
     }
   }
