@@ -98,7 +98,7 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
     ...drawn,
     ...nemesesOf(drawn.rounds, plan, run.isDefault || run.namesNemeses),
     ...named,
-    ...defined({ sequences, racesNote: run.isGeneral ? racesNote : undefined }),
+    ...defined({ sequences, racesNote: run.isGeneral && plan.nodes > 1 ? racesNote : undefined }),
     ...defined({ compactsAfter: run.system.compactsAfter }),
     ...chooseLength(plan, options, drawn, run.system),
   };

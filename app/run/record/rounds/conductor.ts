@@ -4,7 +4,7 @@ import type { Generator } from '../../../../src/generator/types.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { defined } from '../../../shared/defined.js';
-import { POWER_CYCLE, REQUEST_SEQUENCES, type Round } from '../../../store/rounds.js';
+import { REQUEST_SEQUENCES, type Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
 import type { Intervals } from '../intervals.js';
@@ -193,15 +193,15 @@ export class Conductor {
   }
 
   /** Waits until the service is about as good as before the first fault. */
-  async #recover({ sequence, patient }: Round): Promise<void> {
+  async #recover({ patient }: Round): Promise<void> {
     const { serving, reading, share } = this.#usual;
     const { timer, progress } = this.#context;
     const { cluster, clock } = this.recording.run;
     await this.#reviveCrashed();
     const endNs = clock.now();
     await this.#served();
-    // The node is down for most of a power cycle, so the usual share of successes is out of reach.
-    if (sequence === POWER_CYCLE) return this.#writeBriefly();
+    // A single node is down for much of the load, so the usual share of successes is out of reach.
+    if (cluster.nodes.length === 1) return this.#writeBriefly();
     const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
     const running = states.filter((state) => state === 'running').length;
     const allServe = (): boolean => progress.servedSince(endNs).length >= Math.min(serving, running);
