@@ -1,4 +1,5 @@
 import { asWritten } from '../../src/history/scope.js';
+import { APPLICATION_FAMILIES } from '../run/plan/application.js';
 import { FAMILIES } from '../run/plan/families.js';
 import { formatDuration, hang } from '../shared/text.js';
 import { familiesOf, type Family } from '../store/families.js';
@@ -13,11 +14,11 @@ export function roundsLines(plan: StoredPlan, width: number): readonly string[] 
   const linesOf = (round: Round): readonly string[] => roundLines(round, electionMs, width);
   if (plan.families === undefined)
     return [`Rounds (played in order, ${playsOnce ? 'once' : 'until the load ends'}):`, ...rounds.flatMap(linesOf)];
+  const lengths = plan.app === undefined ? `, if an election takes ${formatDuration(electionMs)}` : '';
   const owed = expectedRounds(rounds);
   const families = familiesOf(plan).toSorted((a, b) => a.priority - b.priority);
   return [
-    `Rounds that the run owes, with their lengths if an election takes ${formatDuration(electionMs)}. ` +
-      'Families of the same priority take turns.',
+    `Rounds that the run owes${lengths}. Families of the same priority take turns.`,
     ...families.flatMap((family) => {
       const own = owed.filter((round) => round.family === family.name);
       // The cuts of this probe depend on the nodes, and `probeLines` gives their length.
@@ -30,7 +31,7 @@ export function roundsLines(plan: StoredPlan, width: number): readonly string[] 
 
 function familyText({ name, priority, budgetMs }: Family): string {
   const budget = budgetMs === undefined ? '' : `, owed for up to ${formatDuration(budgetMs)}`;
-  const description = FAMILIES.find((family) => family.name === name)?.description ?? '';
+  const description = [...FAMILIES, ...APPLICATION_FAMILIES].find((family) => family.name === name)?.description ?? '';
   return `${name} (priority ${priority}${budget}): ${description}`;
 }
 

@@ -3,6 +3,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import { scratchFolder } from '../../../tests/command.js';
 import { useApplication } from '../../deployed/applications.js';
 import type { StoredDeployed } from '../../store/deployed.js';
+import { dryRun } from '../record/testing/dry-run.js';
 import { planRun } from './plan.js';
 
 const { file } = scratchFolder();
@@ -64,6 +65,10 @@ describe('the faults of an application', () => {
     expect(planOf(SHOP, { time: 600_000 }).playsOnce).toBeUndefined();
   });
 
+  it('are the same with --schedule complete', () => {
+    expect(planOf(SHOP, { schedule: ['complete'] }).rounds).toEqual(planOf(SHOP).rounds);
+  });
+
   it('leave a job queue a minute to notice a killed worker', () => {
     expect(planOf(SHOP).livenessBoundMs).toBeGreaterThan(60_000);
     expect(planOf(SHOP, { nemesis: ['none'] }).livenessBoundMs).toBeLessThan(30_000);
@@ -89,8 +94,8 @@ describe('the longest pause of an application', () => {
     expect(pausesOf(SHOP)).toEqual([]);
   });
 
-  it('delays no other fault', () => {
-    expect(planOf(twice('api')).rounds?.at(-1)?.sequence).toBe('longest-pause');
+  it('delays no other fault', async () => {
+    expect((await dryRun(planOf(twice('api')))).sequences.at(-1)).toBe('longest-pause');
   });
 
   it('outlasts leaseMs, and the load makes room for it', async () => {

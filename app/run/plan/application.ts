@@ -1,6 +1,4 @@
-/** Plans the faults of a run with `--app`: those that a correct application must survive. */
-import type { Tier } from '../../../src/control/tiers.js';
-import { joinKind } from '../../../src/history/node-groups.js';
+/** Plans the faults of a run with `--app`, which has its own table of families. */
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
@@ -8,13 +6,26 @@ import { isLasting } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/pause-watch.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { formatDuration } from '../../shared/text.js';
-import type { Round, Step, When } from '../../store/rounds.js';
+import { PRIORITY } from '../../store/families.js';
+import type { Round, Step } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import {
+  each,
+  firstRounds,
+  laterRounds,
+  LONGEST_PAUSE,
+  longestPauses,
+  rolesOf,
+  type Roles,
+} from './application-rounds.js';
+import { drawFamilies, type Extent, type FamilyRule } from './family.js';
 import type { FaultTable } from './fault-table.js';
 import { meansAll, nemesisOfFault } from './names.js';
 import { windowNemeses, type ChosenFaults } from './nemeses.js';
+import { isDefaultSchedule } from './portfolio.js';
 import { allowedFaults } from './repertoire.js';
+import { RoundDrawer } from './round-drawer.js';
 import { nemesesOf, type PlannedSchedule } from './schedule.js';
 import { suitsTier } from './scoped-faults.js';
 
@@ -27,20 +38,51 @@ const CALM = { ms: 6000, share: 0.2 };
 /** The time for `eventually`. Job queues commonly need a minute to notice that a worker has died. */
 const SETTLE_MS = { afterFaults: 75_000, otherwise: 20_000 };
 
-const LONGEST_PAUSE = 'longest-pause';
 /** Without `leaseMs`, the longest pause outlasts leases of this length. */
 const COMMON_LEASE_MS = 30_000;
-/** The jam before that pause. The load sets up its rounds in the lead time, and a call can then take 20 slow steps. */
-const LONGEST_JAM = { leadMs: 1500, delayMs: 100, slowMs: 2000 };
 /** What its round takes beside the pause itself. */
 const AROUND_PAUSE_MS = 5000;
 /** The longest pauses are left out if they would take more than this share of --time. */
 const PAUSES_SHARE = 1 / 3;
 
-const AFTER_FIRST: When = { after: 'started', step: 0 };
-const UNTIL_SECOND: When = { after: 'started', step: 1 };
-const SHORT_HOLDS_MS = [50, 500];
-const LONG_HOLDS_MS = [300, 3000];
+/** What the families need to know about a run. */
+interface ApplicationRun extends Extent {
+  /** False if --schedule asks only for the longest pauses. */
+  readonly isDefault: boolean;
+  readonly roles: Roles;
+  readonly pauses: readonly Round[];
+  readonly pausesMs: number;
+  readonly isPlayable: (round: Round) => boolean;
+}
+
+export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
+  {
+    name: 'first-faults',
+    description: 'Injects the faults that find the most bugs in applications.',
+    suits: (run) => run.isDefault,
+    priority: PRIORITY.requested,
+    share: 40,
+    owed: (_draw, run) => firstRounds(run.roles).filter(run.isPlayable),
+  },
+  {
+    name: 'each-service',
+    description: 'Takes faults to each service.',
+    priority: PRIORITY.eachPart,
+    share: 40,
+    // A run in which no fault hits the data cannot be VALID, so the stores are paused in any case.
+    owed: (_draw, { isDefault, roles, isPlayable }) =>
+      (isDefault ? laterRounds(roles) : each(roles.stores, 'pause/one', 2000)).filter(isPlayable),
+  },
+  {
+    name: 'replica-leases',
+    description: 'Pauses a replica for longer than its leases last, while the others change the same data.',
+    suits: (run) => !run.isDefault || run.pausesMs <= PAUSES_SHARE * run.fixedTimeMs,
+    // These pauses come last, so that they delay no other fault. With --time, the load might end before that.
+    priority: (run) => (run.isDefault && run.fixedTimeMs === Infinity ? PRIORITY.usual : PRIORITY.early),
+    share: 20,
+    owed: (_draw, run) => run.pauses,
+  },
+];
 
 /** How long an application gets to recover and to finish its jobs. Undefined without `--app`. */
 export function settleMsOf(options: Partial<TestOptions>, { nemeses }: ChosenFaults): number | undefined {
@@ -55,9 +97,9 @@ export function applicationSchedule(
   table: FaultTable,
 ): PlannedSchedule | undefined {
   const { app, nemesis, schedule = ['mixed'], time } = options;
-  const isMixed = schedule.join() === 'mixed';
+  const isDefault = isDefaultSchedule(schedule.join());
   if (app === undefined || !meansAll(nemesis)) return undefined;
-  if (!isMixed && schedule.join() !== LONGEST_PAUSE) return undefined;
+  if (!isDefault && schedule.join() !== LONGEST_PAUSE) return undefined;
   const tiers = tiersOf(plan) ?? [];
   const faults = allowedFaults([...plan.nemeses, ...windowNemeses(table)], table);
   const isAllowed = ({ fault, tier }: Step): boolean => {
@@ -73,14 +115,15 @@ export function applicationSchedule(
   const leaseMs = leaseMsOf(options);
   const pauses = longestPauses(roles, plan, leaseMs).filter(isPlayable);
   const pausesMs = pauses.length * (leaseMs + AFTER_LEASE_MS + AROUND_PAUSE_MS);
-  if (!isMixed && time !== undefined) requireTime(time, pausesMs);
-  const wanted = isMixed ? mixedRounds(roles, pauses, pausesMs, time) : pauseRounds(roles, pauses);
-  const rounds = wanted.filter(isPlayable);
+  if (!isDefault && time !== undefined) requireTime(time, pausesMs);
+  if (!isDefault && pauses.length === 0) return undefined;
+  const run = { isDefault, isComplete: false, fixedTimeMs: time ?? Infinity, roles, pauses, pausesMs, isPlayable };
+  const { rounds, families } = drawFamilies(APPLICATION_FAMILIES, run, new RoundDrawer({ faults }, random), 0);
   if (rounds.length === 0) return undefined;
   const timeMs = time ?? MOST_LOAD_MS + pausesMs;
   const calmMs = Math.min(CALM.ms, Math.round(CALM.share * timeMs));
   const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };
-  return { schedule: [...schedule], rounds, ...nemesesOf(rounds, plan, false), ...length };
+  return { schedule: [...schedule], rounds, families, ...nemesesOf(rounds, plan, false), ...length };
 }
 
 /** The lease that a pause must outlast. It is 0 if there is none, or if no test could show its loss. */
@@ -97,139 +140,4 @@ function requireTime(timeMs: number, pausesMs: number): void {
     `--schedule ${LONGEST_PAUSE} needs a --time of at least ${formatDuration(neededMs)}`,
     'Remove --time, or export a shorter leaseMs from the test file.',
   );
-}
-
-/** The longest pauses come last, so that they delay no other fault. With --time, the load might end before that. */
-function mixedRounds(roles: Roles, pauses: readonly Round[], pausesMs: number, timeMs: number | undefined): Round[] {
-  if (timeMs === undefined) return [...firstRounds(roles), ...laterRounds(roles), ...pauses];
-  const fitting = pausesMs <= PAUSES_SHARE * timeMs ? pauses : [];
-  return [...firstRounds(roles), ...fitting, ...laterRounds(roles)];
-}
-
-/** The stores are paused too, because a run in which no fault hits the data cannot be VALID. */
-function pauseRounds({ stores }: Roles, pauses: readonly Round[]): Round[] {
-  return pauses.length === 0 ? [] : [...pauses, ...each(stores, 'pause/one', 2000)];
-}
-
-/** The services by their part. A server is undefined if it is the only node, which has no tier. */
-interface Roles {
-  readonly servers: readonly (Tier | undefined)[];
-  readonly workers: readonly Tier[];
-  readonly stores: readonly Tier[];
-}
-
-/** A proxy in front of the servers gets no faults of its own, which would only keep the calls from the application. */
-function rolesOf(tiers: readonly Tier[], { deployed }: StoredPlan, random: Random): Roles {
-  const front = tiers.find(({ hasClients }) => hasClients);
-  const proxied = tiers.filter(({ name }) => deployed?.instances.some((one) => one.tier === name && one.isBehindProxy));
-  const others = random.shuffle(tiers.filter((tier) => tier !== front && !proxied.includes(tier)));
-  return {
-    servers: proxied.length > 0 ? proxied : [front],
-    workers: others.filter(({ keepsData }) => !keepsData),
-    stores: others.filter(({ keepsData }) => keepsData),
-  };
-}
-
-/** The faults that find the most come first, and a worker dies early, because its jobs may be stuck for a minute. */
-function firstRounds(roles: Roles): readonly Round[] {
-  const { servers, workers, stores } = roles;
-  return [
-    round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
-    held(SHORT_HOLDS_MS, 3000),
-    ...servers.map((tier) => slow(tier, 30)),
-    ...each(stores, 'pause/one', 2000),
-    ...servers.map(longPause),
-    ...workers.map((tier) => strike(tier, 'jam/outgoing')),
-    ...cutsOf(roles).map(killWhileCut),
-  ];
-}
-
-function laterRounds(roles: Roles): readonly Round[] {
-  const { servers, workers, stores } = roles;
-  // Without other services, there is nothing to jam.
-  const alone = servers.filter((tier) => tier === undefined);
-  return [
-    held(LONG_HOLDS_MS, 3000),
-    round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
-    ...cutsOf(roles).map(outage),
-    ...servers.map((tier) => strike(tier, 'jam/incoming')),
-    ...servers.map((tier) => slow(tier, 10)),
-    ...each([...stores, ...alone], 'kill/one', 500),
-    ...each([...workers, ...alone], 'pause/one', 2000),
-    ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
-    ...each(stores, 'pause/one', 4000),
-    ...each(servers, 'terminate/one', 500),
-  ];
-}
-
-/** A service, and one that keeps its data. */
-interface Cut {
-  readonly tier: Tier;
-  readonly store: Tier;
-}
-
-function cutsOf({ servers, stores }: Roles): readonly Cut[] {
-  return servers.flatMap((tier) => (tier === undefined ? [] : stores.map((store) => ({ tier, store }))));
-}
-
-function each(tiers: Roles['servers'], fault: string, ms: number): readonly Round[] {
-  return tiers.map((tier) => round('tour', stop(fault, tier, ms)));
-}
-
-function round(sequence: string, ...steps: Step[]): Round {
-  return { sequence, steps, calm: 0.1 };
-}
-
-function stop(fault: string, tier: Tier | undefined, ms: number): Step {
-  return { fault, at: 'any', to: { ms }, ...(tier && { tier: tier.name }) };
-}
-
-function held(holdMs: readonly number[], ms: number): Round {
-  return round('held-requests', { fault: 'request/hold', at: 'any', to: { ms }, with: { holdMs, share: 0.1 } });
-}
-
-/** Widens every window in the calls of one replica, so that those of the others fall into it. */
-function slow(tier: Tier | undefined, delayMs: number): Round {
-  return round('tour', { ...stop('slow/node-delay', tier, 3000), with: { delayMs, jitterMs: delayMs / 2 } });
-}
-
-/** Stops a service between two steps of its calls, and then hits it with another fault. */
-function afterJam(sequence: string, jam: string, blow: Step, parameters?: Step['with']): Round {
-  const first = { ...blow, fault: jam, to: UNTIL_SECOND, ...(parameters && { with: parameters }) };
-  return round(sequence, first, { ...blow, at: 'same', from: AFTER_FIRST });
-}
-
-function strike(tier: Tier | undefined, jam: string): Round {
-  return afterJam('strike', jam, stop('kill/one', tier, 300));
-}
-
-function longPause(tier: Tier | undefined): Round {
-  return afterJam('long-pause', 'jam/incoming', stop('pause/one', tier, 4000));
-}
-
-/** One for each service in which another replica could take over a lease. */
-function longestPauses({ servers, workers }: Roles, { nodes }: StoredPlan, leaseMs: number): readonly Round[] {
-  const replicated = [...servers, ...workers].filter((tier) => (tier?.nodes.length ?? nodes) > 1);
-  return leaseMs === 0 ? [] : replicated.map((tier) => longestPause(tier, leaseMs));
-}
-
-/** The jam's `leaseMs` tells the load that this pause is coming. The calm lets the replica finish its old calls. */
-function longestPause(tier: Tier | undefined, leaseMs: number): Round {
-  const pause = stop('pause/one', tier, leaseMs + AFTER_LEASE_MS);
-  return { ...afterJam(LONGEST_PAUSE, 'jam/incoming', pause, { ...LONGEST_JAM, leaseMs }), calm: 1 };
-}
-
-function cutOff({ tier, store }: Cut, to: When, drop: string): Step {
-  return { fault: `partition/${joinKind('between', [tier.nodes, store.nodes])}`, at: 'any', to, with: { drop } };
-}
-
-/** The calls pile up where they need the store, so the kill comes after what they did at the other stores. */
-function killWhileCut(cut: Cut): Round {
-  const kill = { ...stop('kill/all', cut.tier, 300), from: { ...AFTER_FIRST, ms: 700 } };
-  const steps = [cutOff(cut, UNTIL_SECOND, 'stall'), kill];
-  return { ...round('strike', ...steps), between: [cut.tier.name, cut.store.name] };
-}
-
-function outage(cut: Cut): Round {
-  return { ...round('tour', cutOff(cut, { ms: 2000 }, 'reset')), between: [cut.tier.name, cut.store.name] };
 }

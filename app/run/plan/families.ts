@@ -3,7 +3,8 @@
  *
  * A run first plays the owed rounds, by priority, then the extra ones, and only then repeats. Families of equal rank
  * divide the time by their shares (see `nextRound`). A sequence whose faults the run does not have is left out, and so
- * is one that an earlier family has taken. `npm run finds` measures what a change to this table does.
+ * is one that an earlier family has taken. `npm run finds` measures what a change to this table does. Applications have
+ * their own table, in `application.ts`.
  */
 import { PRIORITY } from '../../store/families.js';
 import { forHiddenShard, REQUEST_SEQUENCES } from '../../store/rounds.js';

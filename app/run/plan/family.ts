@@ -10,18 +10,21 @@ const BUDGET_SHARE = 0.25;
 /** A plan has a repeat for every two seconds of load, up to the limit. A family that runs out starts over. */
 const REPEATS = { everyMs: 2000, most: 120 };
 
-export interface FamilyRule extends Omit<StoredFamily, 'priority'> {
+/** What the budgets and the extra rounds depend on. */
+export type Extent = Pick<RunShape, 'isComplete' | 'fixedTimeMs'>;
+
+export interface FamilyRule<Run extends Extent = RunShape> extends Omit<StoredFamily, 'priority'> {
   readonly description: string;
   /** By default, every run gets the family. */
-  readonly suits?: (run: RunShape) => boolean;
+  readonly suits?: (run: Run) => boolean;
   /** Defaults to `PRIORITY.usual`. */
-  readonly priority?: number | ((run: RunShape) => number);
+  readonly priority?: number | ((run: Run) => number);
   /** The rounds that every run owes the family. */
-  readonly owed: (draw: RoundDrawer, run: RunShape) => readonly Round[];
+  readonly owed: (draw: RoundDrawer, run: Run) => readonly Round[];
   /** Further sequences, for a run that has time left. `--schedule complete` owes them too. */
-  readonly extra?: (draw: RoundDrawer, run: RunShape) => readonly Round[];
+  readonly extra?: (draw: RoundDrawer, run: Run) => readonly Round[];
   /** Rounds with other random choices, for a run that has played everything. Without them, the same ones repeat. */
-  readonly repeats?: (draw: RoundDrawer, run: RunShape, count: number) => readonly Round[];
+  readonly repeats?: (draw: RoundDrawer, run: Run, count: number) => readonly Round[];
 }
 
 export interface DrawnFamilies {
@@ -30,9 +33,9 @@ export interface DrawnFamilies {
 }
 
 /** Draws the rounds of the families that suit a run, with enough repeats for a load of `loadMs`. */
-export function drawFamilies(
-  table: readonly FamilyRule[],
-  run: RunShape,
+export function drawFamilies<Run extends Extent>(
+  table: readonly FamilyRule<Run>[],
+  run: Run,
   draw: RoundDrawer,
   loadMs: number,
 ): DrawnFamilies {
@@ -57,11 +60,11 @@ function asOwed(rounds: readonly Round[]): readonly Round[] {
 }
 
 /** A complete run begins with what a default run leaves out. */
-function inOrder(owed: readonly Round[], extra: readonly Round[], { isComplete }: RunShape): readonly Round[] {
+function inOrder(owed: readonly Round[], extra: readonly Round[], { isComplete }: Extent): readonly Round[] {
   return isComplete ? [...asOwed(extra), ...owed] : [...owed, ...extra];
 }
 
-function storedFamily(rule: FamilyRule, run: RunShape): StoredFamily {
+function storedFamily<Run extends Extent>(rule: FamilyRule<Run>, run: Run): StoredFamily {
   const { name, share, where, isCapped, priority = PRIORITY.usual } = rule;
   return {
     name,
@@ -71,7 +74,10 @@ function storedFamily(rule: FamilyRule, run: RunShape): StoredFamily {
   };
 }
 
-function budgetOf({ budgetMs, isCapped }: FamilyRule, { isComplete, fixedTimeMs }: RunShape): number | undefined {
+function budgetOf(
+  { budgetMs, isCapped }: Omit<StoredFamily, 'priority'>,
+  { isComplete, fixedTimeMs }: Extent,
+): number | undefined {
   if (budgetMs === undefined) return undefined;
   if (isComplete && isCapped !== true) return undefined;
   return Math.min(budgetMs, BUDGET_SHARE * fixedTimeMs);
