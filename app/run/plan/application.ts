@@ -24,7 +24,7 @@ import type { FaultTable } from './fault-table.js';
 import { meansAll, nemesisOfFault } from './names.js';
 import { windowNemeses, type ChosenFaults } from './nemeses.js';
 import { isDefaultSchedule } from './portfolio.js';
-import { allowedFaults } from './repertoire.js';
+import { allowedFaults } from './available.js';
 import { RoundDrawer } from './round-drawer.js';
 import { nemesesOf, type PlannedSchedule } from './schedule.js';
 import { suitsTier } from './scoped-faults.js';

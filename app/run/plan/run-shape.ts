@@ -12,7 +12,7 @@ import { namesTargets } from './named-nodes.js';
 import { meansAll, nemesisOfFault, RACE } from './names.js';
 import { isDefaultSchedule, SUBJECTS } from './portfolio.js';
 import { namesRaces } from './races.js';
-import type { Repertoire } from './repertoire.js';
+import type { Available } from './available.js';
 import { RACES } from './sequences.js';
 import { tieredOf, type Tiered } from './tier-rounds.js';
 import { hasElections, mayFailOver } from './timing.js';
@@ -59,16 +59,16 @@ export function shapeOf(
   plan: StoredPlan,
   schedule: readonly string[],
   options: Partial<Pick<TestOptions, 'time' | 'nemesis'>>,
-  repertoire: Repertoire,
+  available: Available,
 ): RunShape {
-  const { faults, table } = repertoire;
+  const { faults, table } = available;
   const { system } = table;
   const isDefault = schedule.some(isDefaultSchedule);
   const subjects = schedule.filter((name) => name in SUBJECTS && name !== 'races');
   const named = schedule.filter((name) => !isDefaultSchedule(name) && !subjects.includes(name));
   const isGeneral = isDefault || subjects.length > 0;
-  const namedSequences = repertoire.sequencesOf(named);
-  const namedRaces = repertoire.sequencesOf(racesNamedIn(plan, namedSequences, isGeneral));
+  const namedSequences = available.sequencesOf(named);
+  const namedRaces = available.sequencesOf(racesNamedIn(plan, namedSequences, isGeneral));
   const namesNemeses = !meansAll(options.nemesis);
   const singleNemeses = nemesesWithSingleFaults(plan, faults);
   const plugIns = isDefault || namesNemeses ? singleNemeses.filter((name) => !isBuiltInNemesis(name)) : [];
@@ -80,7 +80,7 @@ export function shapeOf(
     isComplete: schedule.includes(COMPLETE),
     isGeneral,
     fixedTimeMs: options.time ?? Infinity,
-    subjectSequences: repertoire.sequencesOf(subjects),
+    subjectSequences: available.sequencesOf(subjects),
     requestedSequences: [...namedSequences, ...namedRaces.filter((name) => !namedSequences.includes(name))],
     requestedFaults: [...faults.filter(namesTargets), ...plugIns],
     namesNemeses,

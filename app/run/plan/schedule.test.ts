@@ -4,7 +4,7 @@ import { FaultTable } from './fault-table.js';
 import { planRun } from './plan.js';
 import { targetOf } from './target.js';
 import { PORTFOLIO } from './portfolio.js';
-import { allowedFaults } from './repertoire.js';
+import { allowedFaults } from './available.js';
 import { workloadCycle } from './workloads.js';
 import { dryRun } from '../record/testing/dry-run.js';
 

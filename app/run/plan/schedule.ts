@@ -24,7 +24,7 @@ import { meansAll, RACE } from './names.js';
 import { traitsOfNamed, windowNemeses } from './nemeses.js';
 import { INDEPENDENT, isDefaultSchedule, MIXED, PORTFOLIO, portfolioIndex, SUBJECTS } from './portfolio.js';
 import { namesRaces, planRaces } from './races.js';
-import { Repertoire } from './repertoire.js';
+import { Available } from './available.js';
 import { RoundDrawer } from './round-drawer.js';
 import { shapeOf, type RunShape } from './run-shape.js';
 import { RACES, SEQUENCES } from './sequences.js';
@@ -65,7 +65,7 @@ interface Setting {
 /** The schedule of a run, and what it can play. */
 interface Choice {
   readonly schedule: string[];
-  readonly repertoire: Repertoire;
+  readonly available: Available;
   readonly racesNote: string | undefined;
 }
 
@@ -87,12 +87,12 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
 
   const choice = chooseSchedule(plan, options, setting, random);
   if (choice === undefined) return unchanged;
-  const { schedule, repertoire, racesNote } = choice;
+  const { schedule, available, racesNote } = choice;
   if (schedule[0] === INDEPENDENT) return { schedule, ...unchanged };
 
-  const run = shapeOf(plan, schedule, options, repertoire);
-  const drawn = drawRounds(run, repertoire, random, options.time ?? USUAL_LOAD_MS);
-  const sequences = run.isGeneral ? allSequences(plan, options, repertoire, random) : undefined;
+  const run = shapeOf(plan, schedule, options, available);
+  const drawn = drawRounds(run, available, random, options.time ?? USUAL_LOAD_MS);
+  const sequences = run.isGeneral ? allSequences(plan, options, available, random) : undefined;
   return {
     schedule,
     ...drawn,
@@ -118,13 +118,13 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
   const { addsRaces, racesNote } = planRaces(plan, table, { isAll: meansAll(options.nemesis), schedule: askedRace });
   const forRaces = addsRaces ? [RACE] : [];
   const forWindows = meansAll(options.nemesis) && plan.nodes > 1 ? windowNemeses(table) : [];
-  const repertoire = new Repertoire(plan, [...forRaces, ...forWindows], table, random);
-  const entries = PORTFOLIO.filter((name) => name !== INDEPENDENT && repertoire.allows(name));
+  const available = new Available(plan, [...forRaces, ...forWindows], table, random);
+  const entries = PORTFOLIO.filter((name) => name !== INDEPENDENT && available.allows(name));
   if (isUnnamed && entries.length === 0) return undefined;
 
   const schedule = asked[0] === 'portfolio' ? [portfolioEntry(entries, plan, options, setting)] : [...asked];
-  refuseImpossible(schedule, repertoire, plan);
-  return { schedule, repertoire, racesNote };
+  refuseImpossible(schedule, available, plan);
+  return { schedule, available, racesNote };
 }
 
 /** Returns the names in `--schedule`, or its default. Throws a usage error for a wrong name or combination. */
@@ -160,26 +160,26 @@ function portfolioEntry(withRounds: readonly string[], plan: StoredPlan, options
   return entries[portfolioIndex(entries.length, setting, options)] ?? INDEPENDENT;
 }
 
-function refuseImpossible(schedule: readonly string[], repertoire: Repertoire, { nodes }: StoredPlan): void {
-  const refused = schedule.find((name) => !repertoire.allows(name));
+function refuseImpossible(schedule: readonly string[], available: Available, { nodes }: StoredPlan): void {
+  const refused = schedule.find((name) => !available.allows(name));
   if (refused === undefined) return;
   if (refused === INDEPENDENT)
     throw usageError('--nemesis race plays only in rounds', 'Remove it, or choose another --schedule.');
   const onOneNode = isDefaultSchedule(refused) ? 'more than one node, or power failures' : 'more than one node';
   const lack = nodes === 1 ? onOneNode : 'faults that this run does not have';
-  const possible = Object.keys(SCHEDULES).filter((name) => repertoire.allows(name));
+  const possible = Object.keys(SCHEDULES).filter((name) => available.allows(name));
   throw usageError(`--schedule ${refused} needs ${lack}`, `Choose from: ${possible.join(', ')}.`);
 }
 
-function drawRounds(run: RunShape, repertoire: Repertoire, random: Random, loadMs: number): DrawnFamilies {
-  const draw = new RoundDrawer({ ...run, playable: (sequences) => repertoire.playable(sequences) }, random);
+function drawRounds(run: RunShape, available: Available, random: Random, loadMs: number): DrawnFamilies {
+  const draw = new RoundDrawer({ ...run, playable: (sequences) => available.playable(sequences) }, random);
   return drawFamilies(FAMILIES, run, draw, loadMs);
 }
 
 /** The sequences that the run would play if it had the time. The verdict says how many of them it has left out. */
-function allSequences(plan: StoredPlan, { nemesis }: Options, repertoire: Repertoire, random: Random): string[] {
-  const run = shapeOf(plan, [COMPLETE], { nemesis }, repertoire);
-  const { rounds } = drawRounds(run, repertoire, random.fork('complete'), 0);
+function allSequences(plan: StoredPlan, { nemesis }: Options, available: Available, random: Random): string[] {
+  const run = shapeOf(plan, [COMPLETE], { nemesis }, available);
+  const { rounds } = drawRounds(run, available, random.fork('complete'), 0);
   return [...new Set(rounds.map(({ sequence }) => sequence))].filter((name) => name in SEQUENCES);
 }
 

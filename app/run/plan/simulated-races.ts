@@ -10,7 +10,7 @@ import { traitsOfNamed } from './nemeses.js';
 import { concurrencyOn, withDrawnOptions, type Pinned } from './pinned.js';
 import { loadOf } from './portfolio.js';
 import { defaultRaces } from './races.js';
-import { allowedFaults, isPossible, suitable } from './repertoire.js';
+import { allowedFaults, isPossible, suitable } from './available.js';
 import { RoundDrawer } from './round-drawer.js';
 
 /**

@@ -11,7 +11,7 @@ import { drawStyle, matterOf, MATTERS, type Style } from './matters.js';
 import { traitsOfNamed, windowNemeses } from './nemeses.js';
 import { concurrencyOn, withDrawnOptions, type Pinned } from './pinned.js';
 import { loadOf } from './portfolio.js';
-import { allowedFaults, isPossible, suitable } from './repertoire.js';
+import { allowedFaults, isPossible, suitable } from './available.js';
 import { RoundDrawer } from './round-drawer.js';
 import { FAULT_SEQUENCES } from './sequences.js';
 import { drawRaces } from './simulated-races.js';

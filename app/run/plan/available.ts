@@ -9,7 +9,7 @@ import { namesRaces } from './races.js';
 import { FAULT_SEQUENCES, RACES, SEQUENCES } from './sequences.js';
 
 /** The faults and sequences from which a run can fill its rounds. */
-export class Repertoire {
+export class Available {
   readonly faults: Faults;
   readonly table: FaultTable;
   readonly #isSingleNode: boolean;
