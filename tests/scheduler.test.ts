@@ -15,7 +15,7 @@ const planOf = (options: Partial<TestOptions> = {}, seed = 1, number = 0) =>
   planRun({ links: 'relays', ...options }, seed, number);
 /** A default run of a user's system. */
 const ownPlan = ({ system }: Partial<TestOptions> = adapter(), more: Partial<TestOptions> = {}) =>
-  planOf({ system, cluster: 'local', ...more } as Partial<TestOptions>);
+  planOf({ system, cluster: 'local', ...more });
 const countOf = (names: readonly string[], name: string) => names.filter((each) => each === name).length;
 const leftOut = ({ sequences = [] }: StoredPlan, played: readonly string[]) =>
   sequences.filter((name) => !played.includes(name));
