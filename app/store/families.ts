@@ -14,7 +14,7 @@ export const familySchema = z.object({
   priority: z.number(),
   /** Families of equal rank divide the time in proportion to their shares. */
   share: z.number().positive(),
-  /** Once the family has had this much time, the run owes it nothing more. This keeps the runs of slow systems short. */
+  /** Once the family has had this much time, the run owes it nothing more. That matters in slow systems. */
   budgetMs: z.number().exactOptional(),
   /** Set if the family gets no time beyond its budget, even in a long or complete run. */
   isCapped: z.literal(true).exactOptional(),

@@ -139,7 +139,7 @@ export function isInsideGroup(step: Step): boolean {
   return step.with?.['inside'] === true;
 }
 
-/** Adapts a round to a shard whose members are unknown. A cut from two random nodes stands in for one from the group. */
+/** Adapts a round to a shard with unknown members. A cut from two random nodes stands in for one from the group. */
 export function forHiddenShard(round: Round): Round {
   const standIn = (step: Step): Step => ({ ...step, fault: 'partition/one-from-two', with: { drop: 'stall' } });
   return { ...round, steps: round.steps.map((step) => (isInsideGroup(step) ? standIn(step) : step)) };

@@ -133,8 +133,8 @@ export const planSchema = z.object({
   /** The rounds of faults, which repeat if the load outlasts them. If absent, each nemesis acts independently. */
   rounds: z.array(roundSchema).exactOptional(),
   /**
-   * If set, the length of the load depends on the measured elections: it is between this and `timeMs`, unless the rounds
-   * that the run owes take longer.
+   * If set, the length of the load depends on the measured elections: it is between this and `timeMs`, unless the
+   * rounds that the run owes take longer.
    */
   leastTimeMs: z.number().exactOptional(),
   /** Set if --liveness-bound gave `livenessBoundMs`, so that nodes which lag get no more time than that. */

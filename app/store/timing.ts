@@ -28,7 +28,7 @@ export const CALM_MS = 3000;
 export const BURST_RATE = 1000;
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
 const ELECTIONS_IN_LOAD = 150;
-/** Without --time, the load ends after this long, or this multiple of its usual length, even if it still owes rounds. */
+/** Without --time, the load ends after this long, or this multiple of its usual length, whatever it still owes. */
 export const LONG_LOAD_MS = 900_000;
 const LIMIT_FACTOR = 3;
 /** The limit for `--schedule complete`, which has room for elections of half a minute. */

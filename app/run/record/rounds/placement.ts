@@ -16,7 +16,7 @@ const ELECTIONS_FOR_RACES = 40;
 /** No race can end in fewer elections. */
 const SHORTEST_RACE = 4;
 
-/** Decides where a round plays, by what the run has learned about the system. A round that does not fit has no place. */
+/** Decides where a round plays, by what the run has learned. A round that does not fit has no place. */
 export class Placement {
   /** Counts the rounds that have played in the places with elections. It starts at the seed, to vary the targets. */
   #rotation: number;

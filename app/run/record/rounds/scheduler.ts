@@ -33,7 +33,7 @@ export interface SchedulerContext {
   readonly effects: Pick<Effects, 'has'>;
 }
 
-/** Keeps account of what a run has played and what it still owes. That decides the next round, and when the load ends. */
+/** Keeps account of what a run has played and still owes. That decides the next round, and when the load ends. */
 export class Scheduler {
   readonly #accounts: readonly Account[];
   readonly #playedSequences = new Set<string>();
