@@ -10,7 +10,7 @@ describe('what a run has not tested', () => {
   it('fits into one sentence', () => {
     expect(untestedText(rounds)).toBe(
       'Not tested: 2 of 30 fault sequences; disk faults; membership changes; ' +
-        'snapshots, unless a lag of 510 writes needs one; pauses and leases over 22.0 s.',
+        'snapshots, unless a lag of 510 writes needs one; pauses over 22.0 s.',
     );
   });
 

@@ -38,7 +38,7 @@ export function untestedText(rounds: PlayedRounds, isFull = false): string | und
 }
 
 function gapsIn({ unreached = [], untested }: PlayedRounds, namesSequences: boolean): readonly string[] {
-  const { sequences = [], allSequences = 0, longestLag, membership, longestPauseMs = 0 } = untested ?? {};
+  const { sequences = [], allSequences = 0, longestLag, membership, longestPauseMs = 0, leaseMs } = untested ?? {};
   const faults = unreached.filter((name) => name !== 'members' || membership !== true);
   const names = namesSequences ? ` (${sequences.join(', ')})` : '';
   const gaps: string[] = [];
@@ -47,8 +47,9 @@ function gapsIn({ unreached = [], untested }: PlayedRounds, namesSequences: bool
   if (membership === true) gaps.push('membership changes');
   if (longestLag === 0) gaps.push('snapshots');
   else if (longestLag !== undefined) gaps.push(`snapshots, unless a lag of ${plural(longestLag, 'write')} needs one`);
-  if (longestPauseMs > 0) gaps.push(`pauses and leases over ${showSpan(longestPauseMs)}`);
+  if (longestPauseMs > 0) gaps.push(`pauses over ${showSpan(longestPauseMs)}`);
   else if (untested?.longestPauseMs === 0 && !faults.includes('pause')) gaps.push('pauses');
+  if (leaseMs !== undefined) gaps.push(`leases over ${showSpan(leaseMs)}`);
   return gaps;
 }
 

@@ -91,8 +91,10 @@ const untestedSchema = z.object({
   /** The sequences that fit the system but were not played to their end, and the number of all that fit. */
   sequences: z.array(z.string()),
   allSequences: z.int(),
-  /** Longer leases cannot have expired. Absent for a single node. */
+  /** Absent for a single node. */
   longestPauseMs: z.number().exactOptional(),
+  /** The lease that an application's longest pause has outlasted. */
+  leaseMs: z.number().exactOptional(),
   /** The most writes that a replica missed at once. Absent if that is known to have made it need a snapshot. */
   longestLag: z.int().exactOptional(),
   /** Set if the members of a replicated system never changed. */

@@ -7,7 +7,16 @@ const PLAN = { nodes: 3, sequences: ['depose', 'freeze'], timing: { failover: tr
 const LAG = 300;
 
 const fault = (nemesis: string, more = {}) =>
-  ({ nemesis, startIndex: 1, targets: ['n1'], from: 0, undoing: 4e9, effect: { observed: true }, ...more }) as unknown;
+  ({
+    nemesis,
+    startIndex: 1,
+    details: {},
+    targets: ['n1'],
+    from: 0,
+    undoing: 4e9,
+    effect: { observed: true },
+    ...more,
+  }) as unknown;
 const round = (more = {}, faults = [fault('pause')]) => ({
   sequence: 'freeze',
   faults: faults as RecordedFault[],
@@ -27,6 +36,12 @@ it.each([
   ['was too short to count', round(), { 1: 'it ended before any known timeout' }],
 ])('does not count a sequence that %s', (_, played, uncounted) => {
   expect(untested([played], {}, uncounted).sequences).toEqual(PLAN.sequences);
+});
+
+it('gives a lease only if a pause has outlasted it', () => {
+  const leaseOf = (leaseMs: number) =>
+    untested([round({}, [fault('jam', { details: { leaseMs } }), fault('pause')])]).leaseMs;
+  expect([leaseOf(3000), leaseOf(5000)]).toEqual([3000, undefined]);
 });
 
 it('does not list membership once it has changed', () => {

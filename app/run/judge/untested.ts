@@ -28,6 +28,7 @@ export function untestedIn(
   const faults = rounds.flatMap((round) => round.faults).filter(tookEffect);
   const pauses = faults.filter(({ nemesis, undoing }) => nemesis === 'pause' && Number.isFinite(undoing));
   const longestPauseMs = greatest(pauses.map(({ from, undoing }) => Math.round((undoing - from) / NS_PER_MS)));
+  const leaseMs = greatest(faults.map(({ details }) => Number(details['leaseMs'] ?? 0)));
   const longestLag = greatest(faultsAtReplicas(rounds, plan).map(writesMissedIn));
   const hasReplicas = timing?.failover === true && app === undefined;
   const changedMembers = faults.some(({ nemesis }) => nemesis === 'members');
@@ -35,6 +36,7 @@ export function untestedIn(
     sequences: sequences.filter((name) => !played.has(name)),
     allSequences: sequences.length,
     ...(nodes > 1 && { longestPauseMs }),
+    ...(leaseMs > 0 && longestPauseMs > leaseMs && { leaseMs }),
     ...(hasReplicas && longestLag < compactsAfter && { longestLag }),
     ...(hasReplicas && !changedMembers && { membership: true }),
   };
