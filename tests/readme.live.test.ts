@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { RunFolder } from '../app/store/run-folder.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { bareEnvironment } from './bare-machine.js';
 import { bulkTmpdir, scratchFolder } from './command.js';
@@ -59,10 +60,13 @@ describe('the README', { tags: 'essential', timeout: 600_000 }, () => {
     expect(headings.filter((heading) => !tests.includes(`follow('${heading}'`))).toEqual([]);
   });
 
-  it('begins with a run that partitions, kills and skews clocks with nothing but Node.js', async () => {
+  it('begins with a run in which every nemesis takes effect, with nothing but Node.js', async () => {
     expect(await follow('faultline', ROOT, await bareMachine())).toContain('No stale or lost data');
     const nemeses = effectiveNemeses(join(folder, 'results/latest'));
     expect(nemeses).toEqual(expect.arrayContaining(['partition', 'kill', 'clock']));
+    // Whether an election can be steered depends on how busy the machine is.
+    const { unreached } = RunFolder.open(join(folder, 'results/latest')).results()?.rounds ?? {};
+    expect(unreached?.filter((name) => name !== 'race')).toEqual([]);
   });
 
   it('finds a bug on such a machine', async () => {
