@@ -60,7 +60,8 @@ function listFamilies({ rounds = [], timeMs, leastTimeMs }: PlannedRounds): read
   const cutsPriority = leastTimeMs === undefined ? PRIORITY.probe : PRIORITY.usual;
   return [
     { ...owedFamily('probe', probe, PRIORITY.probe), where: 'leader' },
-    { ...list, budgetMs: OLD_EXTENSION * timeMs },
+    // When the list starts over, the probe is an ordinary round.
+    { ...list, rounds: [...list.rounds, ...probe], budgetMs: OLD_EXTENSION * timeMs },
     { ...owedFamily('blind-probe', probe, cutsPriority), where: 'each-minority' },
   ];
 }
