@@ -325,7 +325,7 @@ describe('faultline', () => {
       (await run(['plan', '--seed', seed, '--time', '10s'])).out.replace(/--seed \d+/, '');
     expect(await plan('7')).toBe(await plan('7'));
     expect(await plan('7')).not.toBe(await plan('8'));
-    expect(await plan('7')).toMatch(/The load lasts 10 s\..*round 1: probe/s);
+    expect(await plan('7')).toMatch(/The load lasts 10 s\..*probe, about 2 s/s);
   });
 
   it('says in the plan what test would do, bit for bit', async () => {

@@ -132,13 +132,13 @@ describe('a round that could not be steered', () => {
   });
 
   it('is only mentioned among other rounds, however often it happens', async () => {
-    const [probe, steered] = planned.rounds as [Round, Round];
-    // A second probe stands for the other rounds, because any other would limit the time for races.
-    const rounds = [probe, probe, steered, steered, { ...steered, calm: 100 }];
+    const [probe, steered] = (planned.rounds ?? []).map(({ family: _, ...round }) => round) as [Round, Round];
+    // A second probe stands for the other rounds.
+    const rounds = [probe, probe, steered, { ...steered }, { ...steered, calm: 100 }];
     const run = await runInMemory({ ...plan, rounds, timeMs: 18_000 }, new AbortController().signal);
     const again = await judged(failing(run.ops), { rounds: [...rounds, { ...probe, sequence: 'depose' }] });
     expect(again.rounds?.races?.rounds).toBeGreaterThanOrEqual(3);
-    expect(printed(again)).toMatch(/✓ VALID.*not tested in this run: .*race/);
+    expect(printed(again)).toMatch(/✓ VALID.*Not tested: .*race/);
     expect(printed(again)).not.toContain('warning');
   });
 });
