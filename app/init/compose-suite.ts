@@ -120,7 +120,7 @@ function nextSteps(project: Project): readonly string[] {
   const lines = [...project.choiceLines];
   if (lines.join().includes('--service')) lines.push('For that, delete the suite and run init with the flag.');
   lines.push(
-    `It has ${runs} runs of one to three minutes: one without faults, ` +
+    `It has ${runs} runs of one to four minutes: one without faults, ` +
       `${faults.length === 1 ? 'one with' : 'one each with'} ${andList(faults)}, and ${RUNS} with all faults.`,
   );
   if (caveat !== undefined) lines.push(caveat);

@@ -122,7 +122,7 @@ export const TEST_OPTIONS = {
     flag: '--time <duration>',
     group: 'Load',
     help: 'how long the clients run while faults are injected',
-    defaultText: 'one to three minutes, or until a violation; longer if a failover is slow or no leader is known',
+    defaultText: 'one to four minutes, or until a violation; longer if a failover is slow or no leader is known',
     ...timeSpan(1000),
     plan: planField('timeMs', z.number()),
   },
