@@ -83,7 +83,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'requests',
     description: 'Abandons, cuts and delays single requests.',
-    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.usual,
+    suits: (run) => run.isDefault && !isShort(run),
     // These faults find little in databases, and much in services that are built on them.
     priority: (run) => (run.isKnown ? PRIORITY.usual : PRIORITY.early),
     share: 6,
@@ -138,7 +138,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.hasElections,
     share: 60,
     budgetMs: 240_000,
-    owed: (draw, run) => draw.once(run.subjectSequences),
+    owed: (draw, run) => draw.once(isShort(run) ? run.subjectSequences : unplayedFirst(run.subjectSequences)),
     repeats: (draw, run, count) => draw.repeats(run.subjectSequences, count),
   },
   {
@@ -147,9 +147,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.isDefault && run.hasElections,
     share: 40,
     budgetMs: 45_000,
-    // A short run has time for only the best few.
-    owed: (draw, run) =>
-      draw.once(run.fixedTimeMs < LEAST_TIME_MS.usual ? OWED_FAILOVERS : draw.varied(OWED_FAILOVERS)),
+    owed: (draw, run) => draw.once(isShort(run) ? OWED_FAILOVERS : draw.varied(OWED_FAILOVERS)),
     extra: (draw) => draw.once(EXTRA_FAILOVERS),
     repeats: (draw, _run, count) => draw.repeats(FAILOVERS, count),
   },
@@ -165,7 +163,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'snapshots',
     description: 'Keeps followers away until they need a snapshot.',
-    suits: (run) => run.isDefault && run.hasElections && run.fixedTimeMs >= LEAST_TIME_MS.usual,
+    suits: (run) => run.isDefault && run.hasElections && !isShort(run),
     share: 6,
     owed: (draw) => draw.once(['behind']),
     extra: (draw) => draw.once(SNAPSHOTS),
@@ -174,7 +172,7 @@ export const FAMILIES: readonly FamilyRule[] = [
   {
     name: 'strikes',
     description: 'Stops operations between two steps, and then removes their node.',
-    suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.usual,
+    suits: (run) => run.isDefault && !isShort(run),
     share: 8,
     owed: (draw) => draw.inAnyTier(draw.once(['strike'])),
     repeats: (draw, _run, count) => draw.inAnyTier(draw.repeats(['strike'], count)),
@@ -241,8 +239,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     // It comes last, because it begins with the nemeses that the other families do not use.
     name: 'single-faults',
     description: 'Lets every nemesis take effect.',
-    suits: (run) =>
-      run.namesNemeses || run.tiered !== undefined || (run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.usual),
+    suits: (run) => run.namesNemeses || run.tiered !== undefined || (run.isDefault && !isShort(run)),
     // The verdict requires an effect of each nemesis that the user has named.
     priority: (run) => (run.namesNemeses && hasFixedTime(run) ? PRIORITY.requested : PRIORITY.usual),
     share: 10,
@@ -250,6 +247,17 @@ export const FAMILIES: readonly FamilyRule[] = [
     repeats: (draw, run, count) => draw.shuffled(run.nemeses, count).map((name) => draw.single(name)),
   },
 ];
+
+/** The runs about a subject follow a default run, so they begin with what that does not owe. */
+function unplayedFirst(sequences: readonly string[]): readonly string[] {
+  const isOwed = (name: string): boolean => OWED_FAILOVERS.includes(name) || OWED_RACES.includes(name);
+  return [...sequences.filter((name) => !isOwed(name)), ...sequences.filter(isOwed)];
+}
+
+/** A short run has time for only the best few sequences. */
+function isShort({ fixedTimeMs }: RunShape): boolean {
+  return fixedTimeMs < LEAST_TIME_MS.usual;
+}
 
 function hasFixedTime({ fixedTimeMs }: RunShape): boolean {
   return fixedTimeMs !== Infinity;

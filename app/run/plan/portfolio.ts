@@ -17,18 +17,19 @@ const subject = (description: string, names: string): Subject => ({ description,
 export const SUBJECTS: Readonly<Record<string, Subject>> = {
   quorums: subject(
     'Mixes the sequences that make a quorum depend on a single node.',
-    'restart-while-cut amnesia members behind half-caught-up revote catch-up seesaw handover long-tail ' +
-      'lost-replies half-repaired narrow-quorums ignorant-quorum outcast',
+    'restart-while-cut handover seesaw amnesia long-tail half-caught-up behind lost-replies half-repaired revote ' +
+      'narrow-quorums catch-up members ignorant-quorum outcast',
   ),
   leaders: subject(
     'Mixes the sequences that leave two nodes believing that they lead.',
-    'overstay late-replies stale-acks leader-after-leader freeze handover late half-deaf bridge clock-ahead depose ' +
-      'lost-replies stale-votes outcast second-winner restart-while-cut ignorant-quorum handover overstay late-replies',
+    'overstay handover depose stale-acks lost-replies freeze stale-votes handover outcast second-winner ' +
+      'restart-while-cut late-replies ignorant-quorum overstay leader-after-leader late-replies late half-deaf ' +
+      'bridge clock-ahead',
   ),
   restarts: subject(
     'Mixes the sequences that test what a node remembers after a restart.',
-    'restart-while-cut amnesia unheard-winner damage comeback ignorant-quorum blackout narrow-quorums catch-up ' +
-      'second-winner behind half-repaired long-tail revote amnesia catch-up',
+    'restart-while-cut amnesia blackout unheard-winner ignorant-quorum comeback narrow-quorums second-winner ' +
+      'behind amnesia half-repaired catch-up long-tail revote catch-up damage',
   ),
   windows: subject(
     'Mixes the sequences that hit operations between two of their steps.',
