@@ -27,7 +27,7 @@ describe('a default run', () => {
       const { effects, loadMs, sequences } = await dryRun(plan, { electionMs: 400 });
       expect(effects).toEqual(new Set(plan.nemeses));
       expect(loadMs).toBeLessThan(70_000);
-      expect(sequences).toEqual(expect.arrayContaining([...REQUEST_SEQUENCES, 'strike', 'long-cut', 'behind']));
+      expect(sequences).toEqual(expect.arrayContaining(['depose', 'second-winner', 'strike', 'behind']));
       expect(sequences).not.toContain('longest-pause');
     }
   });
@@ -67,7 +67,7 @@ describe('a default run', () => {
   });
 
   it('is not extended for a system that no longer serves', async () => {
-    expect((await dryRun(planOf(), { electionMs: 3000 })).loadMs).toBeGreaterThan(2 * MINUTE_MS);
+    expect((await dryRun(planOf(), { electionMs: 3000 })).loadMs).toBeGreaterThan(1.5 * MINUTE_MS);
     expect((await dryRun(planOf(), { electionMs: 3000, recovers: false })).loadMs).toBeLessThan(1.5 * MINUTE_MS);
   });
 
@@ -109,10 +109,12 @@ describe('the sequences that a default run leaves out', () => {
   });
 
   it.each([500, 3000])('are played by the next three of --runs if an election takes %i ms', async (electionMs) => {
-    const runs = await Promise.all([0, 1, 2, 3].map((n) => dryRun(planOf({ runs: 4 }, 1, n), { electionMs })));
+    const { system } = adapter({ status: () => ({}), survivesPower: true });
+    const plans = [0, 1, 2, 3].map((number) => planOf({ system, cluster: 'local', runs: 4 }, 1, number));
+    const runs = await Promise.all(plans.map((plan) => dryRun(plan, { electionMs })));
     const played = runs.flatMap(({ sequences }) => sequences);
-    // A bundled system has no long leases.
-    expect(leftOut(planOf(), played)).toEqual(['longest-pause', 'longest-cut']);
+    expect(played).toContain('seesaw');
+    expect(leftOut(plans[0] as StoredPlan, played)).toEqual([]);
   });
 });
 

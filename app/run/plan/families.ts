@@ -29,16 +29,16 @@ const OWED_FAILOVERS = [
   'outcast',
   'ignorant-quorum',
   'long-tail',
-  'clock-ahead',
+  'restart-while-cut',
   'freeze',
+  'clock-ahead',
+  'overstay',
+  'amnesia',
 ];
 const EXTRA_FAILOVERS = [
-  'restart-while-cut',
   'revote',
   'leader-after-leader',
-  'overstay',
   'members',
-  'amnesia',
   'late-replies',
   'late',
   'half-deaf',
@@ -49,6 +49,9 @@ const FAILOVERS = [...OWED_FAILOVERS, ...EXTRA_FAILOVERS];
 const OWED_RACES = ['second-winner', 'stale-votes', 'half-repaired'];
 const EXTRA_RACES = ['unheard-winner', 'stale-acks', 'comeback', 'half-caught-up', 'seesaw'];
 const SNAPSHOTS = ['behind', 'catch-up'];
+const TIMEOUTS = ['long-cut', 'long-pause'];
+/** A user's first run tests a bundled system, and should take a minute. There, these sequences are only extra. */
+const SLOW_FOR_FIRST_RUN = ['held-requests', 'half-repaired', ...TIMEOUTS];
 
 const POWER_CYCLES = 30;
 /** How often a nemesis may try another kind of fault, if none has taken effect. */
@@ -88,7 +91,9 @@ export const FAMILIES: readonly FamilyRule[] = [
     priority: (run) => (run.isKnown ? PRIORITY.usual : PRIORITY.early),
     share: 6,
     // A slow service has only about ten writes abandoned in one round.
-    owed: (draw, run) => draw.each(run.isKnown ? REQUEST_SEQUENCES : ['abandoned-calls', ...REQUEST_SEQUENCES]),
+    owed: (draw, run) =>
+      draw.each([...(run.isKnown ? [] : ['abandoned-calls']), ...affordable(REQUEST_SEQUENCES, run)]),
+    extra: (draw) => draw.once(REQUEST_SEQUENCES),
     repeats: (draw, _run, count) => draw.repeats(REQUEST_SEQUENCES, count),
   },
   {
@@ -157,8 +162,8 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.isDefault && run.hasElections,
     share: 25,
     budgetMs: 20_000,
-    owed: (draw) => draw.once(OWED_RACES),
-    extra: (draw) => draw.once(EXTRA_RACES),
+    owed: (draw, run) => draw.once(affordable(OWED_RACES, run)),
+    extra: (draw) => draw.once([...OWED_RACES, ...EXTRA_RACES]),
   },
   {
     name: 'snapshots',
@@ -183,8 +188,9 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.isDefault && run.fixedTimeMs >= LEAST_TIME_MS.long,
     share: 8,
     budgetMs: 20_000,
-    owed: (draw) => draw.inAnyTier(draw.once(['long-cut', 'long-pause'])),
-    repeats: (draw, _run, count) => draw.inAnyTier(draw.repeats(['long-cut', 'long-pause'], count)),
+    owed: (draw, run) => draw.inAnyTier(draw.once(affordable(TIMEOUTS, run))),
+    extra: (draw) => draw.inAnyTier(draw.once(TIMEOUTS)),
+    repeats: (draw, _run, count) => draw.inAnyTier(draw.repeats(TIMEOUTS, count)),
   },
   {
     name: 'leases',
@@ -247,6 +253,10 @@ export const FAMILIES: readonly FamilyRule[] = [
     repeats: (draw, run, count) => draw.shuffled(run.nemeses, count).map((name) => draw.single(name)),
   },
 ];
+
+function affordable(sequences: readonly string[], { isBundled }: RunShape): readonly string[] {
+  return isBundled ? sequences.filter((name) => !SLOW_FOR_FIRST_RUN.includes(name)) : sequences;
+}
 
 /** The runs about a subject follow a default run, so they begin with what that does not owe. */
 function unplayedFirst(sequences: readonly string[]): readonly string[] {

@@ -30,7 +30,7 @@ describe('steered rounds on real nodes', () => {
   it('are owed by a default run, if they fit', () => {
     const plan = planOf({});
     const early = plan.rounds?.filter(({ owed }) => owed) ?? [];
-    expect(racesOf({ rounds: early }).toSorted()).toEqual(['half-repaired', 'second-winner', 'stale-votes']);
+    expect(racesOf({ rounds: early }).toSorted()).toEqual(['second-winner', 'stale-votes']);
     expect(early.map(({ optional = false }) => optional)).toEqual(early.map(isRace));
     expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
   });

@@ -40,6 +40,7 @@ export interface RunShape {
   readonly system: System;
   readonly nodes: number;
   readonly leaseMs: number | undefined;
+  readonly isBundled: boolean;
   /** Whether the system is bundled or a known database. Others may be applications, or have long leases. */
   readonly isKnown: boolean;
   readonly hasElections: boolean;
@@ -90,6 +91,7 @@ export function shapeOf(
     system,
     nodes: plan.nodes,
     leaseMs: plan.leaseMs,
+    isBundled: isBundled(plan),
     isKnown: isWellKnown(plan, system),
     hasElections: elects,
     needsProbe: elects || !isGeneral,
