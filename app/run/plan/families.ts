@@ -151,7 +151,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     description: 'Combines two or three faults around a change of leader.',
     suits: (run) => run.isDefault && run.hasElections,
     share: 40,
-    budgetMs: 45_000,
+    budgetMs: (run) => (run.isBundled ? 22_000 : 45_000),
     owed: (draw, run) => draw.once(isShort(run) ? OWED_FAILOVERS : draw.varied(OWED_FAILOVERS)),
     extra: (draw) => draw.once(EXTRA_FAILOVERS),
     repeats: (draw, _run, count) => draw.repeats(FAILOVERS, count),

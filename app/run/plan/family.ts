@@ -13,12 +13,13 @@ const REPEATS = { everyMs: 2000, most: 120 };
 /** What the budgets and the extra rounds depend on. */
 export type Extent = Pick<RunShape, 'isComplete' | 'fixedTimeMs'>;
 
-export interface FamilyRule<Run extends Extent = RunShape> extends Omit<StoredFamily, 'priority'> {
+export interface FamilyRule<Run extends Extent = RunShape> extends Omit<StoredFamily, 'priority' | 'budgetMs'> {
   readonly description: string;
   /** By default, every run gets the family. */
   readonly suits?: (run: Run) => boolean;
   /** Defaults to `PRIORITY.usual`. */
   readonly priority?: number | ((run: Run) => number);
+  readonly budgetMs?: number | ((run: Run) => number);
   /** The rounds that every run owes the family. */
   readonly owed: (draw: RoundDrawer, run: Run) => readonly Round[];
   /** Further sequences, for a run that has time left. `--schedule complete` owes them too. */
@@ -66,19 +67,13 @@ function inOrder(owed: readonly Round[], extra: readonly Round[], { isComplete }
 
 function storedFamily<Run extends Extent>(rule: FamilyRule<Run>, run: Run): StoredFamily {
   const { name, share, where, isCapped, priority = PRIORITY.usual } = rule;
+  const budgetMs = typeof rule.budgetMs === 'function' ? rule.budgetMs(run) : rule.budgetMs;
+  const hasBudget = budgetMs !== undefined && (!run.isComplete || isCapped === true);
   return {
     name,
     priority: typeof priority === 'number' ? priority : priority(run),
     share,
-    ...defined({ where, isCapped, budgetMs: budgetOf(rule, run) }),
+    ...defined({ where, isCapped }),
+    ...(hasBudget && { budgetMs: Math.min(budgetMs, BUDGET_SHARE * run.fixedTimeMs) }),
   };
-}
-
-function budgetOf(
-  { budgetMs, isCapped }: Omit<StoredFamily, 'priority'>,
-  { isComplete, fixedTimeMs }: Extent,
-): number | undefined {
-  if (budgetMs === undefined) return undefined;
-  if (isComplete && isCapped !== true) return undefined;
-  return Math.min(budgetMs, BUDGET_SHARE * fixedTimeMs);
 }
