@@ -46,12 +46,12 @@ const EXTRA_FAILOVERS = [
   'damage',
 ];
 const FAILOVERS = [...OWED_FAILOVERS, ...EXTRA_FAILOVERS];
-const OWED_RACES = ['second-winner', 'stale-votes', 'half-repaired'];
-const EXTRA_RACES = ['unheard-winner', 'stale-acks', 'comeback', 'half-caught-up', 'seesaw'];
+const OWED_RACES = ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'];
+const EXTRA_RACES = ['unheard-winner', 'stale-acks', 'comeback', 'half-caught-up'];
 const SNAPSHOTS = ['behind', 'catch-up'];
 const TIMEOUTS = ['long-cut', 'long-pause'];
 /** A user's first run tests a bundled system, and should take a minute. There, these sequences are only extra. */
-const SLOW_FOR_FIRST_RUN = ['held-requests', 'half-repaired', ...TIMEOUTS];
+const SLOW_FOR_FIRST_RUN = ['held-requests', 'half-repaired', 'seesaw', ...TIMEOUTS];
 
 const POWER_CYCLES = 30;
 /** How often a nemesis may try another kind of fault, if none has taken effect. */
@@ -161,7 +161,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     description: 'Steers elections.',
     suits: (run) => run.isDefault && run.hasElections,
     share: 25,
-    budgetMs: 20_000,
+    budgetMs: 30_000,
     owed: (draw, run) => draw.once(affordable(OWED_RACES, run)),
     extra: (draw) => draw.once([...OWED_RACES, ...EXTRA_RACES]),
   },
