@@ -153,7 +153,9 @@ export function probeLines(plan: StoredPlan): readonly string[] {
   const { timing, client, deployed } = plan;
   if (timing === undefined || !awaitsFailover(plan) || timing.declared?.by === 'electionTimeoutMs') return [];
   const { declared, namesLeader, quietMs } = timing;
-  const [load, quiet, most] = [expectedLoadMs(plan), quietMs, 2 * quietMs].map(formatDuration);
+  const load = formatDuration(expectedLoadMs(plan));
+  const quiet = formatDuration(quietMs);
+  const most = formatDuration(2 * quietMs);
   const hasTour = plan.rounds?.some(({ sequence }) => sequence === TOUR) === true;
   const tour = hasTour ? ' Shards can add a few minutes.' : '';
   if (declared !== undefined)

@@ -11,7 +11,7 @@ import type { Talks } from './talks.js';
 const EVERYWHERE = new Set(['blackout', 'stale-arbiter', 'longest-pause', ...REQUEST_SEQUENCES]);
 /** Every node of a smaller system is in every shard's group, or nearly so. */
 const LEAST_NODES_FOR_SHARDS = 5;
-/** A race takes about ten elections. One that nobody has asked for needs a load with room for four times as many. */
+/** An optional race is played only if the load can last at least 40 elections. The race itself takes about ten. */
 const ELECTIONS_FOR_RACES = 40;
 /** No race can end in fewer elections. */
 const SHORTEST_RACE = 4;
