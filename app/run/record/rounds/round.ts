@@ -34,6 +34,8 @@ const MAX_DELAY_UNIT_MS = 1500;
 const FIRST_WRITES = 3;
 /** The writes before a fault during which clients only read. They are too few to wait long for each other. */
 const LAST_WRITES = 3;
+/** Followers learn of the last commit from a heartbeat, which comes well within this part of an election. */
+const UNTIL_IDLE = 0.5;
 const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
 const READ_BACK_MS = 200;
@@ -89,8 +91,10 @@ export class RunningRound {
 
   /** Settles when no call is in progress. If the load ends first, it rejects and leaves its faults in force. */
   async play(): Promise<void> {
-    if (this.round.steps.some(({ onlyReads }) => onlyReads)) await this.#pauseClients();
-    const results = await Promise.allSettled(this.round.steps.map((step, i) => this.#step(step, i)));
+    const { steps } = this.round;
+    if (steps.some(pausesClients)) await this.#pauseClients();
+    if (steps.some(({ idle }) => idle)) await this.context.timer.sleep(UNTIL_IDLE);
+    const results = await Promise.allSettled(steps.map((step, i) => this.#step(step, i)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
   }
@@ -118,7 +122,7 @@ export class RunningRound {
       this.#queues.set(nemesis, turn);
       await turn;
     } finally {
-      if (step.standby === true || step.onlyReads === true) this.context.standby.release();
+      if (step.standby === true || pausesClients(step)) this.context.standby.release();
       for (const name of ['started', 'replaced', 'wrote', 'behind', 'ending', 'ended'] as const)
         this.#reach(name, index);
     }
@@ -164,7 +168,7 @@ export class RunningRound {
     if (step.to.after === 'played') await this.#readBack();
   }
 
-  /** Writes that wait for each other would time out on the slow links that follow. */
+  /** Also waits for the open writes. Those that wait for each other would time out if slow links follow. */
   async #pauseClients(): Promise<void> {
     const { timer, progress, standby } = this.context;
     standby.allowOnly(() => false);
@@ -374,4 +378,8 @@ export class RunningRound {
     this.#milestones.set(`${name} ${index}`, controller);
     return controller;
   }
+}
+
+function pausesClients({ onlyReads, idle }: Step): boolean {
+  return onlyReads === true || idle === true;
 }
