@@ -40,6 +40,13 @@ const CHANGES: Readonly<Record<string, ChangeKind>> = {
     count: minoritySize,
   },
   'remove-leader': { description: 'Removes the leader and later adds it back.', ...OF_REPLICAS, atLeader: true },
+  'remove-all-but-one': {
+    description: 'Shrinks the cluster to one node, then adds the others back one at a time.',
+    ...OF_REPLICAS,
+    count: (nodes) => nodes - 1,
+    // Another fault could destroy the only copy of the data.
+    onlyIfNamed: true,
+  },
   replace: {
     description: 'Kills a node, wipes its disk, and replaces it in a single membership change.',
     ...OF_REPLICAS,
@@ -49,8 +56,12 @@ const CHANGES: Readonly<Record<string, ChangeKind>> = {
   },
 };
 
-/** With `restarts`, the removed nodes are restarted with their old data, as a service manager would do. */
-const PARAMETERS = z.object({ restarts: z.boolean().exactOptional() });
+const PARAMETERS = z.object({
+  /** The removed nodes are restarted with their old data, as a service manager would do. */
+  restarts: z.boolean().exactOptional(),
+  /** The removed nodes are killed during their first attempt to join again. */
+  failsToJoin: z.boolean().exactOptional(),
+});
 
 /** Removes and adds members with the system's own commands, as an operator would. */
 export const membersNemesis = defineNemesis({
@@ -87,7 +98,7 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
     const count = this.#kind.count?.(nodesInScope(run).length) ?? 1;
     const fixed = run.cluster.nodes.filter((node) => run.system.members?.covers?.(node, run) === false);
     const removable = start.order.filter((name) => !fixed.some((node) => node.name === name));
-    const aim = { ...start, order: bearable(run, removable, { count }) };
+    const aim = { ...start, order: bearable(run, removable, { count, limit: this.#kind.count ?? minoritySize }) };
     const { nodes, value } = await chooseTargets(run, aim, { ...this.#kind, unreserved: true }, signal);
     this.value = value;
     for (const node of nodes) {
@@ -99,7 +110,25 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
     if (this.#kind.replaces === true) await this.#replace(bounded);
     else await this.#takeOut(bounded).catch((error: unknown) => this.#note(`not removed yet: ${messageOf(error)}`));
     if (start.restarts === true) await this.#restartRemoved();
+    if (start.failsToJoin === true) await this.#failJoins(signal);
     return this.value;
+  }
+
+  async #failJoins(signal: AbortSignal): Promise<void> {
+    const members = membersOf(this.run);
+    for (const [node, stage] of this.held) {
+      if (stage !== 'out' || members.beginJoin === undefined) continue;
+      const outcome = await members.beginJoin(node, this.run, this.#withinRestoreTime(signal)).then(
+        () => 'killed while it joined again',
+        (error: unknown) => `did not begin to join again: ${messageOf(error)}`,
+      );
+      this.findings.set(node.name, `${this.findings.get(node.name)}; ${outcome}`);
+    }
+  }
+
+  #withinRestoreTime(signal: AbortSignal): AbortSignal {
+    const restoreMs = this.run.system.members?.restoreMs ?? RESTORE_MS;
+    return this.run.clock.within(restoreMs + this.#slowStartsMs, signal);
   }
 
   async #restartRemoved(): Promise<void> {
@@ -115,8 +144,7 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
   override async end(signal: AbortSignal): Promise<FaultEnd> {
     const findings = new Map<string, string>();
     const had = this.held.size;
-    const restoreMs = this.run.system.members?.restoreMs ?? RESTORE_MS;
-    const bounded = this.run.clock.within(restoreMs + this.#slowStartsMs, signal);
+    const bounded = this.#withinRestoreTime(signal);
     let well = true;
     try {
       await this.#takeOut(bounded);

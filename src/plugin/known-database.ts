@@ -21,6 +21,8 @@ export interface MemberCalls {
   /** Returns the members that `via` knows, including those that are still joining. It may leave out `via` itself. */
   list?(via: Node, run: Run, signal: AbortSignal): Promise<readonly Node[]>;
   readonly addsBeforeStart?: boolean;
+  /** Whether the cluster can shrink to a single member and grow again. */
+  readonly shrinksToOne?: boolean;
 }
 
 /** The commands with which an operator changes members and leaders, and compacts logs. */

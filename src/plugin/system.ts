@@ -307,6 +307,10 @@ export interface Members {
    * cluster no longer depends on it, starts the program, and resolves when the node has joined.
    */
   add(node: Node, run: Run, signal: AbortSignal): Promise<void>;
+  /** Begins like `add`, but kills the node as soon as the cluster knows of it. `add` is called afterward. */
+  beginJoin?(node: Node, run: Run, signal: AbortSignal): Promise<void>;
+  /** Whether the cluster can shrink to a single member and grow again. */
+  readonly shrinksToOne?: boolean;
   /** How long it may take to add the nodes of one fault, in milliseconds. Defaults to 8 seconds. */
   readonly restoreMs?: number;
   /** Returns whether these methods can remove a node. By default, they can remove every replica. */

@@ -7,7 +7,13 @@ import { mistake, show } from './mistake.js';
 import { takesNode } from './status-export.js';
 
 const MEMBERS_FORM = 'members = { remove(node, via), add(node, via) }';
-const MEMBER_TYPES = { remove: 'function', add: 'function', list: 'function', addsBeforeStart: 'boolean' };
+const MEMBER_TYPES = {
+  remove: 'function',
+  add: 'function',
+  list: 'function',
+  addsBeforeStart: 'boolean',
+  shrinksToOne: 'boolean',
+};
 const SIGNATURES = { compact: 'compact(node)', transfer: 'transfer(leader, to)' };
 const SYNONYMS: Readonly<Record<string, RegExp>> = {
   members: /^(membership|(add|remove)_?(member|node))$/i,
@@ -20,6 +26,7 @@ export interface FileMembers {
   readonly add: UserFunction;
   readonly list?: UserFunction;
   readonly addsBeforeStart?: boolean;
+  readonly shrinksToOne?: boolean;
 }
 
 export interface FileControls {

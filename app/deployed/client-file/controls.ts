@@ -22,9 +22,10 @@ export function controlsOf({ members, compact, transfer }: FileControls): Cluste
   });
 }
 
-function memberCalls({ remove, add, list, addsBeforeStart = false }: FileMembers): MemberCalls {
+function memberCalls({ remove, add, list, addsBeforeStart = false, shrinksToOne = false }: FileMembers): MemberCalls {
   return {
     addsBeforeStart,
+    shrinksToOne,
     remove: async (node, via, run, signal) => void (await call(remove, [node, via], run, signal)),
     add: async (node, via, run, signal) => void (await call(add, [node, via], run, signal)),
     ...(list && { list: async (via, run, signal) => nodesIn(await call(list, [via], run, signal), run) }),

@@ -7,10 +7,13 @@ import type { Members, Run } from '../../../src/plugin/system.js';
 import { whoLeads } from '../../../src/plugin/who-leads.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
+import { majoritySize } from '../../../src/control/grudges.js';
+import { waitUntil } from '../../../src/time/wait.js';
 
 /** The time limits of the calls. Only `add` may have to wait for a node to catch up. */
 const CALL_MS = { remove: 3000, list: 1000, add: 15_000 };
 const PAUSE_MS = 250;
+const JOIN_POLL_MS = 5;
 /** How long a removal must stand in a healthy cluster before the node's data is deleted. */
 const CONFIRM_MS = 1000;
 /** How often a leader is asked to remove itself before it is stopped, so that its successor can do that. */
@@ -26,6 +29,10 @@ export class MemberChanges implements Members {
   readonly #emptied = new WeakSet<Node>();
 
   constructor(private readonly calls: MemberCalls) {}
+
+  get shrinksToOne(): boolean {
+    return this.calls.shrinksToOne === true;
+  }
 
   /** Whether a node has lost its data and has not joined yet. It may then act as a cluster of its own. */
   isEmptied(node: Node): boolean {
@@ -46,15 +53,28 @@ export class MemberChanges implements Members {
 
   async add(node: Node, run: Run, signal: AbortSignal): Promise<void> {
     await persist(run, signal, async (turn) => {
-      await node.signal('SIGKILL');
-      const via = await this.#via(node, turn, run, signal);
-      await this.#confirmRemoval(node, via, run, signal);
-      this.#emptied.add(node);
-      await node.wipe();
+      const via = await this.#empty(node, turn, run, signal);
       await this.#join(node, via, run, signal);
     });
     this.#emptied.delete(node);
     this.#removed.delete(node);
+  }
+
+  async beginJoin(node: Node, run: Run, signal: AbortSignal): Promise<void> {
+    const via = await persist(run, signal, (turn) => this.#empty(node, turn, run, signal));
+    // Such a system now has a member that never starts.
+    if (this.calls.addsBeforeStart === true) return this.#announce(node, via, run, signal);
+    await start(node, run, signal);
+    const adding = this.#announce(node, via, run, signal).catch(() => undefined);
+    const isKnown = async (): Promise<boolean> => (await this.#isListed(node, via, run, signal)) !== false;
+    const polling = { clock: run.clock, signal, timeoutMs: CALL_MS.add, intervalMs: JOIN_POLL_MS };
+    try {
+      await waitUntil(`${labelOf(via)} to list ${labelOf(node)}`, isKnown, polling);
+    } finally {
+      await node.signal('SIGKILL');
+      // A call that is still open could make the node a voter after its next removal.
+      await adding;
+    }
   }
 
   async list({ cluster }: Run): Promise<readonly string[]> {
@@ -88,6 +108,16 @@ export class MemberChanges implements Members {
     this.#removed.add(node);
   }
 
+  /** Stops a node, makes sure that it is no member, and deletes its data. Returns the member that confirmed it. */
+  async #empty(node: Node, turn: number, run: Run, signal: AbortSignal): Promise<Node> {
+    await node.signal('SIGKILL');
+    const via = await this.#via(node, turn, run, signal);
+    await this.#confirmRemoval(node, via, run, signal);
+    this.#emptied.add(node);
+    await node.wipe();
+    return via;
+  }
+
   /** A leader may show a change that is not committed yet. One that keeps a majority for a while has committed it. */
   async #confirmRemoval(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void> {
     await this.#expel(node, via, run, signal);
@@ -104,23 +134,25 @@ export class MemberChanges implements Members {
     const agrees = async (peer: Node): Promise<boolean> =>
       (await peer.state()) === 'running' && (await this.#isListed(node, peer, run, signal)) !== true;
     const answers = await Promise.all(this.#others(node, run).map((peer) => agrees(peer).catch(() => false)));
-    if (2 * answers.filter(Boolean).length <= peersOf(node, run).length) throw unconfirmed('no majority knows of it');
+    // If most nodes have been removed, all the remaining ones must agree.
+    const needed = Math.min(majoritySize(peersOf(node, run).length), answers.length);
+    if (answers.filter(Boolean).length < needed) throw unconfirmed('no majority knows of it');
     const leader = await this.#leader(node, run, signal);
     if (leader !== undefined && leader !== via) throw unconfirmed('the leader has changed');
   }
 
   async #join(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void> {
-    const { clock, system } = run;
-    const add = (): Promise<void> =>
-      this.#call('add', via, run, signal, (limit) => this.calls.add(node, via, run, limit));
-    if (this.calls.addsBeforeStart === true) await add();
-    await node.restart();
-    await system.ready(node, run, clock.within(startLimitMs(system), signal));
-    if (this.calls.addsBeforeStart !== true) await add();
-    await persist(run, clock.within(CALL_MS.add, signal), async () => {
+    if (this.calls.addsBeforeStart === true) await this.#announce(node, via, run, signal);
+    await start(node, run, signal);
+    if (this.calls.addsBeforeStart !== true) await this.#announce(node, via, run, signal);
+    await persist(run, run.clock.within(CALL_MS.add, signal), async () => {
       const views = await Promise.all([this.#isListed(node, via, run, signal), this.#isListed(via, node, run, signal)]);
       if (views.includes(false)) throw new Error(`${labelOf(via)} and ${labelOf(node)} do not list each other`);
     });
+  }
+
+  #announce(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void> {
+    return this.#call('add', via, run, signal, (limit) => this.calls.add(node, via, run, limit));
   }
 
   /** The member to ask: the leader, or each of the others in turn if the system names none. */
@@ -172,6 +204,11 @@ function peersOf(node: Node, { cluster }: Run): readonly Node[] {
   return cluster.nodes.filter(({ tier }) => tier?.name === node.tier?.name);
 }
 
-function persist({ clock }: Run, signal: AbortSignal, attempt: (turn: number) => Promise<void>): Promise<void> {
+async function start(node: Node, run: Run, signal: AbortSignal): Promise<void> {
+  await node.restart();
+  await run.system.ready(node, run, run.clock.within(startLimitMs(run.system), signal));
+}
+
+function persist<T>({ clock }: Run, signal: AbortSignal, attempt: (turn: number) => Promise<T>): Promise<T> {
   return retry(attempt, { clock, signal, pauseMs: PAUSE_MS });
 }
