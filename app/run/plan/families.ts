@@ -49,8 +49,16 @@ const FAILOVERS = [...OWED_FAILOVERS, ...EXTRA_FAILOVERS];
 const OWED_RACES = ['second-winner', 'stale-votes', 'half-repaired', 'seesaw'];
 const EXTRA_RACES = ['unheard-winner', 'stale-acks', 'comeback', 'half-caught-up'];
 const SNAPSHOTS = ['behind', 'catch-up'];
-const MEMBERSHIP = ['secession', 'restart-changed', 'restart-removed', 'outcast'];
-const COMPACTIONS = ['restart-compacted', 'restart-caught-up', 'catch-up', 'half-compacted'];
+const MEMBERSHIP = [
+  'secession',
+  'remove-absent',
+  'failed-join',
+  'last-member',
+  'restart-changed',
+  'restart-removed',
+  'outcast',
+];
+const COMPACTIONS = ['restart-idle', 'restart-compacted', 'restart-caught-up', 'catch-up', 'half-compacted'];
 const TIMEOUTS = ['long-cut', 'long-pause'];
 /** A user's first run tests a bundled system, and should take a minute. There, these sequences are only extra. */
 const SLOW_FOR_FIRST_RUN = ['held-requests', 'half-repaired', 'seesaw', ...TIMEOUTS];
@@ -144,7 +152,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     description: 'Removes and adds members around cuts and restarts.',
     suits: getsMaintenance,
     share: 30,
-    budgetMs: 75_000,
+    budgetMs: 100_000,
     owed: (draw) => draw.once(MEMBERSHIP),
     repeats: (draw, _run, count) => draw.repeats(MEMBERSHIP, count),
   },

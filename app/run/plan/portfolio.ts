@@ -37,8 +37,8 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   ),
   maintenance: subject(
     'Mixes the sequences around membership changes, compactions and handovers.',
-    'secession restart-compacted restart-changed restart-caught-up restart-removed half-compacted outcast catch-up ' +
-      'members behind handover',
+    'secession restart-idle remove-absent failed-join last-member restart-compacted restart-changed ' +
+      'restart-caught-up restart-removed half-compacted outcast catch-up members behind handover',
   ),
   races: subject(
     'Plays the sequences that steer elections.',

@@ -335,6 +335,8 @@ const SPECIAL: Readonly<Record<string, Sequence>> = {
 
 /** A split brain shows only if both sides write, and calls that went to the old leader must time out first. */
 const SPLIT_MS = 3500;
+/** After a cut of a few seconds, TCP waits up to this long before it sends again. */
+const RECONNECT_MS = 4000;
 const COMPACTED: When = { after: 'compacted' };
 const canCompact = ({ system }: FaultTable): boolean => system.compact !== undefined;
 
@@ -360,6 +362,49 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
     steps: ({ fault, between }) => [
       { fault: fault('members/remove-one', 'members/remove-minority'), at: 'follower', to: COMPACTED },
       { fault: fault('power/all'), at: 'any', from: ended(0, between(0, 0.5)), to: {} },
+    ],
+  },
+  'remove-absent': {
+    description: 'Removes nodes while they are cut off, and then lets them return without knowing of it.',
+    steps: ({ fault, between }) => [
+      { fault: fault(CUT_MINORITY), at: 'follower', to: started(1, between(0, 0.3)), with: { drop: 'stall' } },
+      {
+        fault: fault('members/remove-minority'),
+        at: 'same',
+        from: started(0, between(0.8, 1.3)),
+        to: { ...ended(0, 1.5), leastMs: RECONNECT_MS },
+      },
+    ],
+  },
+  'failed-join': {
+    description: 'Kills a new member while it joins, removes it, and then lets it join again.',
+    suits: ({ system }) => system.members?.beginJoin !== undefined,
+    steps: ({ fault }) => [{ fault: fault('members/remove-one'), at: 'follower', to: {}, with: { failsToJoin: true } }],
+  },
+  'last-member': {
+    description: 'Shrinks the cluster to one node and restarts that, then adds the others and restarts all nodes.',
+    suits: ({ system }) => system.members?.shrinksToOne === true,
+    patient: true,
+    steps: ({ fault, between }) => [
+      // Other rounds never draw this kind. It is allowed here if the run allows removals at all.
+      { fault: fault('members/remove-one') && 'members/remove-all-but-one', at: 'follower', to: ended(1, 1.5) },
+      { fault: fault('kill/all'), at: 'any', from: started(0, between(0.5, 1)), to: {} },
+      { fault: fault('kill/all'), at: 'any', from: ended(0, between(0.5, 1)), to: {} },
+    ],
+  },
+  'restart-idle': {
+    description: 'Restarts followers that have a snapshot and an empty log, and soon needs them for a quorum.',
+    suits: canCompact,
+    patient: true,
+    steps: ({ fault, between }) => [
+      { fault: fault('kill/minority'), at: 'follower', from: COMPACTED, to: {}, idle: true },
+      {
+        fault: fault('kill/minority'),
+        at: 'leader',
+        beside: 'others',
+        from: ended(0, between(0.3, 0.8)),
+        to: replaced(0.5),
+      },
     ],
   },
   'restart-compacted': {
