@@ -74,3 +74,6 @@ export function looksLikeFailure({ code, message = '' }: OpError): boolean {
 function anyOf(...patterns: readonly RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
 }
+
+/** The error code of an answer that has the wrong form, if the client is trusted to have passed it on faithfully. */
+export const MALFORMED = 'malformed-answer';

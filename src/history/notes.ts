@@ -121,6 +121,9 @@ export const VIOLATED = 'violated';
 /** The runner's note that the load ends because a membership change is taking too long. */
 export const MEMBERS_MISSING = 'members-missing';
 
+/** The runner's note of a wrong answer in the trial of a trusted client. */
+export const WRONG_IN_TRIAL = 'wrong-in-trial';
+
 /** The runner's note of a line that a workload has for the user. */
 export const NEWS = 'news';
 

@@ -336,6 +336,8 @@ export interface ClientAdapter<Options = unknown> {
    * system's `startMs`. Infinity is for a client that keeps its own limits.
    */
   readonly setupMs?: number;
+  /** Describes a wrong answer that `setup` got, if any. The load runs anyway, but the run cannot be valid. */
+  wrongAnswer?(run: Run<Options>): string | undefined;
   /**
    * Returns the time allowed for opening a client on top of the call timeout, in milliseconds. Use it if the client
    * itself is slow to start. Called after `setup`. Defaults to 0.

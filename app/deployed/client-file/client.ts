@@ -1,11 +1,13 @@
 import type { Node } from '../../../src/control/cluster.js';
 import { isUsageError } from '../../../src/errors.js';
+import { MALFORMED } from '../../../src/history/answered.js';
 import { isTransaction } from '../../../src/history/changes.js';
 import { Failed, failureOf, opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
 import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
+import { mistake, orTrustClient } from './mistake.js';
 import type { Answer, ClientFileSession } from './session.js';
 import { argumentsOf, outcomeOf, throwIfError } from './values.js';
 import { isRejection, statusError } from './watch.js';
@@ -128,7 +130,7 @@ async function connectTo(session: ClientFileSession, node: Node, signal: AbortSi
     invoke: async (call, deadline) => {
       const form = session.formOf(call.f);
       const answer = await session.call(call.f, connection, argumentsOf(form, session.asStored(call)), deadline);
-      return outcomeOf(form, call, resultOf(session, call, answer));
+      return interpret(session, call, resultOf(session, call, answer));
     },
   };
 }
@@ -143,7 +145,18 @@ async function callProgram(
   if (outcome.type !== 'ok') return outcome;
   const form = session.formOf(call.f);
   const result = form.refusal === undefined ? outcome.value : outcome.value !== false;
-  return { ...outcomeOf(form, call, result), ...defined({ node: outcome.node }) };
+  return { ...interpret(session, call, result), ...defined({ node: outcome.node }) };
+}
+
+/** After the trial, a result of the wrong form is either the server's fault, or an error that the file let pass. */
+function interpret(session: ClientFileSession, call: Call, result: unknown): Outcome {
+  try {
+    return outcomeOf(session.formOf(call.f), call, result);
+  } catch (error) {
+    if (session.isOnTrial || !isUsageError(error)) throw error;
+    if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(error.hint));
+    return { type: 'info', error: { code: MALFORMED, message: error.message } };
+  }
 }
 
 /**

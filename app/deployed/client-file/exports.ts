@@ -34,6 +34,8 @@ export interface ClientFile {
   readonly ready: UserFunction | undefined;
   /** The HTTP statuses that are no errors, because the function of that name deals with them. */
   readonly handledStatuses: Readonly<Record<string, readonly number[]>>;
+  /** Whether a wrong answer in the trial and a malformed one in the load are blamed on the server. */
+  readonly isTrusted: boolean;
   readonly status: StatusExport;
   readonly admin: Admin<FileNode> | undefined;
   readonly controls: FileControls;
@@ -78,6 +80,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     primary: settings.primary,
     ready: settings.ready,
     handledStatuses: handledStatusesOf(settings, available),
+    isTrusted: settings.trustClient === true,
     status,
     admin: adminExport(exports),
     controls,

@@ -6,3 +6,8 @@ export { show } from '../../../src/plugin/show.js';
 export function mistake(message: string, hint: string): FaultlineError {
   return new FaultlineError('bad-client', message, { kind: 'usage', hint });
 }
+
+/** Adds to the hint for a result that may as well be the server's fault. */
+export function orTrustClient(hint = ''): string {
+  return `${hint} If the file is right, add "export const trustClient = true" to get a verdict on the server.`.trim();
+}

@@ -65,6 +65,8 @@ export class ClientFileSession {
   readonly created = new Set<string>();
   /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
   isOnTrial = true;
+  /** The wrong answer that has ended the trial of a trusted file. */
+  wrongAnswer: string | undefined;
   readonly #port: string;
   readonly #hosts: Disposable;
   readonly #logged = new Set<string>();

@@ -15,7 +15,7 @@ import { EVENTUAL, isLevel, STRICT } from '../../registry/promises.js';
 import { firstAnswerMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
 import { FileClient } from './client.js';
-import { mistake, show } from './mistake.js';
+import { mistake, orTrustClient, show } from './mistake.js';
 import type { ClientFileSession, Hook } from './session.js';
 import { argumentsOf, isConverted } from './values.js';
 
@@ -25,6 +25,8 @@ const RETRY_MS = 250;
 const POLL_MS = 25;
 /** How long a call on a closed connection gets. Some drivers never answer it. */
 const CLOSED_MS = 200;
+/** The code of a setback in which a call has succeeded with the wrong result. */
+const WRONG_ANSWER = 'wrong-answer';
 
 /**
  * Prepares a run: waits for `ready`, calls `setup`, and tries each operation at each node. A cluster that is still
@@ -32,6 +34,17 @@ const CLOSED_MS = 200;
  */
 export async function prepare(session: ClientFileSession, signal: AbortSignal): Promise<void> {
   const trial = await setUp(session, signal);
+  try {
+    await tryOperations(trial, session);
+  } catch (error) {
+    if (!session.file.isTrusted || !(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
+    session.wrongAnswer = session.describe(error);
+  }
+  for (const key of session.workload.fixedKeys ?? []) await trial.retry(() => trial.create(key));
+  session.isOnTrial = false;
+}
+
+async function tryOperations(trial: ClientFileTrial, session: ClientFileSession): Promise<void> {
   const { nodes } = session;
   await trial.retry(() => trial.examine());
   let key = '';
@@ -41,8 +54,6 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
     await trial.retry(() => trial.refuseHiddenErrors());
   if (session.programs === undefined) await trial.retry(() => trial.refusePartialCommits());
   if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
-  for (const each of session.workload.fixedKeys ?? []) await trial.retry(() => trial.create(each));
-  session.isOnTrial = false;
 }
 
 /** Resolves once the operations have worked at any node. Whether they are sound is left to `prepare`. */
@@ -74,8 +85,13 @@ export async function probe(session: ClientFileSession, signal: AbortSignal): Pr
 let keyCount = 0;
 
 /** A failure that may pass with time. */
-function setback(message: string, hint = ''): FaultlineError {
-  return new FaultlineError('not-ready', message, { hint });
+function setback(message: string, hint = '', code = 'not-ready'): FaultlineError {
+  return new FaultlineError(code, message, { hint });
+}
+
+/** The usage error for a setback that has not passed. */
+function lasting({ code, message, hint = '' }: FaultlineError): FaultlineError {
+  return new FaultlineError(code, message, { kind: 'usage', hint });
 }
 
 class ClientFileTrial {
@@ -107,7 +123,7 @@ class ClientFileTrial {
     const onError = async (error: unknown): Promise<void> => {
       if (this.signal.aborted || !(error instanceof FaultlineError)) throw error;
       const waitedMs = (clock.now() - startNs) / NS_PER_MS;
-      if (waitedMs >= limitMs && !(await this.#mayBeForming(waitedMs))) throw mistake(error.message, error.hint ?? '');
+      if (waitedMs >= limitMs && !(await this.#mayBeForming(waitedMs))) throw lasting(error);
       showError(error);
     };
     const options = { clock, signal: this.signal, pauseMs: Math.min(RETRY_MS, this.#limitMs), onError };
@@ -348,7 +364,8 @@ class ClientFileTrial {
     const value = await this.#poll(client, node, key, step);
     if (this.#isRight(step, value)) return;
     const shown = showResult(value);
-    throw setback(`${f} at ${labelOf(node)} returned ${shown} instead of ${show(expected?.[0])} ${when}`, hint);
+    const message = `${f} at ${labelOf(node)} returned ${shown} instead of ${show(expected?.[0])} ${when}`;
+    throw setback(message, this.session.file.isTrusted ? hint : orTrustClient(hint), WRONG_ANSWER);
   }
 
   #isRight({ f, expected }: TrialStep, value: unknown): boolean {

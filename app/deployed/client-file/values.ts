@@ -191,8 +191,7 @@ function adviceFor(result: unknown): string {
   if (result instanceof Response) return 'Return its body: return response.text();';
   return textOf(result) === undefined
     ? 'Return only what was stored, such as rows[0]?.value, or rows.map((row) => row.value) for a list.'
-    : 'Decode the stored number, return null for a missing key, and throw if the server reports an error. ' +
-        'If the function already does, the server returned corrupt data.';
+    : 'Decode the stored number, return null for a missing key, and throw if the server reports an error.';
 }
 
 function wasApplied(f: string, result: unknown): boolean {

@@ -16,6 +16,7 @@ import { crashCheckers } from './crashes.js';
 import { isKnownIn } from './known.js';
 import { latestRound } from './rounds.js';
 import { termCheckers } from './term-findings.js';
+import { trustedClientCheckers } from './trusted-client.js';
 
 /** The limits of one check. What needs more is left to the final check. */
 const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
@@ -41,7 +42,7 @@ export async function judgeInterim(
   ops: readonly Op[],
   isAudited: boolean,
 ): Promise<InterimViolation | undefined> {
-  const checkers = safetyCheckers(plan).filter(takesPartialHistories);
+  const checkers = [...safetyCheckers(plan), ...trustedClientCheckers(ops)].filter(takesPartialHistories);
   const history = History.from(ops);
   const context = { ...LIMITS, ...planContext(plan, latestRound(ops)), deadline: deadlineIn(LIMITS.timeLimitMs) };
   // The final check reports an error, with its remedy.

@@ -32,6 +32,7 @@ import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
+import { trustedClientCheckers } from './trusted-client.js';
 import { unreadCheckers } from './unread-keys.js';
 import { unlessMembersMissing } from './unrestored-members.js';
 import { namesInData } from './names-in-data.js';
@@ -129,6 +130,7 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),
+    ...trustedClientCheckers(ops),
     ...crashCheckers(plan),
     ...logCheckers(plan, facts),
     ...standard,

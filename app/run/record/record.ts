@@ -1,5 +1,6 @@
 import type { Endpoint, ProgramState } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { WRONG_IN_TRIAL } from '../../../src/history/notes.js';
 import { groupsOf } from '../../../src/plugin/groups.js';
 import { rememberGroups } from '../../../src/plugin/known-groups.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -124,6 +125,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
     recording.begin('done');
     return undefined;
   }
+  noteWrongAnswer(recording);
   // Installers do not sync, and a real machine would have written their files long before its first power failure.
   for (const { disk } of run.cluster.nodes) await disk.cache?.flush();
   const bad = recording.checksLinks ? await unhealthyLinks(run, signal) : undefined;
@@ -149,6 +151,14 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
     await monitor[Symbol.asyncDispose]();
   }
   return monitor;
+}
+
+function noteWrongAnswer(recording: Recording): void {
+  const { run, recorder } = recording;
+  const wrongAnswer = run.system.client.wrongAnswer?.(run);
+  if (wrongAnswer === undefined) return;
+  recorder.note('runner', WRONG_IN_TRIAL, wrongAnswer);
+  recording.trouble(`in the trial, ${wrongAnswer}`);
 }
 
 /** Sets up the client, which includes its trial. A crash of a node that was ready is a finding, and no mistake. */

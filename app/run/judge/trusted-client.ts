@@ -1,0 +1,80 @@
+/** Judges what would be blamed on a client file, if that file did not set `trustClient`. */
+import { MALFORMED } from '../../../src/history/answered.js';
+import { groupBy } from '../../../src/history/group-by.js';
+import { isRunnerNote, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
+import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
+import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import { MAX_SENTENCE } from '../../shared/findings.js';
+import { clip, plural } from '../../shared/text.js';
+
+/** A reply that makes no sense may explain the wrong values around it, so it comes before them. */
+const RANK = -1;
+
+const answerChecker: Checker = {
+  name: 'answers',
+  description: 'Every answer has the form that its operation returns.',
+  judges: 'safety',
+  check: (history) => Promise.resolve(checkAnswers(history.clientOperations())),
+  stands: () => true,
+};
+
+/** The checkers for which a history has something to judge. */
+export function trustedClientCheckers(ops: readonly Op[]): readonly Checker[] {
+  const trial = ops.find((op) => isRunnerNote(op, WRONG_IN_TRIAL));
+  return [...(ops.some(isMalformed) ? [answerChecker] : []), ...(trial ? [trialChecker(String(trial.value))] : [])];
+}
+
+function isMalformed(op: Op | undefined): boolean {
+  return op?.type === 'info' && op.error?.code === MALFORMED;
+}
+
+function checkAnswers(operations: readonly Operation[]): CheckResult {
+  const malformed = operations.filter(({ completion }) => isMalformed(completion));
+  if (malformed.length === 0) return { valid: true, summary: 'every answer has the right form', anomalies: [] };
+  const firstOfEachNode = [...groupBy(malformed, answeredBy).values()].map(([first]) => first);
+  return {
+    valid: false,
+    summary: `${plural(malformed.length, 'answer')} had the wrong form`,
+    anomalies: firstOfEachNode.map((operation) => findingOf(operation, operations)),
+  };
+}
+
+/** The client's previous call may have left its connection in a bad state, so the proof has that call too. */
+function findingOf(operation: Operation, all: readonly Operation[]): Anomaly {
+  const { invoke, completion = invoke } = operation;
+  const previous = all.findLast(
+    (other) => other.invoke.process === invoke.process && other.invoke.index < invoke.index,
+  );
+  const failure = previous?.completion?.error;
+  const sentences = [`At ${answeredBy(operation) ?? 'one node'}, ${completion.error?.message}.`];
+  if (failure !== undefined) sentences.push(`The same client's previous call had failed with "${failure.code}".`);
+  const message = sentences.join(' ');
+  return {
+    kind: MALFORMED,
+    brief: clip(message, MAX_SENTENCE),
+    message,
+    advice:
+      'Look for corrupt data, a reply to another request, or state that a connection keeps after an error. ' +
+      'If this is how the server reports an error, let the client file throw.',
+    ops: [...(previous ? [previous.invoke.index] : []), invoke.index],
+    culprit: invoke.index,
+    rank: RANK,
+  };
+}
+
+/** The trial's calls are not in the history, and a weak promise may allow their results, so they prove no violation. */
+function trialChecker(message: string): Checker {
+  const result: CheckResult = {
+    valid: 'unknown',
+    summary: message,
+    anomalies: [],
+    reason: {
+      kind: 'too-little-evidence',
+      brief: 'The trial got a wrong answer, but the load showed no violation.',
+      message: `In the trial, ${message}`,
+      advice: 'Run faultline doctor with the same options, which repeats the trial.',
+    },
+  };
+  const description = 'The trial before the load gets the right answers.';
+  return { name: 'trial', description, judges: 'coverage', check: () => Promise.resolve(result) };
+}
