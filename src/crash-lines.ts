@@ -14,7 +14,8 @@ export const DEATH_LINES: readonly RegExp[] = [
 
 /** A program may survive these lines, so they show a crash only together with its exit. */
 const FAILURE_LINES: readonly RegExp[] = [
-  /\bassert(ion)?\b.{0,500}\bfail(ed|ure)\b/i,
+  // A report may dump the context of an assertion first, under a heading that does not say which one has failed.
+  /\bassert(ion)?\b.{0,500}\bfail(ed|ure)\b(?! \w+ context\W*$)/i,
   /^(Exception in thread .* |Caused by: )?[\w.]*AssertionError\b|\bCheck failed: |\bcrashed by signal:? 6\b/,
   /^thread .* panicked at |^terminate called |^SIGABRT: |(^|[\s[])PANIC\b/,
 ];

@@ -15,6 +15,7 @@ describe('describeExit', () => {
     ['SIGABRT', `${ASSERTION}.`, ASSERTION],
     ['SIGABRT', `${ASSERTION}.\r\n\r\nREPORT\r\nstore crashed by signal: 6\r\n${DUMP}\r\nAn error?`, ASSERTION],
     ['SIGABRT', `== ASSERTION FAILED\nlog.c:7 'n > 0'\n${DUMP}`, "== ASSERTION FAILED: log.c:7 'n > 0'"],
+    [139, `ASSERTION FAILED OBJECT CONTEXT\n${DUMP}\nASSERTION FAILED\ndb.c:7\n${DUMP}`, 'ASSERTION FAILED: db.c:7'],
     [0, `\x1b[31m${ASSERTION}\x1b[0m`, ASSERTION],
     [1, '!!!!\nSTORE PANIC\n!!!!\n\nThe log has a gap.', 'STORE PANIC: The log has a gap'],
     [2, 'panic: nil map\n\ngoroutine 1 [running]:\nmain.main()', 'panic: nil map'],
