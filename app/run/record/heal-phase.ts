@@ -9,6 +9,7 @@ import { heeding } from '../../../src/time/within.js';
 import { unhealthyLinks } from './links.js';
 import { isBorrowed } from './provision.js';
 import type { Recording } from './recording.js';
+import { awaitHealing } from './restart-exited.js';
 import { reviveNodes } from './run-nodes.js';
 
 /** Time limit for a nemesis to heal and verify a fault, in milliseconds. Extended if nodes start slowly. */
@@ -108,7 +109,8 @@ async function heal(recording: Recording, name: string, nemesis: RunningNemesis)
   };
   recordStop('invoke');
   try {
-    const ends = await nemesis.heal(run.clock.within(isHurried(recording, name) ? HURRIED_MS : healLimitMs(recording)));
+    const healing = nemesis.heal(run.clock.within(isHurried(recording, name) ? HURRIED_MS : healLimitMs(recording)));
+    const ends = await (isOpen ? awaitHealing(healing, name, recording) : healing);
     recordStop('info', { value: ends.at(-1) ?? recording.lateEnds.get(name) ?? null });
   } catch (error) {
     recordStop('info', { error: { code: 'heal-failed', message: messageOf(error) } });

@@ -2,15 +2,26 @@ import type { Node } from '../../../src/control/cluster.js';
 import { messageOf } from '../../../src/errors.js';
 import { releaseNode, reserveNode } from '../../../src/plugin/fault-targets.js';
 import type { Run } from '../../../src/plugin/system.js';
+import type { Recording } from './recording.js';
 
 const POLL_MS = 250;
 /** A node that keeps exiting stays down until the healing. */
 const MAX_EXITS = 5;
 
 /** Restarts the programs that exit by themselves, as a service manager would. */
-export async function restartExitedDuring(load: Promise<void>, run: Run): Promise<void> {
+export async function restartExitedDuring<T>(work: Promise<T>, run: Run): Promise<T> {
   const over = new AbortController();
-  await Promise.all([load.finally(() => over.abort()), restartExited(run, over.signal)]);
+  const [result] = await Promise.all([work.finally(() => over.abort()), restartExited(run, over.signal)]);
+  return result;
+}
+
+/** Waits for a nemesis to end its fault. Restoring the members needs a majority, so crashed nodes cannot wait for it. */
+export function awaitHealing<T>(
+  healing: Promise<T>,
+  nemesis: string,
+  { plan, run }: Pick<Recording, 'plan' | 'run'>,
+): Promise<T> {
+  return nemesis === 'members' && plan.deployed !== undefined ? restartExitedDuring(healing, run) : healing;
 }
 
 async function restartExited(run: Run, signal: AbortSignal): Promise<void> {

@@ -8,6 +8,7 @@ import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
 import type { Round, Step, When } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
+import { awaitHealing } from '../restart-exited.js';
 import type { AdminWatch } from './admin-watch.js';
 import { drawIn, orderFor } from './aim.js';
 import { compactLogs } from './compaction.js';
@@ -44,7 +45,7 @@ const STOP_PAUSE_MS = 500;
 
 /** What all rounds of a run share. */
 export interface RoundContext {
-  readonly recording: Pick<Recording, 'run' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis'>;
+  readonly recording: Pick<Recording, 'run' | 'plan' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis'>;
   readonly timer: RoundTimer;
   readonly admin: AdminWatch;
   readonly progress: ClientProgress;
@@ -189,7 +190,7 @@ export class RunningRound {
   async #stop(nemesis: string): Promise<void> {
     const { recording, timer } = this.context;
     for (let attempt = 1; ; attempt++) {
-      const end = await recording.callNemesis(nemesis, { f: 'stop', value: null });
+      const end = await awaitHealing(recording.callNemesis(nemesis, { f: 'stop', value: null }), nemesis, recording);
       if (end !== undefined || attempt === STOP_ATTEMPTS) return;
       await recording.run.clock.sleep(STOP_PAUSE_MS, timer.signal);
     }
