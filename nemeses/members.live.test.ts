@@ -90,6 +90,23 @@ describe('members', () => {
     expect(test.run.cluster.unexpectedExits()).toEqual([]);
   });
 
+  it('shrinks the cluster to one node, and restores it', async () => {
+    await members.start({ kind: 'remove-all-but-one', order: ORDER });
+    expect([...identities.keys()]).toEqual(['n4']);
+    await members.stop();
+    expect([identities.size, await filesOf(test.node('n4'))]).toEqual([5, ['data']]);
+  });
+
+  it.each([
+    [(node: Node) => node.signal('SIGKILL'), 'killed while it joined again'],
+    [() => Promise.reject(new Error('refused')), 'did not begin to join again: refused'],
+  ])('says how a join went that was meant to fail, and then restores the member (%#)', async (beginJoin, words) => {
+    Object.assign(test.run.system, { members: { ...book(), beginJoin } });
+    await members.start({ kind: 'remove-one', order: ORDER, failsToJoin: true });
+    expect((await members.stop()).effect?.evidence).toContain(words);
+    expect(await test.states()).toEqual(allRun);
+  });
+
   it('restarts a removed node with its old data on request', async () => {
     const exiting: Members['remove'] = async (...args) => {
       await book().remove(...args);

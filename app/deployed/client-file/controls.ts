@@ -34,7 +34,7 @@ function memberCalls({ remove, add, list, addsBeforeStart = false, shrinksToOne 
 
 /** Throws unless every entry is understood, because a node that seems to be missing loses its data. */
 function nodesIn(answer: unknown, { cluster, system }: Run): readonly Node[] {
-  if (!Array.isArray(answer) || answer.length === 0) throw new Error(`it returned ${show(answer)}, not the members`);
+  if (!Array.isArray(answer)) throw new Error(`it returned ${show(answer)}, not the members`);
   return answer.map((entry) => {
     const [node, another] = nodesMatching(entry, cluster.nodes, clientPortOf(system));
     if (node !== undefined && another === undefined) return node;

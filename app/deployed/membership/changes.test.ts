@@ -36,6 +36,7 @@ function cluster(change: (usual: MemberCalls) => Partial<MemberCalls> = () => ({
   return {
     ...{ run, nodes, voters, stopped, events, net },
     remove: (...removed: Node[]) => members.remove(removed, run, clock.within(8000)),
+    beginJoin: () => members.beginJoin?.(nodes[1], run, clock.within(40_000)),
     add: () => members.add(nodes[1], run, clock.within(40_000)),
   };
 }
@@ -55,11 +56,12 @@ it.each([
 describe('a node keeps its data', () => {
   it.each<[string, Partial<MemberCalls>, string]>([
     ['fails', { remove: refuse }, 'members.remove failed via n1: refused'],
+    ['rests on an empty list', { list: async () => [] }, 'returned no members'],
     ['times out', { remove: never }, 'members.remove failed via n1'],
     ['has no effect', { remove: async () => undefined, list: async (_, run) => run.cluster.nodes }, 'still lists n2'],
     [
       'is known only to the leader',
-      { list: async (via, run) => (via.name === 'n1' ? [] : run.cluster.nodes) },
+      { list: async (via, run) => (via.name === 'n1' ? [via] : run.cluster.nodes) },
       'no majority',
     ],
   ])('if its removal %s', async (_, calls, message) => {
@@ -100,6 +102,35 @@ it('removes a node again after an add whose answer was lost', async () => {
   }));
   await add();
   expect(events.join()).toBe('remove,wipe,start,add,remove,wipe,start,add');
+});
+
+it('shrinks to one member that lists no others, and grows again', async () => {
+  const { remove, add, nodes, voters } = cluster(() => ({
+    list: async (via, run) => run.cluster.nodes.filter((node) => node !== via && voters.has(node.name)),
+  }));
+  await remove(...nodes.slice(1));
+  await add();
+  expect([...voters]).toEqual(['n1', 'n2']);
+});
+
+describe('a join that fails', () => {
+  it.each([
+    [false, 'remove,wipe,start,add'],
+    [true, 'remove,wipe,add'],
+  ])('with addsBeforeStart %s, leaves a member that is down', async (addsBeforeStart, order) => {
+    const { beginJoin, events, stopped, voters } = cluster(() => ({ addsBeforeStart }));
+    await beginJoin();
+    expect([events.join(), stopped.has('n2'), voters.has('n2')]).toEqual([order, true, true]);
+  });
+
+  it('waits for a slow call, so that the next attempt empties no voter', async () => {
+    const { beginJoin, add, events } = cluster((usual) => ({
+      add: (node, via, run, signal) => run.clock.sleep(500).then(() => usual.add(node, via, run, signal)),
+    }));
+    await beginJoin();
+    await add();
+    expect(events.join()).toBe('remove,wipe,start,add,remove,wipe,start,add');
+  });
 });
 
 it('asks for a second removal while the first is pending', async () => {

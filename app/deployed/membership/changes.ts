@@ -25,6 +25,8 @@ const SELF_REMOVALS = 3;
  */
 export class MemberChanges implements Members {
   readonly restoreMs = 50_000;
+  /** The nodes whose removal has been requested, and those of them whose removal has been reported. */
+  readonly #leaving = new WeakSet<Node>();
   readonly #removed = new WeakSet<Node>();
   readonly #emptied = new WeakSet<Node>();
 
@@ -57,6 +59,7 @@ export class MemberChanges implements Members {
       await this.#join(node, via, run, signal);
     });
     this.#emptied.delete(node);
+    this.#leaving.delete(node);
     this.#removed.delete(node);
   }
 
@@ -89,6 +92,7 @@ export class MemberChanges implements Members {
   async #remove(node: Node, run: Run, signal: AbortSignal): Promise<void> {
     // Many systems exit when they learn that they have been removed.
     node.expectEnd(true);
+    this.#leaving.add(node);
     let selfRemovals = 0;
     await persist(run, signal, async (turn) => {
       if (selfRemovals === SELF_REMOVALS) await node.signal('SIGKILL');
@@ -181,6 +185,8 @@ export class MemberChanges implements Members {
   /** Whether `via` counts the node as a member, or undefined if the system has no list. */
   async #isListed(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<boolean | undefined> {
     const members = await this.#call('list', via, run, signal, async (limit) => this.calls.list?.(via, run, limit));
+    const mayBeAlone = peersOf(via, run).every((peer) => peer === via || this.#leaving.has(peer));
+    if (members?.length === 0 && !mayBeAlone) throw new Error(`members.list returned no members via ${labelOf(via)}`);
     return members && [via, ...members].includes(node);
   }
 

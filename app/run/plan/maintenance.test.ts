@@ -34,10 +34,14 @@ async function planWith(source: string, cluster = 'compose', more = {}) {
 }
 
 it('owes the exports of a client file their rounds', async () => {
-  const plan = await planWith(CONTROLS);
+  const plan = await planWith(CONTROLS.replace('add(node) {}', '$&, shrinksToOne: true'));
   const { sequences } = await dryRun(plan, { electionMs: 2000 });
   expect(sequences).toEqual(expect.arrayContaining([...Object.keys(MAINTENANCE), 'outcast', 'catch-up', 'handover']));
   expect(plan.missingExports).toBeUndefined();
+});
+
+it('shrinks a cluster to one node only if the file allows that', async () => {
+  expect(JSON.stringify((await planWith(CONTROLS)).rounds)).not.toContain('remove-all-but-one');
 });
 
 it('plays none of them without the exports, or in a bundled system', async () => {

@@ -264,7 +264,8 @@ export class RunningRound {
     const { timer, recording } = this.context;
     const { clock, system } = recording.run;
     const reached = AbortSignal.any([this.#milestone(after, step).signal, timer.signal]);
-    await clock.sleep(MOST_FOR_STEP * timer.unitMs + (system.startMs ?? 0), reached).catch(() => undefined);
+    const limitMs = MOST_FOR_STEP * timer.unitMs + (system.startMs ?? 0) + (system.members?.restoreMs ?? 0);
+    await clock.sleep(limitMs, reached).catch(() => undefined);
   }
 
   /** `most` limits the wait, in elections. */
