@@ -88,6 +88,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
     call,
     teardown,
     setup: async () => system.client.setup?.(run, within(60_000)),
+    wrongAnswer: () => system.client.wrongAnswer?.(run),
     probe: async () => system.probe?.(run, within(60_000)),
   };
 }
@@ -566,5 +567,33 @@ describe('the trial of tiers', () => {
     expect(events).toEqual(['begin', 'end', 'begin', 'end']);
     expect(seen).toEqual(['n1', 'n2']);
     await run.setup();
+  });
+});
+
+describe('trustClient', () => {
+  const constant = async (node: Endpoint, key: string) => read(node, key).then(() => 42);
+
+  it('is suggested for a wrong answer in the trial, which then no longer ends the run', async () => {
+    expect(await complaint((await runOf({ read: constant, write })).setup)).toContain('trustClient = true');
+    const { setup, wrongAnswer } = await runOf({ read: constant, write, trustClient: true });
+    await setup();
+    expect(wrongAnswer()).toContain('read at db1 returned 42');
+  });
+
+  it('does not excuse a call that fails in the trial', async () => {
+    const { setup } = await runOf({ read, write: fail('denied'), trustClient: true });
+    expect(await complaint(setup)).toContain('denied');
+  });
+
+  it('is suggested for a malformed answer in the load, which is then recorded', async () => {
+    const readGarbage = async (trustClient: boolean) => {
+      const { setup, call } = await runOf({ read, write, trustClient });
+      await setup();
+      await call('write', 'garbage');
+      return call('read');
+    };
+    expect(await complaint(() => readGarbage(false))).toContain('trustClient = true');
+    const error = { code: 'malformed-answer', message: 'read returned "garbage" instead of a number' };
+    expect(await readGarbage(true)).toMatchObject({ type: 'info', error });
   });
 });
