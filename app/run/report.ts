@@ -159,7 +159,7 @@ export function probeLines(plan: StoredPlan): readonly string[] {
   const hasTour = plan.rounds?.some(({ sequence }) => sequence === TOUR) === true;
   const changesMembers = plan.families?.some(({ name }) => name === 'membership') === true;
   const shards = hasTour ? ' Shards can add a few minutes.' : '';
-  const extras = changesMembers ? `${shards} Membership changes add about two minutes.` : shards;
+  const extras = changesMembers ? `${shards} Membership changes add two to three minutes.` : shards;
   if (declared !== undefined)
     return [`length: about ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${shards}`];
   if (namesLeader)
