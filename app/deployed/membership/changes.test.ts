@@ -149,6 +149,15 @@ it('stops a leader that will not remove itself', async () => {
   expect(voters).not.toContain('n1');
 });
 
+it('removes the leader last, and restarts it if the last member needs its vote', async () => {
+  const { remove, nodes, events, voters } = cluster((usual) => ({
+    remove: (node, via, ...rest) =>
+      node === via && !events.includes('start') ? refuse() : usual.remove(node, via, ...rest),
+  }));
+  await remove(...nodes.slice(0, 4));
+  expect([events.join(), [...voters]]).toEqual(['remove,remove,remove,start,remove', ['n5']]);
+});
+
 it('ignores the answers of an emptied node until it has joined', async () => {
   let isRefusing = true;
   const { run, add, nodes } = cluster((usual) => ({ add: (...args) => (isRefusing ? refuse() : usual.add(...args)) }));

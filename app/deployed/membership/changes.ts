@@ -46,11 +46,18 @@ export class MemberChanges implements Members {
     return tier?.hasClients !== false || !tiers.some((each) => isReplicated(each) && each.hasClients);
   }
 
-  /** Asks for all removals at once. It is up to the system to make only one change at a time. */
+  /**
+   * Asks for all removals at once. It is up to the system to make only one change at a time. Only the leader has to
+   * wait, because its departure would interrupt the others.
+   */
   async remove(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<void> {
-    const results = await Promise.allSettled(nodes.map((node) => this.#remove(node, run, signal)));
+    const [first] = nodes;
+    const leader = first && (await this.#leader(first, run, signal).catch(() => undefined));
+    const followers = nodes.filter((node) => node !== leader);
+    const results = await Promise.allSettled(followers.map((node) => this.#remove(node, run, signal)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
+    if (leader !== undefined && nodes.includes(leader)) await this.#remove(leader, run, signal);
   }
 
   async add(node: Node, run: Run, signal: AbortSignal): Promise<void> {
@@ -95,11 +102,21 @@ export class MemberChanges implements Members {
     this.#leaving.add(node);
     let selfRemovals = 0;
     await persist(run, signal, async (turn) => {
-      if (selfRemovals === SELF_REMOVALS) await node.signal('SIGKILL');
+      if (selfRemovals === SELF_REMOVALS) {
+        selfRemovals = 0;
+        await this.#depose(node, run);
+      }
       const via = await this.#via(node, turn, run, signal);
       if (via === node) selfRemovals++;
       await this.#expel(node, via, run, signal);
     });
+  }
+
+  async #depose(leader: Node, run: Run): Promise<void> {
+    await leader.signal('SIGKILL');
+    // One of two members cannot be elected without the other's vote.
+    const staying = peersOf(leader, run).filter((peer) => !this.#leaving.has(peer));
+    if (staying.length < 2) await leader.restart({ mayEnd: true });
   }
 
   /** Resolves if `via` says that the node is no member. That is no proof, because `via` may be cut off. */

@@ -385,10 +385,14 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
     description: 'Shrinks the cluster to one node and restarts that, then adds the others and restarts all nodes.',
     suits: ({ system }) => system.members?.shrinksToOne === true,
     patient: true,
-    steps: ({ fault, between }) => [
+    steps: ({ fault, pick, between }) => [
       // Other rounds never draw this kind. It is allowed here if the run allows removals at all.
-      { fault: fault('members/remove-one') && 'members/remove-all-but-one', at: 'follower', to: ended(1, 1.5) },
-      { fault: fault('kill/all'), at: 'any', from: started(0, between(0.5, 1)), to: {} },
+      {
+        fault: fault('members/remove-one') && 'members/remove-all-but-one',
+        at: pick('leader', 'follower'),
+        to: { ...ended(1, 1.5), leastMs: SPLIT_MS },
+      },
+      { fault: fault('kill/one'), at: 'others', from: started(0, between(0.5, 1)), to: {} },
       { fault: fault('kill/all'), at: 'any', from: ended(0, between(0.5, 1)), to: {} },
     ],
   },
