@@ -44,8 +44,8 @@ export async function healPhase(recording: Recording): Promise<void> {
 }
 
 /** The members of a copy that has split may never be restored, and its verdict is known already. */
-function isHurried({ plan, signal, hasProof }: Recording, nemesis: string): boolean {
-  return signal.aborted || (hasProof && nemesis === 'members' && plan.deployed !== undefined);
+function isHurried(recording: Recording, nemesis: string): boolean {
+  return recording.signal.aborted || (recording.hasProof && recording.changesMembersOfCopy(nemesis));
 }
 
 function healLimitMs({ run, activity, slowStartsMs }: Recording): number {

@@ -115,6 +115,11 @@ export class Recording {
     return livenessBoundOf(this.plan, this.#latestRound);
   }
 
+  /** Whether a nemesis changes the members of a private copy, which may take a minute to undo. */
+  changesMembersOfCopy(nemesis: string): boolean {
+    return nemesis === 'members' && this.plan.deployed !== undefined;
+  }
+
   begin(phase: Phase, limitMs?: number): void {
     this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
@@ -165,14 +170,16 @@ export class Recording {
     const nemesis = this.nemeses.get(name);
     if (nemesis === undefined) return undefined;
     const event = { process: `nemesis/${name}`, ...call };
-    const signal = this.run.clock.within(CALL_MS + this.slowStartsMs, this.halted);
+    // After a violation, the members of a copy may never be restored.
+    const over = this.changesMembersOfCopy(name) && call.f === 'stop' ? this.loadOver : this.halted;
+    const signal = this.run.clock.within(CALL_MS + this.slowStartsMs, over);
     this.recorder.record({ ...event, type: 'invoke' });
     const outcome = await heeding(
       signal,
       started(() => this.#invoker(name, nemesis)(call, signal)),
     ).then(
       (value) => ({ value: value ?? null }),
-      (error: unknown) => ({ error: this.halted.aborted ? INTERRUPTED : thrownError(error, signal) }),
+      (error: unknown) => ({ error: over.aborted ? INTERRUPTED : thrownError(error, signal) }),
     );
     this.recorder.record({ ...event, type: 'info', ...outcome });
     return 'value' in outcome ? outcome.value : undefined;

@@ -19,9 +19,9 @@ export async function restartExitedDuring<T>(work: Promise<T>, run: Run): Promis
 export function awaitHealing<T>(
   healing: Promise<T>,
   nemesis: string,
-  { plan, run }: Pick<Recording, 'plan' | 'run'>,
+  recording: Pick<Recording, 'run' | 'changesMembersOfCopy'>,
 ): Promise<T> {
-  return nemesis === 'members' && plan.deployed !== undefined ? restartExitedDuring(healing, run) : healing;
+  return recording.changesMembersOfCopy(nemesis) ? restartExitedDuring(healing, recording.run) : healing;
 }
 
 async function restartExited(run: Run, signal: AbortSignal): Promise<void> {

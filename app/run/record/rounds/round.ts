@@ -45,7 +45,10 @@ const STOP_PAUSE_MS = 500;
 
 /** What all rounds of a run share. */
 export interface RoundContext {
-  readonly recording: Pick<Recording, 'run' | 'plan' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis'>;
+  readonly recording: Pick<
+    Recording,
+    'run' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis' | 'changesMembersOfCopy'
+  >;
   readonly timer: RoundTimer;
   readonly admin: AdminWatch;
   readonly progress: ClientProgress;
