@@ -118,12 +118,18 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
     const members = membersOf(this.run);
     for (const [node, stage] of this.held) {
       if (stage !== 'out' || members.beginJoin === undefined) continue;
-      const outcome = await members.beginJoin(node, this.run, this.#withinRestoreTime(signal)).then(
-        () => 'killed while it joined again',
-        (error: unknown) => `did not begin to join again: ${messageOf(error)}`,
-      );
-      this.findings.set(node.name, `${this.findings.get(node.name)}; ${outcome}`);
+      try {
+        await members.beginJoin(node, this.run, this.#withinRestoreTime(signal));
+        this.value = { ...this.value, failedJoin: true };
+        this.#addFinding(node, 'killed while it joined again');
+      } catch (error) {
+        this.#addFinding(node, `did not begin to join again: ${messageOf(error)}`);
+      }
     }
+  }
+
+  #addFinding({ name }: Node, words: string): void {
+    this.findings.set(name, `${this.findings.get(name)}; ${words}`);
   }
 
   #withinRestoreTime(signal: AbortSignal): AbortSignal {
@@ -136,7 +142,7 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
       if (stage !== 'out') continue;
       await killForSure(node);
       await node.restart({ mayEnd: true });
-      this.findings.set(node.name, `${this.findings.get(node.name)}; restarted with its old data`);
+      this.#addFinding(node, 'restarted with its old data');
     }
   }
 

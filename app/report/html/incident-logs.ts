@@ -35,7 +35,9 @@ function otherOpening({ sign, from, lost, elections }: Incident, own: Opening): 
   if (sign === 'claim') return { ...from, event: 'the first claim to lead' };
   if (lost !== undefined) return { ...placeOf(lost), event: 'the acknowledgment' };
   const leader = elections.findLast(({ group }) => group === undefined)?.node;
-  return leader === own.node ? undefined : { ...own, node: leader, role: ', the latest leader' };
+  return leader === own.node
+    ? undefined
+    : { ...own, node: leader, event: `${own.event} at the other node`, role: ', the latest leader' };
 }
 
 function logFigure({ node, time, event, role, quote }: Opening, { log, spans }: Circumstances): Markup | undefined {

@@ -40,6 +40,15 @@ describe('the checker of crashes', () => {
     expect(crashCheckers(OLD_PLAN)).toEqual([]);
   });
 
+  it('tells of a failed join, and of the fault that overlapped with it', async () => {
+    const pause = fault('pause', 'one', { targets: ['n3'] });
+    const join = fault('members', 'remove-one', { targets: ['n2'], failedJoin: true });
+    const { details } = await check(...pause, ...join, crash(30));
+    expect(details?.['cause']).toMatch(
+      /n2 removed, added again, and stopped while joining. It overlapped .* n3 paused/,
+    );
+  });
+
   it('quotes the first crash, and then why the node exited again', async () => {
     const exits = [crash(30, 'panic: gap at 7'), crash(31, 'panic: gap at 9', { node: 'n2' }), crash(32, 'PANIC: log')];
     const { anomalies, details } = await check(...fault('kill', 'one'), ...exits);

@@ -13,7 +13,7 @@ export const BEFORE_FAULTS = 'This needs no fault: it happened before any was in
 
 type Moment = Pick<Sighting, 'node' | 'event' | 'time'>;
 
-/** Names the last fault that began before a line or a crash, and the node's own last fault if that is another. */
+/** Names the last fault before a line or a crash, one that overlapped with it, and the node's own last fault. */
 export function faultBefore({ node, event, time }: Moment, plan: StoredPlan, history: AnalyzedHistory): string {
   const { faults } = history;
   if (faults.length === 0) return 'No fault was injected.';
@@ -21,10 +21,14 @@ export function faultBefore({ node, event, time }: Moment, plan: StoredPlan, his
   const begun = faults.filter((fault) => (event === undefined ? fault.from <= time : fault.startIndex < event));
   const last = begun.at(-1);
   if (last === undefined) return 'The line came before the first fault.';
-  const sentence = `The last fault ${beganWords(last, time, plan, history)}`;
   const lastAtNode = begun.findLast(({ targets }) => targets.includes(node));
-  if (lastAtNode === undefined || lastAtNode === last) return sentence;
-  return `${sentence} The last one at ${node} ${beganWords(lastAtNode, time, plan, history)}`;
+  const overlapping = begun.findLast((fault) => fault !== last && fault !== lastAtNode && fault.undoing >= last.from);
+  const sentences = [`The last fault ${beganWords(last, time, plan, history)}`];
+  if (overlapping !== undefined)
+    sentences.push(`It overlapped with one that ${beganWords(overlapping, time, plan, history)}`);
+  if (lastAtNode !== undefined && lastAtNode !== last)
+    sentences.push(`The last one at ${node} ${beganWords(lastAtNode, time, plan, history)}`);
+  return sentences.join(' ');
 }
 
 /** "began about 4.00 s earlier: n1 killed and down for 1.00 s." */

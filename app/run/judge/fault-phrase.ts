@@ -53,6 +53,7 @@ export function faultPhrase(fault: RecordedFault, setting: Setting, length: stri
   if (abandonsWrites(fault)) return `Some writes abandoned by their clients${length}`;
   if (targets.length === 0) return `The fault ${name} hit no particular node`;
   if (nemesis === 'transfer') return `Leader ${targets[0]} asked to hand over to ${targets[1] ?? 'another node'}`;
+  if (hasFailedJoin(fault)) return `${andList(targets)} removed, added again, and stopped while joining`;
   const hasParts = setting.tiers !== undefined || setting.groupLeaders?.[0] !== undefined || isAimedAtPart(fault);
   const cut = hasParts && nemesis === 'partition' ? cutOf(fault) : undefined;
   if (cut !== undefined)
@@ -79,12 +80,19 @@ export function faultSentence(fault: RecordedFault, setting: Setting, { ops }: A
   if (nemesis === 'members' && (kind.startsWith('remove') || effect?.observed === false)) {
     // Some nodes may act on a removal long before all agree, or although they never do.
     const requested = moment(ops[startIndex]?.time ?? from);
-    const request = `The removal of ${subject(targets).words} was requested at ${requested}`;
+    const { leader } = setting;
+    const under = leader === undefined || targets.includes(leader) ? '' : ` under leader ${leader}`;
+    const request = `The removal of ${subject(targets).words} was requested${under} at ${requested}`;
+    if (hasFailedJoin(fault)) return `${request}. It was then added again, and stopped while joining.`;
     if (effect?.observed === false) return `${request}, but never confirmed.`;
     return end === undefined ? `${request}.` : `${request}, and rejoining began at ${end}.`;
   }
   const begin = moment(from);
   return `${started(faultClause(fault, subject, timesWords(fault, begin, end), ` at ${begin}`), setting)}.`;
+}
+
+function hasFailedJoin({ details }: RecordedFault): boolean {
+  return details['failedJoin'] === true;
 }
 
 /** The times in a cause are precise enough to find in a log. */

@@ -92,8 +92,8 @@ describe('the changes before a wrong answer', () => {
   it.each([
     ['n2 was killed at 10.00 s and restarted at 11.00 s.', fault('kill', 10, 11, ['n2'])],
     ['Leader n1 was paused from 10.00 s to 11.00 s.', fault('pause', 10, 11, ['n1'])],
-    ['n3 was requested at 10.00 s, but never confirmed.', fault('members', 10, 11, ['n3'], { effect: unseen })],
-    ['removal of n3 was requested at 10.00 s, and rejoining', fault('members', 10, 11, ['n3'], { kind: 'remove-one' })],
+    ['n3 was requested under leader n1 at 10.00 s, but never confirmed.', fault('members', 10, 11, ['n3'], { effect: unseen })],
+    ['removal of n3 was requested under leader n1 at 10.00 s, and rejoining', fault('members', 10, 11, ['n3'], { kind: 'remove-one' })],
     ['n1 compacted its log at 10.00 s.', note(10, 'compaction', { nodes: ['n1'] }, 'runner')],
     ['n2 crashed at 10.00 s (SIGABRT).', note(10, 'exit', { node: 'n2', how: 'SIGABRT', isCrash: true })],
     ['n2 became the leader at about the time of that answer', note(12.2, 'leader', { node: 'n2', term: '2' })],

@@ -39,12 +39,19 @@ function answersSentence({ from, at, miss, lost, proof }: Incident): string {
   const second = at.node ?? 'the system';
   if (miss !== undefined) {
     const verb = miss.lastRight === miss.write ? 'acknowledged' : 'still had';
-    const wrong = `${at.node === from.node ? '' : `${second} `}answered without it at ${moment(at.time)}`;
+    const wrong = `${at.node === from.node ? '' : `${second} `}answered ${lackWords(miss)} at ${moment(at.time)}`;
     return `${first} ${verb} ${valueWords(miss)} at ${moment(from.time)}, and ${wrong}.`;
   }
   if (lost !== undefined) return `${first} acknowledged ${callWords(lost)} at ${moment(from.time)}.`;
   if (proof.length === 1) return `That answer came from ${second} at ${moment(at.time)}.`;
   return `The operations of this finding began at ${moment(from.time)}, and ${second} answered at ${moment(at.time)}.`;
+}
+
+/** A node that has forgotten everything has another bug than one that lacks a single value. */
+function lackWords({ lastRight, firstWrong }: Miss): string {
+  const [before, after] = [lastRight.completion?.value, firstWrong.completion?.value];
+  const hasLostAll = Array.isArray(before) && before.length > 1 && Array.isArray(after) && after.length === 0;
+  return hasLostAll ? 'with no elements at all' : 'without it';
 }
 
 function valueWords({ write, name, value }: Miss): string {
