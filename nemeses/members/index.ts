@@ -29,6 +29,7 @@ interface ChangeKind extends FaultKind {
   readonly replaces?: true;
 }
 
+const ALL_BUT_ONE = 'remove-all-but-one';
 const OF_REPLICAS = { minNodes: 3, hits: 'replicas' } as const;
 
 const CHANGES: Readonly<Record<string, ChangeKind>> = {
@@ -40,7 +41,7 @@ const CHANGES: Readonly<Record<string, ChangeKind>> = {
     count: minoritySize,
   },
   'remove-leader': { description: 'Removes the leader and later adds it back.', ...OF_REPLICAS, atLeader: true },
-  'remove-all-but-one': {
+  [ALL_BUT_ONE]: {
     description: 'Shrinks the cluster to one node, then adds the others back one at a time.',
     ...OF_REPLICAS,
     count: (nodes) => nodes - 1,
@@ -154,6 +155,8 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
     let well = true;
     try {
       await this.#takeOut(bounded);
+      // Many former members that still ask for votes could keep a small cluster from growing.
+      if (this.start.kind === ALL_BUT_ONE) await Promise.all([...this.held.keys()].map(killForSure));
     } catch (error) {
       well = false;
       for (const node of this.held.keys()) findings.set(node.name, `could not be removed: ${messageOf(error)}`);

@@ -382,7 +382,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
     steps: ({ fault }) => [{ fault: fault('members/remove-one'), at: 'follower', to: {}, with: { failsToJoin: true } }],
   },
   'last-member': {
-    description: 'Shrinks the cluster to one node and restarts that, then adds the others and restarts all nodes.',
+    description: 'Shrinks the cluster to one member and grows it again, and restarts all nodes after each change.',
     suits: ({ system }) => system.members?.shrinksToOne === true,
     patient: true,
     steps: ({ fault, pick, between }) => [
@@ -391,6 +391,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
         fault: fault('members/remove-one') && 'members/remove-all-but-one',
         at: pick('leader', 'follower'),
         to: { ...ended(1, 1.5), leastMs: SPLIT_MS },
+        with: { restarts: true },
       },
       { fault: fault('kill/one'), at: 'others', from: started(0, between(0.5, 1)), to: {} },
       { fault: fault('kill/all'), at: 'any', from: ended(0, between(0.5, 1)), to: {} },
