@@ -98,10 +98,10 @@ describe('members', () => {
   });
 
   it.each([
-    [(node: Node) => node.signal('SIGKILL'), 'killed while it joined again'],
+    [(node: Node) => node.signal('SIGKILL'), 'added again, and stopped at once'],
     [() => Promise.reject(new Error('refused')), 'did not begin to join again: refused'],
-  ])('says how a join went that was meant to fail, and then restores the member (%#)', async (beginJoin, words) => {
-    Object.assign(test.run.system, { members: { ...book(), beginJoin } });
+  ])('says how a join went that was meant to fail, and then restores the member (%#)', async (addAndKill, words) => {
+    Object.assign(test.run.system, { members: { ...book(), addAndKill } });
     await members.start({ kind: 'remove-one', order: ORDER, failsToJoin: true });
     expect((await members.stop()).effect?.evidence).toContain(words);
     expect(await test.states()).toEqual(allRun);

@@ -78,7 +78,7 @@ async function examineRun(run: Run, signal: AbortSignal, workload: Workload): Pr
   if (!findings.some(isFailure)) {
     await perform('operations', async () => {
       await setUp(run, signal);
-      const wrongAnswer = run.system.client.wrongAnswer?.(run);
+      const wrongAnswer = run.system.client.wrongAnswerInTrial?.(run);
       if (wrongAnswer !== undefined) throw new Error(wrongAnswer);
       run.waiting?.('the checks of the client');
       return checkOperations(trial, workload);

@@ -118,11 +118,11 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
   async #failJoins(signal: AbortSignal): Promise<void> {
     const members = membersOf(this.run);
     for (const [node, stage] of this.held) {
-      if (stage !== 'out' || members.beginJoin === undefined) continue;
+      if (stage !== 'out' || members.addAndKill === undefined) continue;
       try {
-        await members.beginJoin(node, this.run, this.#withinRestoreTime(signal));
+        await members.addAndKill(node, this.run, this.#withinRestoreTime(signal));
         this.value = { ...this.value, failedJoin: true };
-        this.#addFinding(node, 'killed while it joined again');
+        this.#addFinding(node, 'added again, and stopped at once');
       } catch (error) {
         this.#addFinding(node, `did not begin to join again: ${messageOf(error)}`);
       }

@@ -29,7 +29,7 @@ function calledWith(whole: Run): Partial<System> {
 
 function membersWith(whole: Run, members: Members): Members {
   const bearableLosses = members.bearableLosses?.bind(members);
-  const beginJoin = members.beginJoin?.bind(members);
+  const addAndKill = members.addAndKill?.bind(members);
   const { restoreMs } = members;
   return {
     ...(restoreMs !== undefined && { restoreMs }),
@@ -38,7 +38,7 @@ function membersWith(whole: Run, members: Members): Members {
     add: (node, _, signal) => members.add(node, whole, signal),
     settled: (_, signal) => members.settled(whole, signal),
     list: (_, signal) => members.list(whole, signal),
-    ...(beginJoin && { beginJoin: (node, _, signal) => beginJoin(node, whole, signal) }),
+    ...(addAndKill && { addAndKill: (node, _, signal) => addAndKill(node, whole, signal) }),
     ...(bearableLosses && { bearableLosses: () => bearableLosses(whole) }),
   };
 }

@@ -308,7 +308,7 @@ export interface Members {
    */
   add(node: Node, run: Run, signal: AbortSignal): Promise<void>;
   /** Begins like `add`, but kills the node as soon as the cluster knows of it. `add` is called afterward. */
-  beginJoin?(node: Node, run: Run, signal: AbortSignal): Promise<void>;
+  addAndKill?(node: Node, run: Run, signal: AbortSignal): Promise<void>;
   /** Whether the cluster can shrink to a single member and grow again. */
   readonly shrinksToOne?: boolean;
   /** How long it may take to add the nodes of one fault, in milliseconds. Defaults to 8 seconds. */
@@ -337,7 +337,7 @@ export interface ClientAdapter<Options = unknown> {
    */
   readonly setupMs?: number;
   /** Describes a wrong answer that `setup` got, if any. The load runs anyway, but the run cannot be valid. */
-  wrongAnswer?(run: Run<Options>): string | undefined;
+  wrongAnswerInTrial?(run: Run<Options>): string | undefined;
   /**
    * Returns the time allowed for opening a client on top of the call timeout, in milliseconds. Use it if the client
    * itself is slow to start. Called after `setup`. Defaults to 0.

@@ -88,7 +88,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
     call,
     teardown,
     setup: async () => system.client.setup?.(run, within(60_000)),
-    wrongAnswer: () => system.client.wrongAnswer?.(run),
+    wrongAnswer: () => system.client.wrongAnswerInTrial?.(run),
     probe: async () => system.probe?.(run, within(60_000)),
   };
 }

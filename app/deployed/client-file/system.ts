@@ -50,7 +50,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
       setup: (run, signal) => inSession(run, (session) => prepare(session, signal)),
       // Every call into the file has its own limit.
       setupMs: Infinity,
-      wrongAnswer: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
+      wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
       startMs: (run) => sessionOf(run.cluster.nodes)?.programs?.startMs ?? 0,
       isProgram: file.command !== undefined,
       routes: (run) => sessionOf(run.cluster.nodes)?.routes ?? false,

@@ -36,7 +36,7 @@ function cluster(change: (usual: MemberCalls) => Partial<MemberCalls> = () => ({
   return {
     ...{ run, nodes, voters, stopped, events, net },
     remove: (...removed: Node[]) => members.remove(removed, run, clock.within(8000)),
-    beginJoin: () => members.beginJoin?.(nodes[1], run, clock.within(40_000)),
+    addAndKill: () => members.addAndKill?.(nodes[1], run, clock.within(40_000)),
     add: () => members.add(nodes[1], run, clock.within(40_000)),
   };
 }
@@ -118,16 +118,29 @@ describe('a join that fails', () => {
     [false, 'remove,wipe,start,add'],
     [true, 'remove,wipe,add'],
   ])('with addsBeforeStart %s, leaves a member that is down', async (addsBeforeStart, order) => {
-    const { beginJoin, events, stopped, voters } = cluster(() => ({ addsBeforeStart }));
-    await beginJoin();
+    const { addAndKill, events, stopped, voters } = cluster(() => ({ addsBeforeStart }));
+    await addAndKill();
     expect([events.join(), stopped.has('n2'), voters.has('n2')]).toEqual([order, true, true]);
   });
 
+  it('kills the node as soon as it is listed, although the call is still open', async () => {
+    const { addAndKill, voters, stopped, events } = cluster((usual) => ({
+      list: async (_, run) => run.cluster.nodes.filter(({ name }) => voters.has(name)),
+      add: async (node, via, run, signal) => {
+        await usual.add(node, via, run, signal);
+        await run.clock.sleep(500);
+        events.push(stopped.has(node.name) ? 'found dead' : 'promote');
+      },
+    }));
+    await addAndKill();
+    expect(events.at(-1)).toBe('found dead');
+  });
+
   it('waits for a slow call, so that the next attempt empties no voter', async () => {
-    const { beginJoin, add, events } = cluster((usual) => ({
+    const { addAndKill, add, events } = cluster((usual) => ({
       add: (node, via, run, signal) => run.clock.sleep(500).then(() => usual.add(node, via, run, signal)),
     }));
-    await beginJoin();
+    await addAndKill();
     await add();
     expect(events.join()).toBe('remove,wipe,start,add,remove,wipe,start,add');
   });

@@ -8,7 +8,6 @@ import { whoLeads } from '../../../src/plugin/who-leads.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
 import { majoritySize } from '../../../src/control/grudges.js';
-import { waitUntil } from '../../../src/time/wait.js';
 
 /** The time limits of the calls. Only `add` may have to wait for a node to catch up. */
 const CALL_MS = { remove: 3000, list: 1000, add: 15_000 };
@@ -70,20 +69,22 @@ export class MemberChanges implements Members {
     this.#removed.delete(node);
   }
 
-  async beginJoin(node: Node, run: Run, signal: AbortSignal): Promise<void> {
+  async addAndKill(node: Node, run: Run, signal: AbortSignal): Promise<void> {
     const via = await persist(run, signal, (turn) => this.#empty(node, turn, run, signal));
-    // Such a system now has a member that never starts.
-    if (this.calls.addsBeforeStart === true) return this.#announce(node, via, run, signal);
-    await start(node, run, signal);
-    const adding = this.#announce(node, via, run, signal).catch(() => undefined);
-    const isKnown = async (): Promise<boolean> => (await this.#isListed(node, via, run, signal)) !== false;
-    const polling = { clock: run.clock, signal, timeoutMs: CALL_MS.add, intervalMs: JOIN_POLL_MS };
+    if (this.calls.addsBeforeStart !== true) await start(node, run, signal);
+    const adding = this.#announce(node, via, run, signal);
+    const over = new AbortController();
+    // A call that begins with a stopped node may run the node itself, so it is not disturbed.
+    const isWatched = this.calls.list !== undefined && this.calls.addsBeforeStart !== true;
     try {
-      await waitUntil(`${labelOf(via)} to list ${labelOf(node)}`, isKnown, polling);
+      if (isWatched)
+        await Promise.race([adding, this.#untilListed(node, via, run, AbortSignal.any([signal, over.signal]))]);
+      else await adding;
     } finally {
+      over.abort();
       await node.signal('SIGKILL');
       // A call that is still open could make the node a voter after its next removal.
-      await adding;
+      await adding.catch(() => undefined);
     }
   }
 
@@ -170,6 +171,10 @@ export class MemberChanges implements Members {
       const views = await Promise.all([this.#isListed(node, via, run, signal), this.#isListed(via, node, run, signal)]);
       if (views.includes(false)) throw new Error(`${labelOf(via)} and ${labelOf(node)} do not list each other`);
     });
+  }
+
+  async #untilListed(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void> {
+    while ((await this.#isListed(node, via, run, signal)) !== true) await run.clock.sleep(JOIN_POLL_MS, signal);
   }
 
   #announce(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void> {

@@ -44,9 +44,7 @@ describe('the checker of crashes', () => {
     const pause = fault('pause', 'one', { targets: ['n3'] });
     const join = fault('members', 'remove-one', { targets: ['n2'], failedJoin: true });
     const { details } = await check(...pause, ...join, crash(30));
-    expect(details?.['cause']).toMatch(
-      /n2 removed, added again, and stopped while joining. It overlapped .* n3 paused/,
-    );
+    expect(details?.['cause']).toMatch(/n2 removed, added again, and stopped at once. It overlapped .* n3 paused/);
   });
 
   it('quotes the first crash, and then why the node exited again', async () => {

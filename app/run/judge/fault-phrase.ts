@@ -53,7 +53,7 @@ export function faultPhrase(fault: RecordedFault, setting: Setting, length: stri
   if (abandonsWrites(fault)) return `Some writes abandoned by their clients${length}`;
   if (targets.length === 0) return `The fault ${name} hit no particular node`;
   if (nemesis === 'transfer') return `Leader ${targets[0]} asked to hand over to ${targets[1] ?? 'another node'}`;
-  if (hasFailedJoin(fault)) return `${andList(targets)} removed, added again, and stopped while joining`;
+  if (hasFailedJoin(fault)) return `${andList(targets)} removed, added again, and stopped at once`;
   const hasParts = setting.tiers !== undefined || setting.groupLeaders?.[0] !== undefined || isAimedAtPart(fault);
   const cut = hasParts && nemesis === 'partition' ? cutOf(fault) : undefined;
   if (cut !== undefined)
@@ -83,7 +83,7 @@ export function faultSentence(fault: RecordedFault, setting: Setting, { ops }: A
     const { leader } = setting;
     const under = leader === undefined || targets.includes(leader) ? '' : ` under leader ${leader}`;
     const request = `The removal of ${subject(targets).words} was requested${under} at ${requested}`;
-    if (hasFailedJoin(fault)) return `${request}. It was then added again, and stopped while joining.`;
+    if (hasFailedJoin(fault)) return `${request}. The node was then added again, and stopped at once.`;
     if (effect?.observed === false) return `${request}, but never confirmed.`;
     return end === undefined ? `${request}.` : `${request}, and rejoining began at ${end}.`;
   }

@@ -378,7 +378,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'failed-join': {
     description: 'Kills a new member while it joins, removes it, and then lets it join again.',
-    suits: ({ system }) => system.members?.beginJoin !== undefined,
+    suits: ({ system }) => system.members?.addAndKill !== undefined,
     steps: ({ fault }) => [{ fault: fault('members/remove-one'), at: 'follower', to: {}, with: { failsToJoin: true } }],
   },
   'last-member': {
@@ -399,7 +399,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'restart-idle': {
     description: 'Restarts followers that have a snapshot and an empty log, and soon needs them for a quorum.',
-    suits: canCompact,
+    suits: (table) => canCompact(table) && table.system.compactKeepsLog !== true,
     patient: true,
     steps: ({ fault, between }) => [
       { fault: fault('kill/minority'), at: 'follower', from: COMPACTED, to: {}, idle: true },

@@ -155,7 +155,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
 
 function noteWrongAnswer(recording: Recording): void {
   const { run, recorder } = recording;
-  const wrongAnswer = run.system.client.wrongAnswer?.(run);
+  const wrongAnswer = run.system.client.wrongAnswerInTrial?.(run);
   if (wrongAnswer === undefined) return;
   recorder.note('runner', WRONG_IN_TRIAL, wrongAnswer);
   recording.trouble(`in the trial, ${wrongAnswer}`);

@@ -15,7 +15,7 @@ export async function restartExitedDuring<T>(work: Promise<T>, run: Run): Promis
   return result;
 }
 
-/** Waits for a nemesis to end its fault. Restoring the members needs a majority, so crashed nodes cannot wait for it. */
+/** Waits for a nemesis to end its fault. Restoring the members needs a majority, so crashed nodes are restarted. */
 export function awaitHealing<T>(
   healing: Promise<T>,
   nemesis: string,
