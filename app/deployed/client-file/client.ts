@@ -150,10 +150,13 @@ async function callProgram(
 
 /** After the trial, a result of the wrong form is either the server's fault, or an error that the file let pass. */
 function interpret(session: ClientFileSession, call: Call, result: unknown): Outcome {
+  const form = session.formOf(call.f);
   try {
-    return outcomeOf(session.formOf(call.f), call, result);
+    return outcomeOf(form, call, result);
   } catch (error) {
     if (session.isOnTrial || !isUsageError(error)) throw error;
+    // Any data is a valid identifier, so only the file can have spoiled it.
+    if (form.result === 'identifier') throw error;
     if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(error.hint));
     return { type: 'info', error: { code: MALFORMED, message: error.message } };
   }

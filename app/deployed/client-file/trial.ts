@@ -39,6 +39,7 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
   } catch (error) {
     if (!session.file.isTrusted || !(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
     session.wrongAnswer = session.describe(error);
+    await trial.retry((attempt) => trial.resetKeyless(attempt));
   }
   for (const key of session.workload.fixedKeys ?? []) await trial.retry(() => trial.create(key));
   session.isOnTrial = false;
@@ -152,6 +153,12 @@ class ClientFileTrial {
     await this.session.setups.inTurn(() => this.#callHook('setup', [], attempt, hint), this.signal);
   }
 
+  /** Without keys, a script that has broken off leaves its changes behind. */
+  async resetKeyless(attempt: number): Promise<void> {
+    const isKeyless = this.#script.some(({ f }) => this.session.formOf(f).keyless === true);
+    if (isKeyless && this.session.functions['setup'] !== undefined) await this.setup(attempt);
+  }
+
   async remove(key: string): Promise<void> {
     const stored = this.session.storedKey(key);
     await this.#callHook('remove', [stored], 0, "Fix remove, or the run's keys would stay in the database.");
@@ -230,13 +237,10 @@ class ClientFileTrial {
 
   /** Returns the key that it used. */
   async runScript(node: Node, attempt: number): Promise<string> {
-    const { functions, workload } = this.session;
+    const { workload } = this.session;
     if (attempt > 0 && this.#hasSucceeded && canPromise(workload.name, STRICT))
       this.#settleMs = Math.min(2 * this.#settleMs + RETRY_MS, this.#limitMs / 4);
-    // Without keys, the last attempt has left its changes behind.
-    const isKeyless = this.#script.some(({ f }) => this.session.formOf(f).keyless === true);
-    if (attempt > 0 && isKeyless && functions['setup'] !== undefined)
-      await this.setup(this.session.nodes.indexOf(node));
+    if (attempt > 0) await this.resetKeyless(this.session.nodes.indexOf(node));
     const key = `trial${keyCount++}`;
     await this.#withClient(node, async (client) => {
       for (const step of this.#script) {
