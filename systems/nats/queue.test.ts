@@ -18,9 +18,9 @@ beforeEach(async () => {
 });
 afterEach(() => server[Symbol.asyncDispose]());
 
-/** A stream whose last message is number 5. */
 function serve({
   messages = 2,
+  last = 5,
   held = 0,
   delivered = 3,
   floor = 3,
@@ -32,7 +32,7 @@ function serve({
   server.behaviour = (asked) => {
     if (isPull(asked)) return delivering(asked, pairs);
     if (asked.subject.startsWith('$JS.ACK')) return ack;
-    if (asked.subject.includes('STREAM.INFO')) return JSON.stringify({ state: { messages, last_seq: 5 } });
+    if (asked.subject.includes('STREAM.INFO')) return JSON.stringify({ state: { messages, last_seq: last } });
     if (asked.subject.includes('MSG.GET')) {
       const { seq } = JSON.parse(asked.body) as { seq: number };
       return JSON.stringify(stored.includes(seq) ? { message: { seq } } : { error: { err_code: 10037 } });
@@ -80,6 +80,14 @@ describe('a drain', () => {
     serve({ held: 1, delivered: 5, stored: [5] });
     await expect(queue.drain(signal)).rejects.toMatchObject({ error: { code: 'in-use' } });
     expect(server.asked.at(-1)).toMatchObject({ subject: '$JS.ACK.s.queue.1.4.0.0.0', body: '+ACK' });
+  });
+
+  it('searches far above an ack floor that is stuck, spares stored messages, and then starts over', async () => {
+    const stored = Array.from({ length: 300 }, (_, i) => i + 1).filter((seq) => seq !== 7 && seq !== 290);
+    serve({ held: 1, last: 310, delivered: 300, stored });
+    for (let i = 0; i < 3; i++) await expect(queue.drain(signal)).rejects.toMatchObject({ error: { code: 'in-use' } });
+    const acknowledged = server.asked.map(({ subject }) => subject).filter((subject) => subject.startsWith('$JS.ACK'));
+    expect(acknowledged).toEqual([7, 290, 7].map((seq) => `$JS.ACK.s.queue.1.${seq}.0.0.0`));
   });
 
   it('fails if its time runs out during the pull', async () => {

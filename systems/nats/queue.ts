@@ -20,6 +20,8 @@ export class NatsQueue {
   readonly consumer: Durable;
   /** The reply subjects of the elements that this client holds. */
   readonly #held = new Map<unknown, string>();
+  /** The sequence number that the search for lost acknowledgments has reached. */
+  #searchedUpTo = 0;
 
   constructor(
     private readonly nats: NatsConnection,
@@ -51,12 +53,12 @@ export class NatsQueue {
     if (await this.#isEmpty(signal).catch(notRead)) return [];
     // A pull alone removes nothing. If its outcome stayed unknown, it would excuse any number of lost messages.
     const deliveries = await this.consumer.pull(DRAIN_BATCH, signal).catch(notRead);
+    setMaxListeners(2 * DRAIN_BATCH, signal);
     if (deliveries.length === 0) {
-      await this.#repeatLostAcknowledgment(signal).catch(() => undefined);
+      await this.#repeatLostAcknowledgments(signal).catch(() => undefined);
       await this.clock.sleep(PAUSE_MS, signal).catch(() => undefined);
       throw failed('in-use', 'the remaining messages await acknowledgment or redelivery');
     }
-    setMaxListeners(2 * DRAIN_BATCH, signal);
     await Promise.all(deliveries.map(({ reply }) => this.nats.request(reply, '+ACK', signal))).catch(
       (cause: unknown) => {
         // Even if this acknowledgment has definitely failed, others may have arrived.
@@ -71,16 +73,25 @@ export class NatsQueue {
   /**
    * An acknowledgment removes the message from the stream and from the consumer's list. After a kill, NATS 2.9 may
    * remember only the first step. The consumer then waits forever for a message that it cannot deliver again.
+   * It does not say which, and its ack floor can be stuck far below, so each call searches one more batch above that.
    */
-  async #repeatLostAcknowledgment(signal: AbortSignal): Promise<void> {
-    const { stream } = this.nats;
+  async #repeatLostAcknowledgments(signal: AbortSignal): Promise<void> {
     const consumer = consumerSchema.parse(await this.consumer.state(signal));
     if (consumer.num_ack_pending === 0) return;
-    const oldest = consumer.ack_floor.stream_seq + 1;
-    // If the stream has lost its end, a new message may yet get that number.
-    if (oldest > (await this.#streamState(signal)).last_seq) return;
-    const { message } = await ask(this.nats, `STREAM.MSG.GET.${stream}`, { seq: oldest }, signal);
-    if (message === undefined) await this.nats.request(`$JS.ACK.${stream}.${QUEUE}.1.${oldest}.0.0.0`, '+ACK', signal);
+    // If the stream has lost its end, new messages may yet get the numbers beyond it.
+    const last = Math.min(consumer.delivered.stream_seq, (await this.#streamState(signal)).last_seq);
+    if (this.#searchedUpTo >= last) this.#searchedUpTo = 0;
+    const after = Math.max(this.#searchedUpTo, consumer.ack_floor.stream_seq);
+    const batch = Array.from({ length: Math.min(DRAIN_BATCH, last - after) }, (_, i) => after + i + 1);
+    await Promise.all(batch.map((sequence) => this.#acknowledgeIfRemoved(sequence, signal)));
+    this.#searchedUpTo = after + batch.length;
+  }
+
+  /** This hides no loss, because the history records neither a delivery nor an acknowledgment. */
+  async #acknowledgeIfRemoved(seq: number, signal: AbortSignal): Promise<void> {
+    const { stream } = this.nats;
+    const { message } = await ask(this.nats, `STREAM.MSG.GET.${stream}`, { seq }, signal);
+    if (message === undefined) await this.nats.request(`$JS.ACK.${stream}.${QUEUE}.1.${seq}.0.0.0`, '+ACK', signal);
   }
 
   /** The consumer's own count of pending messages would not do, because its replica may lag behind the stream. */
