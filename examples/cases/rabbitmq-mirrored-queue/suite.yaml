@@ -7,4 +7,5 @@ entries:
     expect: invalid
     finding: lost-acknowledged
   - name: safe
+    compose: safe.yaml
     option: { queue: quorum }
