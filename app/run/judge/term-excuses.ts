@@ -8,7 +8,8 @@ import type { StoredPlan } from '../../store/schema.js';
 import { ranOnDamage } from './log-excuses.js';
 
 const NOT_DURABLE = 'a node was restarted, and the system is not durable';
-const REPLACED = 'a member was replaced by one with an empty disk';
+/** A new member remembers no votes, and the only member of a cluster needs none. */
+const REPLACED = 'the members had changed';
 
 interface Excuse {
   readonly why: string;
