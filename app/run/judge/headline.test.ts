@@ -85,6 +85,14 @@ describe('the cause of a stuck run', () => {
     expect(cause?.slice(0, start.length)).toBe(start);
   });
 
+  it('points to a former leader that alone serves nothing', async () => {
+    const successor = note(3, 'monitor', 'leader', { node: 'n2', term: '2' });
+    const served = [4, 12, 21].flatMap((s) => call(s, 'read', undefined, 'n2'));
+    const { cause, advice } = await judged([...STUCK, leader(0), successor, ...served], { nodes }, { nodes: 2 });
+    expect(cause).toContain('n1 last served a client at 1.00 s, when it was the leader. In the end, n2 was the leader');
+    expect(advice).toContain('Read the logs of n1 and n2');
+  });
+
   it('is no storm of elections if every group has a steady leader', async () => {
     const groups = note(0, 'monitor', 'groups', { a: ['n1'], b: ['n1'] });
     const leads = (group: string): Event => note(0, 'monitor', 'leader', { node: 'n1', term: '1', group });

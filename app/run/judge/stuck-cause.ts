@@ -17,6 +17,7 @@ import { leadersOf, type LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
+import { faultSentence, moment } from './fault-phrase.js';
 import { damageOf, damageText, mainDamage } from './power-damage.js';
 
 /** The phase in which the system made no progress. Times are in nanoseconds on the run's clock. */
@@ -79,7 +80,12 @@ export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
   // Healing restarts crashed nodes, so a crash is the cause only if nothing more specific fits.
   if (specific === undefined && crash !== undefined) return crash;
   const diagnosis =
-    specific ?? lostFile(standstill) ?? inAny(unstableLeader) ?? inAny(noLeader) ?? idleLeader(standstill);
+    specific ??
+    lostFile(standstill) ??
+    inAny(unstableLeader) ??
+    inAny(noLeader) ??
+    leftBehind(standstill) ??
+    idleLeader(standstill);
   const quote = crash?.cause ?? (await tellingLine(standstill)) ?? commonestAnswer(standstill);
   if (diagnosis === undefined) return { cause: quote, advice: READ_THE_LOGS };
   return { cause: `${diagnosis.cause} ${quote}`, advice: diagnosis.advice };
@@ -228,6 +234,28 @@ function noLeader(standstill: Standstill): Diagnosis | undefined {
   return {
     cause: `No node led${ledWords(standstill)} for ${length} after ${last.node} stopped leading.`,
     advice: "Find out from the nodes' logs in the report why no election succeeds.",
+  };
+}
+
+/** Finds a single node that serves nothing while the leader's clients are served. */
+function leftBehind(standstill: Standstill): Diagnosis | undefined {
+  const { history, from, to, leadersSoFar, results } = standstill;
+  const [node, leader] = [onlyStuckNode(standstill), steadyLeader(standstill)];
+  if (node === undefined || leader === undefined) return undefined;
+  const lastServed = (name: string): number | undefined =>
+    history.clientOperations.findLast(
+      ({ invoke, completion }) => invoke.node === name && invoke.time < to && completion?.type === 'ok',
+    )?.invoke.time;
+  const since = lastServed(node);
+  if (since === undefined || since >= from || (lastServed(leader) ?? 0) < from) return undefined;
+  const wasLeader = leadersSoFar.findLast((span) => span.from <= since)?.node === node;
+  const sentences = [`${node} last served a client at ${moment(since)}${wasLeader ? ', when it was the leader' : ''}.`];
+  const fault = history.faults.find(({ targets, undoing }) => targets.includes(node) && undoing > since);
+  if (fault !== undefined) sentences.push(faultSentence(fault, { nodes: results.nodes.length }, history));
+  sentences.push(`In the end, ${leader} was the leader and served its clients.`);
+  return {
+    cause: sentences.join(' '),
+    advice: `Read the logs of ${node} and ${leader} in the report. If ${node} is only slow, raise --liveness-bound.`,
   };
 }
 
