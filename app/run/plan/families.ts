@@ -211,6 +211,13 @@ export const FAMILIES: readonly FamilyRule[] = [
     repeats: (draw, _run, count) => draw.repeats(SNAPSHOTS, count),
   },
   {
+    name: 'log-repairs',
+    description: "Makes a node of the user's own system truncate a log that it has partly read back from disk.",
+    suits: (run) => run.isDefault && run.hasElections && !run.isKnown && !isShort(run),
+    share: 6,
+    owed: (draw) => draw.once(['restart-in-minority']),
+  },
+  {
     name: 'strikes',
     description: 'Stops operations between two steps, and then removes their node.',
     suits: (run) => run.isDefault && !isShort(run),

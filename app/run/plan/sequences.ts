@@ -310,6 +310,8 @@ const CLOCK_AHEAD: Sequence = {
   ],
 };
 
+/** A split brain shows only if both sides write, and calls that went to the old leader must time out first. */
+const SPLIT_MS = 3500;
 /** Long enough for a few long forks at a PostgreSQL standby. */
 const SLOW_COMMITS_MS = 20_000;
 
@@ -319,6 +321,22 @@ const SPECIAL: Readonly<Record<string, Sequence>> = {
     description: "Slows the leader's fsyncs, so that transactions begin and end while others are committing.",
     steps: ({ fault }) => [
       { fault: fault('disk/slow-fsync'), at: 'leader', to: { ms: SLOW_COMMITS_MS }, with: { delayMs: 20 } },
+    ],
+  },
+  'restart-in-minority': {
+    description: "Restarts a cut-off leader's follower, which must then discard entries from before and after that.",
+    suits: ({ run }) => (run.nodes ?? 0) >= 5,
+    steps: ({ fault, between }) => [
+      // The first restart picks the follower for the other steps.
+      { fault: fault('kill/one'), at: 'follower', to: {} },
+      {
+        fault: fault(CUT_MINORITY),
+        at: 'leader',
+        beside: 'same',
+        from: ended(0, 1),
+        to: { ...ended(2, 1.5), leastMs: SPLIT_MS },
+      },
+      { fault: fault('kill/one'), at: 'same', from: started(1, between(0.2, 0.5)), to: {} },
     ],
   },
   'stale-arbiter': {
@@ -333,8 +351,6 @@ const SPECIAL: Readonly<Record<string, Sequence>> = {
   },
 };
 
-/** A split brain shows only if both sides write, and calls that went to the old leader must time out first. */
-const SPLIT_MS = 3500;
 /** After a cut of a few seconds, TCP waits up to this long before it sends again. */
 const RECONNECT_MS = 4000;
 const COMPACTED: When = { after: 'compacted' };
