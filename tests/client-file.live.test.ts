@@ -127,3 +127,28 @@ it('names an exported number that it does not use', async () => {
   const { code, err } = await run(['plan', '--system', 'paxos', '--client', client, '--nemesis', 'none']);
   expect([code, err]).toEqual([0, expect.stringContaining('ignoring electionTimeout')]);
 });
+
+it.each([
+  ['', 254, 'trustClient = true'],
+  ['export const trustClient = true;', 1, 'INVALID At'],
+])('ends at a corrupt value in the load if the file adds "%s"', async (more, code, text) => {
+  const { store, flags } = await target(`corrupt-${code}.mjs`, `${FUNCTIONS} export { read, write }; ${more}`);
+  const set = store.data.set.bind(store.data);
+  store.data.set = (key, value) => set(key, key.includes('trial') ? value : 'garbage');
+  const { stdout, stderr, exitCode } = await faultline('test', ...flags, '--results', join(folder, `corrupt-${code}`));
+  const output = `${stdout} ${stderr}`.replace(/\s+/g, ' ');
+  expect(output).toContain(text);
+  expect(output).toContain('read returned "garbage" instead of a number');
+  expect(exitCode).toBe(code);
+});
+
+it('is not valid after a wrong answer that only the trial of a trusted file got', async () => {
+  const source = `${FUNCTIONS} export { read, write }; export const trustClient = true;`;
+  const { store, flags } = await target('trusted.mjs', source);
+  const set = store.data.set.bind(store.data);
+  store.data.set = (key, value) => set(key, key.includes('trial') ? '42' : value);
+  const results = join(folder, 'trusted');
+  const { stderr, exitCode } = await faultline('test', ...flags, '--time', '1s', '--results', results);
+  expect(stderr).toContain('The trial got a wrong answer');
+  expect(exitCode).toBe(2);
+});

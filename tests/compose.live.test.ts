@@ -106,6 +106,14 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     expect(history).toMatch(/"compaction".*"nodes":\["n/);
   });
 
+  it.for([
+    ['--schedule failed-join', 'added again, and stopped at once'],
+    ['--nemesis members/remove-all-but-one', /removed; members: n\d"/],
+  ] as const)('of etcd is valid with %s', { tags: 'long' }, async ([faults, evidence]) => {
+    const { stored } = await test(project('etcd'), 'valid', `${COPY} ${faults} --time 30s`);
+    expect(stored('latest/history.ndjson')).toMatch(evidence);
+  });
+
   it('of PostgreSQL has monotonic reads without a client file', { tags: 'long' }, () =>
     monotonicReads('--nemesis pause'),
   );

@@ -73,7 +73,7 @@ describe('the report of a run with rounds', () => {
     for (const [nemesis, { kinds }] of Object.entries(nemeses))
       for (const kind of Object.keys(kinds)) {
         const targets = nemesis === 'abandon' ? [] : ['n1'];
-        const fault: Partial<RecordedFault> = { nemesis, kind, targets, harm: harmByName(nemesis) };
+        const fault: Partial<RecordedFault> = { nemesis, kind, targets, harm: harmByName(nemesis), details: {} };
         expect(faultPhrase(fault as RecordedFault, { leader: 'n1', nodes: 5 }, '')).toMatch(/^[A-Z][^/@]+$/);
       }
   });

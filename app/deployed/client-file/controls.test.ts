@@ -57,12 +57,9 @@ describe('the calls', () => {
     expect(await listed(['http://db2:2380'])).toEqual([second]);
   });
 
-  it.each([[undefined], [['db1', 'a7f3']]])(
-    'do not conclude from the list %j that a node is gone',
-    async (answer) => {
-      await expect(listed(answer)).rejects.toThrow('not the');
-    },
-  );
+  it.each([[undefined], [['db1', 'a7f3']]])('do not conclude from the list %j that a node is gone', async (answer) => {
+    await expect(listed(answer)).rejects.toThrow('not the');
+  });
 
   it('fail if they return false', async () => {
     const calls = controlsOf({ members: { ...members, remove: () => false } }).members;

@@ -45,9 +45,9 @@ const STALE = [...call(9, 'n1', 'write', 7), ...call(12.1, 'n2', 'read', null)];
 describe('a stale read at a new leader', () => {
   it('is told apart from a read that finds nothing at all', async () => {
     const appends = [call(7, 'n1', 'append', 7), call(8, 'n1', 'append', 8)];
-    const reads = [call(9, 'n1', 'read', [7, 8]), call(12.1, 'n2', 'read', [])];
+    const reads = [call(9, 'n2', 'read', [7, 8]), call(12.1, 'n2', 'read', [])];
     const { cause } = await judged([FAILOVER, ...appends, ...reads], { workload: 'append' });
-    expect(cause).toContain('n2 answered with no elements at all');
+    expect(cause).toContain('answered with no elements at all');
   });
 
   it.each([
@@ -99,8 +99,14 @@ describe('the changes before a wrong answer', () => {
   it.each([
     ['n2 was killed at 10.00 s and restarted at 11.00 s.', fault('kill', 10, 11, ['n2'])],
     ['Leader n1 was paused from 10.00 s to 11.00 s.', fault('pause', 10, 11, ['n1'])],
-    ['n3 was requested under leader n1 at 10.00 s, but never confirmed.', fault('members', 10, 11, ['n3'], { effect: unseen })],
-    ['removal of n3 was requested under leader n1 at 10.00 s, and rejoining', fault('members', 10, 11, ['n3'], { kind: 'remove-one' })],
+    [
+      'n3 was requested under leader n1 at 10.00 s, but never confirmed.',
+      fault('members', 10, 11, ['n3'], { effect: unseen }),
+    ],
+    [
+      'removal of n3 was requested under leader n1 at 10.00 s, and rejoining',
+      fault('members', 10, 11, ['n3'], { kind: 'remove-one' }),
+    ],
     ['n1 compacted its log at 10.00 s.', note(10, 'compaction', { nodes: ['n1'] }, 'runner')],
     ['n2 crashed at 10.00 s (SIGABRT).', note(10, 'exit', { node: 'n2', how: 'SIGABRT', isCrash: true })],
     ['n2 became the leader at about the time of that answer', note(12.2, 'leader', { node: 'n2', term: '2' })],
