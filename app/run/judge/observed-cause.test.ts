@@ -43,7 +43,7 @@ const CHANGES =
 const STALE = [...call(9, 'n1', 'write', 7), ...call(12.1, 'n2', 'read', null)];
 
 describe('a stale read at a new leader', () => {
-  it('is told apart from a read that finds nothing at all', async () => {
+  it('is described as empty if it lacks every element', async () => {
     const appends = [call(7, 'n1', 'append', 7), call(8, 'n1', 'append', 8)];
     const reads = [call(9, 'n2', 'read', [7, 8]), call(12.1, 'n2', 'read', [])];
     const { cause } = await judged([FAILOVER, ...appends, ...reads], { workload: 'append' });

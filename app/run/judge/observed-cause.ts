@@ -49,7 +49,8 @@ function answersSentence({ from, at, miss, lost, proof }: Incident): string {
 
 /** A node that has forgotten everything has another bug than one that lacks a single value. */
 function lackWords({ lastRight, firstWrong }: Miss): string {
-  const [before, after] = [lastRight.completion?.value, firstWrong.completion?.value];
+  const before = lastRight.completion?.value;
+  const after = firstWrong.completion?.value;
   const hasLostAll = Array.isArray(before) && before.length > 1 && Array.isArray(after) && after.length === 0;
   return hasLostAll ? 'with no elements at all' : 'without it';
 }

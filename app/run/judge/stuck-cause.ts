@@ -240,7 +240,8 @@ function noLeader(standstill: Standstill): Diagnosis | undefined {
 /** Finds a single node that serves nothing while the leader's clients are served. */
 function leftBehind(standstill: Standstill): Diagnosis | undefined {
   const { history, from, to, leadersSoFar, results } = standstill;
-  const [node, leader] = [onlyStuckNode(standstill), steadyLeader(standstill)];
+  const node = onlyStuckNode(standstill);
+  const leader = steadyLeader(standstill);
   if (node === undefined || leader === undefined) return undefined;
   const lastServed = (name: string): number | undefined =>
     history.clientOperations.findLast(

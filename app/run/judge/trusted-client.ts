@@ -20,8 +20,11 @@ const answerChecker: Checker = {
 
 /** The checkers for which a history has something to judge. */
 export function trustedClientCheckers(ops: readonly Op[]): readonly Checker[] {
+  const checkers: Checker[] = [];
+  if (ops.some(isMalformed)) checkers.push(answerChecker);
   const trial = ops.find((op) => isRunnerNote(op, WRONG_IN_TRIAL));
-  return [...(ops.some(isMalformed) ? [answerChecker] : []), ...(trial ? [trialChecker(String(trial.value))] : [])];
+  if (trial !== undefined) checkers.push(trialChecker(String(trial.value)));
+  return checkers;
 }
 
 function isMalformed(op: Op | undefined): boolean {
