@@ -218,7 +218,13 @@ describe('the services of an application', () => {
 
   it.each<[string, Deployment, RegExp]>([
     [`api: { ${built()} }\nui: { ${built('ui')}, ${ports(80)} }`, {}, /which port api .* export const port/],
-    ['db: { image: postgres }', {}, /no service seems to answer HTTP/],
+    [`db: { image: postgres }\nmail-worker: { ${built()} }`, {}, /no service seems to answer HTTP/],
+    [
+      `db: { image: postgres }\nadminer: { image: adminer, ${ports(8080)} }`,
+      {},
+      /only databases \(db\).*--start 'npm start' --at [^]*as a service[^]*depends_on: \[db\]/,
+    ],
+    [`db: { image: postgres }\nshop-test: { ${built()}, ${after('db')} }`, {}, /which port shop-test/],
     [DJANGO, { service: ['db'] }, /db runs postgres/],
     [DJANGO, { service: ['wbe'] }, /"wbe", because there is no such service/],
     [DJANGO, { neverKill: ['cache'] }, /the test file names "cache" in neverKill/],
@@ -228,6 +234,149 @@ describe('the services of an application', () => {
     const text = await choose(yaml, choice).then(String, (error: FaultlineError) => `${error.message} ${error.hint}`);
     expect(text).toMatch(expected);
     expect(text).not.toMatch(/client/);
+  });
+});
+
+describe('the entrance of an application', () => {
+  const DB = 'db: { image: postgres }';
+  const STORES = `${DB}\nredis: { image: redis }`;
+  const expose = (port: number): string => `expose: ['${port}']`;
+
+  it.each<[string, string]>([
+    ['shop-test', ports(80)],
+    ['vault', ports(80)],
+    ['insight', expose(80)],
+    ['cli', expose(80)],
+    ['jobs', expose(80)],
+  ])('may be called %s if there is no other', async (name, port) => {
+    const yaml = `${name}: { image: node, ${port}, ${after('db')} }
+      mail: { image: axllent/mailpit, ${ports(8025)} }
+      e2e: { ${built('e2e')} }
+      ${DB}`;
+    expect(await summaryOf(yaml)).toBe(`${name}:80 db*`);
+  });
+
+  it('is not named like a test if there is another', async () => {
+    expect(await summaryOf(`${API}\napi-test: { ${built()}, ${ports(3000)} }\n${DB}`)).toBe('api:3000 db*');
+  });
+
+  it.each<[string, number, number[]]>([
+    [ports(5678), 5678, []],
+    [expose(1234), 1234, []],
+    [ports(5678), 8000, [8000]],
+    [ports(443), 443, [80]],
+    [ports(9229, 8443), 8443, []],
+    [ports(443, 80), 80, []],
+  ])('with %s has the port %d, if its image exposes %j', async (port, expected, exposed) => {
+    const yaml = `shop: { ${built()}, ${port}, ${after('db')} }\n${DB}`;
+    expect(await summaryOf(yaml, {}, { shop: image('./shop', ...exposed) })).toBe(`shop:${expected} db*`);
+  });
+
+  it.each<[string, string, string, Images?]>([
+    [
+      'a host name under .test, beside servers of other makers',
+      'shop.test:80 db* redis*! search*! sockets*!',
+      `shop.test: { ${built()}, ${ports(80, 5173)}, ${after('db', 'redis', 'search', 'sockets', 'selenium')} }
+       search: { image: getmeili/meilisearch, ${ports(7700)} }
+       sockets: { image: soketi/soketi, ${ports(6001, 9601)} }
+       selenium: { image: selenium/standalone-chromium }
+       ${STORES}`,
+    ],
+    [
+      'a product on the port of a debugger, with a worker and a helper',
+      'flows:5678 db* flows-runner flows-worker redis*!; tries flows flows-runner',
+      `flows: { image: acme/flows, ${ports(5678)}, ${after('db', 'redis')} }
+       flows-worker: { image: acme/flows, ${run('worker')}, ${after('db', 'redis', 'flows')} }
+       flows-runner: { image: acme/runners, ${after('flows')} }
+       ${STORES}`,
+      { flows: image('flows', 5678), 'flows-worker': image('flows', 5678), 'flows-runner': image('launch', 5680) },
+    ],
+    [
+      'a service that publishes only its debugger',
+      'api:3000 db* mailer; tries api mailer',
+      `${API}\nmailer: { ${built()}, ${ports(9229)}, ${after('db', 'api')} }\n${DB}`,
+    ],
+    [
+      'one service for writes and one for reads',
+      'ballot:80 db* redis*! tally worker; tries ballot tally',
+      `ballot: { ${built('ballot')}, ${ports(80)}, ${after('redis')} }
+       tally: { ${built('tally')}, ${ports(80, 9229)}, ${after('db')} }
+       worker: { ${built('worker')}, ${after('db', 'redis')} }
+       ${STORES}`,
+    ],
+    [
+      'a proxy for TLS, before a server whose port is only in a script',
+      'traefik:80 celeryworker django postgres* redis*! media; tries traefik media?',
+      `django: { ${built()}, ${run('/start')}, ${after('postgres', 'redis')} }
+       celeryworker: { ${built()}, ${run('/start-celeryworker')}, ${after('postgres', 'redis')} }
+       flower: { ${built()}, ${run('/start-flower')}, ${after('postgres', 'redis')} }
+       traefik: { ${built('traefik')}, ${ports(80, 443, 5555)}, ${after('django')} }
+       media: { image: nginx, ${after('django')} }
+       awscli: { ${built('aws')} }
+       postgres: { ${built('postgres')} }
+       redis: { image: redis }`,
+      { postgres: image('postgres', 5432), traefik: image('traefik', 80), media: NGINX },
+    ],
+    [
+      'PHP inside its web server',
+      'php:80 db*',
+      `php: { ${built()}, ${ports(80, 443)}, environment: { SERVER_NAME: 'localhost, php:80', URL: 'pgsql://db:5432' } }
+       ${DB}`,
+      { php: image('frankenphp run --config /etc/caddy/Caddyfile', 80, 443, 2019) },
+    ],
+    [
+      'a development server with its consoles',
+      'django:8000 db* mailpit*! redis*!',
+      `django: { ${built()}, ${run('/start')}, ${ports(8000)}, ${after('db', 'redis', 'mailpit')} }
+       flower: { ${built()}, ${run('/start-flower')}, ${ports(5555)} }
+       mailpit: { image: axllent/mailpit, ${ports(8025)} }
+       ${STORES}`,
+    ],
+    [
+      'a web server beside one for streams',
+      'web:3000 db* redis*! sidekiq streaming; tries web streaming',
+      `web: { image: acme/social, ${run('bundle exec puma')}, ${ports(3000)}, ${after('db', 'redis')} }
+       streaming: { image: acme/social-streaming, ${run('node streams.js')}, ${ports(4000)}, ${after('db', 'redis')} }
+       sidekiq: { image: acme/social, ${run('bundle exec sidekiq')}, ${after('db', 'redis')} }
+       ${STORES}`,
+    ],
+    [
+      'a web server beside one for WebSockets',
+      'web:8000 cable db* redis*! worker; tries web cable',
+      `web: { ${built()}, ${ports(8000)}, ${after('db', 'redis')} }
+       cable: { ${built()}, ${run('puma -p 28080 cable.ru')}, ${ports(28_080)}, ${after('db', 'redis')} }
+       worker: { ${built()}, ${run('sidekiq')}, ${after('db', 'redis')} }
+       ${STORES}`,
+    ],
+    [
+      'a product with a helper that publishes nothing',
+      'photos-server:2283 db* photos-learning redis*!; tries photos-server photos-learning',
+      `photos-server: { image: acme/photos-server, ${ports(2283)}, ${after('db', 'redis')} }
+       photos-learning: { image: acme/photos-learning }
+       ${STORES}`,
+      { 'photos-learning': image('python -m learning', 3003) },
+    ],
+    [
+      'an API with a dashboard and a job that prepares it',
+      'api:8000 dashboard db* redis*! worker; jobs prestart; tries api dashboard',
+      `api: { image: acme/store, ${ports(8000)}, depends_on: { prestart: { condition: service_completed_successfully } } }
+       prestart: { image: acme/store, ${run('bash prestart.sh')}, ${after('db')} }
+       worker: { image: acme/store, ${run('celery worker')}, ${after('db', 'redis')} }
+       dashboard: { image: acme/store-dashboard, ${ports(80)} }
+       adminer: { image: adminer, ${ports(8080)}, ${after('db')} }
+       ${STORES}`,
+    ],
+    [
+      'a gateway before the servers of a platform',
+      'kong:8000 auth db* rest; tries kong rest',
+      `kong: { image: kong, ${ports(8000, 8443)}, environment: { ROUTES: 'http://rest:3000 http://auth:9999' } }
+       rest: { image: postgrest/postgrest, ${after('db')} }
+       auth: { image: acme/auth, ${after('db')} }
+       ${DB}`,
+      { rest: image('postgrest', 3000) },
+    ],
+  ])('is found in %s', async (_, expected, yaml, images) => {
+    expect(await summaryOf(yaml, {}, images)).toBe(expected);
   });
 });
 

@@ -4,8 +4,8 @@ import type { Mentions } from '../mentions.js';
 import { byPurpose } from '../purpose.js';
 import { refusal } from '../refusal.js';
 import { connected, reachedFrom, stemOf, uses } from '../ties.js';
-import { httpPortOf } from './http-port.js';
-import { partsOf, type Part, type Parts } from './parts.js';
+import { declaresPort, httpPortOf, isUnlikely } from './http-port.js';
+import { isNamedServer, partsOf, usesDatabase, type Part, type Parts } from './parts.js';
 
 /** The parts that may get the requests, the likeliest first. */
 const FRONT_PARTS: readonly Part[] = ['proxy', 'server', 'unknown', 'frontend'];
@@ -55,6 +55,7 @@ export class Application {
     // An API without a known port must not lose its requests to the pages.
     const isOfServer = (service: Classified): boolean => this.is(service, 'server', 'proxy');
     const isLikely = (service: Classified): boolean => hasPort(service) && isOfServer(service);
+    const isOpen = (service: Classified): boolean => service.published.length > 0 || declaresPort(service);
     const withPort = possible.filter((tier) => tier.some(hasPort));
     const choices = [
       possible.filter((tier) => tier.some(hasNamedPort)),
@@ -62,12 +63,15 @@ export class Application {
       possible.filter((tier) => tier.some((service) => isOfServer(service) && !hasPort(service))),
       withPort,
       possible,
-      tiers.filter((tier) => tier.some((service) => this.is(service, 'worker') && service.published.length > 0)),
+      tiers.filter((tier) => tier.some((service) => this.is(service, 'worker') && isOpen(service))),
     ];
-    const fronts = choices.find((choice) => choice.length > 0) ?? noFront(all);
+    const fronts = choices.find((choice) => choice.length > 0) ?? noFront(this);
     const aboveCount = (tier: Group): number => fronts.filter((other) => this.#isPreferred(other, tier)).length;
     const publishes = (tier: Group): number => Number(tier.some(({ published }) => published.length > 0));
-    return fronts.toSorted((a, b) => aboveCount(a) - aboveCount(b) || publishes(b) - publishes(a));
+    const isNamed = (tier: Group): number => Number(tier.some(isNamedServer));
+    return fronts.toSorted(
+      (a, b) => aboveCount(a) - aboveCount(b) || publishes(b) - publishes(a) || isNamed(b) - isNamed(a),
+    );
   }
 
   /** The fronts as their trial needs them. `members` are the nodes if the first one is right. */
@@ -100,9 +104,8 @@ export class Application {
   #mayAnswer(service: Classified): boolean {
     if (!this.is(service, 'unknown')) return this.is(service, ...FRONT_PARTS);
     const isCalled = this.all.some((other) => this.is(other, 'server', 'worker') && this.reliesOn(other, service));
-    const usesDatabase = this.all.some((other) => other.database !== undefined && uses(service, other));
     const hasServer = this.all.some((other) => this.is(other, 'server'));
-    return !hasServer || (!isCalled && usesDatabase);
+    return !hasServer || (!isCalled && usesDatabase(service, this.all));
   }
 
   /** Whether `a` should get the requests if both answer them. */
@@ -110,15 +113,42 @@ export class Application {
     if (a === undefined || b === undefined || a === b) return false;
     const rankOf = (service: Classified): number => FRONT_PARTS.findIndex((part) => this.is(service, part));
     if (rankOf(a) !== rankOf(b)) return rankOf(a) < rankOf(b);
+    if (opennessOf(a) !== opennessOf(b)) return opennessOf(a) > opennessOf(b);
     // A shared env_file makes every service name every other, so depends_on says more.
     if (b.dependsOn?.includes(a.name) === true) return false;
     return a.dependsOn?.includes(b.name) === true || (uses(a, b) && !uses(b, a));
   }
 }
 
-function noFront(all: Group): never {
+/** A published port is meant for users, unless it may be that of a debugger. */
+function opennessOf(service: Classified): number {
+  const port = httpPortOf(service);
+  if (port === undefined || service.published.length === 0) return 0;
+  return isUnlikely(port) ? 1 : 2;
+}
+
+function noFront(application: Application): never {
+  const { all } = application;
+  const stores = all.filter((service) => application.is(service, 'dependency'));
+  const mayRunCode = (service: Classified): boolean => application.is(service, 'worker') || service.kind === 'idle';
+  if (stores.length > 0 && !all.some(mayRunCode)) throw onlyDatabases(stores);
   throw refusal(
     'no service seems to answer HTTP',
     `Name it in the test file, as in: export const service = 'api'; The services are ${namesOf(all).join(', ')}.`,
+  );
+}
+
+function onlyDatabases(stores: Group): Error {
+  const kinds = stores.every(({ database }) => database !== undefined) ? 'databases' : 'databases and the like';
+  const remedies = [
+    "To run the application on this machine, add --start 'npm start' --at http://localhost:3000, with its own " +
+      'command and address.',
+    'Or add it as a service, in this file or in a second one (--compose FILE,OTHER):',
+    `  services: { app: { build: ., ports: ['3000:3000'], depends_on: [${namesOf(stores).join(', ')}] } }`,
+    'If it is in a profile, set COMPOSE_PROFILES.',
+  ];
+  return refusal(
+    `the project has only ${kinds} (${namesOf(stores).join(', ')}), and no application`,
+    remedies.join('\n  '),
   );
 }

@@ -12,6 +12,7 @@ import { tmpfsUseOf } from '../tmpfs.js';
 import { Application } from './application.js';
 import { isPool, keepsFiles, whyDataIsAtRisk } from './data.js';
 import { httpPortOf } from './http-port.js';
+import { usesDatabase } from './parts.js';
 
 /** The nodes of an application. */
 interface Cast {
@@ -154,9 +155,9 @@ function whyNeverKilled(
 function mayBeStandIn(service: Classified, application: Application): boolean {
   const { all } = application;
   const isCaller = (other: Classified): boolean => application.is(other, 'server', 'worker') && uses(other, service);
-  const usesDatabase = all.some((other) => other.database !== undefined && uses(service, other));
   const isCalledByProxy = all.some((other) => application.is(other, 'proxy') && application.reliesOn(other, service));
-  return application.is(service, 'server', 'worker') && all.some(isCaller) && !usesDatabase && !isCalledByProxy;
+  const isOwnCode = application.is(service, 'server', 'worker');
+  return isOwnCode && all.some(isCaller) && !usesDatabase(service, all) && !isCalledByProxy;
 }
 
 function alternativesTo([, ...others]: readonly Group[]): string {

@@ -3,7 +3,7 @@ import { imageName, isPlainlyServer } from '../candidate.js';
 import { isNoServer, type Classified, type Group } from '../kinds.js';
 import { haveSameMaker } from '../stack.js';
 import { stemOf, uses } from '../ties.js';
-import { declaresPort } from './http-port.js';
+import { declaresPort, httpPortOf } from './http-port.js';
 
 export type Part =
   /** Runs the application's code, and may answer HTTP. */
@@ -39,8 +39,11 @@ const DEPENDENCY = anyOf(`memcached dragonfly(db)? minio seaweedfs localstack az
   keycloak vault pgbouncer pgcat pgpool proxysql wiremock mockserver mock fake stub`);
 const CONSOLE = anyOf(`adminer pgadmin pgweb phpmyadmin mongo-express commander (redis)?insight flower bull-?board
   kafdrop (kafka|swagger|temporal)-ui kibana grafana prometheus alertmanager loki promtail jaeger(tracing)? zipkin otel
-  cadvisor exporter portainer dozzle watchtower ngrok cloudflared certbot`);
-const TEST_NAME = anyOf('tests? e2e cypress playwright selenium k6 locust lint');
+  cadvisor exporter portainer dozzle watchtower ngrok cloudflared certbot awscli`);
+const TEST_NAME = anyOf('tests? e2e lint');
+const TEST_TOOL = anyOf('cypress playwright selenium k6 locust');
+/** A host name for development, such as `laravel.test`. */
+const TEST_DOMAIN = /\.test$/;
 const JOB_NAME = anyOf(String.raw`init setup seed\w* migrat\w+ create bootstrap backup cli`);
 /** The commands with which frameworks prepare their database or their files. */
 const SETUP_COMMAND = anyOf(String.raw`migrat(e|ions?) seeds? db:(prepare|setup|create|schema) db\spush alembic
@@ -69,7 +72,7 @@ const commandOf = ({ main }: Classified): string =>
 
 const runsSetup = (service: Classified): boolean => SETUP_COMMAND.test(commandOf(service));
 const isMarkedAsWorker = (service: Classified): boolean => WORKER.test(`${service.name} ${commandOf(service)}`);
-const isNamedServer = (service: Classified): boolean => SERVER_NAME.test(stemOf(service));
+export const isNamedServer = (service: Classified): boolean => SERVER_NAME.test(stemOf(service));
 
 /** A script such as `migrate-and-start.sh` goes on to serve. */
 function isSetupCommand(service: Classified): boolean {
@@ -90,6 +93,31 @@ function onlyLooksLikeJob(service: Classified): boolean {
 
 /** `asked` are the services that the user has named as those that answer the requests. */
 export function partsOf(all: Group, asked: Group): Parts {
+  const parts = partsAround(all, asked);
+  const hasPart = (...some: Part[]): boolean => [...parts.values()].some((part) => some.includes(part));
+  if (hasPart('server', 'unknown', 'frontend')) return parts;
+  // A name alone rules out no last candidate.
+  const suspects = all.filter((service) => isRuledOutByName(service, parts));
+  const proxies = all.filter((service) => parts.get(service) === 'proxy');
+  const isReachable = (service: Classified): boolean =>
+    httpPortOf(service) !== undefined || proxies.some((proxy) => uses(proxy, service));
+  const reachable = suspects.filter(isReachable);
+  if (reachable.length > 0 || proxies.length > 0) return partsAround(all, [...asked, ...reachable]);
+  const withData = suspects.filter((service) => !isNoServer(service) && usesDatabase(service, all));
+  return partsAround(all, withData);
+}
+
+/** Whether only its name keeps a service from getting the requests. */
+function isRuledOutByName(service: Classified, parts: Parts): boolean {
+  const { kind, isJob, database, runsTool, endsAsleep, sharesNetwork, isBuilt, image } = service;
+  if (parts.get(service) !== 'no node' && parts.get(service) !== 'dependency') return false;
+  if (database !== undefined || kind === 'coordinator' || kind === 'voter' || sharesNetwork === true) return false;
+  if (isJob || kind === 'idle' || runsTool || endsAsleep || isSetupCommand(service)) return false;
+  return isBuilt === true || ![CONSOLE, DEPENDENCY, TEST_TOOL].some((products) => products.test(image));
+}
+
+/** The parts of all services, if those in `asked` answer requests. */
+function partsAround(all: Group, asked: Group): Parts {
   const plain = new Map(all.map((service) => [service, asked.includes(service) ? undefined : plainPartOf(service)]));
   const rest = all.filter((service) => plain.get(service) === undefined);
   const ownCode = ownAmong(rest, asked);
@@ -106,7 +134,7 @@ export function partsOf(all: Group, asked: Group): Parts {
 /** The service's role, if its own definition shows it. Otherwise the role depends on the other services. */
 function plainPartOf(service: Classified): Part | undefined {
   const { name, image, kind } = service;
-  if (isNoServer(service) || service.sharesNetwork === true || TEST_NAME.test(name)) return 'no node';
+  if (isNoServer(service) || service.sharesNetwork === true || isNamedLikeTest(service)) return 'no node';
   if (service.database !== undefined || kind === 'coordinator' || kind === 'voter') return 'dependency';
   if (/\bflower\b|^jaegertracing/.test(`${image} ${commandOf(service)}`)) return 'no node';
   // The project's own code may have any name, such as `vault-api` or `csv-exporter`.
@@ -115,6 +143,11 @@ function plainPartOf(service: Classified): Part | undefined {
   const labels = `${name} ${imageName(service)}`;
   if (CONSOLE.test(labels)) return 'no node';
   return DEPENDENCY.test(labels) || image.includes('/mssql/') ? 'dependency' : undefined;
+}
+
+function isNamedLikeTest({ name, published }: Classified): boolean {
+  const ownName = published.length > 0 ? name.replace(TEST_DOMAIN, '') : name;
+  return TEST_NAME.test(ownName) || TEST_TOOL.test(ownName);
 }
 
 /** The services that run the application's code. */
@@ -133,10 +166,13 @@ function isProxy(service: Classified): boolean {
   return WEB_PROXY.test(`${name} ${imageName(service)} ${main?.program}`) || PROXY_NAME.test(stemOf(service));
 }
 
+export function usesDatabase(service: Classified, all: Group): boolean {
+  return all.some((other) => other.database !== undefined && uses(service, other));
+}
+
 function relaysToDatabase(proxy: Classified, ownCode: Group, all: Group): boolean {
-  const usesDatabase = all.some((other) => other.database !== undefined && uses(proxy, other));
   const isUsed = ownCode.some((other) => uses(other, proxy));
-  return usesDatabase && isUsed && !ownCode.some((other) => uses(proxy, other));
+  return usesDatabase(proxy, all) && isUsed && !ownCode.some((other) => uses(proxy, other));
 }
 
 /** Pages that are rendered from a database come from a server. */
