@@ -34,7 +34,7 @@ export const testResultSchema = z.object({
   calmRounds: z.int(),
   failedRounds: z.int(),
   /** What the smallest round that failed has broken, and its requests. */
-  broken: z.enum(['always', 'eventually', 'model']).exactOptional(),
+  broken: z.enum(['always', 'eventually', 'model', 'noErrors', 'read']).exactOptional(),
   steps: z.array(stepSchema).readonly().exactOptional(),
   /** What was special about that round, in sentences that use the names of the services. */
   cause: z.string().exactOptional(),

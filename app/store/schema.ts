@@ -146,6 +146,8 @@ export const planSchema = z.object({
   leastTimeMs: z.number().exactOptional(),
   /** Set if --liveness-bound gave `livenessBoundMs`, so that nodes which lag get no more time than that. */
   isBoundFixed: z.literal(true).exactOptional(),
+  /** Set if `callTimeoutMs` is only the workload's default, which grows if the trial finds the system slow. */
+  adaptsTimeout: z.literal(true).exactOptional(),
   /** Whether the history is checked during the load, which a violation then ends. */
   stopsEarly: z.literal(true).exactOptional(),
   /** The kind of violation that a suite expects. No other kind ends the load. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { LimitsNote } from '../../src/history/notes.js';
 import type { RoundEnd, Timing } from '../../src/history/rounds.js';
 import { COMPLETE } from './families.js';
 
@@ -70,11 +71,19 @@ export function usualLoadMs(plan: Lengths, { unitMs, probedMs }: { unitMs: numbe
   return awaitsFailover(plan) ? Math.max(usualMs, probedMs + restMs) : usualMs;
 }
 
-/** The time that the system gets to recover, given the latest round. A slow election must not look like being stuck. */
+interface Bound {
+  readonly livenessBoundMs: number;
+  readonly isBoundFixed?: true;
+  readonly timing?: Timing | undefined;
+}
+
+/** The time that the system gets to recover. Neither slow elections nor slow calls must look like being stuck. */
 export function livenessBoundOf(
-  { livenessBoundMs, timing }: { readonly livenessBoundMs: number; readonly timing?: Timing | undefined },
+  { livenessBoundMs, isBoundFixed, timing }: Bound,
   latest: Pick<RoundEnd, 'unitMs' | 'unitFrom'> | undefined,
+  limits?: LimitsNote,
 ): number {
+  if (limits !== undefined && isBoundFixed !== true) return Math.max(livenessBoundMs, limits.recoveryMs);
   if (timing === undefined || !timing.adaptsBound || !timing.failover) return livenessBoundMs;
   // A system that states its timeout has no excuse for slower elections.
   const isMeasured = latest !== undefined && latest.unitFrom !== 'guess' && timing.declared?.by !== 'electionTimeoutMs';

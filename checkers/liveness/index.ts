@@ -93,7 +93,9 @@ function check(history: History, context: CheckContext): CheckResult {
       details: { availability },
     };
   }
-  const { operations, refused } = withRefusalsAsAnswers(history.clientOperations());
+  const isOnBrokenKey = ({ invoke: { key } }: Operation): boolean =>
+    key !== undefined && context.brokenKeys?.has(key) === true;
+  const { operations, refused } = withRefusalsAsAnswers(history.clientOperations().filter((op) => !isOnBrokenKey(op)));
   const at = operations.some(({ invoke }) => invoke.routed === true) ? AT_IF_ROUTED : 'at';
   const alone = aloneIn(history, operations, at, context);
   const tried = operations.filter(

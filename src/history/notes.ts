@@ -88,6 +88,16 @@ export interface UnreadNote {
   readonly example: string;
 }
 
+/** The time limits of a client that has measured its calls in a trial, in milliseconds. */
+export interface LimitsNote {
+  /** How long the client waits for each request of a call. It keeps this limit by itself. */
+  readonly requestMs: number;
+  /** How long a whole call may take. */
+  readonly callMs: number;
+  /** The least time in which the system can show that it has recovered. */
+  readonly recoveryMs: number;
+}
+
 /** The nodes that have just compacted their logs on request, and the first error of another node. */
 export interface CompactionNote {
   readonly nodes: readonly string[];
@@ -129,6 +139,9 @@ export const NEWS = 'news';
 
 /** The name of a `CompactionNote`. */
 export const COMPACTION = 'compaction';
+
+/** The name of a `LimitsNote`. */
+export const LIMITS = 'limits';
 
 /** The name of an `UnreadNote`. */
 export const UNREAD = 'unread';
@@ -256,6 +269,13 @@ export function unreadNote(op: Op): UnreadNote | undefined {
   const { count, total, example } = fieldsOf(op.value);
   const hasNumbers = typeof count === 'number' && typeof total === 'number';
   return hasNumbers ? { count, total, example: String(example) } : undefined;
+}
+
+/** The limits that a run's client has measured before the load, if any. */
+export function limitsIn(ops: readonly Op[]): LimitsNote | undefined {
+  const { requestMs, callMs, recoveryMs } = fieldsOf(ops.find((op) => isRunnerNote(op, LIMITS))?.value);
+  if (typeof requestMs !== 'number' || typeof callMs !== 'number' || typeof recoveryMs !== 'number') return undefined;
+  return { requestMs, callMs, recoveryMs };
 }
 
 function leaderIn(value: unknown): LeaderNote | undefined {

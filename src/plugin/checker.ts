@@ -188,6 +188,8 @@ export interface CheckContext {
   readonly concurrency?: number;
   /** The time after healing within which every client must succeed, in milliseconds. */
   readonly livenessBoundMs: number;
+  /** See `Workload.brokenKeys`. */
+  readonly brokenKeys?: ReadonlySet<Key> | undefined;
   /** See `System.sqlBegin`. */
   readonly sqlBegin?: string | undefined;
   /** See `System.leaseMs`. */

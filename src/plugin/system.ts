@@ -9,6 +9,7 @@ import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
 import type { Key } from '../history/op.js';
 import type { Scope, ScopedFault } from '../history/scope.js';
+import type { LimitsNote } from '../history/notes.js';
 import type { Random } from '../random/random.js';
 import type { Clock } from '../time/clock.js';
 import type { Admin } from './admin.js';
@@ -339,6 +340,11 @@ export interface ClientAdapter<Options = unknown> {
   /** Describes a wrong answer that `setup` got, if any. The load runs anyway, but the run cannot be valid. */
   wrongAnswerInTrial?(run: Run<Options>): string | undefined;
   /**
+   * For a client that applies the call timeout to each request of a call, and whose `setup` makes every kind of call:
+   * returns the limits that follow from how long those took. Called after `setup`.
+   */
+  limits?(run: Run<Options>): LimitsNote;
+  /**
    * Returns the time allowed for opening a client on top of the call timeout, in milliseconds. Use it if the client
    * itself is slow to start. Called after `setup`. Defaults to 0.
    */
@@ -424,6 +430,8 @@ export interface Run<Options = unknown> {
   readonly forms?: Readonly<Record<string, KnownForm>> | undefined;
   /** How long an operation may take, in milliseconds. */
   readonly callTimeoutMs?: number;
+  /** Set if `callTimeoutMs` is only the workload's default, which the client's `limits` may raise. */
+  readonly adaptsTimeout?: true;
   /** The least time that the final phase gets, in milliseconds. */
   readonly livenessBoundMs?: number;
   /** The number of keys in use at a time. If absent, the workload decides. */

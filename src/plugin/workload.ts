@@ -1,7 +1,8 @@
 import type { Generator } from '../generator/types.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
+import type { History } from '../history/history.js';
 import type { Key, Op } from '../history/op.js';
-import type { Checker } from './checker.js';
+import type { CheckContext, Checker } from './checker.js';
 import type { Run } from './system.js';
 
 /** The promise that reads may lag, but that in the end all nodes agree on everything that was acknowledged. */
@@ -61,6 +62,12 @@ export interface Workload {
   readonly steersItself?: true;
   /** Receives each event of a nemesis, so that a load that steers itself can time its calls by a fault. */
   observeFault?(event: Op, run: Run): void;
+  /** Is awaited before a round starts or stops a fault, so that such a load can get ready. It must limit its wait. */
+  readonly beforeFault?: (call: ComingFault, run: Run, signal: AbortSignal) => Promise<void>;
+  /** Whether the system has been too slow for a useful sample so far. A load without `--time` then goes on a while. */
+  hasTriedLittle?(run: Run): boolean;
+  /** The keys whose unanswered operations its own checkers report. They do not also make the system stuck. */
+  brokenKeys?(history: History, context: CheckContext): ReadonlySet<Key>;
   /**
    * The names of independent parts of the load. A finding that names its `part` ends only that one, and the generator
    * learns this from `run.endedParts`. The load ends early only once all have ended.
@@ -74,6 +81,8 @@ export interface Workload {
   readonly preferred?: boolean;
   /** The operations per second on real nodes unless `--rate` is given. Long runs lower it. Defaults to 100. */
   readonly rate?: number;
+  /** The call timeout in milliseconds unless `--call-timeout` is given. The client's `limits` may raise it. */
+  readonly callTimeoutMs?: number;
   /** The least number of clients on real nodes unless `--concurrency` is given. Each node gets equally many. */
   readonly concurrency?: number;
   /**
@@ -88,6 +97,15 @@ export interface Workload {
    * imply it. A client in another language gets it only if `--workload` names it.
    */
   readonly onlyIfGrouped?: boolean;
+}
+
+/** A call that a nemesis is about to get. */
+export interface ComingFault {
+  readonly nemesis: string;
+  readonly f: 'start' | 'stop';
+  readonly value: unknown;
+  /** Whether it starts its round, so that no other fault of that round is in force. */
+  readonly isFirst: boolean;
 }
 
 /** How a client file's function for one operation is called, and what its result means. */

@@ -15,6 +15,8 @@ import { CLIENTS } from './script.js';
 import { Steering } from './steering.js';
 
 const RATE = 400;
+/** Long enough for a request to wait out a pause or to be retried. */
+const CALL_TIMEOUT_MS = 6000;
 /** The pause after a round in which no call was answered, and between the attempts of a final call. */
 const UNSERVED_MS = 200;
 /** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
@@ -31,6 +33,7 @@ export function workloadOf(file: AppFile): Workload {
     operations: Object.fromEntries(operations.map((f) => [f, `The function ${f} of a test.`])),
     readOnly: [READ],
     rate: RATE,
+    callTimeoutMs: CALL_TIMEOUT_MS,
     concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, LANES.perTest * tests.length)),
     steersItself: true,
     generator: (run) => {

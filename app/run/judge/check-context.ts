@@ -1,3 +1,4 @@
+import type { LimitsNote } from '../../../src/history/notes.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
 import { askedKinds, scopedFaults } from '../../store/fault-names.js';
@@ -9,6 +10,7 @@ import { livenessBoundOf } from '../../store/timing.js';
 export function planContext(
   plan: StoredPlan,
   round: RoundEnd | undefined,
+  limits?: LimitsNote,
 ): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {
   const nodes = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
   const served = clientNodesOf(plan);
@@ -22,7 +24,7 @@ export function planContext(
     timing: plan.timing,
     hasFixedLoad: plan.script?.load !== undefined,
     withoutData: nodes.filter((node) => !served.includes(node)),
-    livenessBoundMs: livenessBoundOf(plan, round),
+    livenessBoundMs: livenessBoundOf(plan, round, limits),
     concurrency: plan.concurrency,
     sqlBegin: plan.sqlBegin,
     leaseMs: plan.leaseMs,

@@ -1,5 +1,6 @@
 import { EXIT } from '../../../src/errors.js';
 import { History } from '../../../src/history/history.js';
+import { limitsIn } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
@@ -97,12 +98,13 @@ async function runCheckers(
   const workload = workloadIn(plan);
   const promised = promisedCheckers(workload, plan.promise);
   const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];
-  const context = {
+  const setting = {
     ...limits,
-    ...planContext(plan, round),
+    ...planContext(plan, round, limitsIn(ops)),
     deadline: deadline && leavingTime(deadline, ops.length),
     optionalNemeses: optional,
   };
+  const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
   const judged = markKnown(await judge(unlessStarved(checkers, ops), paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   // The tests of an application choose their own examples.
@@ -117,6 +119,7 @@ async function runCheckers(
 /** The checkers that follow the workload's own: of terms, crashes, logs, liveness and coverage. */
 function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[], facts: LogFacts): readonly Checker[] {
   const terms = termCheckers(plan, ops);
+  const hasMadeEveryCall = limitsIn(ops) !== undefined;
   // Looked up by name, because a plug-in may have replaced them.
   const standard = standardCheckers
     .map(({ name }) => checkerOf({ checker: name }))
@@ -124,7 +127,7 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
       if (checker.judges !== 'liveness') return checker;
       if (plan.progress === false) return [];
       // A simulation may start its first fault before any client has been served.
-      const mayBeSetUpWrong = isUsersSystem(plan) && plan.world === undefined;
+      const mayBeSetUpWrong = isUsersSystem(plan) && plan.world === undefined && !hasMadeEveryCall;
       const ofMembers = plan.deployed === undefined ? checker : unlessMembersMissing(checker);
       return unlessNeverServed(ofMembers, workload, mayBeSetUpWrong);
     });

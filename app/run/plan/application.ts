@@ -29,8 +29,6 @@ import { RoundDrawer } from './round-drawer.js';
 import { nemesesOf, type PlannedSchedule } from './schedule.js';
 import { suitsTier } from './scoped-faults.js';
 
-/** Long enough for a call to wait out a pause or to be retried. */
-export const APP_CALL_TIMEOUT_MS = 6000;
 /** Without --time, each round of faults is played once. That takes this long only if the services restart slowly. */
 const MOST_LOAD_MS = 240_000;
 /** The concurrent calls before the first fault, and their greatest share of a shorter --time. */

@@ -17,7 +17,7 @@ import { tiersOf } from '../../store/tiers.js';
 import { LONG_LOAD_MS } from '../../store/timing.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
-import { APP_CALL_TIMEOUT_MS, applicationSchedule, settleMsOf } from './application.js';
+import { applicationSchedule, settleMsOf } from './application.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { finalReadsMs, planLoad, withEnoughKeys, type Load } from './load.js';
@@ -111,11 +111,10 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
   // A deployment refuses -o for a workload on which it has no effect.
   const optionWorkloads = system.optionWorkloads ?? system.workloadsIfNamed ?? [];
   const takesOption = deployed === undefined || optionWorkloads.includes(workload.name);
-  return withDefaults({
+  const settled = withDefaults({
     ...options,
     plugin: plugins.length === 0 ? undefined : plugins,
     seed,
-    callTimeout: options.callTimeout ?? (options.app === undefined ? undefined : APP_CALL_TIMEOUT_MS),
     name: options.name ?? `${deployed?.name ?? system.name}-${workload.name}`,
     system: system.name,
     cluster: provider.name,
@@ -132,6 +131,8 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
     concurrency: { count: load.concurrency, perNode: false },
     option: takesOption ? choices.configuration.option : undefined,
   });
+  // A timeout in the repeat command would not grow with a slow system.
+  return workload.callTimeoutMs === undefined ? settled : { ...settled, callTimeout: options.callTimeout };
 }
 
 function derivedFields(options: Options, choices: Choices, load: Load) {
@@ -150,6 +151,7 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
     // The default is not settled as an option: a bound in the repeat command would not grow with slow elections.
     livenessBoundMs: livenessBound ?? settleMsOf(options, choices.faults) ?? recoveryLimitMs(system),
     ...(livenessBound !== undefined && { isBoundFixed: true as const }),
+    ...timeoutOf(options, workload),
     ...choices.faults,
     ...load.startAndEnd,
     ...defined({
@@ -165,6 +167,12 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
       leaseMs: system.leaseMs,
     }),
   };
+}
+
+/** The fields for a workload's own call timeout, unless the user has set one. */
+function timeoutOf({ callTimeout }: Options, { callTimeoutMs }: Choices['workload']) {
+  if (callTimeout !== undefined || callTimeoutMs === undefined) return undefined;
+  return { callTimeoutMs, adaptsTimeout: true as const };
 }
 
 /** The options that repeat a run with independent faults. */

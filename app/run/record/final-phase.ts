@@ -61,11 +61,11 @@ async function ruleOutLag(recording: Recording): Promise<void> {
   await recording.interpret(clients(paced(recording, reads)), { final: true });
 }
 
-function limitsOf({ plan, hasProof, recoveryMs }: Recording): FinalLimits {
+function limitsOf({ limits, answerMs, hasProof, recoveryMs }: Recording): FinalLimits {
   return {
     leastMs: recoveryMs,
     // An attempt may time out, and the next one take as long to succeed.
-    stallMs: 2 * plan.callTimeoutMs,
+    stallMs: Math.max(2 * answerMs, limits?.recoveryMs ?? 0),
     mostMs: hasProof ? recoveryMs : MAX_STRETCH * recoveryMs,
   };
 }

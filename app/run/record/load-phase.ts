@@ -10,7 +10,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
-import { gated } from './gates.js';
+import { endingWhen, gated } from './gates.js';
 import { Intervals } from './intervals.js';
 import { Load } from './load.js';
 import type { RunParts } from './provision.js';
@@ -22,6 +22,8 @@ import { timedFaults, timedOps } from './script.js';
 
 const KEYS_PER_SHARD = 2;
 const CLIENTS_PER_KEY = 3;
+/** A slow system may get this many times the usual length of a load. */
+const MAX_STRETCH = 3;
 
 /** Runs the clients while the nemeses inject faults. A script in the plan overrides the choices of both. */
 export async function loadPhase(recording: Recording): Promise<void> {
@@ -39,7 +41,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
   );
   const work = plan.script?.load === undefined ? unscripted(recording, startNs) : timedOps(plan.script.load, startNs);
   const all = any(sparing(clients(widening(work, recording)), recording), ...faults);
-  const limited = rounds !== undefined && isOpenEnded(plan) ? all : timeLimit(plan.timeMs, all);
+  const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinTime(all, recording, startNs);
   await using intervals = new Intervals(recording, load);
   if (rounds === undefined) {
     load.start(limited);
@@ -50,6 +52,15 @@ export async function loadPhase(recording: Recording): Promise<void> {
     load.start(conductor.steer(limited));
     await finish(conductor.conduct(), recording, load);
   }
+}
+
+/** Ends the load on time. One that has no --time and no faults goes on while its workload has tried little. */
+function withinTime(load: Generator, { plan, parts: { workload }, run }: Recording, startNs: number): Generator {
+  const mayStretch = workload.hasTriedLittle !== undefined && plan.stopsEarly === true && plan.nemeses.length === 0;
+  if (!mayStretch) return timeLimit(plan.timeMs, load);
+  const usualEndNs = startNs + plan.timeMs * NS_PER_MS;
+  const hasTriedEnough = (timeNs: number): boolean => timeNs >= usualEndNs && workload.hasTriedLittle?.(run) === false;
+  return timeLimit(MAX_STRETCH * plan.timeMs, endingWhen(hasTriedEnough, load));
 }
 
 /** The workload's own load. If it steers itself, its end is also that of the faults. */

@@ -185,7 +185,7 @@ export function buildRun(
     system,
     systemOptions,
     ...defined({ keys, rereads: plan.rereads, promise: plan.promise, paces, faultLengthMs, nemesisTraits }),
-    ...defined({ tiers, statements: plan.statements }),
+    ...defined({ tiers, statements: plan.statements, adaptsTimeout: plan.adaptsTimeout }),
     random: Random.fromSeed(seed).fork('run'),
     workload: workload.name,
     readOnly: workload.readOnly,

@@ -126,6 +126,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
     return undefined;
   }
   noteWrongAnswer(recording);
+  recording.adoptLimits();
   // Installers do not sync, and a real machine would have written their files long before its first power failure.
   for (const { disk } of run.cluster.nodes) await disk.cache?.flush();
   const bad = recording.checksLinks ? await unhealthyLinks(run, signal) : undefined;

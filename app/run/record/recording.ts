@@ -2,7 +2,7 @@ import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
-import { isRunnerNote, type Phase } from '../../../src/history/notes.js';
+import { isRunnerNote, LIMITS, type LimitsNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
@@ -53,6 +53,8 @@ export class Recording {
   isViolated = false;
   /** Whether an audit has found a violation, and so has taken the place of the final phase. */
   hasFinalReads = false;
+  /** What the client has measured in its trial, if it does that. */
+  limits: LimitsNote | undefined;
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
   readonly #shardNotes: ShardNotes;
@@ -83,7 +85,8 @@ export class Recording {
   /** The run for the workload's generators. */
   get workloadRun(): Run {
     const watch = this.#disruptions;
-    return watch === undefined ? this.run : { ...this.run, disruptions: () => watch.current };
+    const run = this.limits === undefined ? this.run : { ...this.run, livenessBoundMs: this.livenessBoundMs };
+    return watch === undefined ? run : { ...run, disruptions: () => watch.current };
   }
 
   /** False once the run is interrupted or halted. */
@@ -108,11 +111,22 @@ export class Recording {
 
   /** Time limit of a phase that shows whether the system serves its clients again. */
   get recoveryMs(): number {
-    return this.livenessBoundMs + this.plan.callTimeoutMs;
+    return this.livenessBoundMs + this.answerMs;
+  }
+
+  /** How long a client waits for an answer. */
+  get answerMs(): number {
+    return this.limits?.requestMs ?? this.plan.callTimeoutMs;
   }
 
   get livenessBoundMs(): number {
-    return livenessBoundOf(this.plan, this.#latestRound);
+    return livenessBoundOf(this.plan, this.#latestRound, this.limits);
+  }
+
+  /** Takes over the limits of a client that has been set up, and notes them for the checkers. */
+  adoptLimits(): void {
+    this.limits = this.run.system.client.limits?.(this.run);
+    if (this.limits !== undefined) this.recorder.note('runner', LIMITS, this.limits);
   }
 
   /** Whether a nemesis changes the members of a private copy, which may take a minute to undo. */
@@ -151,7 +165,7 @@ export class Recording {
   async interpret(generator: Generator, marks?: Pick<Op, 'final'>): Promise<void> {
     this.#processes = await interpret({
       generator,
-      ...clientSettings(this.run, this.plan.callTimeoutMs),
+      ...clientSettings(this.run, this.limits?.callMs ?? this.plan.callTimeoutMs),
       ...defined({ processes: this.#processes }),
       nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
       record: (event) => {

@@ -148,7 +148,6 @@ export class RunningRound {
     const awaitsElection = [step.to.after, awaited?.after].includes('replaced');
     if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
     if (step.onlyReads === true) await this.#lastWrites();
-    const event = recorder.count;
     const delayMs = Math.round(Math.min(timer.unitMs, MAX_DELAY_UNIT_MS) * (step.delay ?? 0));
     const lengths = {
       ...(delayMs > 0 ? { delayMs, jitterMs: 0 } : {}),
@@ -156,6 +155,9 @@ export class RunningRound {
     };
     const { kind, scope, drawn } = fault;
     const start = { kind, order, ...defined({ scope }), ...drawn, ...lengths, ...step.with };
+    const { beforeFault } = recording.parts.workload;
+    if (beforeFault) await beforeFault({ nemesis, f: 'start', value: start, isFirst: index === 0 }, run, timer.signal);
+    const event = recorder.count;
     const value = await recording.callNemesis(nemesis, { f: 'start', value: start });
     const { targets = [] } = (value ?? {}) as Partial<FaultValue>;
     const hit: Hit = { event, timeNs: run.clock.now(), targets, leader, rivals, endingNs: Infinity };
@@ -165,6 +167,7 @@ export class RunningRound {
       if (awaited !== undefined && awaited.after !== step.to.after) await this.#wait(awaited, index);
       await this.#follow(recording.nemeses.get(nemesis)?.course);
       await this.#wait(step.to, index);
+      if (beforeFault) await beforeFault({ nemesis, f: 'stop', value: null, isFirst: false }, run, timer.signal);
     }
     hit.endingNs = run.clock.now();
     this.#reach('ending', index);
