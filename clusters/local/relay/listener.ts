@@ -1,15 +1,15 @@
 import type { Server } from 'node:net';
 import { FaultlineError, type Endpoint } from '../../../src/index.js';
 
-/** Listens on a free port. Throws FaultlineError `relay-listen`, which names the `purpose`. */
-export async function listen(server: Server, host: string, purpose: string): Promise<void> {
+/** Listens on this port, or else on a free one. Throws FaultlineError `relay-listen`, which names the `purpose`. */
+export async function listen(server: Server, host: string, purpose: string, port = 0): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause) =>
       reject(
         new FaultlineError('relay-listen', `cannot listen on ${host} for ${purpose}: ${cause.message}`, { cause }),
       ),
     );
-    server.listen({ host, port: 0 }, resolve);
+    server.listen({ host, port }, resolve);
   });
   // A failed accept (out of file descriptors) loses one connection but must not bring down the server.
   server.removeAllListeners('error').on('error', () => undefined);

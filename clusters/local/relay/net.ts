@@ -55,10 +55,10 @@ export class LocalNet implements Net, AsyncDisposable {
     this.#prober = new LinkProber(this.#twins, clock);
   }
 
-  /** Opens the relay from a node to a peer's port at `target`. */
-  async open(from: string, to: string, port: string, target: Endpoint): Promise<void> {
+  /** Opens the relay from a node to a peer's port at `target`. It listens on `ownPort`, or on a free one. */
+  async open(from: string, to: string, port: string, target: Endpoint, ownPort?: number): Promise<void> {
     const links = { forth: this.#link(from, to), back: this.#link(to, from) };
-    const relay = await Relay.open(links, target, LOOPBACK);
+    const relay = await Relay.open(links, target, LOOPBACK, ownPort);
     this.#relays.set(relayKey(from, to, port), relay);
     this.#places.set(relayKey(from, this.aliasHosts.get(to) ?? to, target.port), relay);
   }

@@ -25,14 +25,15 @@ export class Relay {
     return new Relay(links, target);
   }
 
-  /** Listens on a free port of the loopback address. Throws FaultlineError `relay-listen`. */
+  /** Listens on this port of the loopback address, or on a free one. Throws FaultlineError `relay-listen`. */
   static async open(
     links: { readonly forth: Link; readonly back: Link },
     target: Endpoint,
     host: string,
+    port?: number,
   ): Promise<Relay> {
     const relay = new Relay(links, target);
-    await listen(relay.#server, host, `the relay from ${links.forth.from} to ${links.forth.to}`);
+    await listen(relay.#server, host, `the relay from ${links.forth.from} to ${links.forth.to}`, port);
     return relay;
   }
 

@@ -134,6 +134,11 @@ export class ProcessNode implements Node, AsyncDisposable {
     return this.#program?.pid;
   }
 
+  /** The PIDs of all processes of the program. Finding them takes a few milliseconds. */
+  processIds(): readonly number[] {
+    return this.#program?.ended === false ? this.#program.living().map(({ pid }) => pid) : [];
+  }
+
   /** The process groups of the program and of running commands. */
   get groups(): readonly number[] {
     return [...(this.#program === undefined ? [] : [this.#program.pid]), ...this.#commands];
@@ -182,12 +187,12 @@ export class ProcessNode implements Node, AsyncDisposable {
     await this.#copy(this.#home.reach(remotePath), localPath);
   }
 
-  async start(spec: ProgramSpec): Promise<void> {
+  async start(spec: ProgramSpec, options: { readonly mayEnd?: boolean } = {}): Promise<void> {
     await this.#turns.take(async () => {
       if (await this.#running())
         throw new FaultlineError('already-running', `${this.name} is already running a program`);
       this.#lastStart = spec;
-      await this.#launch(spec);
+      await this.#launch(spec, options.mayEnd);
     });
   }
 
