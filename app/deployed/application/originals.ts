@@ -1,6 +1,7 @@
 /** The history has stand-ins for secrets, but rules and models must see what the application has really answered. */
 import { isNumber } from '../../../src/history/exact-number.js';
 import { originalOf } from '../../../src/secrets/stand-ins.js';
+import { asTestsSeeIt } from './large-integers.js';
 
 /** Thrown if a rule or a model needs a secret of a stored run. */
 export class SecretNeeded extends Error {}
@@ -22,7 +23,8 @@ const LOST = Symbol('lost');
 
 function restored(value: unknown, onLostRead: () => void): unknown {
   if (typeof value === 'string') return originalOf(value) ?? LOST;
-  if (typeof value !== 'object' || value === null || isNumber(value)) return value;
+  if (isNumber(value)) return asTestsSeeIt(value);
+  if (typeof value !== 'object' || value === null) return value;
   if (Object.keys(value).some((name) => originalOf(name) === undefined)) return LOST;
   const fields = Object.entries(value).map(
     ([name, part]) => [String(originalOf(name)), restored(part, onLostRead)] as const,
