@@ -10,8 +10,10 @@ import { getsClients, type Tier } from './tiers.js';
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
-  /** Set for an `https://` address of `--at`. Only a known database with that scheme gets one. */
+  /** Set for an `https://` address. Only an application, or a known database with that scheme, gets one. */
   readonly usesTls?: true;
+  /** The path in an application's address, such as `/api`. */
+  readonly basePath?: string;
 }
 
 export interface ExecResult {

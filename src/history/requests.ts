@@ -16,6 +16,29 @@ export interface RecordedRequest {
   readonly isRepeat?: true;
   /** Set if the test has named its status as an ordinary answer. */
   readonly isExpected?: true;
+  /** The user that `api.as` has named, and the service that `api.at` has. */
+  readonly user?: string;
+  readonly service?: string;
+  /** Set for a POST that only reads, as a GraphQL query does. */
+  readonly isReadOnly?: true;
+  /** What the response meant, if its status did not decide that. */
+  readonly outcome?: 'ok' | 'refused' | 'unknown';
+  /** Set if the response has GraphQL's `errors`. */
+  readonly hasErrors?: true;
+  /** Set if a form came back with a page, although its test expects a redirect. */
+  readonly mayBeRefusal?: true;
+  /** On the last request of an action: what the action has done as a whole, if this request does not tell. */
+  readonly effect?: 'none' | 'partial';
+}
+
+/** Whether an answered request got a 2xx, or a redirect that its test expects. Another may lead to a login. */
+export function isSuccess({ status = 0, isExpected, outcome }: RecordedRequest): boolean {
+  return outcome === undefined ? status < (isExpected ? 400 : 300) : outcome === 'ok';
+}
+
+/** Whether an answered request has certainly changed nothing. */
+export function isRefusal({ status = 0, outcome }: RecordedRequest): boolean {
+  return outcome === undefined ? status >= 400 : outcome === 'refused';
 }
 
 /** Whether a field of a history or of an outcome is a list of requests. */

@@ -20,9 +20,26 @@ export interface AppResponse {
   readonly body: AppValue;
 }
 
+/** A request as `outcome` sees it. `path` and `body` are what the test has passed. */
+export interface AppRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly body: AppValue;
+}
+
+/** The response is treated like a 200, a 409 or a 500. */
+export type ResponseOutcome = 'ok' | 'refused' | 'unknown';
+
+/** The export `outcome`. It says what a response means, and returns nothing to let the status decide. */
+export type AppOutcome = (response: AppResponse, request: AppRequest) => ResponseOutcome | undefined | void;
+
+/** The export `outside`: the port of each service that stands in for another company's, such as a payment provider. */
+export type AppOutside = Readonly<Record<string, number>>;
+
 /**
- * Sends JSON to the application, and returns the parsed body, also of a 4xx. A 5xx or no response makes the outcome of
- * the call unknown, and a 401 or 429 makes it a failure. The methods then throw.
+ * Sends a request to the application, and returns the parsed body, also of a 4xx. A 5xx or no response makes the
+ * outcome of the call unknown, and a 401 or 429 makes it a failure. The methods then throw. A body is sent as JSON,
+ * unless it is a URLSearchParams, a FormData, a Blob, bytes, or a string with a `content-type` header.
  */
 export interface AppApi {
   get(path: string, options?: RequestOptions): Promise<AppValue>;
@@ -32,6 +49,14 @@ export interface AppApi {
   delete(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
   /** Like the others, but returns the status and the headers too. */
   send(method: string, path: string, body?: unknown, options?: RequestOptions): Promise<AppResponse>;
+  /** The `api` of a user of this round, who has cookies of their own. `headers` are kept for the round. */
+  as(name: string | number, headers?: Readonly<Record<string, string>>): AppApi;
+  /** The `api` of another service: one of the application, or one that `outside` names. */
+  at(service: string): AppApi;
+  /** Ends an action that has nothing to do. It counts as refused, and must not have written anything. */
+  skip(): never;
+  /** The address of the call's replica, such as `http://127.0.0.1:3000`, for a client of your own. */
+  readonly url: string;
 }
 
 /** An action of a round, as a rule sees it. One that is neither `ok` nor `refused` may or may not have taken effect. */
@@ -40,7 +65,7 @@ export interface AppCall {
   readonly n: number;
   /** Whether it had succeeded before the read began. */
   readonly ok: boolean;
-  /** Whether it got a 4xx, or failed for certain. */
+  /** Whether it has certainly had no effect, as after a 4xx or `api.skip`. */
   readonly refused: boolean;
   /** The status of its last request, if that was answered. */
   readonly status: number | undefined;

@@ -1,7 +1,11 @@
 /** Performs the operations of the rounds, by calling the functions of the test file. */
-import { clientNodes, type Node } from '../../../src/control/cluster.js';
+import type { Node } from '../../../src/control/cluster.js';
+import { isUsageError } from '../../../src/errors.js';
+import { isNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { Key } from '../../../src/history/op.js';
+import { isSuccess } from '../../../src/history/requests.js';
+import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { hashString } from '../../../src/random/random.js';
@@ -9,41 +13,74 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { closerOf, isEmitter, preventResending } from '../client-file/drivers.js';
 import { mistake } from '../client-file/mistake.js';
+import { apiOf, Users } from './api.js';
+import { hasSurprise } from './effect.js';
 import { Exchange, type CallSetting } from './exchange.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './http.js';
 import { Identity } from './identity.js';
-import { outcomeOf } from './outcome.js';
-import { testOf } from './round.js';
+import { outcomeOf, shownRequest } from './outcome.js';
+import { SESSION_LOST, testOf } from './round.js';
+import { Routes } from './routes.js';
+import { withCalls } from './steps.js';
 
 /** With `retry`, the client gives up on this share of the calls, after at most this multiple of their usual length. */
 const GIVING_UP = { share: 0.25, latencies: 1.5 };
 const ID_WORD_LENGTH = 10;
 const SERIAL_DIGITS = 6;
-const UNAUTHORIZED = 401;
+const LOGIN = 'login';
 
 /** What a round's calls are about. */
 interface Subject {
-  readonly id: unknown;
+  id: unknown;
   readonly identity: Identity;
+  readonly users: Users;
+}
+
+/** Where a client makes its calls. */
+interface Place {
+  readonly node: Node;
+  readonly connections: Connections;
+  /** What `connect` has returned. */
+  readonly driver: unknown;
+  readonly signal: AbortSignal;
+}
+
+/** A call that has ended. */
+interface Performed {
+  readonly outcome: Outcome;
+  readonly exchange: Exchange;
 }
 
 /** What the clients of a run share. */
 export class Session {
   /** Until the trial has passed, no request is repeated. */
   isOnTrial = true;
-  readonly #login = new Identity();
+  /** Whether the test file makes requests that faultline does not see. */
+  hasOwnClient: boolean;
+  /** The exported headers, and on top of them what `login` has got. */
+  readonly #exported = new Identity();
+  readonly #login = new Identity(this.#exported);
   readonly #subjects = new Map<Key, Subject>();
   /** How long each test's latest successful action took. */
   readonly #latenciesMs = new Map<Test, number>();
+  /** The doubtful responses that each function got in the trial. They are ordinary answers for that function. */
+  readonly #usual = new Set<string>();
   #ids = 0;
+  #logins = 0;
   #loggingIn: Promise<Outcome> | undefined;
 
   constructor(
     readonly file: AppFile,
     readonly run: Run,
   ) {
-    this.#login.add(file.headers ?? {});
+    this.#exported.add(file.headers ?? {});
+    this.hasOwnClient = file.connect !== undefined;
+  }
+
+  /** Call it before the trial starts over. What an application answers while it is starting is not usual. */
+  forgetTrial(): void {
+    this.#usual.clear();
   }
 
   async open(node: Node, signal: AbortSignal): Promise<Client> {
@@ -53,10 +90,8 @@ export class Session {
     preventResending(driver);
     // Its calls report a broken connection.
     if (isEmitter(driver)) driver.on('error', () => undefined);
-    const others = clientNodes(this.run.cluster).filter((other) => other !== node);
-    const place = { connections, nodes: [node, ...others], clock: this.run.clock };
     return {
-      invoke: (call, deadline) => this.#invoke(call, { ...place, signal: deadline }, driver),
+      invoke: (call, deadline) => this.#invoke(call, { node, connections, driver, signal: deadline }),
       [Symbol.asyncDispose]: async () => {
         connections[Symbol.dispose]();
         await closerOf(driver)?.();
@@ -71,58 +106,85 @@ export class Session {
 
   async #logIn(node: Node, signal: AbortSignal): Promise<Outcome> {
     using connections = this.#newConnections();
+    const exchange = this.#newExchange(LOGIN, { connections, signal, purpose: 'login', retries: false });
     const identity = this.#login;
-    const exchange = new Exchange({
-      connections,
-      nodes: [node],
-      identity,
-      clock: this.run.clock,
-      signal,
-      retries: false,
-    });
-    return await outcomeOf(exchange, async () => {
-      const headers = await this.file.login?.(exchange.api);
+    const api = apiOf({ exchange, routes: this.#routesOf(node), users: new Users(this.#exported), identity });
+    const outcome = await locatedOutcome(LOGIN, LOGIN, exchange, async () => {
+      const headers = await this.file.login?.(api);
       if (typeof headers === 'string')
         throw mistake('login returned a string', 'Return headers, such as { authorization: `Bearer ${token}` }.');
       // It may return the body of its response, which need not consist of headers.
       if (isRecord(headers) && Object.values(headers).every(isHeaderValue)) identity.add(headers);
     });
+    if (outcome.type === 'ok') this.#logins++;
+    return outcome;
   }
 
-  async #invoke({ f, key = '', value }: Call, place: Place, driver: unknown): Promise<Outcome> {
-    const { clock, signal, nodes } = place;
+  async #invoke(call: Call, place: Place): Promise<Outcome> {
+    const { f, key = '' } = call;
     const test = testOf(key, this.file);
     const subject = test && this.#subjectOf(test, key, f);
     if (test === undefined || subject === undefined) return { type: 'fail', error: { code: 'not-set-up' } };
-    const { id } = subject;
+    const perform = (): Promise<Performed> => this.#perform(test, subject, call, place);
+    const logins = this.#logins;
+    const performed = await perform();
+    const { outcome, exchange } = performed;
+    if (exchange.loggedOut !== undefined && !this.isOnTrial) {
+      const renewal = exchange.loggedOut.user === undefined ? await this.#renewLogin(logins, place) : 'impossible';
+      if (f === READ && renewal === 'impossible') return asLost(performed);
+      if (f === READ && renewal === 'done') return afterRepeat(outcome, asLost(await perform()));
+    }
+    if (f !== SETUP) return outcome;
+    const ending = endOfSetup(performed);
+    if (ending.type === 'ok') this.#subjects.set(key, subject);
+    else this.#subjects.delete(key);
+    return ending;
+  }
+
+  /** `logins` is the count when the denied call began. Many calls are denied at once, and one login serves them all. */
+  async #renewLogin(logins: number, { node, signal }: Place): Promise<'done' | 'failed' | 'impossible'> {
+    if (this.file.login === undefined) return 'impossible';
+    if (logins === this.#logins) await this.logIn(node, signal);
+    return logins === this.#logins ? 'failed' : 'done';
+  }
+
+  async #perform(test: Test, subject: Subject, { f, key = '', value }: Call, place: Place): Promise<Performed> {
+    const { connections, signal, node, driver } = place;
+    const { clock } = this.run;
+    const { id, users } = subject;
     // The calls of a round run at the same time, so the cookies that one of them gets stay with it.
     const identity = f === SETUP ? subject.identity : new Identity(subject.identity);
-    const isAction = f !== SETUP && f !== READ;
-    const retries = isAction && test.retry === true && !this.isOnTrial;
+    const purpose = f === SETUP || f === READ ? f : 'action';
+    const retries = purpose === 'action' && test.retry === true && !this.isOnTrial;
     const givesUpMs = retries ? this.#givesUpMs(test, key, value) : undefined;
-    const exchange = new Exchange({ ...place, identity, retries, givesUpMs });
-    const api = this.file.connect === undefined ? exchange.api : driver;
+    const name = `${test.name}: ${f}`;
+    const exchange = this.#newExchange(name, { connections, signal, purpose, retries, givesUpMs });
+    const routes = this.#routesOf(node);
+    const api = this.file.connect === undefined ? apiOf({ exchange, routes, users, identity }) : driver;
     const startNs = clock.now();
-    const outcome = await outcomeOf(exchange, async () => {
-      if (f === READ) return test.read?.(api, id);
-      if (isAction) return test.actions[f]?.(api, id, Number(value));
-      const created = await test.setup?.(api, String(id));
-      const { id: chosen, headers } = isRecord(created) ? created : {};
-      if (isRecord(headers)) identity.add(headers);
-      this.#subjects.set(key, { identity, id: chosen ?? id });
-      // An id that is an object may hold a token.
-      return typeof chosen === 'number' || typeof chosen === 'string' ? { id: chosen } : null;
+    const outcome = await locatedOutcome(name, f, exchange, async () => {
+      if (purpose === 'read') return test.read?.(api, id);
+      if (purpose === 'action') return test.actions[f]?.(api, id, Number(value));
+      return adopt(await test.setup?.(api, String(id)), subject);
     });
+    this.hasOwnClient ||= exchange.hasShownUrl;
+    if (purpose === 'action' && exchange.requests.length === 1)
+      this.#latenciesMs.set(test, (clock.now() - startNs) / NS_PER_MS);
+    return { outcome, exchange };
+  }
 
-    const last = outcome.requests?.at(-1);
-    if (isAction && outcome.requests?.length === 1) this.#latenciesMs.set(test, (clock.now() - startNs) / NS_PER_MS);
-    // A token may have expired.
-    if (outcome.type !== 'ok' && last?.status === UNAUTHORIZED && !this.isOnTrial)
-      await this.logIn(nodes[0] as Node, signal);
-    if (f !== SETUP) return outcome;
-    const isRefused = outcome.type === 'ok' && (last?.status ?? 0) >= 300 && last?.isExpected !== true;
-    if (isRefused || outcome.type !== 'ok') this.#subjects.delete(key);
-    return isRefused ? { ...outcome, type: 'fail', error: { code: `http-${last?.status}` } } : outcome;
+  /** `name` is that of the function, with its test. */
+  #newExchange(name: string, setting: Omit<CallSetting, 'clock' | 'outcome' | 'isUsual'>): Exchange {
+    const isUsual = (event: string): boolean => {
+      const entry = `${name}: ${event}`;
+      if (this.isOnTrial) this.#usual.add(entry);
+      return this.#usual.has(entry);
+    };
+    return new Exchange({ ...setting, clock: this.run.clock, outcome: this.file.outcome, isUsual });
+  }
+
+  #routesOf(node: Node): Routes {
+    return new Routes(node, this.run.cluster, this.file);
   }
 
   #newConnections(): Connections {
@@ -136,7 +198,7 @@ export class Session {
     // With a fixed width, no id is the start of another.
     const serial = String(++this.#ids).padStart(SERIAL_DIGITS, '0');
     const id = `${word.slice(0, ID_WORD_LENGTH)}-${hashString(this.run.id).toString(36)}-${serial}`;
-    const subject = { id, identity: new Identity(this.#login) };
+    const subject = { id, identity: new Identity(this.#login), users: new Users(this.#exported) };
     if (f !== SETUP) this.#subjects.set(key, subject);
     return subject;
   }
@@ -148,7 +210,49 @@ export class Session {
   }
 }
 
-type Place = Pick<CallSetting, 'connections' | 'nodes' | 'clock' | 'signal'>;
+/** Adds to the message of a mistake its function, its line and the requests before it. */
+async function locatedOutcome(name: string, f: string, exchange: Exchange, work: () => Promise<unknown>) {
+  try {
+    return await outcomeOf(exchange, work);
+  } catch (error) {
+    if (!isUsageError(error)) throw error;
+    const requests = exchange.requests.filter(({ status }) => status !== undefined).map(shownRequest);
+    const event = { f, value: null, index: 0, time: 0, process: 0 };
+    const call = { invoke: { ...event, type: 'invoke' }, completion: { ...event, type: 'ok', requests } } as const;
+    throw mistake(
+      withCalls(`${name}: ${messageWithPlace(error)}`, requests.length > 0 ? [call] : []),
+      error.hint ?? '',
+    );
+  }
+}
+
+/** Takes the id and the headers that a setup has returned, and returns what the history may show of them. */
+function adopt(created: unknown, subject: Subject): unknown {
+  const { id, headers } = isRecord(created) ? created : {};
+  if (isRecord(headers)) subject.identity.add(headers);
+  subject.id = id ?? subject.id;
+  // An id that is an object may hold a token.
+  return isNumber(id) || typeof id === 'string' ? { id } : null;
+}
+
+/** A round must not be played on data that was only partly created. */
+function endOfSetup({ outcome, exchange }: Performed): Outcome {
+  const last = exchange.requests.at(-1);
+  if (outcome.type !== 'ok' || last === undefined || last.isExpected === true) return outcome;
+  if (!isSuccess(last)) return { ...outcome, type: 'fail', error: { code: `http-${last.status}` } };
+  const isPartial = hasSurprise(exchange.answers, exchange.setting.isUsual);
+  return isPartial ? { ...outcome, type: 'fail', error: { code: 'partly-refused' } } : outcome;
+}
+
+/** Marks a read that was denied, although no login can help it any more. */
+function asLost({ outcome, exchange }: Performed): Outcome {
+  if (outcome.type === 'ok' || exchange.loggedOut === undefined) return outcome;
+  return { ...outcome, error: { ...outcome.error, code: SESSION_LOST } };
+}
+
+function afterRepeat(first: Outcome, second: Outcome): Outcome {
+  return { ...second, requests: [...(first.requests ?? []), ...(second.requests ?? [])] };
+}
 
 function isHeaderValue(value: unknown): boolean {
   return value === undefined || (typeof value === 'string' && /^[\s!-~]*$/.test(value));

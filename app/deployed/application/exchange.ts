@@ -1,24 +1,22 @@
-/** The `api` of one call. It sends the call's requests, repeats them if the test says so, and keeps a record. */
-import { randomUUID } from 'node:crypto';
-import type { Node } from '../../../src/control/cluster.js';
+/** Sends the requests of one call, repeats them if the test says so, and keeps a record. */
 import { isUsageError, messageOf } from '../../../src/errors.js';
-import { isRecord } from '../../../src/history/is-record.js';
-import type { RecordedRequest } from '../../../src/history/requests.js';
-import type { AppApi, AppResponse, RequestOptions } from '../../../src/plugin/app-tests.js';
+import { isRefusal, type RecordedRequest } from '../../../src/history/requests.js';
+import type { AppOutcome, AppResponse } from '../../../src/plugin/app-tests.js';
 import { neverConnected } from '../../../src/plugin/client-errors.js';
 import type { Clock } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import { clip, formatDuration, showValue } from '../../shared/text.js';
-import { mistake, show } from '../client-file/mistake.js';
+import { mistake } from '../client-file/mistake.js';
+import { parsed } from './body.js';
 import { learnFromBody, learnFromHeaders, learnFromPath } from './credentials.js';
-import { encoded, parsed, type Connections, type Message } from './http.js';
-import { Identity } from './identity.js';
+import { isChange, type Answer } from './effect.js';
+import { originOf, type Connections } from './http.js';
+import type { Identity } from './identity.js';
+import { meaningOf, type Meaning } from './meaning.js';
+import { draftOf, requestOf, type Draft, type Request } from './request.js';
+import { SKIPPED } from './round.js';
+import type { Replica, Route } from './routes.js';
 
-const OPTIONS: readonly string[] = ['refusedBy', 'answeredBy', 'headers'] satisfies (keyof RequestOptions)[];
-/** Without credentials or over a rate limit, a request has no effect, and its response says nothing about the data. */
-const REFUSALS = [401, 429];
-const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
-const WITH_BODY = ['POST', 'PUT', 'PATCH'];
 const MAX_ATTEMPTS = 7;
 const MAX_OBSCURED_ATTEMPTS = 3;
 /** How long the first attempt waits for its response, and how long the pause after it is. Both double each time. */
@@ -26,6 +24,7 @@ const FIRST_WAIT_MS = 700;
 const FIRST_PAUSE_MS = 20;
 /** Far more than is shown, so that the secrets in that part are whole when they are hidden. */
 const KEPT_LENGTH = 2000;
+const CREDENTIALS = /^(authorization|cookie)$/i;
 
 /** The error code of a call whose last request got no response. */
 export const NO_RESPONSE = 'no-response';
@@ -33,51 +32,62 @@ export const NO_RESPONSE = 'no-response';
 /** What the requests of a call share. */
 export interface CallSetting {
   readonly connections: Connections;
-  /** The client's own node, and then those at which a request may be repeated. */
-  readonly nodes: readonly Node[];
-  readonly identity: Identity;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly purpose: 'login' | 'setup' | 'action' | 'read';
+  readonly outcome: AppOutcome | undefined;
+  /** Whether the trial has seen this in a call of the same function. */
+  readonly isUsual: (event: string) => boolean;
   readonly retries: boolean;
   /** If set, the client gives up on the first attempt after this time at the latest, as if its response were lost. */
   readonly givesUpMs?: number | undefined;
 }
 
-/**
- * `answered`: the test gets the response. `refused`: the request had no effect. `unknown`: it may have had one.
- * `obscured`: a repeat got a 4xx, which may be due to an earlier attempt that has worked or is still at work.
- */
-type Fate = 'answered' | 'refused' | 'unknown' | 'obscured';
+/** Who sends a request, and where. The names are those of `api.as` and `api.at`. */
+export interface Sender {
+  readonly route: Route;
+  readonly identity: Identity;
+  readonly user: string | undefined;
+  readonly service: string | undefined;
+}
 
-interface Attempt {
-  readonly fate: Fate;
+interface Attempt extends Meaning {
   readonly response?: AppResponse;
   readonly remark?: string;
 }
 
-/** Thrown into the test if a request was not answered. */
-export class Unanswered extends Error {}
+/** Thrown into the test if a request was not answered, or to end a call that is skipped. */
+export class Unanswered extends Error {
+  /** `request` is the last attempt, if there was one. */
+  constructor(
+    readonly code: string,
+    readonly request?: RecordedRequest,
+  ) {
+    super(request === undefined ? code : `${request.method} ${request.path} was not answered`);
+  }
+}
 
 export class Exchange {
   /** These records still have their secrets. A later request of the call may show what is one. */
   readonly requests: RecordedRequest[] = [];
-  /** Whether a request other than a GET was answered, and whether the fate of any request is unknown. */
-  hasChanged = false;
+  /** In the order in which they came. */
+  readonly answers: Answer[] = [];
+  /** Whether the fate of any request is unknown. */
   isInDoubt = false;
+  /** Whether the test has asked for `api.url`, so that it may have made requests of its own. */
+  hasShownUrl = false;
+  /** The sender whom the application no longer knew. */
+  loggedOut: Sender | undefined;
   /** The requests whose end has not been awaited yet, and the first error of one. */
   readonly #sent: Promise<unknown>[] = [];
   #error: Error | undefined;
 
-  readonly api: AppApi = {
-    get: (path, ...rest) => this.#bodyOf('GET', path, rest),
-    post: (path, ...rest) => this.#bodyOf('POST', path, rest),
-    put: (path, ...rest) => this.#bodyOf('PUT', path, rest),
-    patch: (path, ...rest) => this.#bodyOf('PATCH', path, rest),
-    delete: (path, ...rest) => this.#bodyOf('DELETE', path, rest),
-    send: (method, path, ...rest) => this.#followed(this.#send(method.toUpperCase(), path, rest)),
-  };
-
   constructor(readonly setting: CallSetting) {}
+
+  /** Whether anything that the call has done so far may have changed data. */
+  get mayHaveChanged(): boolean {
+    return this.isInDoubt || this.answers.some(isChange);
+  }
 
   /** Waits for the requests that the test has not awaited. */
   async settled(): Promise<void> {
@@ -89,61 +99,59 @@ export class Exchange {
     if (this.#error !== undefined) throw this.#error;
   }
 
-  #bodyOf(method: string, path: string, rest: readonly unknown[]): Promise<unknown> {
-    return this.#followed(this.#send(method, path, rest).then(({ body }): unknown => body));
-  }
-
-  #followed<T>(request: Promise<T>): Promise<T> {
+  /** Every promise that the test gets must pass through here. */
+  follow<T>(request: Promise<T>): Promise<T> {
     this.#sent.push(request.catch((error: Error) => (this.#error ??= error)));
     return request;
   }
 
-  async #send(method: string, path: string, rest: readonly unknown[]): Promise<AppResponse> {
+  skip(): never {
+    const { purpose } = this.setting;
+    if (purpose !== 'action') throw mistake(`${purpose} calls api.skip`, 'Only an action can be skipped.');
+    this.#error ??= new Unanswered(SKIPPED);
+    throw this.#error;
+  }
+
+  urlOf({ replicas: [replica], basePath }: Route): string {
+    const endpoint = replica?.endpoint();
+    if (endpoint === undefined) throw (this.#error ??= new Unanswered(NO_RESPONSE));
+    this.hasShownUrl = true;
+    return originOf(endpoint) + basePath;
+  }
+
+  async send(sender: Sender, method: string, path: string, rest: readonly unknown[]): Promise<AppResponse> {
+    return await this.#sendUntilAnswered(sender, draftOf(method, path, rest, sender.identity));
+  }
+
+  async #sendUntilAnswered(sender: Sender, draft: Draft): Promise<AppResponse> {
     const { clock, signal, retries } = this.setting;
-    const { body, options } = argumentsOf(rest);
-    const message = this.#messageOf(method, path, body, options);
+    const request = await requestOf(draft, sender.route.basePath);
     let isInDoubt = false;
     for (let turn = 0; ; turn++) {
-      const { fate, response } = await this.#attempt(message, options, turn, isInDoubt);
-      if (fate === 'answered' && response !== undefined) {
-        this.hasChanged ||= !SAFE_METHODS.includes(method);
+      const { fate, response, record, isLoggedOut } = await this.#attempt(sender, request, turn);
+      // A refusal may be due to an earlier attempt that has worked or is still at work.
+      const isObscured = isInDoubt && fate === 'answered' && (isRefusal(record) || record.hasErrors === true);
+      if (fate === 'answered' && response !== undefined && !isObscured) {
+        const purpose = [request.method, request.path, ...request.documents].join(' ');
+        this.answers.push({ record, purpose, isReadOnly: request.isReadOnly });
         return response;
       }
       isInDoubt ||= fate === 'unknown';
-      if (retries && turn + 1 < (fate === 'obscured' ? MAX_OBSCURED_ATTEMPTS : MAX_ATTEMPTS)) {
+      if (retries && turn + 1 < (isObscured ? MAX_OBSCURED_ATTEMPTS : MAX_ATTEMPTS)) {
         const pauseMs = turn === 0 ? 0 : FIRST_PAUSE_MS * 2 ** turn;
         await clock.sleep(pauseMs, signal).catch(() => undefined);
         if (!signal.aborted) continue;
       }
       this.isInDoubt ||= isInDoubt;
-      throw new Unanswered(`${method} ${path} was not answered`);
+      if (isLoggedOut === true && !sender.route.isOutside) this.loggedOut = sender;
+      throw new Unanswered(codeOf(record), record);
     }
   }
 
-  #messageOf(method: string, path: string, body: unknown, { headers = {} }: RequestOptions): Message {
-    if (typeof path !== 'string' || /^\w+:\/\//.test(path))
-      throw mistake(`${show(path)} is not a path`, "Leave out the host, as in api.get('/products').");
-    // Handlers expect an object, and some frameworks reject JSON without any content.
-    const sent = body === undefined && WITH_BODY.includes(method) ? {} : body;
-    const { content, type } = sent === undefined ? {} : encoded(sent);
-    const key = SAFE_METHODS.includes(method) ? undefined : randomUUID();
-    const identity = new Identity(this.setting.identity);
-    identity.add(headers);
-    return {
-      method,
-      path: (path.startsWith('/') ? path : `/${path}`).replace(/[^!-~]+/g, encodeURIComponent),
-      content,
-      headers: {
-        accept: 'application/json',
-        ...defined({ 'content-type': type, 'idempotency-key': key }),
-        ...identity.headers,
-      },
-    };
-  }
-
-  async #attempt(message: Message, options: RequestOptions, turn: number, isInDoubt: boolean): Promise<Attempt> {
-    const { nodes } = this.setting;
-    const node = nodes[turn % nodes.length] as Node;
+  async #attempt(sender: Sender, request: Request, turn: number): Promise<Attempt & { record: RecordedRequest }> {
+    const { route, user, service } = sender;
+    const { message } = request;
+    const replica = route.replicas[turn % route.replicas.length] as Replica;
     const body = Buffer.from(message.content ?? []).toString();
     learnFromHeaders(message.headers);
     learnFromPath(message.path);
@@ -152,78 +160,62 @@ export class Exchange {
       method: message.method,
       path: message.path,
       ...(body !== '' && body !== '{}' && { body: clip(body, KEPT_LENGTH) }),
-      node: node.name,
+      node: replica.node,
+      ...defined({ user, service }),
+      ...(request.isReadOnly && message.method === 'POST' && { isReadOnly: true }),
       ...(turn > 0 && { isRepeat: true }),
     };
     // The record must be there even if the call is abandoned meanwhile.
     const position = this.requests.push(sent) - 1;
-    const attempt = await this.#transmit(node, message, turn, (status) => fateOf(status, options, isInDoubt));
-    const { response, remark = showValue(response?.body ?? undefined, KEPT_LENGTH) } = attempt;
-    this.requests[position] = {
+    const attempt = await this.#transmit(sender, request, replica, turn);
+    const { response, marks, remark = showValue(response?.body ?? undefined, KEPT_LENGTH) } = attempt;
+    const isPlainSuccess = attempt.fate === 'answered' && (response?.status ?? 0) < 300 && marks?.hasErrors !== true;
+    const record = {
       ...sent,
       ...defined({ status: response?.status }),
-      ...(remark !== '' && (response === undefined || response.status >= 300) && { remark }),
-      ...(names(options.answeredBy, response?.status) && { isExpected: true }),
+      ...(remark !== '' && !isPlainSuccess && { remark }),
+      ...marks,
     };
-    return attempt;
+    this.requests[position] = record;
+    return { ...attempt, record };
   }
 
-  async #transmit(node: Node, message: Message, turn: number, judge: (status: number) => Fate): Promise<Attempt> {
-    const { connections, identity, clock, signal, retries } = this.setting;
-    const givesUpMs = turn === 0 ? this.setting.givesUpMs : undefined;
+  async #transmit(sender: Sender, request: Request, replica: Replica, turn: number): Promise<Attempt> {
+    const { connections, clock, signal, retries } = this.setting;
+    const givesUpMs = turn === 0 && !sender.route.isOutside ? this.setting.givesUpMs : undefined;
     const waitMs = givesUpMs ?? FIRST_WAIT_MS * 2 ** turn;
     const limit = retries ? clock.within(waitMs, signal) : signal;
     const gaveUp: Attempt = { fate: 'unknown', remark: 'the client gave up, as if the response were lost' };
-    const endpoint = endpointOf(node);
-    if (endpoint === undefined) return { fate: 'refused', remark: 'no connection' };
+    const endpoint = replica.endpoint();
+    if (endpoint === undefined) return { fate: 'ignored', remark: 'no connection' };
     try {
-      const response = await connections.send(endpoint, message, limit);
+      const response = await connections.send(endpoint, request.message, limit);
       learnFromHeaders(response.headers);
       learnFromBody(response.body);
-      if (givesUpMs !== undefined) return gaveUp;
-      identity.keepCookiesOf(response);
-      const { location } = response.headers;
-      return { fate: judge(response.status), response, ...(location && { remark: `to ${String(location)}` }) };
+      return givesUpMs === undefined ? this.#receive(sender, request, response) : gaveUp;
     } catch (error) {
       if (isUsageError(error)) throw error;
       if (signal.aborted) return { fate: 'unknown', remark: messageOf(signal.reason) };
       if (limit.aborted && givesUpMs !== undefined) return gaveUp;
       if (limit.aborted) return { fate: 'unknown', remark: `no response within ${formatDuration(waitMs)}` };
-      if (neverConnected(error)) return { fate: 'refused', remark: 'no connection' };
+      if (neverConnected(error)) return { fate: 'ignored', remark: 'no connection' };
       return { fate: 'unknown', remark: `no response: ${messageOf(error)}` };
     }
   }
-}
 
-/** A stopped container has no address. */
-function endpointOf(node: Node): ReturnType<Node['endpoint']> | undefined {
-  try {
-    return node.endpoint('client');
-  } catch {
-    return undefined;
+  #receive({ route, identity }: Sender, request: Request, response: AppResponse): Attempt {
+    const { purpose, isUsual } = this.setting;
+    const outcome = route.isOutside ? undefined : this.setting.outcome;
+    const hasOwnCredentials = Object.keys(request.options.headers ?? {}).some((name) => CREDENTIALS.test(name));
+    const hasSession = purpose !== 'login' && !route.isOutside && (identity.hasSession || hasOwnCredentials);
+    identity.keepCookiesOf(response, request.message.path);
+    const { location } = response.headers;
+    const meaning = meaningOf(request, response, { outcome, hasSession, isUsual });
+    return { ...meaning, response, ...(location && { remark: `to ${String(location)}` }) };
   }
 }
 
-/** `isInDoubt` says that an earlier attempt may still take effect. */
-function fateOf(status: number, { refusedBy, answeredBy }: RequestOptions, isInDoubt: boolean): Fate {
-  if (names(refusedBy, status)) return 'refused';
-  const isExpected = names(answeredBy, status);
-  if (!isExpected && REFUSALS.includes(status)) return 'refused';
-  if (!isExpected && status >= 500) return 'unknown';
-  return status >= 400 && isInDoubt ? 'obscured' : 'answered';
-}
-
-function names(statuses: RequestOptions['refusedBy'], status: number | undefined): boolean {
-  return status !== undefined && [statuses].flat().includes(status);
-}
-
-/** The options may take the place of the body. */
-function argumentsOf([first, second]: readonly unknown[]): { body: unknown; options: RequestOptions } {
-  const fields = isRecord(first) ? Object.keys(first) : [];
-  if (second === undefined && fields.length > 0 && fields.every((field) => OPTIONS.includes(field)))
-    return { body: undefined, options: first as RequestOptions };
-  const unknown = Object.keys(second ?? {}).find((field) => !OPTIONS.includes(field));
-  if (unknown !== undefined)
-    throw mistake(`a request has no option ${unknown}`, `The options are ${OPTIONS.join(', ')}.`);
-  return { body: first, options: second ?? {} };
+function codeOf({ status, hasErrors }: RecordedRequest): string {
+  if (status === undefined) return NO_RESPONSE;
+  return hasErrors === true ? 'graphql-errors' : `http-${status}`;
 }

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { Endpoint } from '../../../src/control/cluster.js';
 import { isRecord } from '../../../src/history/is-record.js';
-import type { AppApi, AppTest } from '../../../src/plugin/app-tests.js';
+import type { AppApi, AppOutcome, AppTest } from '../../../src/plugin/app-tests.js';
 import { defined } from '../../shared/defined.js';
 import { guess, lookUp, nearestName } from '../../shared/suggest.js';
 import { membersOf, type Exports } from '../client-file/members.js';
@@ -31,14 +31,17 @@ const callable = <F>() => z.custom<F>((value) => typeof value === 'function');
 const name = z.string().min(1);
 const services = z.union([z.array(name), name.transform((one) => [one])]);
 const number = z.union([z.number(), name.transform(Number)]);
+const port = number.pipe(z.int().min(1).max(65535));
 
 const SETTINGS = z
   .object({
     service: services,
-    port: number.pipe(z.int().min(1).max(65535)),
+    port,
     headers: z.record(name, z.unknown()),
     login: callable<(api: AppApi) => unknown>(),
     connect: callable<(address: Endpoint) => unknown>(),
+    outcome: callable<AppOutcome>(),
+    outside: z.record(name, port),
     // A smaller number is probably meant as seconds.
     settleMs: number.pipe(z.number().min(500)),
     leaseMs: number.pipe(z.literal(0).or(z.number().min(500).max(MAX_LEASE_MS))),
@@ -55,6 +58,8 @@ const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
   headers: '{ authorization: `Bearer ${process.env.TOKEN}` }',
   login: 'async (api) => ({ authorization: ... })',
   connect: '({ host, port }) => new Client(host, port)',
+  outcome: "({ status }, { method }) => (method === 'POST' && status === 200 ? 'refused' : undefined)",
+  outside: '{ payments: 4000 }',
   settleMs: '30_000',
   leaseMs: '10_000',
   neverKill: "['cache']",

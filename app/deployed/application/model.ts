@@ -1,5 +1,6 @@
 /** Checks a round against the class in `model`, with the checker of linearizability. */
 import { inspect } from 'node:util';
+import { ExactNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { Operation } from '../../../src/history/op.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
@@ -7,9 +8,10 @@ import type { SequentialModel } from '../../../src/plugin/model.js';
 import { checkOperations } from '../../registry/built-ins.js';
 import { mistake } from '../client-file/mistake.js';
 import { READ, SETUP, type Test } from './file.js';
+import { parseKeepingIntegers } from './large-integers.js';
 import { withOriginals } from './originals.js';
 import { asJson } from './outcome.js';
-import { endOf, hasSucceeded, isAction, isAnswered, upTo } from './round.js';
+import { endOf, hasSucceeded, isAction, isAnswered, isPartlyDone, upTo } from './round.js';
 
 const MEMORY_LIMIT_BYTES = 256 * 1024 ** 2;
 const MAX_EXPECTED = 20;
@@ -35,7 +37,9 @@ export function misfitIn(
 ): Misfit | 'undecided' | undefined {
   if (test.model === undefined) return undefined;
   const fits = (calls: readonly Operation[], onAnswer?: Listener) => fitsModel(test, calls, timeLimitMs, onAnswer);
-  const calls = round.filter((call) => (isAction(call) ? call.completion?.type !== 'fail' : isAnsweredRead(call)));
+  const calls = round
+    .filter((call) => (isAction(call) ? call.completion?.type !== 'fail' : isAnsweredRead(call)))
+    .map((call) => (isPartlyDone(call) ? { invoke: call.invoke } : call));
   const verdict = fits(calls);
   if (verdict !== false) return verdict === true ? undefined : 'undecided';
 
@@ -47,7 +51,7 @@ export function misfitIn(
   fits(prefix, (answering, answer) => answering === call && candidates.add(asJson(answer)));
   const withAnswer = (value: unknown): readonly Operation[] =>
     prefix.map((one) => (one === call && one.completion ? { ...one, completion: { ...one.completion, value } } : one));
-  const answers = [...candidates].slice(0, MAX_EXPECTED).map((json): unknown => JSON.parse(json));
+  const answers = [...candidates].slice(0, MAX_EXPECTED).map(parseKeepingIntegers);
   return { call, expected: answers.filter((answer) => fits(withAnswer(answer)) === true) };
 }
 
@@ -94,7 +98,7 @@ function next(test: Test, state: State, call: Operation, onAnswer: Listener | un
   // A method that says nothing about the answer describes a success.
   if (answer === undefined) return hasSucceeded(call) ? after : state;
   onAnswer?.(call, answer);
-  const expected: unknown = JSON.parse(asJson(answer));
+  const expected = parseKeepingIntegers(asJson(answer));
   const fits = withOriginals({ value: call.completion?.value }, ({ value }) => matches(expected, value));
   return fits ? after : undefined;
 }
@@ -126,6 +130,8 @@ function matches(expected: unknown, actual: unknown): boolean {
     return (
       Array.isArray(actual) && actual.length === expected.length && expected.every((e, i) => matches(e, actual[i]))
     );
+  // The JSON of a bigint is a string.
+  if (actual instanceof ExactNumber) return expected === actual || expected === actual.text;
   if (!isRecord(expected)) return expected === actual;
   return isRecord(actual) && Object.entries(expected).every(([field, value]) => matches(value, actual[field]));
 }

@@ -5,10 +5,12 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Node } from '../../../src/control/cluster.js';
 import type { AppApi } from '../../../src/plugin/app-tests.js';
 import { realClock } from '../../../src/time/clock.js';
+import { apiOf, Users } from './api.js';
 import { Exchange } from './exchange.js';
 import { Connections } from './http.js';
 import { Identity } from './identity.js';
 import { outcomeOf } from './outcome.js';
+import { Routes } from './routes.js';
 
 const TOKEN = 'a-long-enough-token';
 
@@ -32,8 +34,11 @@ async function called(responses: readonly Response[], work: (api: AppApi) => unk
   identity.add({ authorization: `Bearer ${TOKEN}` });
   using connections = new Connections(false);
   const { signal } = new AbortController();
-  const exchange = new Exchange({ connections, nodes, identity, clock: realClock(), signal, retries });
-  return { received, outcome: await outcomeOf(exchange, async () => work(exchange.api)) };
+  const setting = { connections, clock: realClock(), signal, retries, outcome: undefined, isUsual: () => false };
+  const exchange = new Exchange({ ...setting, purpose: 'action' });
+  const routes = new Routes(nodes[0] as Node, { nodes }, {});
+  const api = apiOf({ exchange, routes, users: new Users(identity), identity });
+  return { received, outcome: await outcomeOf(exchange, async () => work(api)) };
 }
 
 const post = (api: AppApi) => api.post('/a');
@@ -96,5 +101,5 @@ it('calls a container localhost', async () => {
 });
 
 it('refuses a response that is too large to store', async () => {
-  await expect(called([[200, 'x'.repeat(300_000)]], post)).rejects.toThrow('larger than 256 KiB');
+  await expect(called([[200, 'x'.repeat(1_100_000)]], post)).rejects.toThrow('larger than 1 MiB');
 });

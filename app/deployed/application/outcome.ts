@@ -7,10 +7,16 @@ import { hide, hideInData, hideInRecord, withStandIns } from '../../../src/secre
 import { heeding } from '../../../src/time/within.js';
 import { defined } from '../../shared/defined.js';
 import { clip } from '../../shared/text.js';
+import { mistake } from '../client-file/mistake.js';
 import { learnFromBody } from './credentials.js';
-import { NO_RESPONSE, Unanswered, type Exchange } from './exchange.js';
+import { effectOf } from './effect.js';
+import { Unanswered, type Exchange } from './exchange.js';
+import { parseKeepingIntegers, stringifyKeepingIntegers } from './large-integers.js';
+import { SKIPPED } from './round.js';
 
 const SHOWN_LENGTH = 160;
+/** Every result is stored in the history. */
+const MAX_RESULT_LENGTH = 1024 ** 2;
 
 /** The outcome has no secrets, because findings are made of it. Throws only usage errors. */
 export async function outcomeOf(exchange: Exchange, work: () => Promise<unknown>): Promise<Outcome> {
@@ -19,16 +25,28 @@ export async function outcomeOf(exchange: Exchange, work: () => Promise<unknown>
   try {
     const result = await heeding(signal, work()).finally(() => exchange.settled());
     exchange.throwIfUnanswered();
-    const data: unknown = JSON.parse(asJson(result));
-    // The client of `connect` makes its requests unseen.
-    if (exchange.requests.length === 0) learnFromBody(data);
-    outcome = { type: 'ok', value: hideInData(data) };
+    outcome = { type: 'ok', value: hideInData(dataOf(result, exchange)) };
   } catch (error) {
     if (isUsageError(error)) throw error;
     outcome = afterError(error, exchange);
   }
-  const node = exchange.requests.at(-1)?.node;
-  return node === undefined ? outcome : { ...outcome, node, requests: exchange.requests.map(shownRequest) };
+  if (exchange.requests.length === 0) return outcome;
+  const node = exchange.requests.findLast(({ service }) => service === undefined)?.node;
+  const requests = outcome.type === 'ok' ? withEffect(exchange) : exchange.requests;
+  return { ...outcome, ...defined({ node }), requests: requests.map(shownRequest) };
+}
+
+function dataOf(result: unknown, { requests }: Exchange): unknown {
+  const json = asJson(result);
+  if (json.length > MAX_RESULT_LENGTH && requests.length > 0)
+    throw mistake(
+      `its result is larger than ${MAX_RESULT_LENGTH / 1024 ** 2} MiB`,
+      "Request only the data of the round's id, and return only what the rules need.",
+    );
+  const data = parseKeepingIntegers(json);
+  // The client of `connect` makes its requests unseen.
+  if (requests.length === 0) learnFromBody(data);
+  return data;
 }
 
 function afterError(error: unknown, exchange: Exchange): Outcome {
@@ -36,27 +54,42 @@ function afterError(error: unknown, exchange: Exchange): Outcome {
   const message = hide(messageWithPlace(error));
   if (exchange.setting.signal.aborted) return { type: 'info', error: { code: 'timeout', message } };
   if (!(error instanceof Unanswered)) return { type: 'info', error: { code: 'exception', message } };
-  const { status, remark } = exchange.requests.at(-1) ?? {};
-  const code = status === undefined ? NO_RESPONSE : `http-${status}`;
-  const type = exchange.isInDoubt || exchange.hasChanged ? 'info' : 'fail';
-  return { type, error: { code, ...(remark !== undefined && { message: shown(remark) }) } };
+  const { code, request } = error;
+  if (code === SKIPPED) return afterSkip(exchange);
+  const type = exchange.mayHaveChanged || exchange.hasShownUrl ? 'info' : 'fail';
+  return { type, error: { code, ...(request?.remark !== undefined && { message: shown(request.remark) }) } };
 }
 
-function shownRequest(request: RecordedRequest): RecordedRequest {
-  const { path, body, remark } = request;
-  return { ...request, path: shown(path), ...defined({ body: body && shown(body), remark: remark && shown(remark) }) };
+function afterSkip({ mayHaveChanged }: Exchange): Outcome {
+  if (!mayHaveChanged) return { type: 'fail', error: { code: SKIPPED } };
+  throw mistake(
+    'api.skip comes after a write',
+    'A skipped action must have no effect, so skip before the first write.',
+  );
+}
+
+function withEffect({ requests, answers, setting }: Exchange): readonly RecordedRequest[] {
+  const last = requests.at(-1);
+  if (last === undefined || setting.purpose !== 'action') return requests;
+  return requests.with(-1, { ...last, ...defined({ effect: effectOf(last, answers, setting.isUsual) }) });
+}
+
+/** A request as it may be stored. */
+export function shownRequest(request: RecordedRequest): RecordedRequest {
+  const { path, body, remark, user } = request;
+  const texts = { body: body && shown(body), remark: remark && shown(remark), user: user && shown(user) };
+  return { ...request, path: shown(path), ...defined(texts) };
 }
 
 function shown(text: string): string {
   return clip(withStandIns(text), SHOWN_LENGTH);
 }
 
-/** How the history stores a result. Sets and maps become lists and objects, and big integers become strings. */
+/** How the history stores a result. Sets and maps become lists and objects, and bigints become strings. */
 export function asJson(value: unknown): string {
-  const plain = (_: string, part: unknown): unknown => {
+  return stringifyKeepingIntegers(value, (part) => {
     if (typeof part === 'bigint') return String(part);
     if (part instanceof Map) return Object.fromEntries(part as Map<string, unknown>);
     return part instanceof Set ? [...(part as Set<unknown>)] : part;
-  };
-  return JSON.stringify(value, plain) ?? 'null';
+  });
 }

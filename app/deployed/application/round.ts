@@ -1,7 +1,12 @@
 /** A round of a test as the history has it: the operations of one key. */
 import type { Key, Operation } from '../../../src/history/op.js';
-import type { RecordedRequest } from '../../../src/history/requests.js';
+import { isSuccess, type RecordedRequest } from '../../../src/history/requests.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
+
+/** The error code of an action that has called `api.skip`. */
+export const SKIPPED = 'skipped';
+/** The error code of a read whose session is gone and cannot be renewed, so that its round can no longer be read. */
+export const SESSION_LOST = 'session-lost';
 
 /** The key of a round, such as `stock-12`. */
 export function keyOf(test: Test, serial: number | string): string {
@@ -40,15 +45,34 @@ export function statusOf(call: Operation): number | undefined {
   return requestsOf(call).at(-1)?.status;
 }
 
-/** Whether a call was answered with a 2xx, or with a redirect that its test expects. Another may lead to a login. */
 export function hasSucceeded(call: Operation): boolean {
-  const { status = 200, isExpected } = requestsOf(call).at(-1) ?? {};
-  return isAnswered(call) && status < (isExpected ? 400 : 300);
+  const last = requestsOf(call).at(-1);
+  if (!isAnswered(call)) return false;
+  return last === undefined || (last.effect === undefined && isSuccess(last));
 }
 
-/** Whether a call has succeeded, or got a status that its test expects. */
+/** Whether one request of an action has changed data, and another was refused. */
+export function isPartlyDone(call: Operation): boolean {
+  return requestsOf(call).at(-1)?.effect === 'partial';
+}
+
+/** Whether a call has certainly had no effect. */
+export function wasRefused(call: Operation): boolean {
+  if (!isAnswered(call)) return call.completion?.type === 'fail';
+  return !hasSucceeded(call) && !isPartlyDone(call);
+}
+
+export function wasSkipped({ completion }: Operation): boolean {
+  return completion?.type === 'fail' && completion.error?.code === SKIPPED;
+}
+
+/** Whether a call has succeeded without GraphQL's errors, or got a status that its test expects. */
 export function hasWorked(call: Operation): boolean {
-  return hasSucceeded(call) || requestsOf(call).at(-1)?.isExpected === true;
+  const requests = requestsOf(call);
+  const last = requests.at(-1);
+  if (last?.isExpected === true) return true;
+  if (last?.effect === 'none') return requests.some(({ isExpected }) => isExpected);
+  return hasSucceeded(call) && !requests.some(({ hasErrors, outcome }) => hasErrors && outcome === undefined);
 }
 
 /** The index of the event that ended a call. */
