@@ -1,4 +1,4 @@
-/** The `api` that the functions of a test get. It says who sends a request where, and leaves the rest to the exchange. */
+/** The `api` that the functions of a test get. It says who sends a request where, and the exchange sends it. */
 import type { AppApi, AppResponse } from '../../../src/plugin/app-tests.js';
 import { mistake, show } from '../client-file/mistake.js';
 import type { Exchange, Sender } from './exchange.js';

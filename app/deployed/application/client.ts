@@ -127,7 +127,7 @@ export class Session {
     if (test === undefined || subject === undefined) return { type: 'fail', error: { code: 'not-set-up' } };
     const perform = (): Promise<Performed> => this.#perform(test, subject, call, place);
     const logins = this.#logins;
-    const performed = await perform();
+    const performed = await (this.isOnTrial && f === READ ? this.#readOnTrial(perform, place) : perform());
     const { outcome, exchange } = performed;
     if (exchange.loggedOut !== undefined && !this.isOnTrial) {
       const renewal = exchange.loggedOut.user === undefined ? await this.#renewLogin(logins, place) : 'impossible';
@@ -139,6 +139,17 @@ export class Session {
     if (ending.type === 'ok') this.#subjects.set(key, subject);
     else this.#subjects.delete(key);
     return ending;
+  }
+
+  /** A session may end during the trial too. So a doubtful response is usual only if it outlasts a new login. */
+  async #readOnTrial(perform: () => Promise<Performed>, { node, signal }: Place): Promise<Performed> {
+    const known = this.#usual.size;
+    const first = await perform();
+    const learned = [...this.#usual].slice(known);
+    if (learned.length === 0 || this.file.login === undefined) return first;
+    for (const entry of learned) this.#usual.delete(entry);
+    await this.logIn(node, signal);
+    return await perform();
   }
 
   /** `logins` is the count when the denied call began. Many calls are denied at once, and one login serves them all. */

@@ -15,7 +15,7 @@ import { READ, SETUP, type Test } from './file.js';
 import { hasWorked, isAnswered, keyOf, statusOf } from './round.js';
 import { drawScript } from './script.js';
 import { withCalls } from './steps.js';
-import { hintAbout, HINTS, refuseBlindTest, refuseUnsuccessful } from './trial-mistakes.js';
+import { hintAbout, hintFor, LOG_IN, refuseBlindTest, refuseUnsuccessful } from './trial-mistakes.js';
 
 /** A development server may compile a route when it is first requested. */
 const CALL_MS = 30_000;
@@ -53,6 +53,7 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
   let answeringNs: number | undefined;
   for (let attempt = 1; ; attempt++) {
     try {
+      session.forgetTrial();
       await new Trial(session, attempt, signal).play();
       session.isOnTrial = false;
       return;
@@ -107,20 +108,20 @@ class Trial {
 
   async #logIn(node: Node): Promise<void> {
     const login = await this.#record({ f: 'login', value: null }, () => this.session.logIn(node, this.#deadline));
-    if (!hasWorked(login)) throw unanswered('login failed', [login], LOGIN_FAILED);
+    if (!hasWorked(login)) throw unanswered('login failed', [login], loginHint(login));
   }
 
   /** Plays rounds until each function of the test has worked once. */
   async #playAlone(client: Client, test: Test): Promise<void> {
     this.session.run.waiting?.(`a trial of the test ${test.name}`);
-    const needed = [...Object.keys(test.actions), ...(test.read ? [READ] : [])];
+    const needed = [...(test.setup ? [SETUP] : []), ...Object.keys(test.actions), ...(test.read ? [READ] : [])];
     const rounds: (readonly Operation[])[] = [];
     const lacking = (): readonly string[] =>
       needed.filter((f) => !rounds.flat().some((call) => call.invoke.f === f && hasWorked(call)));
     while (lacking().length > 0 && rounds.length < MAX_ROUNDS) rounds.push(await this.#round(client, test));
     // A wrong path also breaks the rules, and is the better explanation.
     for (const f of lacking()) refuseUnsuccessful(test, f, rounds);
-    refuseBlindTest(test, rounds, this.session.file.connect !== undefined);
+    refuseBlindTest(test, rounds, this.session.hasOwnClient);
     for (const round of rounds) await this.#judge(client, test, round, ORDINARY);
   }
 
@@ -152,13 +153,14 @@ class Trial {
     const { type, error } = made.completion ?? {};
     const wasRefused = type === 'fail' && call.f !== SETUP && error?.code !== NO_RESPONSE && (status ?? 0) < 500;
     if (isAnswered(made) || (wasRefused && status !== 401)) return made;
-    const hint = HINTS[status ?? 0] ?? (status === undefined && error?.code !== 'exception' ? this.#silence : ORDINARY);
+    const hint = hintFor(made) ?? (status === undefined && error?.code !== 'exception' ? this.#silence : ORDINARY);
     throw unanswered(`${test.name}: ${call.f} failed`, [...earlier, made], hint);
   }
 
   get #silence(): string {
     const { cluster } = this.session.run;
-    if (cluster.provider === 'at') return 'Check that the server is running, and that it speaks plain HTTP there.';
+    if (cluster.provider === 'at')
+      return 'Check that the server is running, and that the address has https:// if it speaks TLS.';
     return 'If another service or port answers HTTP, export service and port.';
   }
 
@@ -196,6 +198,12 @@ class Trial {
   get #deadline(): AbortSignal {
     return this.session.run.clock.within(CALL_MS, this.signal);
   }
+}
+
+/** The usual hint for a 401 or 403 would ask for a login. */
+function loginHint(login: Operation): string {
+  const hint = hintFor(login);
+  return hint === undefined || hint === LOG_IN || statusOf(login) === 404 ? LOGIN_FAILED : hint;
 }
 
 /** The error for the last of these calls. Waiting helps only if the application may not be ready yet. */
