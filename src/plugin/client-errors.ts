@@ -86,12 +86,29 @@ function codeOf(error: unknown): string | undefined {
  * (kv.mjs:12)`.
  */
 export function messageWithPlace(error: unknown): string {
+  const place = placeOf(error);
+  return `${messageOf(error)}${place === undefined ? '' : ` (${place.label})`}`;
+}
+
+/** A place in the user's code. Lines and columns count from 1. */
+export interface Place {
+  /** A path or a URL. */
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** Such as `kv.mjs:12`. */
+  readonly label: string;
+}
+
+/** The innermost place in an error's stack that is in the user's code. */
+export function placeOf(error: unknown): Place | undefined {
   const lines = error instanceof Error ? (error.stack ?? '').split('\n') : [];
   const userFrame = lines.find(
     (line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !/node:|node_modules|\/dist\/(bundle|quick)\//.test(line),
   );
-  const place = /([^/\\]+:\d+):\d+\)?$/.exec(userFrame ?? '')?.[1];
-  return `${messageOf(error)}${place === undefined ? '' : ` (${place})`}`;
+  const [, file, line, column] = /^\s+at (?:async )?(?:[^/]*? \()?(.*):(\d+):(\d+)\)?$/.exec(userFrame ?? '') ?? [];
+  if (file === undefined) return undefined;
+  return { file, line: Number(line), column: Number(column), label: `${file.replace(/.*[/\\]/, '')}:${line}` };
 }
 
 /**

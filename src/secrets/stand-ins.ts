@@ -36,3 +36,8 @@ export function originalOf(text: string): Original | undefined {
 export function withEqualStandIns(text: string): string {
   return text.replace(STAND_INS, HIDDEN);
 }
+
+/** The secrets that this process has replaced by the stand-ins in a text. */
+export function originalsIn(text: string): readonly Original[] {
+  return [...new Set(text.match(STAND_INS))].flatMap((standIn) => originals.get(standIn) ?? []);
+}

@@ -1,11 +1,18 @@
 /** Decides whether a round has failed. The trial, the load and the final check all ask here. */
+import { isDeepStrictEqual } from 'node:util';
+import { jsonOf } from '../../../src/history/json.js';
 import type { Operation } from '../../../src/history/op.js';
+import type { AppRule } from '../../../src/plugin/app-tests.js';
 import { hide, hideInData } from '../../../src/secrets/hide.js';
-import { clip, orList, showValue } from '../../shared/text.js';
+import { defined } from '../../shared/defined.js';
+import { clip, orList } from '../../shared/text.js';
+import { wordsOf, type Complaint } from './assertion.js';
+import { sourceOf } from './code/source.js';
+import { overlaid, showDiffering, withoutFields } from './differences.js';
 import { READ, type Test } from './file.js';
 import { misfitIn, type Misfit } from './model.js';
 import { isAnswered, overlapping, readsOf, sizeOf, statusOf, upTo } from './round.js';
-import { holds, type RuleName } from './rules.js';
+import { breachOf, type Breach, type RuleName } from './rules.js';
 
 const VALUE_LENGTH = 200;
 const BRIEF_LENGTH = 28;
@@ -21,12 +28,18 @@ export interface Failure {
   readonly text: string;
   /** The same with shorter values, and without the source of the rule. */
   readonly brief: string;
+  /** The values with which a reader compares the wrong answer. If it is clipped, its differences from them stay. */
+  readonly contrasts?: readonly unknown[];
+  /** Set if the rule has neither asserted nor returned anything. */
+  readonly isSilent?: true;
 }
 
 /** Applies `always` and the model. Throws a usage error for a mistake in either. */
 export function failureIn(test: Test, round: readonly Operation[], limitMs: number): Failure | 'undecided' | undefined {
-  const read = readsOf(round).find((one) => !holds(test, 'always', one, round));
-  if (read !== undefined) return brokenRule(test, 'always', read, round);
+  for (const read of readsOf(round)) {
+    const breach = breachOf(test, 'always', read, round);
+    if (breach !== undefined) return brokenRule(test, 'always', breach, read, round);
+  }
   const misfit = misfitIn(test, round, limitMs);
   return typeof misfit === 'object' ? brokenModel(misfit, round) : misfit;
 }
@@ -35,30 +48,62 @@ export function failureIn(test: Test, round: readonly Operation[], limitMs: numb
 export function unsettledIn(test: Test, round: readonly Operation[]): Failure | undefined {
   const reads = readsOf(round);
   const read = reads.at(-1);
-  if (read === undefined || holds(test, 'eventually', read, round)) return undefined;
+  const breach = read && breachOf(test, 'eventually', read, round);
+  if (read === undefined || breach === undefined) return undefined;
   const others = round.filter((call) => call === read || !reads.includes(call));
-  return brokenRule(test, 'eventually', read, others);
+  return brokenRule(test, 'eventually', breach, read, others);
 }
 
 export function sizeOfFailure({ calls }: Failure): number {
   return sizeOf(overlapping(calls));
 }
 
-function brokenRule(test: Test, broken: 'always' | 'eventually', wrong: Operation, round: readonly Operation[]) {
-  const source = clip(hide(sourceOf(test[broken])), VALUE_LENGTH);
-  const words = (length: number): string => `${answerOf(wrong, length)}, which breaks ${broken}`;
-  const text = `${words(VALUE_LENGTH)}: ${source}`;
-  return { broken, wrong, calls: leadingTo(wrong, round), text, brief: words(2 * BRIEF_LENGTH) };
+function brokenRule(
+  test: Test,
+  broken: 'always' | 'eventually',
+  { complaint, isSilent }: Breach,
+  wrong: Operation,
+  round: readonly Operation[],
+): Failure {
+  const source = sourceOf(test[broken] as AppRule);
+  const contrasts = contrastsForRule(wrong, round, source, complaint);
+  const common = { broken, wrong, calls: leadingTo(wrong, round), contrasts, ...defined({ isSilent }) };
+  const words = (length: number): string => `${answerOf(wrong, contrasts, length)}, which breaks ${broken}`;
+  if (complaint === undefined) {
+    const text = `${words(VALUE_LENGTH)}: ${clip(hide(source), VALUE_LENGTH)}`;
+    return { ...common, text, brief: words(2 * BRIEF_LENGTH) };
+  }
+  const place = complaint.place === undefined ? '' : ` at ${complaint.place}`;
+  const text = `${words(VALUE_LENGTH)}${place}: ${wordsOf(complaint, VALUE_LENGTH)}`;
+  return { ...common, text, brief: `read breaks ${broken}: ${wordsOf(complaint, BRIEF_LENGTH)}` };
+}
+
+/** What an assertion has expected of the whole answer, or else the previous read and the fields that the rule names. */
+function contrastsForRule(wrong: Operation, round: readonly Operation[], source: string, complaint?: Complaint) {
+  const value = wrong.completion?.value;
+  const { comparison } = complaint ?? {};
+  if (comparison !== undefined && isDeepStrictEqual(comparison.actual, value) && comparison.expected !== undefined)
+    return [comparison.expected];
+  const previous = readsOf(round).findLast((read) => read.invoke.index < wrong.invoke.index);
+  const unnamed = withoutFields(value, new Set(source.match(/[\p{ID_Continue}$]+/gu)));
+  return previous === undefined ? [unnamed] : [previous.completion?.value, unnamed];
 }
 
 function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): Failure {
+  const actual = call.completion?.value;
+  const answers = expected.map(hideInData);
+  // The model says nothing about the further fields of an answer, so they do not differ.
+  const contrasts = answers.map((answer) => overlaid(actual, answer));
+  const show = (answer: unknown, length: number): string =>
+    jsonOf(answer).length <= length ? jsonOf(answer) : showDiffering(overlaid(actual, answer), [actual], length);
   const words = (length: number, count: number): string => {
-    const answers = expected.slice(0, count).map((answer) => showValue(hideInData(answer), length));
-    const allowed = orList(expected.length > count ? [...answers, 'the like'] : answers) || 'another answer';
-    return `${answerOf(call, length)}, but the model expects ${allowed}`;
+    const shown = answers.slice(0, count).map((answer) => show(answer, length));
+    const allowed = orList(answers.length > count ? [...shown, 'the like'] : shown) || 'another answer';
+    return `${answerOf(call, contrasts.slice(0, count), length)}, but the model expects ${allowed}`;
   };
   const text = words(VALUE_LENGTH, MAX_SHOWN_ANSWERS);
-  return { broken: 'model', wrong: call, calls: leadingTo(call, round), text, brief: words(BRIEF_LENGTH, 1) };
+  const calls = leadingTo(call, round);
+  return { broken: 'model', wrong: call, calls, text, brief: words(BRIEF_LENGTH, 1), contrasts };
 }
 
 /** Leaves out the calls that had no effect, and the reads that began later or were not answered. */
@@ -69,15 +114,8 @@ function leadingTo(wrong: Operation, round: readonly Operation[]): readonly Oper
   );
 }
 
-/** The loader of the file has written 1000 as 1e3. */
-function sourceOf(rule: unknown): string {
-  return String(rule)
-    .replace(/\s+/g, ' ')
-    .replace(/\b\d+e\d\b/g, (number) => String(Number(number)));
-}
-
-function answerOf(call: Operation, length: number): string {
+function answerOf(call: Operation, contrasts: readonly unknown[], length: number): string {
   const status = statusOf(call) ?? 0;
-  const value = showValue(call.completion?.value, length);
+  const value = showDiffering(call.completion?.value, contrasts, length);
   return `${call.invoke.f} returned ${value}${status >= 300 ? ` with status ${status}` : ''}`;
 }
