@@ -188,11 +188,13 @@ function hasDoubtfulTiers({ fronts, doubtful }: Guess): boolean {
 
 /** The instances of a plan have their tiers. The export `tiers` may also be private data of the client file. */
 function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: Answers['ports']) {
-  const stored = {
+  const stored: typeof deployment & { prepare?: unknown; command?: unknown } = {
     ...deployment,
     ...(ports && deployment.port === undefined && { ports: { ...ports, ...deployment.ports } }),
   };
   delete stored.tiers;
+  delete stored.prepare;
+  delete stored.command;
   return stored;
 }
 
@@ -268,9 +270,9 @@ function checkedAgainstDatabase(found: StoredDeployed, options: TargetOptions): 
 /** Loads the client file of a stored run, and checks that its deployment still has the same nodes. */
 export async function reopenTarget(plan: StoredPlan, context: CliContext): Promise<Layout | undefined> {
   await useClient(plan.client);
-  await useApplication(plan);
+  const application = await useApplication(plan);
   if (plan.deployed === undefined) return undefined;
-  const layout = await showLayout(plan.cluster, planned(plan.deployed), context);
+  const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...application?.commands }, context);
   const before = labelsOf(plan.deployed);
   const now = labelsOf(layout);
   if (before !== now)

@@ -117,7 +117,7 @@ export function deployedParts(deployed: StoredDeployed, code: UserCode, systemOp
   return {
     system: withAdminCalls(system, adminCalls),
     spared: sparedKinds(deployed, described),
-    deployment: hinted(planned(deployed)),
+    deployment: hinted({ ...planned(deployed), ...applicationOf(code)?.commands }),
     complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
     rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),
   };

@@ -27,12 +27,28 @@ export interface Deployment extends ServiceChoice {
   readonly isApplication?: boolean;
   /** The services of an application that no fault may kill. */
   readonly neverKill?: readonly string[];
+  /** The commands that prepare a copy, in order. A plan does not store them, because they may contain passwords. */
+  readonly prepare?: readonly ServiceCommand[];
+  /** The commands that replace those of the services in a copy. A plan does not store them either. */
+  readonly command?: readonly ServiceCommand[];
   /** What earlier copies have shown. A plan stores the resulting nodes instead. */
   readonly answers?: Answers;
   /** The nodes of the plan, which replace any guess. */
   readonly planned?: readonly Instance[];
   /** The databases to look for among the services, in order of preference. A plan does not store them. */
   readonly databases?: readonly DatabaseHints[];
+}
+
+/** A command of a test file. The fields after `line` are the options of `docker compose run`. */
+export interface ServiceCommand {
+  /** Defaults to the service with the application's own code. */
+  readonly service?: string;
+  /** In the syntax of a shell. If it is empty, the service's own command runs. */
+  readonly line: string;
+  readonly entrypoint?: string;
+  readonly user?: string;
+  readonly workingDir?: string;
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** What running servers have shown to be wrong with a guess. */

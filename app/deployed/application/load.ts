@@ -8,8 +8,10 @@ import { knownSecrets } from '../../../src/secrets/known.js';
 import { defined } from '../../shared/defined.js';
 import { APP_WORKLOAD } from '../../store/app-tests.js';
 import { importUserFile } from '../client-file/import-file.js';
+import { membersOf } from '../client-file/members.js';
 import { mistake } from '../client-file/mistake.js';
 import { Session } from './client.js';
+import { commandsOf, type Commands } from './commands.js';
 import { readAppFile, type AppFile } from './file.js';
 import { tryTests } from './trial.js';
 import { workloadOf } from './workload.js';
@@ -20,6 +22,8 @@ export interface Application {
   readonly file: AppFile;
   /** What the file says about the services. */
   readonly choice: Deployment;
+  /** The part of `choice` that a plan does not store. A replay takes it from the file. */
+  readonly commands: Commands;
   readonly system: DeployedSystem;
   readonly workload: Workload;
   /** Resolves if the tests pass their trial at the nodes with clients. */
@@ -28,12 +32,19 @@ export interface Application {
 
 /** Throws a usage error that says what to change. `chosen` are the names in `--tests`. */
 export async function loadApplication(path: string, chosen: readonly string[] | undefined): Promise<Application> {
-  const file = await inFile(path, async () => readAppFile(path, await importUserFile(path, 'test file'), chosen));
+  const module = await inFile(path, () => importUserFile(path, 'test file'));
+  const file = await inFile(path, async () => readAppFile(path, module, chosen));
+  const commands = await inFile(path, async () => commandsOf(membersOf(module)));
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
   const { service, port, neverKill, leaveOut, alsoStart, internet } = file;
   return {
     file,
-    choice: { isApplication: true, ...defined({ service, port, neverKill, leaveOut, alsoStart, internet }) },
+    commands,
+    choice: {
+      isApplication: true,
+      ...commands,
+      ...defined({ service, port, neverKill, leaveOut, alsoStart, internet }),
+    },
     system: systemOf(file),
     workload: workloadOf(file),
     tryOut: (run, _copyId, signal) => inFile(path, () => tryTests(new Session(file, run), signal)),

@@ -1,4 +1,4 @@
-import type { Deployment } from '../../../../src/index.js';
+import type { Deployment, ServiceCommand } from '../../../../src/index.js';
 import { isApplication, isClient, isProxy, type Classified, type Group } from '../../../shared/choose/kinds.js';
 import { withDependencies, type Project } from '../read/project.js';
 import { Relations, type Setup } from './relations.js';
@@ -11,6 +11,9 @@ export interface Need {
   /** Completes "It is started because". */
   readonly reason: string;
 }
+
+/** The reason for a service that lends its image to a command of `prepare`, but whose own command does not run. */
+export const ONLY_PREPARES = 'prepare runs a command in it';
 
 /** The part that a service has in the system under test. */
 interface Part extends Omit<Need, 'setup'> {
@@ -26,18 +29,21 @@ export function needsOf(
   project: Project,
   services: Group,
   nodes: readonly string[],
-  { databases = [], alsoStart = [], needsUsers = false, isApplication: isWebApplication }: Deployment,
+  { databases = [], alsoStart = [], prepare = [], needsUsers = false, isApplication: isWebApplication }: Deployment,
   absent: { has(service: string): boolean },
 ): ReadonlyMap<string, Need> {
   const available = services.filter(({ name }) => !absent.has(name));
   const list = new StartList(new Relations(project, services, nodes, databases), available, needsUsers);
   for (const name of nodes) list.addWithDependencies(name, true, 'it is a node');
   for (const name of alsoStart) list.addWithDependencies(name, true, 'alsoStart names it');
+  // A setup job whose own command is one of `prepare` must not run a second time.
+  list.addPrepared(prepare.filter(({ line }) => line === ''));
   if (isWebApplication === true) list.addHelpers();
   else {
     list.addNamedHosts();
     list.addParts();
   }
+  list.addPrepared(prepare);
   return list.started;
 }
 
@@ -57,6 +63,11 @@ class StartList {
       this.relations.dependenciesOf(dependent).filter((other) => this.#isAvailable(other));
     for (const needed of withDependencies([name], dependenciesOf))
       this.#add(needed, isEssential, needed === name ? reason : `${name} depends on it`);
+  }
+
+  addPrepared(commands: readonly ServiceCommand[]): void {
+    for (const name of commands.flatMap(({ service }) => service ?? []))
+      this.addWithDependencies(name, true, ONLY_PREPARES);
   }
 
   /** The hosts of the started services are needed too, except for their users: a shared env_file names them all. */

@@ -14,6 +14,7 @@ import { factsOf } from './facts.js';
 import { layoutOf, servicesOf, type CopyLayout } from './layout.js';
 import { needsOf, type Need } from './needs.js';
 import { omittedServices, selectServices, sharedPart } from './omitted.js';
+import { describePreparation, preparationOf, type Preparation } from './preparation.js';
 import { Relations } from './relations.js';
 
 const SHOWN_NAMES = 6;
@@ -32,6 +33,7 @@ interface Selection {
   readonly needs: ReadonlyMap<string, Need>;
   /** Those that could be started, but that no node seems to need. */
   readonly unneeded: Group;
+  readonly preparation: Preparation;
 }
 
 /** A project and the means to copy it. */
@@ -63,6 +65,7 @@ export async function select(images: Images, deployment: Deployment): Promise<Se
   for (const setting of ['alsoStart', 'leaveOut', 'neverKill'] as const)
     requireServices(setting, deployment[setting] ?? [], all, deployment);
   const omitted = omittedServices(images.project, deployment.leaveOut);
+  requireHosts('prepare', all, omitted, deployment);
   const possible = all.filter((name) => !omitted.has(name));
   if (deployment.isApplication === true) await fetchApplication(images, possible, deployment);
   else await fetchPossibleNodes(images, possible, deployment);
@@ -72,6 +75,23 @@ export async function select(images: Images, deployment: Deployment): Promise<Se
     const hasFetched = await images.fetch(all.filter((name) => selection.needs.has(name)));
     if (!hasFetched) return selection;
   }
+}
+
+/** Throws unless the copy has the services that the commands of a setting name. */
+function requireHosts(
+  setting: 'prepare' | 'command',
+  all: readonly string[],
+  omitted: ReadonlyMap<string, string>,
+  deployment: Deployment,
+): void {
+  const named = (deployment[setting] ?? []).flatMap(({ service }) => service ?? []);
+  requireServices(setting, named, all, deployment);
+  const absent = named.find((name) => omitted.has(name));
+  if (absent === undefined) return;
+  throw refusal(
+    `${setting} names ${absent}, but the copy lacks that service, because it ${omitted.get(absent)}`,
+    'Name another service, or change this one in a second file: --compose FILE,OVERRIDE.',
+  );
 }
 
 /** Gets the images without which the nodes cannot be chosen. */
@@ -142,7 +162,8 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
   requireImages(images, essential);
   const needs = new Map([...allNeeds].filter(([name]) => !absent.has(name)));
 
-  const lines = [...layout.lines];
+  const preparation = preparationOf(services, layout.nodes, deployment);
+  const lines = [...layout.lines, ...describePreparation(preparation)];
   const title = deployment.isApplication === true ? 'Not started' : 'Not started, because no node needs them';
   if (unneeded.length > 0) lines.push(`${title}: ${shortList(unneeded)}`);
   for (const [name, why] of skipped) lines.push(`warning: ${name} may matter to the nodes, but is not started: ${why}`);
@@ -157,7 +178,7 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
     .filter((service) => !needs.has(service.name) && service.replicas > 0 && mayUseNodes(service, relations))
     .map(({ name }) => name);
   const described = { ...layout, lines, details, unstartedUsers };
-  return { project, deployment: { ...deployment, leaveOut }, layout: described, needs, unneeded };
+  return { project, deployment: { ...deployment, leaveOut }, layout: described, needs, unneeded, preparation };
 }
 
 /** Whether a service that keeps running may use the nodes. An application may have their address in its image. */

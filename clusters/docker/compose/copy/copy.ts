@@ -161,7 +161,7 @@ class Copier {
 }
 
 /** Protects a value from Compose's interpolation. */
-const literal = <T>(value: T): T => JSON.parse(escaped(JSON.stringify(value))) as T;
+export const literal = <T>(value: T): T => JSON.parse(escaped(JSON.stringify(value))) as T;
 const holderOf = ({ label }: CopiedNode, taken: object): string => freeName(`${label}-holder`, taken);
 
 /** The names that a container has in the original. */

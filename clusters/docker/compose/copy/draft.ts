@@ -6,6 +6,7 @@ import type { Engine, EngineFacts } from '../../engine/connect.js';
 import { projectClocks } from '../../examine.js';
 import { holderCapabilities } from '../../holder.js';
 import { labelsOf } from '../../labels.js';
+import { ONLY_PREPARES } from '../choose/needs.js';
 import type { Source } from '../choose/source.js';
 import type { Service } from '../read/project.js';
 import { copyOf, type Copy, type PlacedNode } from './copy.js';
@@ -24,7 +25,7 @@ interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
 
 /** The copy, prepared for the faults of a run. Without a purpose it only serves to describe the copy. */
 export function draftOf(
-  { project, layout, deployment, engine }: Source,
+  { project, layout, deployment, engine, needs }: Source,
   purpose: Purpose = { runId: '', needs: [], image: '' },
 ): Copy {
   const copy = copyOf(project, layout.nodes, {
@@ -37,6 +38,8 @@ export function draftOf(
       ...copy.file.services[service],
       container_name: containerName(purpose.runId, service),
     };
+  for (const [name, service] of Object.entries(copy.file.services))
+    if (needs.get(name)?.reason === ONLY_PREPARES) service.deploy = { ...service.deploy, replicas: 0 };
   // An internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
   if (deployment.internet !== true && namesHost(copy, engine))
     for (const network of Object.values(copy.file.networks ?? {}))

@@ -52,6 +52,7 @@ export class SetupWatcher {
     const next = held.find(({ state }) => state === 'later');
     if (next !== undefined && nowMs - this.#sinceMs < HELD_MS) return `${next.what}, so that ${next.name} can start`;
     for (const { name, what } of held) this.#warn(`${name} was not started: it waited in vain for ${what}`);
+    this.#sinceMs = undefined;
     return undefined;
   }
 

@@ -1,3 +1,4 @@
+import type { Deployment } from '../../../../src/index.js';
 import { addSetting, type Audience } from '../../../shared/choose/refusal.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';
 
@@ -24,7 +25,15 @@ export function remediesFor(output: string, isOffline: boolean, audience: Audien
       'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
     ];
   const empty = 'Check that it can start with empty volumes.';
-  const internet = `If it needs the internet, ${addSetting('internet = true', audience)}`;
+  const internet = allowInternet(audience);
   if (!isOffline) return [empty];
   return OFFLINE.test(output) ? [internet] : [empty, internet];
 }
+
+/** The remedy for a program whose output suggests that it misses the internet. */
+export function remedyIfOffline(output: string, deployment: Deployment): string | undefined {
+  return deployment.internet !== true && OFFLINE.test(output) ? allowInternet(deployment) : undefined;
+}
+
+const allowInternet = (audience: Audience): string =>
+  `If it needs the internet, ${addSetting('internet = true', audience)}`;

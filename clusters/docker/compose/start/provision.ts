@@ -66,7 +66,7 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
       return handOverVolumes(docker, info, original, node?.addedVolume, { runId, image });
     }),
   );
-  const logs = new ServiceLogs(docker, services, request);
+  const logs = new ServiceLogs(docker, services, request, starter.preparer.log);
   context.defer('collect', () => logs.collect());
   // A node that has lost its power layer is not to blame.
   await starter.start().finally(() => context.lost.throwIfAborted());

@@ -19,6 +19,8 @@ export class ServiceLogs {
     private readonly docker: Docker,
     containers: readonly Inspected[],
     private readonly request: Pick<ProvisionRequest, 'runId' | 'runDir' | 'log'>,
+    /** The commands of `prepare`, each with its output. */
+    private readonly prepared: readonly string[],
   ) {
     this.runDir = request.runDir;
     this.#containers = new Map(containers.map((info) => [info.Id, info]));
@@ -31,16 +33,21 @@ export class ServiceLogs {
 
   async collect(): Promise<void> {
     await Promise.all([...this.#containers.values()].map((info) => this.#collect(info)));
+    if (this.prepared.length > 0) await this.#write('faultline-prepare', hide(this.prepared.join('\n')));
+  }
+
+  async #write(name: string, text: string): Promise<void> {
+    const folder = join(this.runDir, 'services');
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, `${name}.log`), `${text}\n`);
   }
 
   async #collect({ Id, Name, Config }: Inspected): Promise<void> {
     const { docker, request } = this;
-    const folder = join(this.runDir, 'services');
     const name = Name.slice(`/faultline-${request.runId}-`.length);
     try {
       const text = await readLog(docker.getContainer(Id), { tty: Config.Tty, tail: LOG_LINES, redact: hide });
-      await mkdir(folder, { recursive: true });
-      await writeFile(join(folder, `${name}.log`), `${text}\n`);
+      await this.#write(name, text);
     } catch (error) {
       request.log(`the log of ${name} could not be collected: ${messageOf(error)}`);
     }

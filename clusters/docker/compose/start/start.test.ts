@@ -30,7 +30,8 @@ it('hides the passwords in files that Compose copies during a start, even if tha
   };
   const db = { configs: [{ source: 'conf', target: '/etc/db.conf' }], secrets: [{ source: 'root' }] };
   const copy = { file: { services: { db } }, nodes: [{ program: 'db' }] } as unknown as Copy;
-  const source = { compose, engine: { docker }, layout: {}, project: {} } as unknown as Source;
+  const preparation = { steps: [], stores: [], workers: [] };
+  const source = { compose, engine: { docker }, layout: {}, project: {}, preparation } as unknown as Source;
   const starter = new CopyStarter(source, copy, {
     runId: 'r',
     clock: realClock(),
@@ -72,6 +73,7 @@ function copyWith(services: Record<string, Service>, lives: Record<string, objec
     },
     project: { file: { services: { ...services, vault: {} } } },
     warnings: [],
+    preparation: { steps: [], stores: [], workers: [] },
     ...{ layout: {}, deployment: {}, needs: new Map(), unneeded: [{ name: 'vault', aliases: [] }] },
   } as unknown as Source;
   const copy = { file: { services }, nodes: [{ service: 'db', program: 'db', label: 'db' }] } as unknown as Copy;

@@ -13,14 +13,16 @@ import { unneededHint, type Source } from '../choose/source.js';
 import type { Copy, PlacedNode } from '../copy/copy.js';
 import { containerName, projectName } from '../copy/draft.js';
 import { withSubnets } from '../copy/subnets.js';
-import { alwaysRestarts, dependenciesOf, withDependencies, type Service } from '../read/project.js';
+import { alwaysRestarts, dependenciesOf, withDependencies, type ComposeFile, type Service } from '../read/project.js';
 import { Bystanders, hintWithout } from './bystander.js';
 import { EarlyChecks } from './health.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
 import { hasEndedWell, hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
+import { Preparer } from './prepare.js';
 import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
 import { Progress } from './progress.js';
+import { StoreWatcher } from './stores.js';
 
 /** The time for a start, in addition to what the health checks allow. */
 const START_MS = 90_000;
@@ -57,11 +59,22 @@ interface Laggard {
   readonly problem: string;
 }
 
+/** The file for a start. With the dependencies, Compose would run the jobs among them a second time. */
+function loosened(file: ComposeFile): ComposeFile {
+  const loose = Object.entries(file.services).map(([name, service]): [string, Service] => [
+    name,
+    { ...service, depends_on: {}, volumes_from: [] },
+  ]);
+  return { ...file, services: Object.fromEntries(loose) };
+}
+
 /** Creates and starts the containers of a copy. */
 export class CopyStarter {
   /** The address that each node's client port is bound to. Known after `start`. */
   readonly bound = new Map<string, string>();
   readonly setup: SetupWatcher;
+  readonly preparer: Preparer;
+  readonly #stores: StoreWatcher;
   readonly #checks: EarlyChecks;
   readonly #bystanders: Bystanders;
   readonly #source: Source;
@@ -85,6 +98,12 @@ export class CopyStarter {
     this.#checks = new EarlyChecks(this.#docker, request.clock);
     this.#bystanders = Bystanders.in(this.#docker, copy.nodes);
     this.setup = new SetupWatcher(source, request, async (info) => lastOutput(await this.#logOf(info), SHOWN_LINES));
+    this.#stores = new StoreWatcher(source.preparation.stores, copy.nodes, (name) => this.container(name), request);
+    this.preparer = new Preparer(source, copy, request, {
+      bringUp: (services) => this.#bringUp(services),
+      services: () => this.services(),
+      extra: (action, name, service) => this.#extra(action, name, service),
+    });
     this.#required = withDependencies(
       copy.nodes.map(({ program }) => program),
       (name) => dependenciesOf(copy.file.services[name] ?? {}),
@@ -149,18 +168,27 @@ export class CopyStarter {
     ...(this.#failed === undefined ? [] : [`before the test, ${this.#failed}`]),
   ];
 
-  /**
-   * Starts the services in the order of their dependencies, and waits until every node is healthy and listens, and
-   * nothing sets the nodes up any more. Throws FaultlineError `copy-start`.
-   */
+  /** Prepares the copy, and starts all of its services. Throws FaultlineError `prepare-failed` or `copy-start`. */
   async start(): Promise<void> {
+    await this.preparer.run();
+    await this.#bringUp(new Set(Object.keys(this.#copy.file.services)));
+    const started = (await this.services()).filter((info) => !this.#broken.has(serviceOf(info)));
+    this.#failed = (await this.#jobsIn(started)).failure;
+  }
+
+  /**
+   * Starts these services in the order of their dependencies, and waits until every started node is healthy and
+   * listens, and nothing sets the nodes up any more.
+   */
+  async #bringUp(wanted: ReadonlySet<string>): Promise<void> {
     const { signal, clock, waiting } = this.#request;
     const progress = new Progress(clock, START_MS + (this.#source.layout.startMs ?? 0));
     waiting?.('the containers to start');
     for (;;) {
       signal.throwIfAborted();
       const containers = await this.#checked(await this.services());
-      const turns = turnsOf(this.#copy.file.services, containers, this.#broken);
+      const allTurns = turnsOf(this.#copy.file.services, containers, this.#broken);
+      const turns = new Map([...allTurns].filter(([name]) => wanted.has(name)));
       const hasStartedAny = (await this.#revive(containers)) || (await this.#launch(turns, containers, progress));
       if (hasStartedAny) continue;
       const checksAllNodes = progress.ready.size === 0;
@@ -174,8 +202,6 @@ export class CopyStarter {
       // The setup may have stopped a node, so all are checked once more at its end.
       progress.ready.clear();
     }
-    const started = (await this.services()).filter((info) => !this.#broken.has(serviceOf(info)));
-    this.#failed = (await this.#jobsIn(started)).failure;
   }
 
   /** The containers, with the results of the health checks that need not wait for the engine. */
@@ -212,14 +238,16 @@ export class CopyStarter {
 
   /** Returns the message of Compose if it fails. */
   async #tryToStart(services: readonly string[], timeoutMs: number): Promise<string | undefined> {
-    // With the dependencies, Compose would run the jobs among them a second time.
-    const loose = Object.entries(this.#copy.file.services).map(([name, service]): [string, Service] => [
-      name,
-      { ...service, depends_on: {}, volumes_from: [] },
-    ]);
-    const file = { ...this.#copy.file, services: Object.fromEntries(loose) };
     const options = { signal: this.#request.signal, timeoutMs };
-    return this.#compose(['start', ...services], options, file).then(() => undefined, messageOf);
+    return this.#compose(['start', ...services], options, loosened(this.#copy.file)).then(() => undefined, messageOf);
+  }
+
+  /** Creates or starts a service that the copy does not have. Like `create`, it is never interrupted. */
+  async #extra(action: 'create' | 'start', name: string, service: Service): Promise<void> {
+    const file = { ...this.#copy.file, services: { ...this.#copy.file.services, [name]: service } };
+    if (action === 'create') await this.#compose(['create', '--no-recreate', name], { timeoutMs: START_MS }, file);
+    else await this.#compose(['start', name], { timeoutMs: START_MS }, loosened(file));
+    this.#request.signal.throwIfAborted();
   }
 
   /** The copy restarts only after an error, but MySQL ends without one when it has cloned another member. */
@@ -237,7 +265,7 @@ export class CopyStarter {
     return false;
   }
 
-  /** Says what the start waits for: a dependency, else a node, else the setup. Throws if waiting is in vain. */
+  /** Says what the start waits for: a dependency, a node, a store or the setup. Throws if waiting is in vain. */
   async #pending(containers: readonly Inspected[], turns: Turns, progress: Progress): Promise<string | undefined> {
     const isOver = progress.isOver();
     const dependency = await this.#heldBack(turns, containers, isOver);
@@ -245,8 +273,8 @@ export class CopyStarter {
     const laggard = await this.#awaitedNode(containers, progress, isOver);
     if (dependency !== undefined) return dependency;
     if (laggard !== undefined) return `${laggard.node.label}, which ${hide(laggard.problem)}`;
-    const setup = await this.setup.pending(containers, turns);
-    // The setup has limits of its own, and does not use up the nodes' time.
+    const setup = (await this.#stores.pending()) ?? (await this.setup.pending(containers, turns));
+    // These have limits of their own, and do not use up the nodes' time.
     progress.renew();
     return setup;
   }
