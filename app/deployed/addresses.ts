@@ -5,6 +5,8 @@ import { knownDatabase } from './clients.js';
 
 const HTTPS = 'https';
 
+const URL_PARTS = /^(?:([^:/]+):\/\/)?([^/]+)(.*)$/;
+
 const usualPort = (scheme: string): number | undefined => {
   if (scheme === HTTPS) return undefined;
   return scheme === 'http' ? 80 : knownDatabases().find(({ schemes }) => schemes?.includes(scheme))?.port;
@@ -19,9 +21,33 @@ export function withPorts(addresses: readonly string[], allowsTls = false): read
   // One node speaks for all, so beside a plain one, a database without TLS could get an address that asks for it.
   const keepsTls = allowsTls && addresses.every((address) => address.startsWith(`${HTTPS}://`));
   const all = addresses.map((address, i) => {
-    if (keepsTls) return /:\d+$/.test(address) ? address : `${address}:443`;
-    return withPort(address, isSingle ? 'the address' : `address ${i + 1}`);
+    const description = isSingle ? 'the address' : `address ${i + 1}`;
+    if (URL_PARTS.exec(address)?.[3] !== '')
+      throw usageError(
+        `--at: ${description} has a path, but clients get only its host and port`,
+        'Write host:port. Only an application, which --app tests, can have a base path.',
+      );
+    return keepsTls ? withTlsPort(address) : withPort(address, description);
   });
+  return distinct(all);
+}
+
+/** Like `withPorts`, for the replicas of a web application. They keep `https://` and their base paths. */
+export function asWebAddresses(addresses: readonly string[]): readonly string[] {
+  const all = addresses.map((address) => {
+    const [, scheme, site = '', path = ''] = URL_PARTS.exec(address) ?? [];
+    if (scheme === undefined) return address;
+    const origin = `${scheme}://${site}`;
+    return (scheme === HTTPS ? withTlsPort(origin) : withPort(origin, 'the address')) + path;
+  });
+  return distinct(all);
+}
+
+function withTlsPort(address: string): string {
+  return /:\d+$/.test(address) ? address : `${address}:443`;
+}
+
+function distinct(all: readonly string[]): readonly string[] {
   const twice = all.find((address, i) => all.indexOf(address) !== i);
   if (twice !== undefined) throw usageError(`--at: ${twice} is named twice`, 'Name each node once.');
   return all;

@@ -30,11 +30,15 @@ function instanceAt(address: string): Instance {
   return { service: address, label: address, hasClients: true };
 }
 
-function endpointOf(address: string): Endpoint {
-  const plain = address.replace(/^https:\/\//, '');
-  const colon = plain.lastIndexOf(':');
-  const host = plain.slice(0, colon).replace(/[[\]]/g, '');
-  return { host, port: Number(plain.slice(colon + 1)), ...(plain !== address && { usesTls: true }) };
+/** Parses `[https://]host:port[/base/path]`. */
+export function endpointOf(address: string): Endpoint {
+  const [, scheme, host = '', port, basePath] = /^(https:\/\/)?([^/]+):(\d+)(\/.*)?$/.exec(address) ?? [];
+  return {
+    host: host.replace(/[[\]]/g, ''),
+    port: Number(port),
+    ...(scheme !== undefined && { usesTls: true }),
+    ...(basePath !== undefined && { basePath }),
+  };
 }
 
 async function nodeAt(address: string, index: number, runDir: string): Promise<Node> {
