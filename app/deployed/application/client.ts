@@ -1,15 +1,15 @@
 /** Performs the operations of the rounds, by calling the functions of the test file. */
-import type { Node } from '../../../src/control/cluster.js';
+import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { isUsageError } from '../../../src/errors.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
+import type { LimitsNote } from '../../../src/history/notes.js';
 import type { Key } from '../../../src/history/op.js';
 import { isSuccess } from '../../../src/history/requests.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { hashString } from '../../../src/random/random.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { closerOf, isEmitter, preventResending } from '../client-file/drivers.js';
 import { mistake } from '../client-file/mistake.js';
@@ -23,9 +23,13 @@ import { outcomeOf, shownRequest } from './outcome.js';
 import { SESSION_LOST, testOf } from './round.js';
 import { Routes } from './routes.js';
 import { withCalls } from './steps.js';
+import { LONGEST_REQUEST_MS, Survey } from './survey.js';
+import { Watchdog } from './watchdog.js';
 
 /** With `retry`, the client gives up on this share of the calls, after at most this multiple of their usual length. */
 const GIVING_UP = { share: 0.25, latencies: 1.5 };
+/** A request is not repeated before this multiple of its call's time in the trial, or this share of the timeout. */
+const PATIENCE = { multiple: 8, share: 0.5 };
 const ID_WORD_LENGTH = 10;
 const SERIAL_DIGITS = 6;
 const LOGIN = 'login';
@@ -58,6 +62,7 @@ export class Session {
   isOnTrial = true;
   /** Whether the test file makes requests that faultline does not see. */
   hasOwnClient: boolean;
+  survey = new Survey();
   /** The exported headers, and on top of them what `login` has got. */
   readonly #exported = new Identity();
   readonly #login = new Identity(this.#exported);
@@ -66,6 +71,7 @@ export class Session {
   readonly #latenciesMs = new Map<Test, number>();
   /** The doubtful responses that each function got in the trial. They are ordinary answers for that function. */
   readonly #usual = new Set<string>();
+  #limits: LimitsNote | undefined;
   #ids = 0;
   #logins = 0;
   #loggingIn: Promise<Outcome> | undefined;
@@ -81,6 +87,12 @@ export class Session {
   /** Call it before the trial starts over. What an application answers while it is starting is not usual. */
   forgetTrial(): void {
     this.#usual.clear();
+    this.survey = new Survey();
+  }
+
+  /** Ask for them only after the trial. */
+  get limits(): LimitsNote {
+    return (this.#limits ??= this.survey.limitsFor(this.run, clientNodes(this.run.cluster).length));
   }
 
   async open(node: Node, signal: AbortSignal): Promise<Client> {
@@ -106,7 +118,8 @@ export class Session {
 
   async #logIn(node: Node, signal: AbortSignal): Promise<Outcome> {
     using connections = this.#newConnections();
-    const exchange = this.#newExchange(LOGIN, { connections, signal, purpose: 'login', retries: false });
+    using watchdog = this.#newWatchdog(signal);
+    const exchange = this.#newExchange(LOGIN, watchdog, { connections, purpose: 'login', retries: false });
     const identity = this.#login;
     const api = apiOf({ exchange, routes: this.#routesOf(node), users: new Users(this.#exported), identity });
     const outcome = await locatedOutcome(LOGIN, LOGIN, exchange, async () => {
@@ -161,7 +174,6 @@ export class Session {
 
   async #perform(test: Test, subject: Subject, { f, key = '', value }: Call, place: Place): Promise<Performed> {
     const { connections, signal, node, driver } = place;
-    const { clock } = this.run;
     const { id, users } = subject;
     // The calls of a round run at the same time, so the cookies that one of them gets stay with it.
     const identity = f === SETUP ? subject.identity : new Identity(subject.identity);
@@ -169,29 +181,44 @@ export class Session {
     const retries = purpose === 'action' && test.retry === true && !this.isOnTrial;
     const givesUpMs = retries ? this.#givesUpMs(test, key, value) : undefined;
     const name = `${test.name}: ${f}`;
-    const exchange = this.#newExchange(name, { connections, signal, purpose, retries, givesUpMs });
+    using watchdog = this.#newWatchdog(signal);
+    const patientMs = PATIENCE.multiple * this.survey.usualMs(test, f);
+    const patienceMs = Math.round(Math.min(patientMs, PATIENCE.share * watchdog.limitMs));
+    const exchange = this.#newExchange(name, watchdog, { connections, purpose, retries, givesUpMs, patienceMs });
     const routes = this.#routesOf(node);
     const api = this.file.connect === undefined ? apiOf({ exchange, routes, users, identity }) : driver;
-    const startNs = clock.now();
     const outcome = await locatedOutcome(name, f, exchange, async () => {
       if (purpose === 'read') return test.read?.(api, id);
       if (purpose === 'action') return test.actions[f]?.(api, id, Number(value));
       return adopt(await test.setup?.(api, String(id)), subject);
     });
     this.hasOwnClient ||= exchange.hasShownUrl;
-    if (purpose === 'action' && exchange.requests.length === 1)
-      this.#latenciesMs.set(test, (clock.now() - startNs) / NS_PER_MS);
+    const { callMs, requestMs } = watchdog;
+    const requests = exchange.requests.length;
+    if (purpose === 'action' && requests === 1) this.#latenciesMs.set(test, callMs);
+    if (this.isOnTrial && outcome.type === 'ok') this.survey.note(test, f, { callMs, requestMs, requests });
     return { outcome, exchange };
   }
 
+  #newWatchdog(deadline: AbortSignal): Watchdog {
+    const { clock, callTimeoutMs = 0 } = this.run;
+    const limitMs = this.isOnTrial ? Math.max(LONGEST_REQUEST_MS, callTimeoutMs) : this.limits.requestMs;
+    return new Watchdog(clock, limitMs, deadline);
+  }
+
   /** `name` is that of the function, with its test. */
-  #newExchange(name: string, setting: Omit<CallSetting, 'clock' | 'outcome' | 'isUsual'>): Exchange {
+  #newExchange(
+    name: string,
+    watchdog: Watchdog,
+    setting: Omit<CallSetting, 'clock' | 'signal' | 'outcome' | 'isUsual'>,
+  ): Exchange {
     const isUsual = (event: string): boolean => {
       const entry = `${name}: ${event}`;
       if (this.isOnTrial) this.#usual.add(entry);
       return this.#usual.has(entry);
     };
-    return new Exchange({ ...setting, clock: this.run.clock, outcome: this.file.outcome, isUsual });
+    const timing = { signal: watchdog.signal, onProgress: () => watchdog.renew() };
+    return new Exchange({ ...setting, ...timing, clock: this.run.clock, outcome: this.file.outcome, isUsual });
   }
 
   #routesOf(node: Node): Routes {

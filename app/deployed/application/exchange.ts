@@ -38,7 +38,11 @@ export interface CallSetting {
   readonly outcome: AppOutcome | undefined;
   /** Whether the trial has seen this in a call of the same function. */
   readonly isUsual: (event: string) => boolean;
+  /** Is called whenever a request begins or ends. Its repeats do not count. */
+  readonly onProgress?: () => void;
   readonly retries: boolean;
+  /** With `retries`, the first attempt waits at least this long for its response. */
+  readonly patienceMs?: number;
   /** If set, the client gives up on the first attempt after this time at the latest, as if its response were lost. */
   readonly givesUpMs?: number | undefined;
 }
@@ -120,7 +124,9 @@ export class Exchange {
   }
 
   async send(sender: Sender, method: string, path: string, rest: readonly unknown[]): Promise<AppResponse> {
-    return await this.#sendUntilAnswered(sender, draftOf(method, path, rest, sender.identity));
+    const { onProgress } = this.setting;
+    onProgress?.();
+    return await this.#sendUntilAnswered(sender, draftOf(method, path, rest, sender.identity)).finally(onProgress);
   }
 
   async #sendUntilAnswered(sender: Sender, draft: Draft): Promise<AppResponse> {
@@ -181,9 +187,9 @@ export class Exchange {
   }
 
   async #transmit(sender: Sender, request: Request, replica: Replica, turn: number): Promise<Attempt> {
-    const { connections, clock, signal, retries } = this.setting;
+    const { connections, clock, signal, retries, patienceMs = 0 } = this.setting;
     const givesUpMs = turn === 0 && !sender.route.isOutside ? this.setting.givesUpMs : undefined;
-    const waitMs = givesUpMs ?? FIRST_WAIT_MS * 2 ** turn;
+    const waitMs = givesUpMs ?? Math.max(FIRST_WAIT_MS, patienceMs) * 2 ** turn;
     const limit = retries ? clock.within(waitMs, signal) : signal;
     const gaveUp: Attempt = { fate: 'unknown', remark: 'the client gave up, as if the response were lost' };
     const endpoint = replica.endpoint();

@@ -17,8 +17,8 @@ import { drawScript } from './script.js';
 import { withCalls } from './steps.js';
 import { hintAbout, hintFor, LOG_IN, refuseBlindTest, refuseUnsuccessful } from './trial-mistakes.js';
 
-/** A development server may compile a route when it is first requested. */
-const CALL_MS = 30_000;
+/** Each request has a shorter limit of its own. */
+const CALL_MS = 120_000;
 const CHECK_MS = 5000;
 const PAUSE_MS = 200;
 /** An application may answer with 500 while its migrations are still running. */
@@ -55,6 +55,7 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
     try {
       session.forgetTrial();
       await new Trial(session, attempt, signal).play();
+      refuseShortTimeout(session);
       session.isOnTrial = false;
       return;
     } catch (error) {
@@ -68,6 +69,17 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
       await clock.sleep(PAUSE_MS, signal);
     }
   }
+}
+
+/** Under such a timeout, a correct application would seem to be stuck. */
+function refuseShortTimeout({ survey, run }: Session): void {
+  const { callTimeoutMs = Infinity, adaptsTimeout } = run;
+  const neededMs = Math.round(survey.slowestRequestMs());
+  if (adaptsTimeout === true || neededMs < callTimeoutMs) return;
+  throw mistake(
+    `a request takes ${formatDuration(neededMs)}, but the call timeout is ${formatDuration(callTimeoutMs)}`,
+    'Raise --call-timeout, or remove it, so that it follows the speed of the application.',
+  );
 }
 
 class Trial {
