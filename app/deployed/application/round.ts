@@ -3,8 +3,8 @@ import type { Key, Operation } from '../../../src/history/op.js';
 import { isSuccess, type RecordedRequest } from '../../../src/history/requests.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 
-/** The error code of an action that has called `api.skip`. */
-export const SKIPPED = 'skipped';
+export { SKIPPED, wasSkipped } from '../../../src/history/refused-calls.js';
+
 /** The error code of a read whose session is gone and cannot be renewed, so that its round can no longer be read. */
 export const SESSION_LOST = 'session-lost';
 
@@ -62,8 +62,21 @@ export function wasRefused(call: Operation): boolean {
   return !hasSucceeded(call) && !isPartlyDone(call);
 }
 
-export function wasSkipped({ completion }: Operation): boolean {
-  return completion?.type === 'fail' && completion.error?.code === SKIPPED;
+export function hasLostSession({ completion }: Operation): boolean {
+  return completion?.error?.code === SESSION_LOST;
+}
+
+/** Whether a round's session was gone at its last read. */
+export function isLost(round: readonly Operation[]): boolean {
+  const read = round.findLast(({ invoke }) => invoke.f === READ);
+  return read !== undefined && hasLostSession(read);
+}
+
+/** Whether the application has answered with a 5xx that the test does not expect, or with what counts like one. */
+export function isServerError({ status = 0, outcome, isExpected, service }: RecordedRequest): boolean {
+  if (service !== undefined || isExpected === true) return false;
+  const isRedirect = status >= 300 && status < 400;
+  return outcome === undefined ? status >= 500 : outcome === 'unknown' && !isRedirect;
 }
 
 /** Whether a call has succeeded without GraphQL's errors, or got a status that its test expects. */

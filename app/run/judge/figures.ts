@@ -5,6 +5,7 @@ import { groupBy } from '../../../src/history/group-by.js';
 import { isRunnerNote, phaseStart, VIOLATED } from '../../../src/history/notes.js';
 import { isLongReader, type Op, type Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
+import { wasDeclined } from '../../../src/history/refused-calls.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { Judgement } from '../../registry/built-ins.js';
@@ -117,7 +118,8 @@ export function operationCounts(operations: readonly Operation[]): StoredResults
 }
 
 export function acknowledgedWrites(operations: readonly Operation[]): number {
-  return operations.filter((operation) => isAcknowledged(operation) && changesData(operation.invoke)).length;
+  const writes = operations.filter((operation) => changesData(operation.invoke) && !wasDeclined(operation));
+  return writes.filter(isAcknowledged).length;
 }
 
 function percentiles(sorted: Float64Array): Record<'p50Ms' | 'p99Ms', number | null> {

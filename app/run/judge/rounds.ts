@@ -13,6 +13,7 @@ import {
 import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
+import { wasDeclined } from '../../../src/history/refused-calls.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
@@ -79,7 +80,7 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
   const last = ends.at(-1);
   if (last === undefined) return undefined;
   const played = roundsIn(history, ends).map(withLateElections);
-  const writes = history.clientOperations.filter(({ invoke }) => changesData(invoke));
+  const writes = history.clientOperations.filter((call) => changesData(call.invoke) && !wasDeclined(call));
   const list = played.map((round) => ({
     sequence: round.sequence,
     fromMs: Math.round(round.time / NS_PER_MS),
