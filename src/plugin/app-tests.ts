@@ -97,6 +97,8 @@ export interface AppTest<Api = AppApi> {
   readonly model?: new () => object;
   /** Repeats each request of an action until it is answered, with the same `Idempotency-Key`. */
   readonly retry?: boolean;
+  /** Fails the test on a 5xx before the first fault. The export `noErrors` is the default for all tests. */
+  readonly noErrors?: boolean;
   /** The number of calls in a round, from 2 to 64. Defaults to 16. */
   readonly calls?: number;
   /** Set it if the data expires by itself. Old rounds are then not read again at the end of the run. */

@@ -4,14 +4,15 @@ import { jsonOf } from '../../../src/history/json.js';
 import type { Operation } from '../../../src/history/op.js';
 import type { AppRule } from '../../../src/plugin/app-tests.js';
 import { hide, hideInData } from '../../../src/secrets/hide.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
-import { clip, orList } from '../../shared/text.js';
+import { clip, formatDuration, orList, plural } from '../../shared/text.js';
 import { wordsOf, type Complaint } from './assertion.js';
 import { sourceOf } from './code/source.js';
 import { overlaid, showDiffering, withoutFields } from './differences.js';
 import { READ, type Test } from './file.js';
 import { misfitIn, type Misfit } from './model.js';
-import { isAnswered, overlapping, readsOf, sizeOf, statusOf, upTo } from './round.js';
+import { endOf, isAnswered, isServerError, overlapping, readsOf, requestsOf, sizeOf, statusOf, upTo } from './round.js';
 import { breachOf, type Breach, type RuleName } from './rules.js';
 
 const VALUE_LENGTH = 200;
@@ -20,7 +21,8 @@ const MAX_SHOWN_ANSWERS = 4;
 
 /** A wrong answer. */
 export interface Failure {
-  readonly broken: Exclude<RuleName, 'sometimes'> | 'model';
+  /** `read` stands for a round that can no longer be read. */
+  readonly broken: Exclude<RuleName, 'sometimes'> | 'model' | 'noErrors' | 'read';
   readonly wrong: Operation;
   /** The calls that can have led to the wrong answer, including its own. */
   readonly calls: readonly Operation[];
@@ -52,6 +54,41 @@ export function unsettledIn(test: Test, round: readonly Operation[]): Failure | 
   if (read === undefined || breach === undefined) return undefined;
   const others = round.filter((call) => call === read || !reads.includes(call));
   return brokenRule(test, 'eventually', breach, read, others);
+}
+
+/** Applies `noErrors` to the calls that ended before the event `firstFault`. */
+export function serverErrorIn(test: Test, round: readonly Operation[], firstFault: number): Failure | undefined {
+  if (test.noErrors !== true) return undefined;
+  const erring = round.filter((call) => endOf(call) < firstFault && requestsOf(call).some(isServerError));
+  const [wrong] = erring.sort((a, b) => endOf(a) - endOf(b));
+  if (wrong === undefined) return undefined;
+  const text = `${wrong.invoke.f} got ${errorOf(wrong)} without any fault, which breaks noErrors`;
+  return { broken: 'noErrors', wrong, calls: leadingTo(wrong, round), text, brief: text };
+}
+
+/** The failure of a round whose last reads all got these errors. */
+export function unreadable(errors: readonly [Operation, ...Operation[]], round: readonly Operation[]): Failure {
+  const [first] = errors;
+  // Once the data is broken, many actions fail too, and would only lengthen the proof.
+  const causes = round.filter((call) => call.invoke.index < endOf(first) || isAnswered(call));
+  const lastBegun = Math.max(...causes.filter(isAnswered).map(({ invoke }) => invoke.index));
+  const wrong = errors.find(({ invoke }) => invoke.index > lastBegun) ?? first;
+  const calls = leadingTo(
+    wrong,
+    round.filter((call) => call === wrong || causes.includes(call)),
+  );
+  const lastingMs = ((errors.at(-1) ?? first).invoke.time - first.invoke.time) / NS_PER_MS;
+  const lasting = formatDuration(1000 * Math.ceil(lastingMs / 1000));
+  const brief = `read keeps getting ${errorOf(wrong)} for one round`;
+  const text = `${brief}, while others are answered (${plural(errors.length, 'attempt')} in ${lasting})`;
+  return { broken: 'read', wrong, calls, text, brief };
+}
+
+function errorOf(call: Operation): string {
+  const { status, hasErrors } = requestsOf(call).find(isServerError) ?? {};
+  if (status === undefined) return 'an exception';
+  if (hasErrors === true) return "GraphQL's errors";
+  return status >= 500 ? `status ${status}` : `an error with status ${status}`;
 }
 
 export function sizeOfFailure({ calls }: Failure): number {
@@ -109,9 +146,9 @@ function brokenModel({ call, expected }: Misfit, round: readonly Operation[]): F
 /** Leaves out the calls that had no effect, and the reads that began later or were not answered. */
 function leadingTo(wrong: Operation, round: readonly Operation[]): readonly Operation[] {
   const isTellingRead = (read: Operation): boolean => isAnswered(read) && read.invoke.index <= wrong.invoke.index;
-  return upTo(wrong, round).filter((call) =>
-    call.invoke.f === READ ? isTellingRead(call) : call.completion?.type !== 'fail',
-  );
+  const matters = (call: Operation): boolean =>
+    call.invoke.f === READ ? isTellingRead(call) : call.completion?.type !== 'fail';
+  return upTo(wrong, round).filter((call) => call === wrong || matters(call));
 }
 
 function answerOf(call: Operation, contrasts: readonly unknown[], length: number): string {

@@ -42,6 +42,7 @@ const SETTINGS = z
     connect: callable<(address: Endpoint) => unknown>(),
     outcome: callable<AppOutcome>(),
     outside: z.record(name, port),
+    noErrors: z.boolean(),
     // A smaller number is probably meant as seconds.
     settleMs: number.pipe(z.number().min(500)),
     leaseMs: number.pipe(z.literal(0).or(z.number().min(500).max(MAX_LEASE_MS))),
@@ -60,6 +61,7 @@ const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
   connect: '({ host, port }) => new Client(host, port)',
   outcome: "({ status }, { method }) => (method === 'POST' && status === 200 ? 'refused' : undefined)",
   outside: '{ payments: 4000 }',
+  noErrors: 'true',
   settleMs: '30_000',
   leaseMs: '10_000',
   neverKill: "['cache']",
@@ -79,6 +81,7 @@ const TEST = z.object({
   model: callable<NonNullable<Test['model']>>()
     .refine((model) => isRecord(model.prototype))
     .optional(),
+  noErrors: z.boolean().optional(),
   retry: z.boolean().optional(),
   calls: z.int().min(2).max(MAX_CALLS).default(USUAL_CALLS),
   expires: z.boolean().optional(),
@@ -92,6 +95,7 @@ const FIELD_EXAMPLES: Readonly<Record<string, string>> = {
   eventually: '(orders) => orders.every((order) => order.shipped)',
   sometimes: '(product) => product.stock === 0',
   model: 'class { total = 0; charge(n) { this.total += n; } read() { return this.total; } }',
+  noErrors: 'true',
   retry: 'true',
   calls: `32, which may be at most ${MAX_CALLS}`,
   expires: 'true',
@@ -109,7 +113,7 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
   const settings = settingsOf(exports);
   const all = testsOf(exports);
   const names = chosen === undefined ? Object.keys(all) : [...new Set(chosen)];
-  const tests = names.map((one) => testOf(one, lookUp('test', one, all)));
+  const tests = names.map((one) => testOf(one, lookUp('test', one, all), settings.noErrors));
   const retrying = tests.find(({ retry }) => retry);
   if (settings.connect !== undefined && retrying !== undefined)
     throw mistake(
@@ -144,7 +148,8 @@ function testsOf({ tests }: Exports): Exports {
   return tests;
 }
 
-function testOf(testName: string, draft: unknown): Test {
+/** `noErrorsByDefault` is the export of that name. */
+function testOf(testName: string, draft: unknown, noErrorsByDefault = false): Test {
   const wrong = (message: string, hint: string): Error => mistake(`${testName}: ${message}`, hint);
   const example = (field: string): string => `Write it like this: ${field}: ${FIELD_EXAMPLES[field]}`;
   if (!/^[^,]+$/.test(testName))
@@ -161,12 +166,12 @@ function testOf(testName: string, draft: unknown): Test {
     throw wrong(field in draft ? `${field} cannot be ${show(draft[field])}` : `it has no ${field}`, example(field));
   }
 
-  const { actions, read, always, eventually, sometimes, model, calls } = parsed.data;
+  const { actions, read, always, eventually, sometimes, model, calls, noErrors = noErrorsByDefault } = parsed.data;
   const reserved = [SETUP, READ].find((f) => f in actions);
   if (reserved !== undefined)
     throw wrong(`an action cannot be called ${reserved}`, `Move it out of actions. ${example(reserved)}`);
-  if ((always ?? eventually ?? model) === undefined)
-    throw wrong('it checks nothing', `Add always, eventually or model. ${example('always')}`);
+  if ((always ?? eventually ?? model) === undefined && !noErrors)
+    throw wrong('it checks nothing', `Add always, eventually, model or noErrors. ${example('always')}`);
   if (read === undefined && (always ?? eventually ?? sometimes) !== undefined)
     throw wrong('its rules have no read to judge', example('read'));
   if (model !== undefined && /\bthis\.#/.test(String(model)))
@@ -178,5 +183,5 @@ function testOf(testName: string, draft: unknown): Test {
     const typo = nearestName(f, strays);
     if (typo !== undefined) throw wrong(`the model has a method ${typo}, but none called ${f}`, 'Use the same names.');
   }
-  return { ...defined(parsed.data), name: testName, actions, calls };
+  return { ...defined(parsed.data), name: testName, actions, calls, noErrors };
 }

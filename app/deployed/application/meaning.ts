@@ -38,6 +38,7 @@ export interface Circumstances {
 export function meaningOf(request: Request, response: AppResponse, circumstances: Circumstances): Meaning {
   const { refusedBy, answeredBy } = request.options;
   const { status } = response;
+  if (names(refusedBy, status) && status >= 500) return { fate: 'ignored', marks: { outcome: 'refused' } };
   if (names(refusedBy, status)) return { fate: 'ignored', isLoggedOut: status === UNAUTHORIZED };
   const isExpected = names(answeredBy, status);
   const outcome = isExpected ? undefined : decided(circumstances.outcome, request, response);

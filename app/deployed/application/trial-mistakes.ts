@@ -91,6 +91,8 @@ export function refuseBlindTest(test: Test, rounds: Rounds, hasOwnClient: boolea
     mistake(withCalls(`${test.name}: ${message}`, shown), hint);
   if (!hasOwnClient && !calls.some((call) => isAction(call) && (requestsOf(call).length > 0 || wasSkipped(call))))
     throw refusal('its actions send no request', 'Call api in them, or export connect for a client of your own.', []);
+  // A test with only noErrors does not look at any answer.
+  if ((test.always ?? test.eventually ?? test.model) === undefined) return;
   const mayFillLater = test.eventually !== undefined;
   if (reads.length > 0 && !mayFillLater && reads.every(({ completion }) => completion?.value === null))
     throw refusal('read never returns anything', 'Check that it has a return, and an await before it picks a field.');
