@@ -4,24 +4,29 @@ import { showSpan } from '../analysis/round-words.js';
 import type { TestStep } from '../store/app-tests.js';
 import type { NodeNames } from '../store/node-names.js';
 
-const MAX_STEPS = 12;
 /** What came right before the wrong answer is always shown. */
 const LAST_STEPS = 6;
 /** A call was probably held up if it took this long, and this multiple of the quickest in its round. */
 const SLOW = { ms: 90, multiple: 5 };
 
-export type StepRow =
-  | {
-      readonly step: TestStep;
-      /** Whether another call ran at the same time. */
-      readonly overlaps: boolean;
-      /** Such as "api-1", "took 2.1 s" and "wrong". */
-      readonly remarks: readonly string[];
-    }
-  | { readonly omitted: number };
+export interface RequestRow {
+  readonly step: TestStep;
+  /** Whether another call ran at the same time. */
+  readonly overlaps: boolean;
+  /** Such as "n = 3", "api-1", "took 2.1 s" and "wrong". */
+  readonly remarks: readonly string[];
+}
+
+export type StepRow = RequestRow | { readonly omitted: number };
+
+/** Separates the requests of a setup that has several. They prepare the round, and seldom explain its failure. */
+export function withoutLongSetup(steps: readonly TestStep[]): Record<'setup' | 'rest', readonly TestStep[]> {
+  const setup = steps.filter(({ call, isWrong }) => call === 'setup' && isWrong !== true);
+  return setup.length > 1 ? { setup, rest: steps.filter((step) => !setup.includes(step)) } : { setup: [], rest: steps };
+}
 
 /** A round that is longer than `limit` keeps its unusual requests and its last ones. */
-export function stepRows(steps: readonly TestStep[], names: NodeNames, limit = MAX_STEPS): readonly StepRow[] {
+export function stepRows(steps: readonly TestStep[], names: NodeNames, limit: number): readonly StepRow[] {
   const slowMs = Math.max(SLOW.ms, SLOW.multiple * Math.min(...steps.map(msOf)));
   const weight = (step: TestStep): number => (steps.slice(-LAST_STEPS).includes(step) ? 3 : weightOf(step, slowMs));
   const kept = new Set(steps.toSorted((a, b) => weight(a) - weight(b)).slice(-limit));
@@ -32,6 +37,7 @@ export function stepRows(steps: readonly TestStep[], names: NodeNames, limit = M
     const overlaps = steps.some(({ group, event }) => group === step.group && event !== step.event);
     const isLastOfCall = steps.findLast(({ event }) => event === step.event) === step;
     const remarks = [
+      ...(step.n === undefined ? [] : [`n = ${step.n}`]),
       ...(step.isRepeat === true ? ['repeated'] : []),
       ...(hasReplicas && step.node !== undefined ? [names.of(step.node)] : []),
       ...(isLastOfCall && msOf(step) >= slowMs ? [`took ${showSpan(msOf(step))}`] : []),
@@ -50,6 +56,7 @@ function msOf({ startNs, endNs = startNs }: TestStep): number {
 
 function weightOf(step: TestStep, slowMs: number): number {
   if (step.isWrong === true) return 3;
+  if (step.effect === 'partial' || step.answer.endsWith('(outcome unknown)')) return 2;
   if (step.isRepeat === true || !/^[2-4]\d\d/.test(step.answer) || msOf(step) >= slowMs) return 2;
-  return step.call === 'read' || step.answer.startsWith('4') ? 0 : 1;
+  return step.call === 'read' || step.effect === 'none' || step.answer.startsWith('4') ? 0 : 1;
 }

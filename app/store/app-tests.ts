@@ -16,6 +16,12 @@ const stepSchema = z.object({
   /** Such as `POST /charges {"amount":3}` and `200 {"total":3}`. */
   request: z.string(),
   answer: z.string(),
+  /** The same at greater length, if a value in them is clipped. */
+  full: z.object({ request: z.string(), answer: z.string() }).exactOptional(),
+  /** The number of an action, on its first request. It is left out if the requests of that action show it. */
+  n: z.int().exactOptional(),
+  /** Set for an action that was refused, or only partly done. */
+  effect: z.enum(['none', 'partial']).exactOptional(),
   node: z.string().exactOptional(),
   /** Set if it repeats the previous request. */
   isRepeat: z.literal(true).exactOptional(),
@@ -47,3 +53,8 @@ export const testResultSchema = z.object({
 
 export type TestResult = z.infer<typeof testResultSchema>;
 export type TestStep = z.infer<typeof stepSchema>;
+
+/** Such as `buy: POST /products/7/buy → 200 [n = 3]`. */
+export function lineOf({ call, request, answer, n }: TestStep): string {
+  return `${call}: ${request} → ${answer}${n === undefined ? '' : ` [n = ${n}]`}`;
+}

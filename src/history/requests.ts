@@ -4,13 +4,13 @@ import { isRecord } from './is-record.js';
 export interface RecordedRequest {
   readonly method: string;
   readonly path: string;
-  /** The start of its body, without passwords. */
+  /** Its body in short and without passwords, such as `mutation Add {"n":3}`. */
   readonly body?: string;
   /** The node to which it went. */
   readonly node: string;
   /** Absent if there was no response. */
   readonly status?: number;
-  /** Why there was no response, or the start of a response with which the operation did not end. */
+  /** Why there was no response, or the response in short, unless it is a success and the operation's result. */
   readonly remark?: string;
   /** Set if it repeats the previous request. */
   readonly isRepeat?: true;

@@ -15,11 +15,12 @@ import { closerOf, isEmitter, preventResending } from '../client-file/drivers.js
 import { mistake } from '../client-file/mistake.js';
 import { apiOf, Users } from './api.js';
 import { hasSurprise } from './effect.js';
+import { storedRequest } from './excerpts.js';
 import { Exchange, type CallSetting } from './exchange.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './http.js';
 import { Identity } from './identity.js';
-import { outcomeOf, shownRequest } from './outcome.js';
+import { outcomeOf } from './outcome.js';
 import { SESSION_LOST, testOf } from './round.js';
 import { Routes } from './routes.js';
 import { withCalls } from './steps.js';
@@ -254,7 +255,7 @@ async function locatedOutcome(name: string, f: string, exchange: Exchange, work:
     return await outcomeOf(exchange, work);
   } catch (error) {
     if (!isUsageError(error)) throw error;
-    const requests = exchange.requests.filter(({ status }) => status !== undefined).map(shownRequest);
+    const requests = exchange.requests.filter(({ status }) => status !== undefined).map(storedRequest);
     const event = { f, value: null, index: 0, time: 0, process: 0 };
     const call = { invoke: { ...event, type: 'invoke' }, completion: { ...event, type: 'ok', requests } } as const;
     throw mistake(

@@ -10,7 +10,7 @@ const CREDENTIAL = /auth|token|key|secret|sess|sid\b|jwt|csrf|xsrf|remember|pass
 const NO_CREDENTIAL = /idempoten|cache|surrogate|authenticate|^access-control-/i;
 /** The parameter is either an API key or the key of some data. The latter has the id of its round. */
 const KEY_PARAMETER = /(?<=[?&]key=)[^&#\s…]{12,}/gi;
-const ROUND_ID = /[a-z]+-[a-z\d]+-\d{6}/;
+export const ROUND_ID = /[a-z]+-[a-z\d]+-\d{6}/;
 /** A word or a sentence, as in `{ errors: { password: "can't be blank" } }`. It is hidden only in its own field. */
 const PROSE = /^[A-Za-z][a-z']{0,10}( [a-z']+)*\.?$/;
 

@@ -4,8 +4,8 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { jsonOf } from '../../../src/history/json.js';
 import { clip, plural } from '../../shared/text.js';
 
-/** The share of a shortened text that is its start, and the share that leads up to the first difference. */
-const START_SHARE = 0.25;
+/** The shares of a shortened text for the part around its first difference, and for what leads up to that. */
+const DIFFERENCE_SHARE = 0.5;
 const LEAD_SHARE = 0.2;
 /** A string inside a shortened value gets this share of the length. */
 const STRING_SHARE = 0.5;
@@ -25,11 +25,9 @@ export function clipDiffering(text: string, others: readonly string[], length: n
   if (text.length <= length) return text;
   const firsts = others.filter((other) => other !== text).map((other) => sharedStart(text, other));
   const first = firsts.length === 0 ? 0 : Math.min(...firsts);
-  if (first < length * (1 - START_SHARE)) return clip(text, length);
-  const start = text.slice(0, Math.floor(length * START_SHARE));
-  const room = length - start.length - 1;
-  const from = Math.min(first - Math.floor(length * LEAD_SHARE), text.length - room);
-  return `${start}…${clip(text.slice(from), room)}`;
+  if (first < length * (1 - LEAD_SHARE)) return clip(text, length);
+  const end = clip(text.slice(first - Math.floor(length * LEAD_SHARE)), Math.floor(length * DIFFERENCE_SHARE));
+  return clip(text, length - end.length) + end;
 }
 
 /** A value as it would be if it had everything that is expected. Its further fields stay as they are. */

@@ -5,11 +5,12 @@ import type { AppOutcome, AppResponse } from '../../../src/plugin/app-tests.js';
 import { neverConnected } from '../../../src/plugin/client-errors.js';
 import type { Clock } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
-import { clip, formatDuration, showValue } from '../../shared/text.js';
+import { formatDuration } from '../../shared/text.js';
 import { mistake } from '../client-file/mistake.js';
 import { parsed } from './body.js';
 import { learnFromBody, learnFromHeaders, learnFromPath } from './credentials.js';
 import { isChange, type Answer } from './effect.js';
+import { wordsOfRequest, wordsOfResponse } from './excerpts.js';
 import { originOf, type Connections } from './http.js';
 import type { Identity } from './identity.js';
 import { meaningOf, type Meaning } from './meaning.js';
@@ -22,8 +23,6 @@ const MAX_OBSCURED_ATTEMPTS = 3;
 /** How long the first attempt waits for its response, and how long the pause after it is. Both double each time. */
 const FIRST_WAIT_MS = 700;
 const FIRST_PAUSE_MS = 20;
-/** Far more than is shown, so that the secrets in that part are whole when they are hidden. */
-const KEPT_LENGTH = 2000;
 const CREDENTIALS = /^(authorization|cookie)$/i;
 
 /** The error code of a call whose last request got no response. */
@@ -158,14 +157,12 @@ export class Exchange {
     const { route, user, service } = sender;
     const { message } = request;
     const replica = route.replicas[turn % route.replicas.length] as Replica;
-    const body = Buffer.from(message.content ?? []).toString();
     learnFromHeaders(message.headers);
     learnFromPath(message.path);
-    learnFromBody(parsed(body));
+    learnFromBody(parsed(Buffer.from(message.content ?? []).toString()));
     const sent: RecordedRequest = {
       method: message.method,
-      path: message.path,
-      ...(body !== '' && body !== '{}' && { body: clip(body, KEPT_LENGTH) }),
+      ...wordsOfRequest(request),
       node: replica.node,
       ...defined({ user, service }),
       ...(request.isReadOnly && message.method === 'POST' && { isReadOnly: true }),
@@ -174,12 +171,11 @@ export class Exchange {
     // The record must be there even if the call is abandoned meanwhile.
     const position = this.requests.push(sent) - 1;
     const attempt = await this.#transmit(sender, request, replica, turn);
-    const { response, marks, remark = showValue(response?.body ?? undefined, KEPT_LENGTH) } = attempt;
-    const isPlainSuccess = attempt.fate === 'answered' && (response?.status ?? 0) < 300 && marks?.hasErrors !== true;
+    const { response, marks, remark = response && wordsOfResponse(response, request) } = attempt;
     const record = {
       ...sent,
       ...defined({ status: response?.status }),
-      ...(remark !== '' && !isPlainSuccess && { remark }),
+      ...(remark && { remark }),
       ...marks,
     };
     this.requests[position] = record;
@@ -215,9 +211,7 @@ export class Exchange {
     const hasOwnCredentials = Object.keys(request.options.headers ?? {}).some((name) => CREDENTIALS.test(name));
     const hasSession = purpose !== 'login' && !route.isOutside && (identity.hasSession || hasOwnCredentials);
     identity.keepCookiesOf(response, request.message.path);
-    const { location } = response.headers;
-    const meaning = meaningOf(request, response, { outcome, hasSession, isUsual });
-    return { ...meaning, response, ...(location && { remark: `to ${String(location)}` }) };
+    return { ...meaningOf(request, response, { outcome, hasSession, isUsual }), response };
   }
 }
 

@@ -14,6 +14,7 @@ import { READ, type Test } from './file.js';
 import { misfitIn, type Misfit } from './model.js';
 import { endOf, isAnswered, isServerError, overlapping, readsOf, requestsOf, sizeOf, statusOf, upTo } from './round.js';
 import { breachOf, type Breach, type RuleName } from './rules.js';
+import { showResult } from './steps.js';
 
 const VALUE_LENGTH = 200;
 const BRIEF_LENGTH = 28;
@@ -153,6 +154,6 @@ function leadingTo(wrong: Operation, round: readonly Operation[]): readonly Oper
 
 function answerOf(call: Operation, contrasts: readonly unknown[], length: number): string {
   const status = statusOf(call) ?? 0;
-  const value = showDiffering(call.completion?.value, contrasts, length);
+  const value = showResult(call.completion?.value, contrasts, length);
   return `${call.invoke.f} returned ${value}${status >= 300 ? ` with status ${status}` : ''}`;
 }

@@ -1,20 +1,19 @@
 /** Runs a function of the test file, and tells from its requests whether it took effect. */
 import { isUsageError } from '../../../src/errors.js';
-import type { RecordedRequest } from '../../../src/history/requests.js';
+import { isSuccess, type RecordedRequest } from '../../../src/history/requests.js';
 import { Failed, messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { Outcome } from '../../../src/plugin/client.js';
-import { hide, hideInData, hideInRecord, withStandIns } from '../../../src/secrets/hide.js';
+import { hide, hideInData, hideInRecord } from '../../../src/secrets/hide.js';
 import { heeding } from '../../../src/time/within.js';
 import { defined } from '../../shared/defined.js';
-import { clip } from '../../shared/text.js';
 import { mistake } from '../client-file/mistake.js';
 import { learnFromBody } from './credentials.js';
 import { effectOf } from './effect.js';
+import { repeats, storedRequest, storedText } from './excerpts.js';
 import { Unanswered, type Exchange } from './exchange.js';
 import { parseKeepingIntegers, stringifyKeepingIntegers } from './large-integers.js';
 import { SKIPPED } from './round.js';
 
-const SHOWN_LENGTH = 160;
 /** Every result is stored in the history. */
 const MAX_RESULT_LENGTH = 1024 ** 2;
 
@@ -22,18 +21,20 @@ const MAX_RESULT_LENGTH = 1024 ** 2;
 export async function outcomeOf(exchange: Exchange, work: () => Promise<unknown>): Promise<Outcome> {
   const { signal } = exchange.setting;
   let outcome: Outcome;
+  let requests: readonly RecordedRequest[] = exchange.requests;
   try {
     const result = await heeding(signal, work()).finally(() => exchange.settled());
     exchange.throwIfUnanswered();
-    outcome = { type: 'ok', value: hideInData(dataOf(result, exchange)) };
+    const data = dataOf(result, exchange);
+    outcome = { type: 'ok', value: hideInData(data) };
+    requests = withoutEcho(withEffect(exchange), data);
   } catch (error) {
     if (isUsageError(error)) throw error;
     outcome = afterError(error, exchange);
   }
   if (exchange.requests.length === 0) return outcome;
   const node = exchange.requests.findLast(({ service }) => service === undefined)?.node;
-  const requests = outcome.type === 'ok' ? withEffect(exchange) : exchange.requests;
-  return { ...outcome, ...defined({ node }), requests: requests.map(shownRequest) };
+  return { ...outcome, ...defined({ node }), requests: requests.map(storedRequest) };
 }
 
 function dataOf(result: unknown, { requests }: Exchange): unknown {
@@ -57,7 +58,7 @@ function afterError(error: unknown, exchange: Exchange): Outcome {
   const { code, request } = error;
   if (code === SKIPPED) return afterSkip(exchange);
   const type = exchange.mayHaveChanged || exchange.hasShownUrl ? 'info' : 'fail';
-  return { type, error: { code, ...(request?.remark !== undefined && { message: shown(request.remark) }) } };
+  return { type, error: { code, ...(request?.remark !== undefined && { message: storedText(request.remark) }) } };
 }
 
 function afterSkip({ mayHaveChanged }: Exchange): Outcome {
@@ -74,15 +75,12 @@ function withEffect({ requests, answers, setting }: Exchange): readonly Recorded
   return requests.with(-1, { ...last, ...defined({ effect: effectOf(last, answers, setting.isUsual) }) });
 }
 
-/** A request as it may be stored. */
-export function shownRequest(request: RecordedRequest): RecordedRequest {
-  const { path, body, remark, user } = request;
-  const texts = { body: body && shown(body), remark: remark && shown(remark), user: user && shown(user) };
-  return { ...request, path: shown(path), ...defined(texts) };
-}
-
-function shown(text: string): string {
-  return clip(withStandIns(text), SHOWN_LENGTH);
+/** The history need not have a successful response twice, in words and as the result. */
+function withoutEcho(requests: readonly RecordedRequest[], result: unknown): readonly RecordedRequest[] {
+  const last = requests.at(-1);
+  if (last === undefined || !isSuccess(last) || !repeats(last, result)) return requests;
+  const { remark: _, ...rest } = last;
+  return requests.with(-1, rest);
 }
 
 /** How the history stores a result. Sets and maps become lists and objects, and bigints become strings. */

@@ -5,6 +5,7 @@ import type { Operation } from '../../../src/history/op.js';
 import type { AppTest } from '../../../src/plugin/app-tests.js';
 import { hideInData } from '../../../src/secrets/hide.js';
 import { failureIn, type Failure } from './failure.js';
+import type { Test } from './file.js';
 
 interface Order {
   readonly sold: number;
@@ -23,7 +24,7 @@ function failureOf(test: Partial<AppTest>, ...values: readonly unknown[]): Failu
       completion: { ...event, type: 'ok', index: 2 * i + 1, value: hideInData(value) },
     };
   });
-  return failureIn({ name: 'test', calls: 2, actions: {}, ...test }, round, 1000) as Failure | undefined;
+  return failureIn({ name: 'test', calls: 2, actions: {}, ...test } as Test, round, 1000) as Failure | undefined;
 }
 
 const RIGHT: Order = { sold: 3, lines: [], shipped: true };
@@ -55,7 +56,7 @@ describe('a rule', () => {
     (order) => {
       if (order.sold > 3) assert.fail('oversold');
     },
-    (order) => {
+    (order): true | void => {
       if (order.sold === 0) return true;
       expect(order.sold).toBeLessThan(4);
     },
@@ -71,7 +72,7 @@ describe('a rule', () => {
       assert(order.sold > 0);
       return order.shipped;
     },
-    (order) => {
+    (order): true | void => {
       checked(order);
       if (order.shipped) return true;
     },

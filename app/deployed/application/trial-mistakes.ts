@@ -116,14 +116,16 @@ function isUnexpectedPage(read: Operation): boolean {
 }
 
 /** What else may explain a failure in the trial. It continues another hint. */
-export function hintAbout(test: Test, { broken, wrong, calls }: Failure): string {
+export function hintAbout(test: Test, { broken, wrong, calls, isSilent }: Failure): string {
   const isDoubtful = ({ mayBeRefusal, hasErrors }: RecordedRequest): boolean => mayBeRefusal ?? hasErrors ?? false;
   if (calls.filter(isAction).flatMap(requestsOf).some(isDoubtful)) return ` ${MAY_BE_REFUSAL}`;
   if (!hasSucceeded(wrong)) {
     const noAnswer = ` If that status is no answer, add { refusedBy: ${statusOf(wrong)} } to the request.`;
     return broken === 'model' ? ` ${ONLY_BODIES}${noAnswer}` : noAnswer;
   }
-  if (broken === 'model') return '';
+  if (isSilent !== true || broken === 'model') return '';
   const source = String(test[broken]);
-  return /=> \{/.test(source) && !source.includes('return') ? ' The rule has braces, so it needs a return.' : '';
+  const lacksReturn = /^[^{]*(=>|\)) \{/.test(source) && !source.includes('return');
+  const what = lacksReturn ? 'The rule has braces, so it needs a return.' : 'The rule returned undefined.';
+  return ` ${what} If it has assertions that faultline has missed, end it with return true.`;
 }

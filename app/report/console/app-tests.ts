@@ -5,11 +5,12 @@ import { clip, hang, plural, printable, showCount } from '../../shared/text.js';
 import type { TestResult, TestStep } from '../../store/app-tests.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { StoredResults } from '../../store/schema.js';
-import { stepRows, type StepRow } from '../app-steps.js';
+import { stepRows, withoutLongSetup, type StepRow } from '../app-steps.js';
 
 const INDENT = '    ';
 const MAX_NAME = 24;
 const MAX_CALL = 16;
+const MAX_STEPS = 12;
 
 /** The tests that failed come last, next to the verdict. */
 export function testLines(results: StoredResults, layout: Layout): readonly string[] {
@@ -44,33 +45,40 @@ export function roundLines(
   layout: Layout,
 ): string[] {
   const paint = painter(layout.color);
-  const rows = stepRows(steps, names);
+  const { setup, rest } = steps.length > MAX_STEPS ? withoutLongSetup(steps) : { setup: [], rest: steps };
+  const rows = stepRows(rest, names, MAX_STEPS);
   const callWidth = Math.min(MAX_CALL, Math.max(...steps.map(({ call }) => call.length)));
   const lines = rows.flatMap((row, i) => {
     if ('omitted' in row) return paint('dim', `${INDENT}  … ${plural(row.omitted, 'more request')}`);
     const { step, remarks } = row;
     const bracket = bracketOf(rows, i);
-    const head = `${INDENT}${bracket} ${printable(clip(step.call, callWidth)).padEnd(callWidth)}  `;
+    // The further requests of a call have no name, so that one sees where the next call begins.
+    const name = stepAt(rows, i - 1)?.event === step.event ? '' : printable(clip(step.call, callWidth));
+    const head = `${INDENT}${bracket} ${name.padEnd(callWidth)}  `;
     const text = `${step.request} → ${step.answer}${remarks.length === 0 ? '' : `  [${remarks.join(', ')}]`}`;
     const [first = '', ...more] = hang(head, printable(text), textWidth(layout.columns));
     const bar = '┌│'.includes(bracket) ? '│' : ' ';
     const hung = [first, ...more.map((line) => INDENT + bar + line.slice(INDENT.length + 1))];
-    return step.isWrong === true ? hung.map((line) => paint('red', line)) : hung;
+    if (step.isWrong === true) return hung.map((line) => paint('red', line));
+    return step.effect === 'none' ? hung.map((line) => paint('dim', line)) : hung;
   });
+  if (setup.length > 0) lines.unshift(`${INDENT}  ${'setup'.padEnd(callWidth)}  ${plural(setup.length, 'request')}`);
   const tally = `${showCount(failedRounds)} of ${plural(rounds, 'round')} failed`;
   return [paint('dim', `${INDENT}${tally}${failedRounds === 1 ? ':' : '. The smallest:'}`), ...lines];
 }
 
+function stepAt(rows: readonly StepRow[], position: number): TestStep | undefined {
+  const row = rows[position];
+  return row !== undefined && 'step' in row ? row.step : undefined;
+}
+
 /** Joins the calls that ran at the same time. */
 function bracketOf(rows: readonly StepRow[], i: number): string {
-  const stepAt = (position: number): TestStep | undefined => {
-    const row = rows[position];
-    return row !== undefined && 'step' in row && row.overlaps ? row.step : undefined;
-  };
-  const group = stepAt(i)?.group;
+  const row = rows[i];
+  const group = row !== undefined && 'step' in row && row.overlaps ? row.step.group : undefined;
   if (group === undefined) return ' ';
-  const goesOn = stepAt(i + 1)?.group === group;
-  if (stepAt(i - 1)?.group === group) return goesOn ? '│' : '└';
+  const goesOn = stepAt(rows, i + 1)?.group === group;
+  if (stepAt(rows, i - 1)?.group === group) return goesOn ? '│' : '└';
   // The other calls of its group may be omitted.
   return goesOn ? '┌' : '│';
 }

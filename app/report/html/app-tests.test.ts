@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { TestStep } from '../../store/app-tests.js';
 import { failedAppRun } from '../testing/app-run.js';
 import { renderHtml, type ReportInput } from './render.js';
 
@@ -27,6 +28,16 @@ describe('the report of an application', () => {
       ['concurrent', '503', 'repeated'],
       ['wrong answer'],
     ]);
+  });
+
+  it('folds a setup of several requests, and expands a clipped value on a click', () => {
+    const parts = failedAppRun();
+    const full = { request: 'GET /stock', answer: '200 the whole answer' };
+    const changed = (step: TestStep): TestStep => (step.event === 1 ? { ...step, call: 'setup' } : { ...step, full });
+    const tests = parts.results.tests!.map((test) => ({ ...test, steps: test.steps?.map(changed) ?? [] }));
+    const folded = bodyOf({ ...parts, results: { ...parts.results, tests } });
+    expect(folded).toMatch(/<b>setup<\/b>.*?<summary>2 requests<\/summary>/s);
+    expect(folded).toMatch(/wrong answer<\/b><\/summary><code class="full">GET \/stock → <b>200 the whole answer/);
   });
 
   it('keeps the findings of other checkers', () => {

@@ -3,7 +3,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { VERDICT_LOOKS } from '../../shared/answer.js';
 import { plural, showCount } from '../../shared/text.js';
 import type { TestResult } from '../../store/app-tests.js';
-import { stepRows, type StepRow } from '../app-steps.js';
+import { stepRows, withoutLongSetup, type RequestRow, type StepRow } from '../app-steps.js';
 import { faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding } from './finding.js';
@@ -13,12 +13,11 @@ import { faultsDuring, type Circumstances } from './meanwhile.js';
 import { outcomeOf } from './operations.js';
 import { folded, jumpButton, link } from './parts.js';
 
-type RequestRow = Extract<StepRow, { step: unknown }>;
-
 const WORST_FIRST: readonly TestResult['verdict'][] = ['invalid', 'unknown', 'valid'];
 /** Enough for a whole round of the usual size. */
 const MAX_REQUESTS = 20;
 const MAX_FAULTS = 3;
+const LOOKS_OF_EFFECTS = { none: 'fail', partial: 'unknown' } as const;
 const MARKED_REMARKS = new Map([
   ['wrong', html`<b class="wrong-mark">✗ wrong answer</b>`],
   ['repeated', html`<b class="remark">↻ repeated</b>`],
@@ -51,11 +50,13 @@ function testItem({ name, verdict, text, cause, advice, warning }: TestResult, p
 function smallestRound(test: TestResult, finding: ReportFinding, circumstances: Circumstances): Markup {
   const { steps = [], failedRounds, rounds } = test;
   const { names } = circumstances.spans;
+  const { setup, rest } = withoutLongSetup(steps);
+  const rowsOf = (limit: number) => [...stepRows(setup, names, Infinity), ...stepRows(rest, names, limit)];
   const draw = (rows: readonly StepRow[]): Markup => roundFigure(rows, finding.operations, circumstances);
-  const rows = stepRows(steps, names, MAX_REQUESTS);
+  const rows = rowsOf(MAX_REQUESTS);
   const isAbridged = rows.some((row) => 'omitted' in row);
   return html`${draw(rows)}
-    ${isAbridged && folded(`All ${steps.length} requests of this round`, draw(stepRows(steps, names, Infinity)))}
+    ${isAbridged && folded(`All ${steps.length} requests of this round`, draw(rowsOf(Infinity)))}
     <p class="meta">${jumpButton(finding)} ${showCount(failedRounds)} of ${plural(rounds, 'round')} of this test
       failed.${failedRounds > 1 && ' This is the smallest.'}</p>`;
 }
@@ -83,13 +84,21 @@ function roundFigure(rows: readonly StepRow[], round: readonly Operation[], circ
 
 function callLane(first: RequestRow, requests: readonly RequestRow[], call: Operation, time: FoldedTime): Markup {
   const { step, overlaps } = first;
-  const look = step.isWrong === true ? 'wrong' : outcomeOf(call);
+  const outcome = step.effect === undefined ? outcomeOf(call) : LOOKS_OF_EFFECTS[step.effect];
+  const look = step.isWrong === true ? 'wrong' : outcome;
   const together = overlaps && html`<b class="remark">concurrent</b>`;
-  const label = html`<div><b>${step.call}</b> ${together}</div><div>${requests.map(requestLine)}</div>`;
+  const lines = requests.map(requestLine);
+  const isLongSetup = withoutLongSetup(requests.map((row) => row.step)).setup.length > 0;
+  const content = isLongSetup ? folded(plural(lines.length, 'request'), lines) : lines;
+  const label = html`<div><b>${step.call}</b> ${together}</div><div>${content}</div>`;
   return lane(overlaps ? `${look} overlaps` : look, label, foldBands(time), bar('call', time.stretchOf(call)));
 }
 
+/** A click on a line with a clipped value shows it at full length. */
 function requestLine({ step, remarks }: RequestRow): Markup {
   const marks = remarks.map((remark) => html` ${MARKED_REMARKS.get(remark) ?? html`<small>${remark}</small>`}`);
-  return html`<div><code>${step.request} → <b>${step.answer}</b></code>${marks}</div>`;
+  const line = html`<code>${step.request} → <b>${step.answer}</b></code>${marks}`;
+  if (step.full === undefined) return html`<div>${line}</div>`;
+  const { request, answer } = step.full;
+  return html`<details><summary>${line}</summary><code class="full">${request} → <b>${answer}</b></code></details>`;
 }
