@@ -62,6 +62,7 @@ const ENTRIES = {
   tunnel: 'dist/clusters/shared/tunnel/tunnel-program.js',
   'pod-processes': 'dist/clusters/kube/helper/process-program.js',
   guard: 'dist/clusters/docker/attach/guard-program.js',
+  'host-guard': 'dist/clusters/host/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/app/search/run-worker.js',
   'interim-worker': 'dist/app/run/judge/interim-worker.js',

@@ -2,6 +2,7 @@ import { atProvider } from './at/index.js';
 import { attachProvider } from './docker/attach/index.js';
 import { composeProvider } from './docker/compose/index.js';
 import { dockerProvider } from './docker/index.js';
+import { withStart } from './host/index.js';
 import { kubeProvider } from './kube/index.js';
 import { localProvider } from './local/index.js';
 import { simProvider } from './sim/index.js';
@@ -13,9 +14,9 @@ export const CLUSTERS = [
   dockerProvider,
   sshProvider,
   simProvider,
-  composeProvider,
+  withStart(composeProvider),
   attachProvider,
-  atProvider,
+  withStart(atProvider),
   kubeProvider,
 ] as const;
 

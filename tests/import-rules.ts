@@ -74,6 +74,11 @@ export const IMPORT_RULES: readonly ImportRule[] = [
     from: `clusters/${name}/`,
     to: [...ENTRIES, 'clusters/shared/'],
   })),
+  // An application of --start is a local process, beside an address of --at or a copy of a compose project.
+  {
+    from: 'clusters/host/',
+    to: [...ENTRIES, ...['shared', 'local', 'docker', 'at'].map((name) => `clusters/${name}/`)],
+  },
   { from: 'clusters/index.ts', to: [...ENTRIES, 'clusters/'] },
   ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ENTRIES })),
 

@@ -106,6 +106,9 @@ function commandsOf({ plan, results, project: { start, variables, needsInstall }
 }
 
 function needsOf({ deployed, access, world, command, app }: StoredPlan): string {
+  const start = deployed?.deployment.start;
+  if (start !== undefined)
+    return `This runs the command ${code(start)}. The application is not in the archive, so add \`--start-in FOLDER\`.`;
   if (deployed?.deployment.compose) return 'This needs Docker Compose and the images, which are not in the archive.';
   if (deployed === undefined && access === undefined)
     return world === undefined ? "The system's programs must be installed." : 'The same version repeats it exactly.';

@@ -4,7 +4,6 @@ import { dirname, join, relative } from 'node:path';
 import { hide, hideInCode, hideInRecord } from '../../src/secrets/hide.js';
 import { mapStrings } from '../../src/secrets/map-data.js';
 import { MESSAGES_FILE } from '../report/messages/render.js';
-import { defined } from '../shared/defined.js';
 import { packageFolder } from '../shared/package-folder.js';
 import { shellWord } from '../shared/text.js';
 import { SIZES_FILE } from '../store/log-growth.js';
@@ -59,14 +58,17 @@ function movedPlan(plan: StoredPlan, { moved, start }: BundledProject): object {
   const file = client?.includes('.') === true ? moved(client) : client;
   const paths = Object.entries({ plugin: plugins?.map(moved), compose: compose?.join(), client: file, app });
   const flags = paths.flatMap(([flag, value = []]) => [value].flat().map((it) => ` --${flag} ${shellWord(it)}`));
-  const rest = withWorkingStandIn(plan.command).replace(/ --(plugin|compose|client|app) ('[^']*'|\\.|[^\s'])+/g, '');
+  const rest = withWorkingStandIn(plan.command).replace(
+    / --(plugin|compose|client|app|start-in) ('[^']*'|\\.|[^\s'])+/g,
+    '',
+  );
   return {
     ...plan,
     origin: undefined,
     client: file,
     app,
     plugins: plugins?.map(moved),
-    deployed: deployed && { ...deployed, deployment: { ...deployed.deployment, ...defined({ compose }) } },
+    deployed: deployed && { ...deployed, deployment: { ...deployed.deployment, compose, startIn: undefined } },
     systemOptions: mapStrings(plan.systemOptions, withWorkingStandIn),
     command: rest.startsWith('faultline test') ? rest + flags.join('') : `faultline replay ${relative(start, 'run')}`,
   };

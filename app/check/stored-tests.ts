@@ -26,9 +26,12 @@ const RESTORE = 'Restore the file as it was, or start a new run with faultline t
 export function withProjectFound(plan: StoredPlan, folder: RunFolder, { run }: EarlierRun, context: CliContext) {
   const { app, deployed } = plan;
   if (app === undefined || deployed === undefined) return plan;
-  const { compose } = deployed.deployment;
+  const { compose, start: command, startIn = '.' } = deployed.deployment;
   const paths = [app, ...(compose ?? [])];
-  const starts = ['.', run.sources?.folder ?? '.', ...foldersUp(resolve(folder.dir))];
+  const origin = run.sources?.folder ?? '.';
+  // Absolute paths lead to their files from anywhere, so they cannot show where the command of --start belongs.
+  const isAnchored = command !== undefined && paths.every((path) => isAbsolute(path)) && existsSync(origin);
+  const starts = [...(isAnchored ? [] : ['.']), origin, ...foldersUp(resolve(folder.dir))];
   const startOf = (all: readonly string[]) => starts.find((one) => all.every((path) => existsSync(resolve(one, path))));
   const start = startOf(paths) ?? startOf([app]);
   if (start === undefined)
@@ -39,7 +42,8 @@ export function withProjectFound(plan: StoredPlan, folder: RunFolder, { run }: E
   if (start === '.') return plan;
   const moved = (path: string): string => portablePath(resolve(start, path));
   notice(context, printable(`Using ${moved(app)} for the run's test file.`));
-  const deployment = { ...deployed.deployment, ...defined({ compose: compose?.map(moved) }) };
+  const places = defined({ compose: compose?.map(moved), startIn: command && moved(startIn) });
+  const deployment = { ...deployed.deployment, ...places };
   return { ...plan, app: moved(app), deployed: { ...deployed, deployment } };
 }
 

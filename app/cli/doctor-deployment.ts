@@ -22,6 +22,7 @@ import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';
 import { andList, hang, hangCommand, plural } from '../shared/text.js';
 import { showWaits } from '../shared/waiting.js';
+import { isInUse } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { doctorText, findingText, isReady, missingLines } from './doctor-text.js';
 import { examiner } from '../doctor/examiner.js';
@@ -101,10 +102,9 @@ export async function checkDeployment(
 }
 
 function showApplicationFaults(options: TargetOptions, host: HostReport, output: Output): void {
-  const findings =
-    options.at === undefined
-      ? applicationFaults(planRun(options, 1, 0, host), tableOf(options, host))
-      : [ok('faults', 'none. --at finds the races of concurrent requests, and --compose adds faults.')];
+  const findings = isInUse(options.deployed)
+    ? [ok('faults', 'none. --at finds the races of concurrent requests, and --start or --compose adds faults.')]
+    : applicationFaults(planRun(options, 1, 0, host), tableOf(options, host));
   for (const finding of findings) {
     output.json(finding);
     output.text(...hang(finding.status === 'ok' ? 'Faults: ' : '        No ', finding.detail, output.width));

@@ -54,6 +54,8 @@ const OPTIONS = {
   client: TEST_OPTIONS.client,
   app: { ...TEST_OPTIONS.app, help: "try this file's tests with one client and no faults; needs --compose or --at" },
   tests: { ...TEST_OPTIONS.tests, help: 'the tests of --app to try, separated by commas' },
+  start: TEST_OPTIONS.start,
+  startIn: { ...TEST_OPTIONS.startIn, defaultText: 'the working folder' },
   workload: {
     flag: '--workload <names>',
     help: 'workloads to check the client with; needs --system, --compose or --at',
@@ -87,9 +89,9 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
 
 /** Checks a deployment, an adapter or the host, depending on the options. Returns the exit code. */
 function runDoctor(options: DoctorOptions, context: CliContext): Promise<number> {
-  const { compose, at, service, client, app, tests, system, cluster } = options;
+  const { compose, at, service, client, app, tests, start, startIn, system, cluster } = options;
   if (options.kube !== undefined) return checkPods({ ...options, cluster: cluster?.join() }, context);
-  const namesDeployment = (compose ?? at ?? service ?? app ?? tests) !== undefined;
+  const namesDeployment = (compose ?? at ?? service ?? app ?? tests ?? start ?? startIn) !== undefined;
   const hasOnlyClient = client !== undefined && system === undefined;
   if (namesDeployment || hasOnlyClient) return checkDeployment({ ...options, cluster: cluster?.join() }, context);
   if (system !== undefined) return examineAdapter({ ...options, system }, context);

@@ -4,6 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import type { Op } from '../../src/history/op.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { withStartCommand } from '../check/stored-start.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
 import { requireConsent } from '../deployed/consent.js';
 import { reopenTarget } from '../deployed/resolve.js';
@@ -44,6 +45,12 @@ const OPTIONS = {
     defaultText: 'as in the stored run',
     parse: flag,
   }),
+  start: {
+    ...TEST_OPTIONS.start,
+    help: 'start the application of a run with --start by this command',
+    defaultText: 'as in the stored run',
+  },
+  startIn: { ...TEST_OPTIONS.startIn, defaultText: 'as in the stored run' },
   yesHarmIt: TEST_OPTIONS.yesHarmIt,
   results: TEST_OPTIONS.results,
   verbose: TEST_OPTIONS.verbose,
@@ -64,7 +71,8 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
         ...withSecretOptions(folder.fullPlan(), context),
         ...defined({ keepRunning: options.keepRunning }),
       };
-      const plan = stored.app === undefined ? stored : withTestFile(stored, folder, context);
+      const found = stored.app === undefined ? stored : withTestFile(stored, folder, context);
+      const plan = withStartCommand(found, options, context);
       await useStoredPlugins(plan, context);
       const layout = await reopenTarget(plan, context);
       const { attach, kube } = plan.deployed?.deployment ?? {};

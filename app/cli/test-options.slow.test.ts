@@ -49,6 +49,8 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   client: [CLIENT],
   app: [APP],
   tests: [['stock', 'orders']],
+  start: ['npm run dev -- --hosts a,b'],
+  startIn: ['./api'],
   yesHarmIt: [true],
   links: ['relays', { cluster: 'local' }],
   tcpBackoff: ['kernel'],

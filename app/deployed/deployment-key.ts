@@ -17,7 +17,11 @@ const FAULT_OPTIONS = ['nemesis', 'schedule', 'faultLength'] as const;
 
 /** Returns the option that names a deployment, if any. Throws a usage error for options that conflict. */
 export function deploymentKey(options: Options): DeploymentKey | undefined {
-  const [key, other] = DEPLOYMENT_KEYS.filter((name) => options[name] !== undefined);
+  const named = DEPLOYMENT_KEYS.filter((name) => options[name] !== undefined);
+  // Beside a compose file, --at only says where the application of --start answers.
+  const isAtOfStart = options.start !== undefined && options.compose !== undefined;
+  const [key, other] = named.filter((name) => name !== 'at' || !isAtOfStart);
+  refuseBesideStart(options, key);
   refuseIdleService(options, key);
   refuseBesideApp(options, key);
   if (key === undefined) {
@@ -32,10 +36,30 @@ export function deploymentKey(options: Options): DeploymentKey | undefined {
     );
   }
   refuseOwnNodes(options, key);
+  if (options.start !== undefined) return key;
   if (key !== 'compose' && options.keepRunning === true)
     throw usageError(`--keep-running: the nodes of --${key} stay up anyway`, 'Remove --keep-running.');
   if (key === 'at') refuseFaults(options);
   return key;
+}
+
+function refuseBesideStart({ start, startIn, app, service }: Options, key: DeploymentKey | undefined): void {
+  if (start === undefined) {
+    if (startIn === undefined) return;
+    throw usageError('--start-in names the folder for --start', "Add --start 'npm start', or remove --start-in.");
+  }
+  if (app === undefined)
+    throw usageError(
+      '--start runs an application, whose tests --app must name',
+      'Add --app FILE, which faultline init app drafts. To test something else, remove --start or FAULTLINE_START.',
+    );
+  if (key !== 'at' && key !== 'compose')
+    throw usageError(
+      key === undefined ? '--start needs --at or --compose' : `--start cannot be combined with --${key}`,
+      'Use --at http://localhost:3000 with the address of the application, or --compose FILE with its databases.',
+    );
+  if (service !== undefined)
+    throw usageError('--service cannot be combined with --start, whose application gets the requests', 'Remove it.');
 }
 
 function refuseIdleService({ service }: Options, key: DeploymentKey | undefined): void {
@@ -110,7 +134,8 @@ function refuseFaults(options: Options): void {
   if (options.nemesis?.every(needsOnlyAddresses) === true) return;
   throw usageError(
     `${longFlag(TEST_OPTIONS[fault])}: --at cannot harm the nodes, because it has only addresses`,
-    `Remove the option, or use --compose or --attach to test with faults. Only --nemesis ${ABANDON} works here.`,
+    `Remove the option, or use --compose or --attach to test with faults. Only --nemesis ${ABANDON} works here.` +
+      (options.app === undefined ? '' : ' With --start, faultline runs the application, and can kill and pause it.'),
   );
 }
 

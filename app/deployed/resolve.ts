@@ -21,7 +21,7 @@ import { defined } from '../shared/defined.js';
 import { portablePath } from '../shared/paths.js';
 import { lookUp } from '../shared/suggest.js';
 import { orList } from '../shared/text.js';
-import type { StoredDeployed } from '../store/deployed.js';
+import { isInUse, type StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { speaksTls, withPorts } from './addresses.js';
 import { TO_TEST_APPLICATION, useApplication } from './applications.js';
@@ -102,8 +102,14 @@ class TargetResolver {
       ...(asksForRaces(options) && file?.status === undefined && { steered: true }),
     };
     const deployed = checkedAgainstDatabase(found, options);
-    const addresses = deployment.at === undefined ? {} : { at: deployment.at, nemesis: options.nemesis ?? ['none'] };
-    return { ...options, ...addresses, cluster, nodes: layout.instances.length, deployed };
+    const nemesis = options.nemesis ?? (isInUse(deployed) ? ['none'] : undefined);
+    return {
+      ...options,
+      ...defined({ at: deployment.at, nemesis }),
+      cluster,
+      nodes: layout.instances.length,
+      deployed,
+    };
   }
 
   async #loadClientFile({ client, workload }: TargetOptions, cluster?: DeploymentKey): Promise<UserFile | undefined> {
@@ -188,22 +194,26 @@ function hasDoubtfulTiers({ fronts, doubtful }: Guess): boolean {
 
 /** The instances of a plan have their tiers. The export `tiers` may also be private data of the client file. */
 function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: Answers['ports']) {
-  const stored: typeof deployment & { prepare?: unknown; command?: unknown } = {
+  const stored: typeof deployment & { prepare?: unknown; command?: unknown; startEnv?: unknown; startMs?: unknown } = {
     ...deployment,
     ...(ports && deployment.port === undefined && { ports: { ...ports, ...deployment.ports } }),
   };
   delete stored.tiers;
   delete stored.prepare;
   delete stored.command;
+  delete stored.startEnv;
+  delete stored.startMs;
   return stored;
 }
 
 /** The options overrule the settings of the client file. */
 function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
-  const { attach, kube, helperImage, pull, service } = options;
+  const { attach, kube, helperImage, pull, service, start } = options;
   const at = options.at && withPorts(options.at, file?.system === undefined && speaksTls(options.client));
   const compose = options.compose?.map((path) => portablePath(path));
-  return { ...defined(file?.choice ?? {}), ...defined({ compose, attach, kube, helperImage, at, pull, service }) };
+  const startIn = options.startIn && portablePath(options.startIn);
+  const named = defined({ compose, attach, kube, helperImage, at, pull, service, start, startIn });
+  return { ...defined(file?.choice ?? {}), ...named };
 }
 
 function once<T>(cache: Map<string, T>, input: object, compute: () => T): T {

@@ -26,6 +26,8 @@ export const deployedSchema = z.object({
     helperImage: z.string().exactOptional(),
     server: z.string().exactOptional(),
     at: names.exactOptional(),
+    start: z.string().exactOptional(),
+    startIn: z.string().exactOptional(),
     pull: z.enum(['missing', 'never']).exactOptional(),
     service: names.exactOptional(),
     nodes: names.exactOptional(),
@@ -65,7 +67,7 @@ export const FULL_DISK = 'disk/full-disk';
 
 /** Whether a run tests addresses that may have other users, so that even its final reads keep to --rate. */
 export function isInUse(deployed: StoredDeployed | undefined): boolean {
-  return deployed?.deployment.at !== undefined;
+  return deployed?.deployment.at !== undefined && deployed.deployment.start === undefined;
 }
 
 /** "n1 = db, n2 = replica" */

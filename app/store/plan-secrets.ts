@@ -1,4 +1,4 @@
-/** The secrets of a plan. Only the options of its system can hold any, and the command that repeats them. */
+/** The secrets of a plan. Only the options of its system and --start can hold any, and the command that repeats them. */
 import { hide, hideInCode, hideInData, hideInRecord, secretSpans } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { leavesOf, mapStrings } from '../../src/secrets/map-data.js';
@@ -6,6 +6,7 @@ import { isSecretField } from '../../src/secrets/fields.js';
 import { namesOf } from '../../src/secrets/passwords.js';
 import { withEqualStandIns } from '../../src/secrets/stand-ins.js';
 import { defined } from '../shared/defined.js';
+import type { StoredDeployed } from './deployed.js';
 import type { StoredLogPatterns, StoredPlan } from './schema.js';
 
 type Options = StoredPlan['systemOptions'];
@@ -36,16 +37,22 @@ export function learnSecretsOfPlan(plan: StoredPlan): void {
 
 /** A plan as it may be stored and shown. */
 export function publicPlan(plan: StoredPlan): StoredPlan {
-  const { logPatterns } = plan;
+  const { logPatterns, deployed } = plan;
   return {
     ...plan,
     command: hide(plan.command),
     systemOptions: mapStrings(hideInData(plan.systemOptions) as Options, withEqualStandIns),
     ...defined({
+      deployed: deployed && publicDeployed(deployed),
       advice: hideInRecord(plan.advice),
       logPatterns: logPatterns && publicPatterns(logPatterns),
     }),
   };
+}
+
+function publicDeployed(deployed: StoredDeployed): StoredDeployed {
+  const { start } = deployed.deployment;
+  return start === undefined ? deployed : { ...deployed, deployment: { ...deployed.deployment, start: hide(start) } };
 }
 
 function publicPatterns({ found, ignored, ...builtIn }: StoredLogPatterns): StoredLogPatterns {

@@ -153,6 +153,11 @@ export interface Node {
    * address, but the node still counts as stopped. Absent unless the node is a container of a compose project.
    */
   withOneOff?(changes: CommandChanges, work: () => Promise<void>): Promise<void>;
+  /**
+   * Makes `signal` decline to end the program from now on, with this reason. Absent unless the provider cannot tell
+   * whether the program's data survives that.
+   */
+  spare?(why: string): void;
   /** Deletes the node's pod without waiting for its program. Absent unless the node is a pod. */
   forceDelete?(): Promise<void>;
   /** Returns whether the program is `running`, `paused` or `stopped`. */
@@ -229,6 +234,15 @@ export interface Jobs {
   readonly hint?: string | undefined;
 }
 
+/** Checks that an application on this machine uses the copy of its databases. Each method throws a usage error if not. */
+export interface CopyCheck {
+  /** Throws if the application has turned to a database outside the copy. It has then been killed. */
+  refuseBreach(): Promise<void>;
+  /** Call it once the application has answered some reads. */
+  beforeWrites(): Promise<void>;
+  afterWrites(): Promise<void>;
+}
+
 /** The nodes of a run. Disposing of the cluster removes everything that was created for them, and is idempotent. */
 export interface Cluster extends AsyncDisposable {
   /** The name of the provider, as given to `--cluster`. */
@@ -246,6 +260,10 @@ export interface Cluster extends AsyncDisposable {
   readonly lost?: AbortSignal;
   /** Returns the crashes so far, in order. Exits caused by `Node.signal` are not included. */
   unexpectedExits(): readonly UnexpectedExit[];
+  /** Set if the provider has just started the programs of a deployment, which may not be answering yet. */
+  readonly isFresh?: true;
+  /** Present if the nodes with clients could also reach the user's own databases. */
+  readonly copyCheck?: CopyCheck;
   /** Returns the state of the setup jobs, which may explain a start that is slow or fails. */
   jobs?(): Promise<Jobs>;
   /** Returns side effects of the faults that a reader of the verdict should know about, as sentences. */

@@ -14,6 +14,13 @@ export interface Deployment extends ServiceChoice {
   readonly server?: string;
   /** The addresses of `--at`, as `host:port` or `https://host:port`. */
   readonly at?: readonly string[];
+  /** The command of `--start`, which runs the application on this machine, and the folder for it. */
+  readonly start?: string;
+  readonly startIn?: string;
+  /** The variables that the test file sets for that command. A plan does not store them. */
+  readonly startEnv?: Readonly<Record<string, string>>;
+  /** How long the command may take to answer, in milliseconds. A plan does not store that either. */
+  readonly startMs?: number;
   readonly pull?: Pull;
   /** The services of `--service`: the nodes, or one service of the cluster to test. */
   readonly service?: readonly string[];

@@ -92,6 +92,23 @@ export const DEPLOYMENT_OPTIONS = {
     parse: (value: string, source: string) => list(filled(value, source)),
     plan: planField('tests', z.array(z.string()).readonly().exactOptional()),
   },
+  start: {
+    flag: '--start <command>',
+    group: 'What to test',
+    help: 'start the application of --app on this machine, for --at or against a copy of the databases in --compose',
+    ...TEXT,
+    replacedBy: ['--attach', '--kube'],
+    parse: filled,
+  },
+  startIn: {
+    flag: '--start-in <folder>',
+    group: 'What to test',
+    help: 'the folder in which the command of --start runs',
+    defaultText: 'the working folder, or that of the suite file',
+    ...TEXT,
+    replacedBy: ['--attach', '--kube'],
+    parse: filled,
+  },
   yesHarmIt: {
     flag: '--yes-harm-it',
     group: 'What to test',

@@ -44,6 +44,12 @@ function obstacleIn(options: TargetOptions): Obstacle | undefined {
     return { option: '--attach', why: 'the runs would share the same containers', remedy: USE_A_COPY };
   if (options.kube !== undefined)
     return { option: '--kube', why: 'the runs would share the same pods', remedy: USE_A_COPY };
+  if (options.start !== undefined)
+    return {
+      option: '--start',
+      why: "the runs would share the application's folder and ports",
+      remedy: 'Make the application a service of a compose file',
+    };
   if (options.at !== undefined)
     return { option: '--at', why: 'the runs would share the same servers', remedy: USE_A_COPY };
   if (options.basePort !== undefined)

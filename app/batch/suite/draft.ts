@@ -79,10 +79,13 @@ export function draftsOf(source: SuiteSource, suite: Suite, entry: SuiteEntry, s
     const seeds = seedsOf(entry, read.options, sources.seed);
     // An entry that must find a bug is judged by that alone.
     const known = (entry.expect ?? 'valid') === 'valid' ? read.options.known : undefined;
+    const isStartedByFile = [values, entry, suite.defaults ?? {}].some((settings) => 'start' in settings);
+    const ownFolder = isStartedByFile && read.options.start !== undefined ? dirname(source.file) : undefined;
+    const startIn = read.options.startIn ?? ownFolder;
     return {
       name,
       entry,
-      options: { ...read.options, name: read.options.name ?? suite.name, known },
+      options: { ...read.options, name: read.options.name ?? suite.name, known, startIn },
       seeds,
       overridden: Object.keys(overriding),
       at: (key) => place(source, [...path, key]),
@@ -120,6 +123,7 @@ function layerOf(
     const key = optionKey(spec);
     const value = key === 'name' ? undefined : values[key];
     if (value === undefined) return undefined;
+    if (key === 'startIn') return { value: locate(optionText(value)), source: place(source, [...path, key]) };
     const isClientFile = key === 'client' && knownDatabase(optionText(value)) === undefined;
     const isPath = key === 'compose' || key === 'app' || isClientFile;
     return { value: isPath ? list(optionText(value)).map(locate) : value, source: place(source, [...path, key]) };

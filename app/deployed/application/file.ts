@@ -12,6 +12,9 @@ import { mistake, show } from '../client-file/mistake.js';
 export const SETUP = 'setup';
 export const READ = 'read';
 
+/** A file may export such names for its own purposes, although they look like a misspelled `startMs`. */
+const HELPER_NAME = /^(start(s|ed|er|up|At)?|stat(us|s|es))$/i;
+
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
 const MAX_TESTS = 100;
@@ -50,6 +53,8 @@ const SETTINGS = z
     leaveOut: services,
     alsoStart: services,
     internet: z.boolean(),
+    startEnv: z.record(name, z.union([z.string(), z.number().transform(String)])),
+    startMs: number.pipe(z.number().min(500)),
   })
   .partial();
 
@@ -68,6 +73,8 @@ const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
   leaveOut: "['frontend']",
   alsoStart: "['mailer']",
   internet: 'true',
+  startEnv: "{ DB_PORT: '{db}' }",
+  startMs: '120_000',
 } satisfies Record<keyof typeof SETTINGS.shape, string>;
 
 const rule = callable<NonNullable<Test['always']>>();
@@ -126,7 +133,8 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
 function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
   const known = Object.keys(SETTING_EXAMPLES);
   for (const key of Object.keys(exports)) {
-    const meant = known.includes(key) || key === 'tests' ? undefined : nearestName(key, known);
+    const isOwn = key === 'tests' || HELPER_NAME.test(key);
+    const meant = known.includes(key) || isOwn ? undefined : nearestName(key, known);
     if (meant !== undefined && !(meant in exports))
       throw mistake(`the export ${key} means nothing. Did you mean ${meant}?`, 'Rename it, or do not export it.');
   }

@@ -13,6 +13,7 @@ import { mistake } from '../client-file/mistake.js';
 import { Session } from './client.js';
 import { commandsOf, type Commands } from './commands.js';
 import { readAppFile, type AppFile } from './file.js';
+import { aroundTrial } from './started.js';
 import { tryTests } from './trial.js';
 import { workloadOf } from './workload.js';
 
@@ -23,7 +24,7 @@ export interface Application {
   /** What the file says about the services. */
   readonly choice: Deployment;
   /** The part of `choice` that a plan does not store. A replay takes it from the file. */
-  readonly commands: Commands;
+  readonly commands: Commands & Pick<Deployment, 'startEnv' | 'startMs'>;
   readonly system: DeployedSystem;
   readonly workload: Workload;
   /** Resolves if the tests pass their trial at the nodes with clients. */
@@ -34,7 +35,8 @@ export interface Application {
 export async function loadApplication(path: string, chosen: readonly string[] | undefined): Promise<Application> {
   const module = await inFile(path, () => importUserFile(path, 'test file'));
   const file = await inFile(path, async () => readAppFile(path, module, chosen));
-  const commands = await inFile(path, async () => commandsOf(membersOf(module)));
+  const forServices = await inFile(path, async () => commandsOf(membersOf(module)));
+  const commands = { ...forServices, ...defined({ startEnv: file.startEnv, startMs: file.startMs }) };
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
   const { service, port, neverKill, leaveOut, alsoStart, internet } = file;
   return {
@@ -64,7 +66,10 @@ function systemOf(file: AppFile): DeployedSystem {
     onlyIfNamed: { clock: NOT_FOR_APPLICATIONS, disk: NOT_FOR_APPLICATIONS, memory: NOT_FOR_APPLICATIONS },
     footprint: () => 'new data for each of several hundred rounds, and that data stays behind',
     client: {
-      setup: (run, signal) => inFile(file.path, () => tryTests(sessionOf(run), signal)),
+      setup(run, signal) {
+        const session = sessionOf(run);
+        return aroundTrial(session, () => inFile(file.path, () => tryTests(session, signal)), signal);
+      },
       // Every call of the trial has its own limit.
       setupMs: Infinity,
       open: ({ node }, run, signal) => sessionOf(run).open(node, signal),

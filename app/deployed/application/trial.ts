@@ -49,6 +49,7 @@ class Setback extends Error {
 /** Throws a usage error that shows the calls, unless every test passes at the first node, and all nodes answer. */
 export async function tryTests(session: Session, signal: AbortSignal): Promise<void> {
   const { clock, cluster, system, waiting } = session.run;
+  const { isFresh = false } = cluster;
   const startNs = clock.now();
   let answeringNs: number | undefined;
   for (let attempt = 1; ; attempt++) {
@@ -60,11 +61,11 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
       return;
     } catch (error) {
       if (!(error instanceof Setback)) throw error;
-      if (cluster.provider === 'compose') refuseExited(cluster);
+      if (isFresh) refuseExited(cluster);
       if (!error.isStarting) answeringNs ??= clock.now();
       const hasWaited = (sinceNs = Infinity, ms: number): boolean => clock.now() - sinceNs > ms * NS_PER_MS;
-      const isLate = hasWaited(startNs, firstAnswerMs(cluster.provider, system.startMs));
-      if (cluster.provider !== 'compose' || isLate || hasWaited(answeringNs, ERRORS_MS)) throw error.mistake;
+      const isLate = hasWaited(startNs, firstAnswerMs('compose', system.startMs));
+      if (!isFresh || isLate || hasWaited(answeringNs, ERRORS_MS)) throw error.mistake;
       waiting?.(`the application to answer: ${error.message.split('\n').at(-1)?.trim()}`);
       await clock.sleep(PAUSE_MS, signal);
     }

@@ -13,7 +13,7 @@ type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
 const RANKS: Partial<Record<keyof TestOptions, number>> = { plugin: -2, seed: -1, option: 1, bug: 2 };
 
 /** Options that name files of the project. */
-const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client', '--app'];
+const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose', '--client', '--app', '--start-in'];
 
 /** Matches what follows the first name in a flag such as `-o, --option <name=value>`. */
 const AFTER_FIRST_NAME = /[, ].*/;

@@ -6,6 +6,7 @@ import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
+import { isInUse } from '../../store/deployed.js';
 import { unhealthyLinks } from './links.js';
 import { isBorrowed } from './provision.js';
 import type { Recording } from './recording.js';
@@ -28,7 +29,7 @@ export async function healPhase(recording: Recording): Promise<void> {
   // Exit quickly after an interrupt. The nodes will be removed anyway.
   if (signal.aborted) return;
   // Nothing has harmed the servers of --at, and nothing here could start them.
-  if (run.cluster.provider === 'at') return;
+  if (isInUse(recording.plan.deployed)) return;
   const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => activity.hasFault(name));
   const open = unhealed();
   let failures = await reviveNodes(run, signal, { mayEnd: open.length > 0 });

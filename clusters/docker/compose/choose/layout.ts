@@ -1,5 +1,6 @@
 import type { Deployment, Instance, Layout } from '../../../../src/index.js';
 import { instanceOf } from '../../../../src/internal.js';
+import { chooseBesideHost } from '../../../shared/choose/application/beside-host.js';
 import { chooseApplication } from '../../../shared/choose/application/choose.js';
 import { asApplication } from '../../../shared/choose/application/parts.js';
 import { withHints } from '../../../shared/choose/candidate.js';
@@ -44,12 +45,16 @@ export function layoutOf(
   const { isApplication = false } = choice;
   const dormant = isApplication ? undefined : dormantDatabase(project, choice);
   if (dormant !== undefined && candidates.length === 0) throw refusal('no service is enabled', dormant);
+  const chooseServices = choice.start === undefined ? chooseApplication : chooseBesideHost;
   const chosen = isApplication
-    ? chooseApplication(candidates, new ProjectMentions(project, services), choice)
+    ? chooseServices(candidates, new ProjectMentions(project, services), choice)
     : chooseNodes(candidates, choice);
   for (const { service } of chosen.nodes) refuseUncopyable(project, service, omitted, choice);
   const equipped = isApplication ? chosen.nodes : withAddedVolumes(chosen.nodes, services, kept);
-  const nodes = equipped.flatMap((node) => containersOf(node, kept)).map((node, i) => ({ ...node, name: `n${i + 1}` }));
+  // The application of --start is the first node.
+  const first = choice.start === undefined ? 1 : 2;
+  const containers = equipped.flatMap((node) => containersOf(node, kept));
+  const nodes = containers.map((node, i) => ({ ...node, name: `n${first + i}` }));
 
   const lines = [...chosen.lines];
   const leftOut = [...omitted].map(([name, reason]) => `${name} (${reason})`);

@@ -33,6 +33,7 @@ export interface StartedCopy {
   readonly starter: CopyStarter;
   readonly logs: ServiceLogs;
   readonly seats: readonly Seat[];
+  /** Those of the nodes, and then those of any further ports. */
   readonly endpoints: readonly Endpoint[];
   readonly agents: readonly AgentClient[];
   readonly caches: readonly (WriteCache | undefined)[];
@@ -78,6 +79,7 @@ export async function adoptCopy(
   };
   return {
     nodes,
+    isFresh: true,
     jobs: starter.jobs,
     warnings: starter.warnings,
     capabilities,
@@ -97,7 +99,7 @@ async function adoptNodes(copy: StartedCopy, request: ProvisionRequest, context:
     if (needs.includes('out-of-memory')) await limitMemory(starter.container(seat.program), seat.label, engine);
     const agent = needsAgents(needs) ? copy.agents[index] : undefined;
     const info = await starter.inspect(seat.program);
-    const node = await ContainerNode.adopt(seat.name, index, {
+    const node = await ContainerNode.adopt(seat.name, context.names.indexOf(seat.name), {
       ...request,
       ...context,
       ...(agent && { agent }),

@@ -1,0 +1,27 @@
+/** `--start` without a copy. The application is the only node, and uses whatever databases it is set up for. */
+import type { ClusterContext, ClusterParts, Deployment, Layout, ProvisionRequest } from '../../src/index.js';
+import { capabilitiesOf } from './capabilities.js';
+import { runPreparations, startApplication } from './launch.js';
+import { APP, HostNode } from './node.js';
+import { describeStart, instanceOfApp, launchOf, portVariable, wishOf } from './plan.js';
+
+export async function layoutAlone(deployment: Deployment): Promise<Layout> {
+  const wish = await wishOf(deployment);
+  const instance = instanceOfApp(deployment);
+  const lines = [
+    ...describeStart(wish, { ...portVariable(wish), ...deployment.startEnv }),
+    ...(instance.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
+  ];
+  return { name: APP, instances: [instance], lines, startMs: wish.startMs };
+}
+
+export async function provisionAlone(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
+  const { deployment = {} } = request;
+  const wish = await wishOf(deployment);
+  const launch = await launchOf(wish, { ...portVariable(wish), ...deployment.startEnv });
+  const instance = instanceOfApp(deployment);
+  const node = await HostNode.create(instance, request, context);
+  await runPreparations(node, launch, request);
+  await startApplication(node, launch, request);
+  return { nodes: [node], isFresh: true, capabilities: capabilitiesOf([instance]), warnings: () => node.warnings() };
+}

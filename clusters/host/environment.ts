@@ -1,0 +1,165 @@
+/** Decides which variables lead the application to the copy. It starts nothing, and connects to nothing. */
+import { orList } from '../../src/internal.js';
+import { LOOPBACK } from '../local/relay/net.js';
+import type { Door } from './doors.js';
+import { PRODUCTS, type Product } from './products.js';
+import { refusal } from './refusal.js';
+import { isLocalHost } from './sockets.js';
+import type { Setting, Variables } from './variables.js';
+
+const HOST = String.raw`(\[[\da-f:]+\]|[\w.-]+)`;
+/** Captures all before the host, the scheme without its driver, the host and the port. */
+const URL_START = new RegExp(String.raw`(\b([a-z][a-z\d]*)(?:\+\w+)?://(?:[^\s/]*@)?)${HOST}(?::(\d+))?`, 'gi');
+const HOST_AND_PORT = new RegExp(String.raw`(?<![\w.:-])${HOST}:(\d+)\b(?![^\s/]*@)`, 'gi');
+/** As in `host=localhost port=5432` and `Server=localhost;Port=5432`. */
+const KEYWORDS = new RegExp(String.raw`\b((?:host|server)=)${HOST}([ ;].*?\bport=|[ ;]port=)(\d+)`, 'gi');
+const HOST_VARIABLE = /^(\w*?)(?:HOST(?:NAME)?|SERVER)$/;
+const PLACEHOLDER = /(?<!\$)\{[\w.-]+(:\d+)?\}/g;
+/** These repeat the command line or describe the machine. */
+const NOT_SETTINGS = /^(npm_|FAULTLINE_|SUDO_|CI_|GITHUB_|(no|https?|all)_proxy$|_$)/i;
+
+/** A database server that a setting names, and that is not in the copy. */
+interface Stranger {
+  readonly setting: Setting;
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Redirection {
+  /** The variables to set, with the placeholders of doors. */
+  readonly variables: Variables;
+  /** The ports of the databases that overruled settings name. The application may still read those settings. */
+  readonly strangePorts: readonly number[];
+}
+
+/**
+ * `settings` are in the order of `settingsFor`, and `explicit` is the export `startEnv`. Throws a usage error if the
+ * application would get the address of a database that is not in the copy.
+ */
+export function redirect(all: readonly Setting[], doors: readonly Door[], explicit: Variables = {}): Redirection {
+  refuseUnknownPlaceholders(explicit, doors);
+  const settings = all.filter(({ name }) => !NOT_SETTINGS.test(name));
+  const effective = new Map(settings.map((setting) => [setting.name, setting]));
+  const rewriter = new Rewriter(doors, effective);
+  const rewritten: Record<string, string> = {};
+  const strangePorts: number[] = [];
+  for (const setting of settings) {
+    const { changes, strangers } = rewriter.rewrite(setting);
+    strangePorts.push(...strangers.map(({ port }) => port));
+    const isOverruled = effective.get(setting.name) !== setting || setting.name in explicit;
+    if (isOverruled) continue;
+    if (strangers[0] !== undefined) throw strangerRefusal(strangers[0], doors);
+    Object.assign(rewritten, changes);
+  }
+  const usual = Object.entries(usualVariables(doors)).filter(([name]) => !effective.has(name));
+  return { variables: { ...Object.fromEntries(usual), ...rewritten, ...explicit }, strangePorts };
+}
+
+/** Points the addresses in a command line at the copy. Throws a usage error if one is that of another database. */
+export function redirectCommand(line: string, source: string, doors: readonly Door[]): string {
+  const setting = { name: 'a command', value: line, source };
+  const { changes, strangers } = new Rewriter(doors, new Map()).rewrite(setting);
+  const [stranger] = strangers;
+  if (stranger === undefined) return changes[setting.name] ?? line;
+  throw refusal(describeStranger(stranger), 'Let the command read the address from a variable, such as $DATABASE_URL.');
+}
+
+class Rewriter {
+  constructor(
+    private readonly doors: readonly Door[],
+    private readonly effective: ReadonlyMap<string, Setting>,
+  ) {}
+
+  rewrite(setting: Setting): { readonly changes: Variables; readonly strangers: readonly Stranger[] } {
+    const prefix = HOST_VARIABLE.exec(setting.name)?.[1];
+    // HOST and PORT are the application's own address.
+    const isHost = Boolean(prefix) && !/:\d|:\/\//.test(setting.value.replace(/^\[?::1\]?$/, ''));
+    if (isHost) return this.#rewritePair(setting, `${prefix}PORT`);
+    if (/.PORT$/.test(setting.name)) return { changes: this.#rewriteLonePort(setting), strangers: [] };
+    return this.#rewriteText(setting);
+  }
+
+  #rewritePair(setting: Setting, portName: string) {
+    const { name, value: host } = setting;
+    const products = PRODUCTS.filter(({ prefix }) => prefix.test(portName.slice(0, -'PORT'.length)));
+    const named = this.effective.get(portName)?.value;
+    const ports = named === undefined ? products.map(({ port }) => port) : [Number(named)];
+    const door = ports.map((port) => this.#doorAt(host, port)).find(Boolean);
+    if (door !== undefined) return { changes: { [name]: LOOPBACK, [portName]: door.placeholder }, strangers: [] };
+    const strangers = products.length === 0 ? [] : ports.slice(0, 1).map((port) => ({ setting, host, port }));
+    return { changes: {}, strangers };
+  }
+
+  /** A port without a host means this machine. */
+  #rewriteLonePort({ name, value }: Setting): Variables {
+    const prefix = name.slice(0, -'PORT'.length);
+    const hasHost = [...this.effective.keys()].some((other) => HOST_VARIABLE.exec(other)?.[1] === prefix);
+    const door = hasHost ? undefined : this.doors.find(({ published }) => published.includes(Number(value)));
+    return door === undefined ? {} : { [name]: door.placeholder };
+  }
+
+  #rewriteText(setting: Setting) {
+    const strangers: Stranger[] = [];
+    const inUrl = (text: string, start: string, scheme: string, host: string, digits?: string): string => {
+      const product = productOf(scheme);
+      const port = digits === undefined ? product?.port : Number(digits);
+      const door = port === undefined ? undefined : this.#doorAt(host, port);
+      if (door !== undefined) return `${start}${LOOPBACK}:${door.placeholder}`;
+      if (product !== undefined) strangers.push({ setting, host, port: port ?? product.port });
+      return text;
+    };
+    const inKeywords = (text: string, start: string, host: string, middle: string, digits: string): string => {
+      const door = this.#doorAt(host, Number(digits));
+      return door === undefined ? text : `${start}${LOOPBACK}${middle}${door.placeholder}`;
+    };
+    const alone = (text: string, host: string, digits: string): string => {
+      const door = this.#doorAt(host, Number(digits));
+      return door === undefined ? text : `${LOOPBACK}:${door.placeholder}`;
+    };
+    const value = setting.value.replace(URL_START, inUrl).replace(KEYWORDS, inKeywords).replace(HOST_AND_PORT, alone);
+    return { changes: value === setting.value ? {} : { [setting.name]: value }, strangers };
+  }
+
+  /** A file that Compose reads too may have the service's own name and port. */
+  #doorAt(host: string, port: number): Door | undefined {
+    if (!isLocalHost(host)) return this.doors.find((door) => door.service === host && door.port === port);
+    const published = this.doors.find((door) => door.published.includes(port));
+    return published ?? this.doors.find((door) => door.published.length === 0 && door.isDatabase && door.port === port);
+  }
+}
+
+function productOf(scheme: string): Product | undefined {
+  return PRODUCTS.find((product) => product.scheme.test(scheme.toLowerCase()));
+}
+
+/** A variable that could mean several services is left out. */
+function usualVariables(doors: readonly Door[]): Variables {
+  const all = doors.flatMap((door) => Object.entries(door.usualVariables));
+  return Object.fromEntries(all.filter(([name]) => all.filter(([other]) => other === name).length === 1));
+}
+
+function refuseUnknownPlaceholders(explicit: Variables, doors: readonly Door[]): void {
+  const known = doors.map(({ placeholder }) => placeholder);
+  for (const [name, value] of Object.entries(explicit)) {
+    const unknown = value.match(PLACEHOLDER)?.find((placeholder) => !known.includes(placeholder));
+    if (unknown !== undefined)
+      throw refusal(`startEnv: ${name} has ${unknown}, which is no port of the copy`, `Use ${orList(known)}.`);
+  }
+}
+
+function describeStranger({ setting, host, port }: Stranger): string {
+  return `--start: ${setting.name} in ${setting.source} names a database at ${host}:${port}, which is not in the copy`;
+}
+
+function strangerRefusal(stranger: Stranger, doors: readonly Door[]): Error {
+  const { name } = stranger.setting;
+  const placeholder = doors.find(({ isDatabase }) => isDatabase)?.placeholder ?? '{db}';
+  const example = HOST_VARIABLE.test(name)
+    ? `${name}: '${LOOPBACK}', ${name.replace(HOST_VARIABLE, '$1PORT')}: '${placeholder}'`
+    : `${name}: '...@${LOOPBACK}:${placeholder}/...'`;
+  return refusal(
+    describeStranger(stranger),
+    'Nothing was started, because the tests might write to that database. Give the variable another value in the ' +
+      `test file, where ${placeholder} stands for a port of the copy:\n  export const startEnv = { ${example} };`,
+  );
+}

@@ -1,0 +1,5 @@
+import { FaultlineError } from '../../src/index.js';
+
+export function refusal(message: string, hint: string): FaultlineError {
+  return new FaultlineError('host-start', message, { kind: 'usage', hint });
+}

@@ -1,0 +1,146 @@
+/**
+ * `--start` with `--compose`. The application reaches each service of the copy through a relay on this machine, which
+ * also carries the faults of their link.
+ */
+import {
+  type ClusterContext,
+  type ClusterParts,
+  type Deployment,
+  type Endpoint,
+  type Instance,
+  type Layout,
+  type ProvisionRequest,
+  type ServiceCommand,
+} from '../../src/index.js';
+import { knownSecrets } from '../../src/internal.js';
+import { loadProject } from '../docker/compose/choose/source.js';
+import { composeProvider } from '../docker/compose/index.js';
+import { provisionCopyWithPorts } from '../docker/compose/start/provision.js';
+import { LocalNet } from '../local/relay/net.js';
+import { capabilitiesOf } from './capabilities.js';
+import { CopyWatch } from './copy-watch.js';
+import { doorsOf, withPorts, type Door } from './doors.js';
+import { redirect, redirectCommand } from './environment.js';
+import { Fence, type ClosedPorts } from './fence.js';
+import { runPreparations, startApplication } from './launch.js';
+import { APP, APP_NODE, HostNode } from './node.js';
+import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
+import { isFree } from './sockets.js';
+import type { Variables } from './variables.js';
+
+/** How the application is led to the copy. The commands and the variables have the placeholders of the doors. */
+interface Wiring {
+  readonly wish: Wish;
+  readonly doors: readonly Door[];
+  readonly variables: Variables;
+  readonly strangePorts: readonly number[];
+}
+
+export async function layoutWithCopy(
+  deployment: Deployment,
+  signal: AbortSignal,
+  onProgress?: (line: string) => void,
+): Promise<Layout> {
+  const copy = (await composeProvider.layout?.(forCopy(deployment), signal, onProgress)) as Layout;
+  const { wish, doors, variables } = await wiringOf(deployment, signal);
+  const app = instanceBesideCopy(deployment);
+  const placeholders = doors.map(({ placeholder }) => placeholder).join(', ');
+  const lines = [
+    ...describeStart(wish, variables),
+    `Ports that will lead to the copy: ${placeholders}`,
+    ...(app.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
+    ...copy.lines,
+  ];
+  return { ...copy, instances: [app, ...copy.instances], lines, startMs: Math.max(wish.startMs, copy.startMs ?? 0) };
+}
+
+export async function provisionWithCopy(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
+  const { deployment = {}, clock, random, needs, nodeCount } = request;
+  const wiring = await wiringOf(deployment, request.signal);
+  const { doors } = wiring;
+  const ofContainers = needs.filter((need) => !need.startsWith('link'));
+  const copyRequest = { ...request, deployment: forCopy(deployment), nodeCount: nodeCount - 1, needs: ofContainers };
+  const { parts, endpoints } = await provisionCopyWithPorts(copyRequest, context, doors);
+
+  const net = new LocalNet(context.names, clock, random.fork('links'));
+  context.defer('collect', () => net[Symbol.asyncDispose]());
+  const { ports, taken } = await openDoors(net, doors, endpoints);
+  const fence = new Fence(closedPorts(wiring, ports));
+  context.defer('remove', () => fence[Symbol.dispose]());
+  const node = await HostNode.create(instanceBesideCopy(deployment), request, context);
+  const watch = new CopyWatch({ node, net, fence, ports, taken, clock, onLost: context.onLost });
+  const watching = new AbortController();
+  context.defer('stop', () => watching.abort());
+  void watch.keepLooking(watching.signal);
+
+  const filled = (text: string): string => withPorts(text, ports);
+  const variables = Object.fromEntries(Object.entries(wiring.variables).map(([name, text]) => [name, filled(text)]));
+  const wish = { ...wiring.wish, line: filled(wiring.wish.line), prepare: wiring.wish.prepare.map(filled) };
+  const launch = await launchOf(wish, fence.around(variables));
+  // A breach explains a failed command better than its log does.
+  await runPreparations(node, launch, request).finally(() => watch.refuseBreach());
+  watch.notePrepared();
+  await startApplication(node, launch, request).finally(() => watch.refuseBreach());
+
+  const nodes = [node, ...parts.nodes];
+  return {
+    nodes,
+    net,
+    isFresh: true,
+    copyCheck: watch,
+    capabilities: capabilitiesOf(nodes.flatMap(({ instance }) => instance ?? [])),
+    warnings: () => [...(parts.warnings?.() ?? []), ...watch.warnings()],
+    ...(parts.jobs && { jobs: parts.jobs }),
+  };
+}
+
+/** Leaves out what only concerns the application. */
+export function forCopy(deployment: Deployment): Deployment {
+  const { service = [], port: _port, neverKill = [], prepare = [], command = [], ...rest } = deployment;
+  const isForService = (one: ServiceCommand): boolean => one.service !== undefined;
+  return {
+    ...rest,
+    neverKill: neverKill.filter((name) => name !== APP && !service.includes(name)),
+    prepare: prepare.filter(isForService),
+    command: command.filter(isForService),
+  };
+}
+
+function instanceBesideCopy(deployment: Deployment): Instance {
+  const instance = { ...instanceOfApp(deployment), tier: APP };
+  return instance.whyNotStopped === undefined ? { ...instance, isStateless: true } : instance;
+}
+
+/** Throws a usage error if the application would get the address of a database that is not in the copy. */
+async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wiring> {
+  const wish = await wishOf(deployment);
+  const doors = doorsOf(await loadProject(forCopy(deployment), signal));
+  const { variables, strangePorts } = redirect(wish.settings, doors, deployment.startEnv);
+  knownSecrets().addPrograms([{ env: variables, commands: [] }]);
+  const line = redirectCommand(wish.line, '--start', doors);
+  const prepare = wish.prepare.map((command) => redirectCommand(command, 'prepare', doors));
+  return { wish: { ...wish, line, prepare }, doors, variables: { ...portVariable(wish), ...variables }, strangePorts };
+}
+
+/** A relay takes the published port if that is free, so that an address in the code leads to the copy as well. */
+async function openDoors(net: LocalNet, doors: readonly Door[], endpoints: readonly Endpoint[]) {
+  const ports = new Map<Door, number>();
+  const taken: number[] = [];
+  for (const [i, door] of doors.entries()) {
+    const { node, placeholder, published } = door;
+    const areFree = await Promise.all(published.map(isFree));
+    const usual = published.find((_, k) => areFree[k]);
+    taken.push(...published.filter((_, k) => !areFree[k]));
+    await net.open(APP_NODE, node, placeholder, endpoints[i] as Endpoint, usual);
+    ports.set(door, net.way(APP_NODE, node, placeholder).port);
+  }
+  return { ports, taken };
+}
+
+/** The ports at which the user's own servers may be. */
+function closedPorts({ doors, strangePorts }: Wiring, ports: ReadonlyMap<Door, number>): ClosedPorts {
+  const remote = [...strangePorts, ...doors.flatMap(({ product }) => product?.port ?? [])];
+  const relays = [...ports.values()];
+  const local = [...remote, ...doors.flatMap(({ published }) => published)].filter((port) => !relays.includes(port));
+  return { local, remote };
+}

@@ -1,0 +1,62 @@
+/** Chooses the nodes of a project whose application runs on the host, where `--start` starts it. */
+import type { Deployment } from '../../../../src/index.js';
+import { andList } from '../../../../src/internal.js';
+import { namesOf, type Classified, type Group } from '../kinds.js';
+import type { Mentions } from '../mentions.js';
+import { nodeOf, type Choice, type NodeService } from '../nodes.js';
+import { portOf } from '../ports.js';
+import { refusal } from '../refusal.js';
+import { uses } from '../ties.js';
+import { tmpfsUseOf } from '../tmpfs.js';
+import { Application } from './application.js';
+import { isPool, whyDataIsAtRisk } from './data.js';
+
+/** Nothing in the project shows which services the application uses, so all that it may use are nodes. */
+export function chooseBesideHost(all: Group, mentions: Mentions, deployment: Deployment): Choice {
+  const application = new Application(all, [], mentions);
+  refuseOwnServer(application, deployment);
+  const members = all.filter((service) => application.is(service, 'dependency', 'unknown', 'worker', 'server'));
+  if (members.length === 0)
+    throw refusal('the compose file has no service that the application could use', 'Use --at instead of --compose.');
+  const reasons = new Map(members.map((service) => [service, whyNeverKilled(service, application, deployment)]));
+  const nodes = members.map((service): NodeService => {
+    const reason = reasons.get(service);
+    const isStateless = reason === undefined && (application.is(service, 'worker') || isPool(service));
+    return {
+      ...nodeOf(service, false, portOf(service, [service], deployment.databases ?? []) ?? 0),
+      tier: service.name,
+      ...(isStateless && { isStateless }),
+      ...(reason !== undefined && { whyNotStopped: `${service.name} is never killed (${reason})` }),
+    };
+  });
+  const spared = [...reasons].flatMap(([{ name }, reason]) => (reason === undefined ? [] : `${name} (${reason})`));
+  const lines = [`Also under test: ${namesOf(members).join(', ')}`];
+  if (spared.length > 0) lines.push(`Never killed: ${spared.join(', ')}`);
+  return { nodes, lines };
+}
+
+/** A program of another maker that uses no database, such as a converter of documents, is a helper. */
+function refuseOwnServer(application: Application, { alsoStart = [] }: Deployment): void {
+  const { all } = application;
+  const usesDatabase = (service: Classified): boolean =>
+    all.some((other) => other.database !== undefined && uses(service, other));
+  const isOwn = (service: Classified): boolean =>
+    service.name === 'app' || service.isBuilt === true || usesDatabase(service);
+  const servers = namesOf(all.filter((service) => application.is(service, 'server') && isOwn(service)));
+  const names = servers.filter((name) => !alsoStart.includes(name));
+  if (names.length === 0) return;
+  const list = `[${names.map((name) => `'${name}'`).join(', ')}]`;
+  throw refusal(
+    `--start runs the application on this machine, but the compose file already has it as ${andList(names)}`,
+    `Remove --start to test that. To replace it, add to the test file: export const leaveOut = ${list};\n  ` +
+      'If the application only calls it, name it in alsoStart instead.',
+  );
+}
+
+function whyNeverKilled(service: Classified, application: Application, { neverKill = [] }: Deployment) {
+  if (neverKill.includes(service.name)) return 'it is in neverKill';
+  const { dataOnTmpfs } = tmpfsUseOf(service);
+  if (dataOnTmpfs !== undefined) return `its data is on the tmpfs ${dataOnTmpfs}`;
+  if (application.is(service, 'worker')) return undefined;
+  return whyDataIsAtRisk(service, application.mentions.textOf(service.name), application.all);
+}
