@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { withPorts } from '../app/deployed/addresses.js';
+import { asWebAddresses, withPorts } from '../app/deployed/addresses.js';
 import { clusters } from '../app/registry/built-ins.js';
 import { FILES } from '../app/store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
@@ -69,6 +69,17 @@ describe('addresses', () => {
   ])('accepts %s', (text, expected) => expect(parse(text)).toEqual(expected));
 
   it.each([
+    ['HTTP://Localhost:3000/', 'localhost:3000'],
+    ['http://h/Shop/v1/', 'h:80/Shop/v1'],
+    ['https://h', 'https://h:443'],
+    ['https://[::1]:8443/api', 'https://[::1]:8443/api'],
+    ['h:3000/api', 'h:3000/api'],
+  ])('keeps what an application needs of %s, also when the command is repeated', (text, expected) => {
+    for (const given of [text, expected])
+      expect(asWebAddresses(TEST_OPTIONS.at.parse(given, '--at'))).toEqual([expected]);
+  });
+
+  it.each([
     ['h:1,h2', 'address 2 has no port'],
     ['::1:6379', 'needs brackets'],
     ['5432', 'is not host:port'],
@@ -81,6 +92,8 @@ describe('addresses', () => {
     ['postgres://me:s3cret,x@h/db', 'user or password'],
     ['host=h password=s3cret', 'user or password'],
     ['nats://h?token=s3cret', 'path or parameters'],
+    ['h:5432/s3cret', 'path or parameters'],
+    ['http://h/a?key=s3cret', 'path or parameters'],
     ['me:s3cret', 'is not host:port'],
   ])('refuses %s without quoting a secret', (text, message) => {
     expect(() => parse(text)).toThrow(message);

@@ -1,4 +1,4 @@
-import { ADDRESS_HELP } from '../../src/options/deployment-options.js';
+import { ADDRESS_HELP, pathRefusal } from '../../src/options/deployment-options.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { knownDatabases } from '../registry/built-ins.js';
 import { knownDatabase } from './clients.js';
@@ -22,11 +22,7 @@ export function withPorts(addresses: readonly string[], allowsTls = false): read
   const keepsTls = allowsTls && addresses.every((address) => address.startsWith(`${HTTPS}://`));
   const all = addresses.map((address, i) => {
     const description = isSingle ? 'the address' : `address ${i + 1}`;
-    if (URL_PARTS.exec(address)?.[3] !== '')
-      throw usageError(
-        `--at: ${description} has a path, but clients get only its host and port`,
-        'Write host:port. Only an application, which --app tests, can have a base path.',
-      );
+    if (URL_PARTS.exec(address)?.[3] !== '') throw pathRefusal(`--at: ${description}`);
     return keepsTls ? withTlsPort(address) : withPort(address, description);
   });
   return distinct(all);

@@ -23,7 +23,7 @@ import { lookUp } from '../shared/suggest.js';
 import { orList } from '../shared/text.js';
 import { isInUse, type StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
-import { speaksTls, withPorts } from './addresses.js';
+import { asWebAddresses, speaksTls, withPorts } from './addresses.js';
 import { TO_TEST_APPLICATION, useApplication } from './applications.js';
 import type { LoadedFile } from './client-file/load.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
@@ -209,11 +209,16 @@ function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: An
 /** The options overrule the settings of the client file. */
 function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
   const { attach, kube, helperImage, pull, service, start } = options;
-  const at = options.at && withPorts(options.at, file?.system === undefined && speaksTls(options.client));
+  const at = options.at && addressesFor(options.at, options, file);
   const compose = options.compose?.map((path) => portablePath(path));
   const startIn = options.startIn && portablePath(options.startIn);
   const named = defined({ compose, attach, kube, helperImage, at, pull, service, start, startIn });
   return { ...defined(file?.choice ?? {}), ...named };
+}
+
+function addressesFor(at: readonly string[], { client }: TargetOptions, file: UserFile | undefined): readonly string[] {
+  if (file?.choice.isApplication === true) return asWebAddresses(at);
+  return withPorts(at, file?.system === undefined && speaksTls(client));
 }
 
 function once<T>(cache: Map<string, T>, input: object, compute: () => T): T {

@@ -131,11 +131,13 @@ function consent(value: string, source: string): boolean {
   );
 }
 
-const ADDRESS = /^(?:([a-z][a-z\d+.-]*):\/\/)?(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?([/?].*)?$/;
+const ADDRESS = /^(?:([a-z][a-z\d+.-]*):\/\/)?(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?([/?].*)?$/i;
+/** Only these can be an application's, which may have a base path. */
+const WEB_SCHEMES = ['', 'http', 'https'];
 export const ADDRESS_HELP =
   'Write host:port, such as db1:5432, 10.0.0.5:2379 or [::1]:6379, with commas between addresses.';
 
-/** Parses addresses into `[scheme://]host[:port]`. No message quotes the input, which may contain a password. */
+/** Parses addresses into `[scheme://]host[:port][/path]`. No message quotes the input, which may contain a password. */
 function addresses(value: string, source: string): readonly string[] {
   if (/@|password=/i.test(value))
     throw usageError(
@@ -144,22 +146,30 @@ function addresses(value: string, source: string): readonly string[] {
         'docs/use/known-databases.md lists the variables; a client file gets them as env.',
     );
   return list(filled(value, source)).map((text, i, { length }) =>
-    address(text.toLowerCase(), `${source}: ${length === 1 ? 'the address' : `address ${i + 1}`}`),
+    address(text, `${source}: ${length === 1 ? 'the address' : `address ${i + 1}`}`),
   );
 }
 
 function address(text: string, what: string): string {
   if (isIPv6(text)) throw usageError(`${what} is an IPv6 address, which needs brackets and a port`, ADDRESS_HELP);
-  const [, scheme = '', host, digits, path = '/'] = ADDRESS.exec(text) ?? [];
+  const [, scheme = '', host, digits, path = ''] = ADDRESS.exec(text) ?? [];
   if (host === undefined || /^\d+$/.test(host) || (host.startsWith('[') && !isIPv6(host.slice(1, -1))))
     throw usageError(`${what} is not host:port`, ADDRESS_HELP);
-  if (path !== '/')
-    throw usageError(
-      `${what} has a path or parameters, but clients get only its host and port`,
-      'Write host:port. Name the database in the environment, such as POSTGRES_DB, or in a client file (--client).',
-    );
+  const basePath = path.replace(/\/$/, '');
+  const mayHavePath = WEB_SCHEMES.includes(scheme.toLowerCase()) && !/[?#]/.test(basePath);
+  if (basePath !== '' && !mayHavePath) throw pathRefusal(what);
   const port = Number(digits);
   if (digits === undefined && scheme === '') throw usageError(`${what} has no port`, ADDRESS_HELP);
   if (port < 1 || port > 65_535) throw usageError(`${what} needs a port from 1 to 65535`, ADDRESS_HELP);
-  return `${scheme && `${scheme}://`}${host}${digits === undefined ? '' : `:${port}`}`;
+  const origin = `${scheme && `${scheme}://`}${host}${digits === undefined ? '' : `:${port}`}`;
+  return origin.toLowerCase() + basePath;
+}
+
+/** `what` names the address, as in "--at: address 2". */
+export function pathRefusal(what: string): Error {
+  return usageError(
+    `${what} has a path or parameters, but clients get only its host and port`,
+    'Write host:port. Name the database in the environment, such as POSTGRES_DB, or in a client file (--client). ' +
+      'An application (--app) may have a base path, but no parameters.',
+  );
 }
