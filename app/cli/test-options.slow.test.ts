@@ -50,7 +50,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   app: [APP],
   tests: [['stock', 'orders']],
   start: ['npm run dev -- --hosts a,b'],
-  startIn: ['./api'],
+  startIn: ['api'],
   yesHarmIt: [true],
   links: ['relays', { cluster: 'local' }],
   tcpBackoff: ['kernel'],

@@ -1,4 +1,4 @@
-/** The secrets of a plan. Only the options of its system and --start can hold any, and the command that repeats them. */
+/** The secrets of a plan. Only its system's options and --start can hold any, and the command that repeats them. */
 import { hide, hideInCode, hideInData, hideInRecord, secretSpans } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { leavesOf, mapStrings } from '../../src/secrets/map-data.js';

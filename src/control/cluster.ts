@@ -234,7 +234,7 @@ export interface Jobs {
   readonly hint?: string | undefined;
 }
 
-/** Checks that an application on this machine uses the copy of its databases. Each method throws a usage error if not. */
+/** Checks that an application on this machine uses the copy of its databases. The methods throw usage errors. */
 export interface CopyCheck {
   /** Throws if the application has turned to a database outside the copy. It has then been killed. */
   refuseBreach(): Promise<void>;
