@@ -78,3 +78,4 @@ export {
   type Deadline,
 } from './time/deadline.js';
 export { isAcknowledged, isDeclaredRefusal } from './history/answered.js';
+export { wasDeclined, wasSkipped } from './history/refused-calls.js';

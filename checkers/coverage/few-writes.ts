@@ -7,7 +7,7 @@ import {
   type Operation,
   type RecordedFault,
 } from '../../src/index.js';
-import { isAbandoned, isAcknowledged, phaseStart, plural } from '../../src/internal.js';
+import { isAbandoned, isAcknowledged, limitsIn, phaseStart, plural, wasDeclined } from '../../src/internal.js';
 import { reasonOf } from '../shared/figures.js';
 
 /** The writes that must be acknowledged before the last fault ends. A shorter run needs one for each second. */
@@ -18,7 +18,7 @@ const ENOUGH_WRITES = 20;
  * those that count. A workload that never writes needs none.
  */
 export function fewWrites(history: History, faults: readonly RecordedFault[]): Anomaly | undefined {
-  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
+  const writes = writesIn(history);
   if (faults.length === 0 || writes.length === 0) return undefined;
   const startNs = phaseStart(history.ops, 'load')?.time ?? 0;
   const endNs = Math.max(...faults.map(({ undoing }) => undoing));
@@ -48,9 +48,15 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
 
 /** Reports a run in which writes returned false and none was acknowledged. Even without faults, it tested nothing. */
 export function neverAcknowledged(history: History): readonly Anomaly[] {
-  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
+  const writes = writesIn(history);
   const refused = writes.filter(({ completion }) => completion?.type === 'ok').length;
   return refused < ENOUGH_WRITES || writes.some(isAcknowledged) ? [] : [allRefused(refused)];
+}
+
+/** An application's refusals are no writes. They counted before runs noted their limits, and such runs keep that. */
+function writesIn(history: History): readonly Operation[] {
+  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
+  return limitsIn(history.ops) === undefined ? writes : writes.filter((write) => !wasDeclined(write));
 }
 
 /** More load would not help such a run. */

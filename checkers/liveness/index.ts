@@ -16,7 +16,7 @@ import {
   type UnknownReason,
   type Verdict,
 } from '../../src/index.js';
-import { corePhaseOf, isAbandoned, phaseStart, plural } from '../../src/internal.js';
+import { corePhaseOf, isAbandoned, phaseStart, plural, wasSkipped } from '../../src/internal.js';
 import { groupByName, outcomesOf, reasonOf } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';
@@ -95,7 +95,8 @@ function check(history: History, context: CheckContext): CheckResult {
   }
   const isOnBrokenKey = ({ invoke: { key } }: Operation): boolean =>
     key !== undefined && context.brokenKeys?.has(key) === true;
-  const { operations, refused } = withRefusalsAsAnswers(history.clientOperations().filter((op) => !isOnBrokenKey(op)));
+  const telling = history.clientOperations().filter((call) => !isOnBrokenKey(call) && !wasSkipped(call));
+  const { operations, refused } = withRefusalsAsAnswers(telling);
   const at = operations.some(({ invoke }) => invoke.routed === true) ? AT_IF_ROUTED : 'at';
   const alone = aloneIn(history, operations, at, context);
   const tried = operations.filter(
