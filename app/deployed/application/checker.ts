@@ -8,31 +8,22 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { andList, clip, formatDuration, plural, showCount } from '../../shared/text.js';
-import { APP_WORKLOAD, type TestResult } from '../../store/app-tests.js';
-import { failureIn, sizeOfFailure, unsettledIn, type Failure } from './failure.js';
+import { APP_WORKLOAD, lineOf, type TestResult } from '../../store/app-tests.js';
+import { failureIn, serverErrorIn, sizeOfFailure, unreadable, unsettledIn, type Failure } from './failure.js';
 import { READ, type AppFile, type Test } from './file.js';
+import { adviceAbout, gapIn, warningAbout } from './gaps.js';
 import { SecretNeeded } from './originals.js';
-import { endOf, hasWorked, isAction, isAnswered, overlapping, readsOf, statusOf, testOf } from './round.js';
+import { endOf, isAction, isAnswered, isLost, readsOf, testOf } from './round.js';
 import { holds } from './rules.js';
 import { stepsOf } from './steps.js';
+import { haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
 
 const ROUND_CHECK_MS = 2000;
 const FEW_ROUNDS = 40;
-/** The runner's last read may come slightly before the bound is over. */
-const WAITED_SHARE = 0.95;
 /** An application that has settled a round in this last share of the bound is still working off a backlog. */
 const BUSY_SHARE = 1 / 3;
 
 type Round = readonly Operation[];
-
-/** What the check of each test must know about the run. */
-interface Course {
-  /** The index of the first event of a fault. */
-  readonly firstFault: number;
-  /** When the faults were over. */
-  readonly finalNs: number;
-  readonly settleNs: number;
-}
 
 interface Judged {
   readonly result: TestResult;
@@ -53,7 +44,8 @@ export function checkerOf(file: AppFile): Checker {
 function unsettledKeys(file: AppFile, history: History): readonly Key[] {
   return file.tests.flatMap((test) => {
     const rounds = test.eventually === undefined ? [] : roundsOf(test, file, history);
-    const unsettled = rounds.flatMap((round) => unsettledIn(test, round)?.wrong.invoke.key ?? []);
+    const readable = rounds.filter((round) => !isLost(round));
+    const unsettled = readable.flatMap((round) => unsettledIn(test, round)?.wrong.invoke.key ?? []);
     const hasFailed = (round: Round): boolean => typeof failureIn(test, round, ROUND_CHECK_MS) === 'object';
     return unsettled.length === 0 || rounds.some(hasFailed) ? [] : unsettled;
   });
@@ -68,12 +60,44 @@ function roundsOf(test: Test, file: AppFile, history: History): readonly Round[]
   return [...history.byKey()].flatMap(([key, calls]) => (testOf(key, file) === test ? [calls] : []));
 }
 
-function check(file: AppFile, history: History, { livenessBoundMs }: CheckContext): CheckResult {
-  const course = {
+/** The rounds whose session is gone, and those of each test that fails for a round that cannot be read. */
+export function brokenKeysOf(file: AppFile, history: History, context: CheckContext): ReadonlySet<Key> {
+  const course = courseOf(history, context);
+  const broken = file.tests.flatMap((test) => {
+    const rounds = roundsOf(test, file, history);
+    const hasFailed = unreadableIn(rounds, course).length > 0;
+    return rounds.filter((round) => isLost(round) || (hasFailed && !endsAnswered(round)));
+  });
+  return new Set(broken.flatMap(([first]) => first?.invoke.key ?? []));
+}
+
+function endsAnswered(round: Round): boolean {
+  return round.at(-1)?.completion?.type === 'ok';
+}
+
+/** Once the errors of one round have lasted, no other is waited for, so all that still had errors have failed. */
+function unreadableIn(rounds: readonly Round[], course: Course): readonly Failure[] {
+  const lastServed = rounds.flatMap(readsOf).reduce((last, { invoke }) => Math.max(last, invoke.index), -1);
+  // An error says something about its round only if another round was read after it.
+  const errorsOf = (round: Round): Round => lastErrorsOf(round).filter((read) => endOf(read) < lastServed);
+  if (!rounds.some((round) => haveLasted(errorsOf(round), course))) return [];
+  return rounds.flatMap((round) => {
+    const [first, ...others] = errorsOf(round);
+    const wasRepeated = others.some(({ invoke }) => invoke.time >= course.finalNs);
+    return first !== undefined && wasRepeated ? unreadable([first, ...others], round) : [];
+  });
+}
+
+function courseOf(history: History, { livenessBoundMs }: CheckContext): Course {
+  return {
     firstFault: history.ops.find(isFaultEvent)?.index ?? Infinity,
     finalNs: phaseStart(history.ops, 'final')?.time ?? Infinity,
     settleNs: livenessBoundMs * NS_PER_MS,
   };
+}
+
+function check(file: AppFile, history: History, context: CheckContext): CheckResult {
+  const course = courseOf(history, context);
   const judged = file.tests.map((test) => judgeIfPossible(test, roundsOf(test, file, history), course));
   const tests = judged.map(({ result }) => result);
   const anomalies = judged.flatMap(({ result, failure }, rank) => (failure ? anomalyOf(result, failure, rank) : []));
@@ -105,8 +129,14 @@ function judgeIfPossible(test: Test, rounds: readonly Round[], course: Course): 
 function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged {
   const outcomes = rounds.map((round) => failureIn(test, round, ROUND_CHECK_MS));
   const unsettled = rounds.flatMap((round) => unsettledIn(test, round) ?? []);
-  const wrongAnswers = outcomes.filter((outcome) => typeof outcome === 'object');
-  const failures = wrongAnswers.length > 0 ? wrongAnswers : overdue(unsettled, test, rounds, course);
+  const kinds = [
+    outcomes.filter((outcome) => typeof outcome === 'object'),
+    rounds.flatMap((round) => serverErrorIn(test, round, course.firstFault) ?? []),
+    unreadableIn(rounds, course),
+    overdue(unsettled, test, rounds, course),
+  ];
+  const failures = kinds.find(({ length }) => length > 0) ?? [];
+  const failure = simplestOf(failures, course);
   const failedKeys = new Set(failures.map(({ wrong }) => wrong.invoke.key));
   const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
   const played = rounds.filter((round) => wasPlayed(round) || hasFailed(round));
@@ -115,15 +145,16 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
     rounds: played.length,
     calmRounds: played.filter((round) => !hasFailed(round) && lastActionOf(round) < course.firstFault).length,
     failedRounds: failures.length,
-    ...defined({ warning: errorsWithoutFault(rounds.flat(), course) }),
+    ...defined({ warning: warningAbout(rounds, course, failure) }),
   };
-  const failure = simplestOf(failures, course);
   if (failure !== undefined) {
-    const { broken, text, calls, wrong } = failure;
-    return { failure, result: { ...common, verdict: 'invalid', broken, text, steps: stepsOf(calls, wrong) } };
+    const { broken, text, calls, wrong, contrasts } = failure;
+    const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts) };
+    const advice = defined({ advice: adviceAbout(failure) });
+    return { failure, result: { ...common, verdict: 'invalid', ...proof, ...advice } };
   }
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
-  const gap = gapIn(test, rounds, undecided, unsettled.length);
+  const gap = gapIn(test, rounds, { undecided, unsettled: unsettled.length, firstFault: course.firstFault });
   const passed = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
   const thin = played.length < FEW_ROUNDS && { advice: 'So few rounds easily miss a race: raise --time.' };
   return {
@@ -165,41 +196,6 @@ function simplestOf(failures: readonly Failure[], { firstFault }: Course): Failu
   return failures.toSorted((a, b) => needsFault(a) - needsFault(b) || sizeOfFailure(a) - sizeOfFailure(b))[0];
 }
 
-/** Says why a test without a failure has proved too little, if it has. */
-function gapIn(test: Test, rounds: readonly Round[], undecided: number, unsettled: number) {
-  const calls = rounds.flat();
-  const needed = [...Object.keys(test.actions), ...(test.read ? [READ] : [])];
-  const idle = needed.find((f) => !calls.some((call) => call.invoke.f === f && isAnswered(call)));
-  if (!calls.some((call) => isAction(call) && hasWorked(call)))
-    return { text: 'no action succeeded', advice: 'Look at the errors of its calls in the report.' };
-  if (idle !== undefined) return { text: `${idle} was never answered`, advice: 'Look at its errors in the report.' };
-  if (!rounds.some((round) => overlapping(round).length < round.length))
-    return { text: 'no two calls ran at the same time', advice: 'Remove --concurrency, or raise --time.' };
-  if (unsettled > 0)
-    return {
-      text: `the run ended while eventually did not hold yet in ${plural(unsettled, 'round')}`,
-      advice: 'Let the run finish. If the application is still working off its jobs, lower --rate.',
-    };
-  if (undecided > 0)
-    return { text: `${plural(undecided, 'round')} took too long to check`, advice: 'Lower calls in this test.' };
-  const reaches = (round: Round): boolean => readsOf(round).some((read) => holds(test, 'sometimes', read, round));
-  if (test.sometimes === undefined || rounds.some(reaches)) return undefined;
-  return {
-    text: 'sometimes held for no read, so the test proved little',
-    advice: 'Make that state easier to reach, for example with a smaller stock, or raise calls in this test.',
-  };
-}
-
-/** A race often ends in an exception, such as a violated constraint. That is no wrong answer, but worth knowing. */
-function errorsWithoutFault(calls: Round, { firstFault }: Course): string | undefined {
-  const crashed = calls.filter((call) => endOf(call) < firstFault && !isAnswered(call) && statusOf(call) === 500);
-  const [first] = crashed;
-  const step = first && stepsOf([first]).at(-1);
-  if (step === undefined) return undefined;
-  const count = `${plural(crashed.length, 'call')} got status 500 without any fault`;
-  return `${count}, such as ${step.request} → ${step.answer}`;
-}
-
 function anomalyOf(
   { name, text, steps = [], rounds, failedRounds }: TestResult,
   failure: Failure,
@@ -217,11 +213,11 @@ function anomalyOf(
     ...defined({ key: wrong.invoke.key }),
     culprit: wrong.invoke.index,
     tally: `${showCount(failedRounds)} of ${plural(rounds, 'round')}`,
-    story: steps.map(({ call, request, answer, event, startNs, node, isWrong }) => ({
-      text: `${call}: ${request} → ${answer}`,
-      time: startNs,
-      event,
-      ...defined({ node, wrong: isWrong }),
+    story: steps.map((step) => ({
+      text: lineOf(step),
+      time: step.startNs,
+      event: step.event,
+      ...defined({ node: step.node, wrong: step.isWrong }),
     })),
   };
 }

@@ -72,16 +72,16 @@ export function unreadable(errors: readonly [Operation, ...Operation[]], round: 
   const [first] = errors;
   // Once the data is broken, many actions fail too, and would only lengthen the proof.
   const causes = round.filter((call) => call.invoke.index < endOf(first) || isAnswered(call));
-  const lastBegun = Math.max(...causes.filter(isAnswered).map(({ invoke }) => invoke.index));
-  const wrong = errors.find(({ invoke }) => invoke.index > lastBegun) ?? first;
+  const lastAnswer = Math.max(...causes.filter(isAnswered).map(endOf));
+  const wrong = errors.find(({ invoke }) => invoke.index > lastAnswer) ?? first;
   const calls = leadingTo(
     wrong,
     round.filter((call) => call === wrong || causes.includes(call)),
   );
   const lastingMs = ((errors.at(-1) ?? first).invoke.time - first.invoke.time) / NS_PER_MS;
   const lasting = formatDuration(1000 * Math.ceil(lastingMs / 1000));
-  const brief = `read keeps getting ${errorOf(wrong)} for one round`;
-  const text = `${brief}, while others are answered (${plural(errors.length, 'attempt')} in ${lasting})`;
+  const brief = `a round cannot be read any more: read keeps getting ${errorOf(wrong)}`;
+  const text = `${brief} (${plural(errors.length, 'attempt')} in ${lasting}), while other rounds are answered`;
   return { broken: 'read', wrong, calls, text, brief };
 }
 

@@ -83,7 +83,10 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
     sentences.push(`${showSpan((nextKill.from - toNs) / NS_PER_MS)} later, ${clauseOf(nextKill, steps, names)}.`);
   if (!wasCalm && toNs > (faults[0]?.from ?? 0))
     sentences.push(`The test passed ${plural(calmRounds, 'round')} before the first fault.`);
-  return { cause: sentences.join(' '), ...defined({ advice: adviceFor(test, wrong, isLate, afterward) }) };
+  return {
+    cause: sentences.join(' '),
+    ...defined({ advice: test.advice ?? adviceFor(test, wrong, isLate, afterward) }),
+  };
 }
 
 /** Whether a round began before a pause that outlasts leases, went on during it, and was wrong only afterward. */
@@ -169,6 +172,9 @@ function hitClause(fault: RecordedFault, steps: readonly TestStep[], names: Node
 function adviceFor({ broken }: TestResult, wrong: TestStep, isLate: boolean, afterward: readonly RecordedFault[]) {
   const [status] = /^4\d\d/.exec(wrong.answer) ?? [];
   if (broken === 'eventually') return 'If the application only needs more time, export settleMs.';
+  if (broken === 'noErrors') return 'If that status is a correct answer here, name it in answeredBy or refusedBy.';
+  if (broken === 'read')
+    return "The application's log may name the error. If it only needs more time, export settleMs.";
   if (isLate) {
     const kills = afterward.some(({ harm }) => harm.state === 'killed');
     const inMemory = kills ? ' If a service is meant to lose it when it is killed, name that one in neverKill.' : '';
