@@ -58,11 +58,14 @@ export function laterRounds(roles: Roles): readonly Round[] {
     ...cutsOf(roles).map(outage),
     ...servers.map((tier) => strike(tier, 'jam/incoming')),
     ...servers.map((tier) => slow(tier, 10)),
-    ...each([...stores, ...alone], 'kill/one', 500),
+    ...servers.map(aimedKill),
+    ...each(stores, 'kill/one', 500),
     ...each([...workers, ...alone], 'pause/one', 2000),
     ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
     ...each(stores, 'pause/one', 4000),
     ...each(servers, 'terminate/one', 500),
+    // A kill may miss a narrow gap between two commits.
+    ...servers.map(aimedKill),
   ];
 }
 
@@ -105,6 +108,11 @@ function afterJam(sequence: string, jam: string, blow: Step, parameters?: Step['
 
 function strike(tier: Tier | undefined, jam: string): Round {
   return afterJam('strike', jam, stop('kill/one', tier, 300));
+}
+
+/** The load aims a kill that starts its round at actions, which go to all replicas. */
+function aimedKill(tier: Tier | undefined): Round {
+  return round('tour', stop(tier === undefined ? 'kill/one' : 'kill/all', tier, 300));
 }
 
 function longPause(tier: Tier | undefined): Round {

@@ -57,7 +57,7 @@ describe('the faults of an application', () => {
 
   it('fit a single service', () => {
     const faults = stepsOf([{ service: 'api', label: 'api', hasClients: true }]).map(({ fault }) => fault);
-    expect(faults).toEqual(['abandon/writes', 'kill/one', 'pause/one', 'terminate/one']);
+    expect(faults).toEqual(['abandon/writes', 'kill/one', 'pause/one', 'terminate/one', 'kill/one']);
   });
 
   it('are played once, unless --time asks for more', () => {
