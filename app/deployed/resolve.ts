@@ -39,7 +39,9 @@ import { deployedParts, describedSystem } from './system.js';
 export type TargetOptions = Partial<TestOptions> & { readonly deployed?: StoredDeployed | undefined };
 
 /** A client file, or the test file of an application. */
-type UserFile = Pick<LoadedFile, 'choice' | 'system' | 'status' | 'tryOut'>;
+type UserFile = Pick<LoadedFile, 'system' | 'status' | 'tryOut'> & {
+  readonly choice: LoadedFile['choice'] & Pick<Deployment, 'isApplication'>;
+};
 
 /** May throw to stop before anything connects to a node. */
 type Approval = (options: TargetOptions, layout: Layout) => void;

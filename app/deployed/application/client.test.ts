@@ -32,7 +32,8 @@ async function serve(reply: (request: Received) => Reply) {
     const { method = '', url: path = '', headers } = request;
     const asked = { method, path, headers, content: await buffer(request) };
     received.push(asked);
-    const [status, body = {}, sent] = [reply(asked)].flat() as Exclude<Reply, number>;
+    const answer = reply(asked);
+    const [status, body = {}, sent] = typeof answer === 'number' ? [answer] : answer;
     response
       .writeHead(status, sent)
       .end(typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body));
