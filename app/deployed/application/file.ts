@@ -4,7 +4,7 @@ import type { Endpoint } from '../../../src/control/cluster.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { AppApi, AppOutcome, AppTest } from '../../../src/plugin/app-tests.js';
 import { defined } from '../../shared/defined.js';
-import { guess, lookUp, nearestName } from '../../shared/suggest.js';
+import { editDistance, guess, lookUp, nearestName } from '../../shared/suggest.js';
 import { membersOf, type Exports } from '../client-file/members.js';
 import { mistake, show } from '../client-file/mistake.js';
 
@@ -12,8 +12,8 @@ import { mistake, show } from '../client-file/mistake.js';
 export const SETUP = 'setup';
 export const READ = 'read';
 
-/** A file may export such names for its own purposes, although they look like a misspelled `startMs`. */
-const HELPER_NAME = /^(start(s|ed|er|up|At)?|stat(us|s|es))$/i;
+/** Released files may use names close to these for their own purposes, such as `outcomeOf` or `status`. */
+const LATER_SETTINGS = ['outcome', 'outside', 'noErrors', 'startEnv', 'startMs'] as const;
 
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
@@ -131,10 +131,8 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
 }
 
 function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
-  const known = Object.keys(SETTING_EXAMPLES);
-  for (const key of Object.keys(exports)) {
-    const isOwn = key === 'tests' || HELPER_NAME.test(key);
-    const meant = known.includes(key) || isOwn ? undefined : nearestName(key, known);
+  for (const [key, value] of Object.entries(exports)) {
+    const meant = settingMeantBy(key, value);
     if (meant !== undefined && !(meant in exports))
       throw mistake(`the export ${key} means nothing. Did you mean ${meant}?`, 'Rename it, or do not export it.');
   }
@@ -143,6 +141,17 @@ function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
   const setting = String(parsed.error.issues[0]?.path[0]);
   const hint = `Write it like this: export const ${setting} = ${SETTING_EXAMPLES[setting]};`;
   throw mistake(`${setting} cannot be ${show(exports[setting])}`, hint);
+}
+
+/** The setting of which an export seems to be a misspelling. */
+function settingMeantBy(key: string, value: unknown): string | undefined {
+  const known = Object.keys(SETTING_EXAMPLES);
+  if (key === 'tests' || known.includes(key)) return undefined;
+  const nearest = nearestName(key, known);
+  const later = LATER_SETTINGS.find((setting) => setting === nearest);
+  if (later === undefined) return nearest;
+  const isClose = editDistance(key.toLowerCase(), later.toLowerCase()) <= 1;
+  return isClose && SETTINGS.shape[later].safeParse(value).success ? later : undefined;
 }
 
 function testsOf({ tests }: Exports): Exports {
