@@ -12,11 +12,14 @@ import * as gen from '../../../src/generator/index.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { formatDuration } from '../../shared/text.js';
-import { isLasting, READ, SETUP } from './file.js';
-import { AFTER_LEASE_MS, until, waitUntil, type Pause } from './pause-watch.js';
+import { isLasting, READ } from './file.js';
+import { endAll, isSetUp, setUp } from './held-rounds.js';
+import { AFTER_LEASE_MS, type Pause } from './pause-watch.js';
 import type { Turn } from './play.js';
-import { isAction, isAnswered } from './round.js';
+import { isAction } from './round.js';
 import type { Steering } from './steering.js';
+import type { Survey } from './survey.js';
+import { ALL_ENDED, atMost, until, waitUntil } from './waiting.js';
 
 /** The time between the first actions that a test sends to the replica, in delays of the jam. */
 const GAP_IN_DELAYS = 0.75;
@@ -27,6 +30,8 @@ const MAX_ROUNDS = 300;
 const LATER_ACTIONS = { share: 0.25, least: 2 };
 /** The gap between the later actions of an interrupted round, and the time within which all such rounds go on. */
 const LATER = { gapMs: 100, withinMs: 0.6 * AFTER_LEASE_MS };
+/** A slow application needs more time for them, so its pause may last this much longer. */
+const MAX_OVERTIME_MS = 20_000;
 /** The time for a store to notice that a lease has expired, and for the replica to finish its old calls. */
 const GRACE_MS = 500;
 
@@ -34,15 +39,15 @@ const GRACE_MS = 500;
 export function* acrossPause(pause: Pause, steering: Steering, run: Run): Iterable<gen.Generator> {
   const { atReplica, elsewhere, fanOut } = routesOf(pause, run);
   const turns = beginRounds(pause, steering, fanOut);
-  if (turns.length === 0) return;
+  if (turns.length === 0) return pause.cue.give();
 
   const isSlow = (timeNs: number): boolean => timeNs >= pause.slowNs;
-  const setups = turns.filter(({ test }) => test.setup !== undefined).map(({ key }) => ({ f: SETUP, key }));
-  yield until(isSlow, gen.fromArray(setups));
+  yield until(isSlow, setUp(turns, steering, run));
+  pause.cue.give();
   yield waitUntil(isSlow);
 
   const hasStopped = (): boolean => pause.pausedNs !== undefined || pause.isOver;
-  const prepared = turns.filter((turn) => turn.test.setup === undefined || steering.callsOf(turn).some(isAnswered));
+  const prepared = turns.filter((turn) => isSetUp(turn, steering));
   yield until(hasStopped, gen.onThreads(atReplica, firstActions(prepared, pause)));
   yield waitUntil(hasStopped);
 
@@ -52,17 +57,18 @@ export function* acrossPause(pause: Pause, steering: Steering, run: Run): Iterab
   // These rounds may have left a job with the replica, most likely the latest.
   const answered = begun.filter((turn) => !interrupted.includes(turn)).reverse();
   const expiredNs = (pause.pausedNs ?? 0) + (pause.leaseMs + GRACE_MS) * NS_PER_MS;
+  const { calls, neededMs } = timetableOf(interrupted, expiredNs, steering.survey);
+  pause.overtimeMs = Math.min(MAX_OVERTIME_MS, Math.max(0, neededMs - LATER.withinMs));
   if (!pause.isOver) run.announce?.(`the clients wait ${formatDuration(pause.leaseMs)} for leases to expire`);
   yield waitUntil((timeNs) => pause.isOver || timeNs >= expiredNs);
-  yield until(isOver, gen.onThreads(elsewhere, gen.concat(onTimetable(interrupted, expiredNs), inPasses(answered))));
+  yield until(isOver, gen.onThreads(elsewhere, gen.concat(gen.fromArray(calls), inPasses(answered))));
   yield waitUntil(isOver);
 
   yield gen.sleep(GRACE_MS);
-  yield gen.andThen(gen.fromArray(begun.map(({ key }) => ({ f: READ, key }))), gen.concat());
-  for (const turn of turns) {
-    if (steering.callsOf(turn).some(isAction)) steering.end(turn);
-    else steering.discard(turn);
-  }
+  const reads = begun.map(({ key }) => ({ f: READ, key }));
+  yield atMost(() => steering.capacity.calls, reads);
+  yield ALL_ENDED;
+  endAll(turns, steering);
 }
 
 interface Routes {
@@ -97,15 +103,21 @@ function firstActions(turns: readonly Turn[], { slowNs, slowMs }: Pause): gen.Ge
   return gen.fromArray(turns.map((turn, i) => ({ ...actionOf(turn, 1), time: slowNs + i * gapNs })));
 }
 
-/** These actions do not wait for each other, because a proxy sends some of them to the paused replica. */
-function onTimetable(turns: readonly Turn[], startNs: number): gen.Generator {
+/**
+ * These actions do not wait for each other, because a proxy sends some of them to the paused replica. `neededMs` is
+ * the time that they would take one after the other.
+ */
+function timetableOf(turns: readonly Turn[], startNs: number, survey: Survey) {
   const calls = turns.map(laterActions);
+  const lengths = turns.flatMap(({ test }, round) => calls[round]?.map(({ f }) => survey.usualMs(test, f)) ?? []);
+  const neededMs = lengths.reduce((sum, ms) => sum + ms, 0);
+  const gapMs = Math.max(LATER.gapMs, ...lengths);
   const longest = Math.max(...calls.map(({ length }) => length));
-  const roundGapMs = Math.min(longest * LATER.gapMs, LATER.withinMs / turns.length);
+  const roundGapMs = Math.min(longest * gapMs, LATER.withinMs / turns.length);
   const timeOf = (round: number, call: number): number =>
-    startNs + Math.round((round * roundGapMs + call * LATER.gapMs) * NS_PER_MS);
+    startNs + Math.round((round * roundGapMs + call * gapMs) * NS_PER_MS);
   const timed = calls.flatMap((ofRound, round) => ofRound.map((call, i) => ({ ...call, time: timeOf(round, i) })));
-  return gen.fromArray(timed.sort((a, b) => a.time - b.time));
+  return { calls: timed.sort((a, b) => a.time - b.time), neededMs };
 }
 
 /** Gives every round one action before any gets the next. */

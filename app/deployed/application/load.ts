@@ -39,6 +39,7 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
   const commands = { ...forServices, ...defined({ startEnv: file.startEnv, startMs: file.startMs }) };
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
   const { service, port, neverKill, leaveOut, alsoStart, internet } = file;
+  const sessionOf = sessionsOf(file);
   return {
     file,
     commands,
@@ -47,19 +48,23 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
       ...commands,
       ...defined({ service, port, neverKill, leaveOut, alsoStart, internet }),
     },
-    system: systemOf(file),
-    workload: workloadOf(file),
+    system: systemOf(file, sessionOf),
+    workload: workloadOf(file, (run) => sessionOf(run).survey),
     tryOut: (run, _copyId, signal) => inFile(path, () => tryTests(new Session(file, run), signal)),
   };
 }
 
-function systemOf(file: AppFile): DeployedSystem {
+/** Returns a function that gives each run its own session. */
+function sessionsOf(file: AppFile): (run: Run) => Session {
   const sessions = new WeakMap<Run['cluster'], Session>();
-  const sessionOf = (run: Run): Session => {
+  return (run) => {
     const session = sessions.get(run.cluster) ?? new Session(file, run);
     sessions.set(run.cluster, session);
     return session;
   };
+}
+
+function systemOf(file: AppFile, sessionOf: (run: Run) => Session): DeployedSystem {
   return {
     workloads: [APP_WORKLOAD],
     failover: false,
@@ -72,6 +77,7 @@ function systemOf(file: AppFile): DeployedSystem {
       },
       // Every call of the trial has its own limit.
       setupMs: Infinity,
+      limits: (run) => sessionOf(run).limits,
       open: ({ node }, run, signal) => sessionOf(run).open(node, signal),
     },
   };

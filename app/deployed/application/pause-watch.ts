@@ -1,14 +1,12 @@
 /** Lets the load follow the pause that outlasts an application's leases. */
 import { z } from 'zod';
-import { DONE, earlier } from '../../../src/generator/ask.js';
 import * as gen from '../../../src/generator/index.js';
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { Cue } from './cue.js';
 
 /** The pause is this much longer than the lease. In that time, the other replicas change the data. */
 export const AFTER_LEASE_MS = 5000;
-
-const POLL_NS = 50 * NS_PER_MS;
 
 /** The start of the jam before such a pause. No other jam has `leaseMs`. */
 const JAM = z.object({
@@ -22,38 +20,47 @@ const JAM = z.object({
 
 /** A pause and its jam. The fields change as the faults go on. */
 export interface Pause extends Readonly<z.infer<typeof JAM>> {
-  /** When the replica's links become slow. */
-  readonly slowNs: number;
+  /** Given once the rounds are set up. */
+  readonly cue: Cue;
+  /** When the replica's links become slow. It is Infinity until the jam starts. */
+  slowNs: number;
   /** When the replica was paused. */
   pausedNs?: number;
+  /** How much longer the pause must last, because the other replicas are slow to change the data. */
+  overtimeMs: number;
   isOver: boolean;
 }
 
 export class PauseWatch {
   #latest: Pause | undefined;
-  #coming: Pause | undefined;
 
-  get isPauseComing(): boolean {
-    return this.#coming !== undefined;
+  /** `onPause` is called once for each pause, as early as possible. */
+  constructor(private readonly onPause: (pause: Pause) => void) {}
+
+  /** The pause that is coming or in force. */
+  get current(): Pause | undefined {
+    return this.#latest?.isOver === false ? this.#latest : undefined;
   }
 
-  /** Returns each pause once. */
-  take(): Pause | undefined {
-    const pause = this.#coming;
-    this.#coming = undefined;
-    return pause;
+  /** Returns the pause that will follow a fault which starts with this value, if any. */
+  expect(value: unknown): Pause | undefined {
+    const { data: jam } = JAM.safeParse(value);
+    if (jam === undefined) return undefined;
+    // The faults of a script come without notice, and the others are seen twice.
+    if (this.current?.slowNs === Infinity) return this.current;
+    this.#latest = { ...jam, cue: new Cue(), slowNs: Infinity, overtimeMs: 0, isOver: false };
+    this.onPause(this.#latest);
+    return this.#latest;
   }
 
   observe(event: Op): void {
     if (event.type === 'invoke') this.#noteJam(event);
-    else if (this.#latest?.isOver === false) advance(this.#latest, event);
+    else if (this.current !== undefined) advance(this.current, event);
   }
 
   #noteJam({ value, time }: Op): void {
-    const { data: jam } = JAM.safeParse(value);
-    if (jam === undefined) return;
-    this.#latest = { ...jam, slowNs: time + jam.leadMs * NS_PER_MS, isOver: false };
-    this.#coming = this.#latest;
+    const pause = this.expect(value);
+    if (pause !== undefined) pause.slowNs = time + pause.leadMs * NS_PER_MS;
   }
 }
 
@@ -62,22 +69,4 @@ function advance(pause: Pause, { process, f, time }: Op): void {
   if (f === 'start' && isOfPause) pause.pausedNs = time;
   // If the jam ends first, no pause follows it.
   if (f === 'stop' && (isOfPause || pause.pausedNs === undefined)) pause.isOver = true;
-}
-
-/** Ends a generator as soon as the condition holds. It polls, because a fault does not wake the clients. */
-export function until(isOver: (timeNs: number) => boolean, calls: gen.Generator): gen.Generator {
-  return {
-    next(context) {
-      const next = isOver(context.time) ? DONE : gen.ask(calls, context);
-      if (next.kind === 'done') return next;
-      const rest = until(isOver, next.rest);
-      return next.kind === 'op' ? { ...next, rest } : gen.pending(rest, earlier(next.until, context.time + POLL_NS));
-    },
-    update: (context, event) => until(isOver, gen.tell(calls, context, event)),
-  };
-}
-
-export function waitUntil(isOver: (timeNs: number) => boolean): gen.Generator {
-  const idle: gen.Generator = { next: () => gen.pending(idle) };
-  return until(isOver, idle);
 }

@@ -1,31 +1,38 @@
 /** Makes a workload of the tests of a file. */
 import * as gen from '../../../src/generator/index.js';
-import type { Key } from '../../../src/history/op.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { APP_WORKLOAD } from '../../store/app-tests.js';
-import { acrossPause } from './across-pause.js';
-import { checkerOf } from './checker.js';
-import { isLasting, READ, SETUP, type AppFile, type Test } from './file.js';
-import { PauseWatch, until } from './pause-watch.js';
+import { brokenKeysOf, checkerOf } from './checker.js';
+import { READ, SETUP, type AppFile } from './file.js';
+import { finalCalls } from './final.js';
+import { Interludes } from './interludes.js';
 import { play } from './play.js';
-import { keyOf, testOf } from './round.js';
 import { CLIENTS } from './script.js';
 import { Steering } from './steering.js';
+import { Survey } from './survey.js';
+import { ALL_ENDED, POLL_MS, until } from './waiting.js';
 
 const RATE = 400;
 /** Long enough for a request to wait out a pause or to be retried. */
 const CALL_TIMEOUT_MS = 6000;
-/** The pause after a round in which no call was answered, and between the attempts of a final call. */
+/** The pause after a round in which no call was answered. */
 const UNSERVED_MS = 200;
 /** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
 const LANES = { perTest: 2, least: 4, most: 14 };
 
-export function workloadOf(file: AppFile): Workload {
+/** The state of a run's load. */
+interface Load {
+  readonly steering: Steering;
+  readonly interludes: Interludes;
+}
+
+/** `surveyOf` returns what the trial of a run has shown. */
+export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () => new Survey()): Workload {
   const { tests, path } = file;
-  const steerings = new WeakMap<Run['cluster'], Steering>();
-  const watches = new WeakMap<Run['cluster'], PauseWatch>();
+  const loads = new WeakMap<Run['cluster'], Load>();
+  const newSteering = (run: Run): Steering => new Steering(tests, surveyOf(run), run);
   const operations = [SETUP, READ, ...tests.flatMap(({ actions }) => Object.keys(actions))];
   return {
     name: APP_WORKLOAD,
@@ -37,30 +44,42 @@ export function workloadOf(file: AppFile): Workload {
     concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, LANES.perTest * tests.length)),
     steersItself: true,
     generator: (run) => {
-      const steering = new Steering(tests, run);
-      steerings.set(run.cluster, steering);
-      const watch = new PauseWatch();
-      watches.set(run.cluster, watch);
-      return load(steering, watch, run);
+      const steering = newSteering(run);
+      const state = { steering, interludes: new Interludes(steering, run) };
+      loads.set(run.cluster, state);
+      return load(state, run);
     },
-    observeFault: (event, run) => watches.get(run.cluster)?.observe(event),
-    // A load that follows a script has no steering.
-    final: (run, keys) => final(steerings.get(run.cluster) ?? new Steering(tests, run), keys, run),
+    observeFault: (event, { cluster }) => {
+      loads.get(cluster)?.steering.observeFault(event);
+      loads.get(cluster)?.interludes.observeFault(event);
+    },
+    beforeFault: async (call, { cluster }, signal) => await loads.get(cluster)?.interludes.before(call, signal),
+    hasTriedLittle: ({ cluster }) => loads.get(cluster)?.steering.hasTriedLittle === true,
+    final: (run, keys) => {
+      // A load that follows a script has no steering.
+      const steering = loads.get(run.cluster)?.steering ?? newSteering(run);
+      return observedBy(steering, finalCalls(steering, keys, run));
+    },
+    brokenKeys: (history, context) => brokenKeysOf(file, history, context),
     checkers: [checkerOf(file)],
   };
 }
 
-/** The usual rounds, which give way to those across a pause that outlasts the leases. */
-function load(steering: Steering, watch: PauseWatch, run: Run): gen.Generator {
+/** The usual rounds, which give way to those that a fault is aimed at. */
+function load({ steering, interludes }: Load, run: Run): gen.Generator {
   function* parts(): Iterable<gen.Generator> {
-    for (;;) {
-      yield usualRounds(steering, run, () => watch.isPauseComing);
-      const pause = watch.take();
-      if (pause === undefined) return;
-      yield* acrossPause(pause, steering, run);
+    for (let number = 0; ; number++) {
+      yield usualRounds(steering, run, () => interludes.at(number) !== undefined);
+      const interlude = interludes.at(number);
+      if (interlude === undefined) return;
+      yield* interlude;
     }
   }
-  return gen.onUpdate(gen.fromIterable(parts()), (generator, event) => {
+  return observedBy(steering, gen.fromIterable(parts()));
+}
+
+function observedBy(steering: Steering, calls: gen.Generator): gen.Generator {
+  return gen.onUpdate(calls, (generator, event) => {
     steering.observe(event);
     return generator;
   });
@@ -72,8 +91,12 @@ function usualRounds(steering: Steering, { concurrency, rate }: Run, isOver: () 
   const callGapNs = rate === 0 ? 0 : Math.round((lanes * NS_PER_S) / rate);
   function* rounds(): Iterable<gen.Generator> {
     // A round would take the end of an earlier call for that of its own.
-    yield until(isOver, gen.synchronize(gen.concat()));
+    yield until(isOver, ALL_ENDED);
     while (!isOver()) {
+      if (!steering.hasRoom) {
+        yield gen.sleep(POLL_MS);
+        continue;
+      }
       const turn = steering.begin();
       if (turn === undefined) return;
       yield until(isOver, play(turn, callGapNs));
@@ -82,39 +105,4 @@ function usualRounds(steering: Steering, { concurrency, rate }: Run, isOver: () 
   }
   const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, gen.fromIterable(rounds())] as const);
   return gen.reserve(others, gen.fromIterable(rounds()));
-}
-
-/** Lets each client play one more round, to show that the application has recovered, and reads the others again. */
-function final(steering: Steering, keys: readonly Key[], { concurrency }: Run): gen.Generator {
-  const { passing } = steering;
-  const isWorthReading = (key: Key): boolean => {
-    const test = testOf(key, { tests: passing });
-    return test !== undefined && isLasting(test) && steering.wasPrepared(key);
-  };
-  const lastRound = (_: unknown, thread: number): gen.Generator => {
-    const test = passing[Math.floor(thread / CLIENTS) % passing.length];
-    const calls =
-      test === undefined ? gen.concat() : oneAction(test, steering.openerOf(test), keyOf(test, `f${thread}`));
-    return gen.onThreads((candidate) => candidate === thread, calls);
-  };
-  return gen.phases(
-    gen.any(...Array.from({ length: concurrency }, lastRound)),
-    gen.concurrentKeys(1, keys.filter(isWorthReading), () => untilAnswered(gen.repeat({ f: READ }))),
-  );
-}
-
-function oneAction(test: Test, action: string, key: string): gen.Generator {
-  const attempts = gen.withState(
-    null,
-    () => null,
-    (_state, _context, serial) => ({ f: action, key, value: serial + 1 }),
-  );
-  const once = (f: string): gen.Generator => untilAnswered(gen.repeat({ f, key }));
-  const setup = test.setup ? [once(SETUP)] : [];
-  const read = test.read ? [once(READ)] : [];
-  return gen.phases(...setup, untilAnswered(attempts), ...read);
-}
-
-function untilAnswered(attempts: gen.Generator): gen.Generator {
-  return gen.untilOk(gen.delay(UNSERVED_MS, attempts));
 }
