@@ -73,7 +73,10 @@ export interface AppCall {
   readonly result: AppValue;
 }
 
-/** Judges what `read` has returned. `calls` are the actions of the round that began before the read ended. */
+/**
+ * Judges what `read` has returned. `calls` are the actions of the round that began before the read ended. It returns
+ * whether the value is right, or uses `assert` or `expect` and returns nothing.
+ */
 export type AppRule = (value: AppValue, calls: readonly AppCall[]) => unknown;
 
 /** One test. It is played in many short rounds, each on a new `id`. `Api` is what `connect` returns, if it is there. */

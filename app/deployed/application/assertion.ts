@@ -11,7 +11,7 @@ import { originalsIn, standInFor } from '../../../src/secrets/stand-ins.js';
 import { defined } from '../../shared/defined.js';
 import { clip } from '../../shared/text.js';
 import { callAt } from './code/source.js';
-import { showDiffering } from './differences.js';
+import { showResult } from './steps.js';
 
 const MESSAGE_LENGTH = 300;
 /** Libraries clip secrets and split them over lines, so a part of this length is hidden too. */
@@ -71,7 +71,7 @@ export function wordsOf({ message, comparison }: Complaint, length: number): str
   if (comparison === undefined) return message;
   const { actual, expected } = comparison;
   const show = (value: unknown, other: unknown): string =>
-    value === undefined ? 'undefined' : showDiffering(value, [other], length);
+    value === undefined ? 'undefined' : showResult(value, [other], length);
   // Chai has no expected value for `include` and the like, but its message names one.
   const expectation = expected === undefined ? '' : `expected: ${show(expected, actual)}, `;
   return `${message} (${expectation}actual: ${show(actual, expected)})`;
@@ -82,7 +82,9 @@ function comparisonOf(assertion: FailedAssertion): Comparison | undefined {
   const { actual, expected } = assertion.matcherResult ?? assertion;
   if (actual === undefined && expected === undefined) return undefined;
   if (isPlainAssert(assertion) && actual === false) return undefined;
-  return { actual: hideInData(asData(actual)), expected: hideInData(asData(expected)) };
+  // The message has the pattern.
+  const value = expected instanceof RegExp ? undefined : expected;
+  return { actual: hideInData(asData(actual)), expected: hideInData(asData(value)) };
 }
 
 function messageOf(assertion: FailedAssertion, comparison: Comparison | undefined): string {
@@ -93,7 +95,7 @@ function messageOf(assertion: FailedAssertion, comparison: Comparison | undefine
   // After its first paragraph, a message shows the values.
   const [summary = '', ...values] = whole.split('\n\n');
   const rest = comparison === undefined ? values.map((text) => text.replace(UNCHANGED_LINE, '')) : [];
-  return [summary.replace(/(:| \/\/ .*| Input:)$/, ''), ...rest].join('\n');
+  return [summary.replace(/(:| \/\/ .*|\. Input:)$/, ''), ...rest].join('\n');
 }
 
 /** Whether this is `assert(value)` without a message. */

@@ -15,9 +15,10 @@ export function showDiffering(value: unknown, others: readonly unknown[], length
   const whole = jsonOf(value);
   if (whole.length <= length) return whole;
   const different = others.filter((other) => jsonOf(other) !== whole);
-  if (different.length === 0) return clip(whole, length);
+  // The latest items of a list are usually at its end.
+  if (different.length === 0) return withoutMiddle(whole, length);
   const pruned = differences(value, different, length);
-  return pruned.length <= length ? pruned : clip(differences(value, different, length * STRING_SHARE), length);
+  return pruned.length <= length ? pruned : withoutMiddle(differences(value, different, length * STRING_SHARE), length);
 }
 
 /** Cuts a text to `length` characters, and keeps the place where it first differs from one of the `others`. */
@@ -28,6 +29,13 @@ export function clipDiffering(text: string, others: readonly string[], length: n
   if (first < length * (1 - LEAD_SHARE)) return clip(text, length);
   const end = clip(text.slice(first - Math.floor(length * LEAD_SHARE)), Math.floor(length * DIFFERENCE_SHARE));
   return clip(text, length - end.length) + end;
+}
+
+/** Cuts a text to `length` characters, and keeps both its ends. */
+export function withoutMiddle(text: string, length: number): string {
+  if (text.length <= length) return text;
+  const half = Math.floor(length / 2);
+  return `${text.slice(0, half)}…${text.slice(text.length - (length - half - 1))}`;
 }
 
 /** A value as it would be if it had everything that is expected. Its further fields stay as they are. */

@@ -11,6 +11,7 @@ import { defined } from '../../shared/defined.js';
 import { clip, plural, showValue } from '../../shared/text.js';
 import { parsed } from './body.js';
 import { ROUND_ID } from './credentials.js';
+import { withoutMiddle } from './differences.js';
 import { operationIn } from './graphql-words.js';
 import { errorsIn } from './graphql.js';
 import { isPage, summaryOfPage, titleOfPage } from './pages.js';
@@ -109,16 +110,16 @@ export function storedText(text: string): string {
 function storedSuccess(text: string): string {
   const shorten = (word: string): string =>
     looksRandom(word) && !ROUND_ID.test(word) ? clip(word, STORED_WORD_LENGTH) : word;
-  return clip(withStandIns(text).replace(LONG_WORD, shorten), STORED_LENGTH);
+  const hidden = withStandIns(text).replace(LONG_WORD, shorten);
+  return clip(/^[{[]/.test(text) ? withShortValues(hidden) : hidden, STORED_LENGTH);
 }
 
 function storedBody(body: string): string {
-  const hidden = withStandIns(body);
-  if (hidden.length <= STORED_LENGTH) return hidden;
-  const shortened = hidden.replace(LONG_VALUE, (value) => withoutMiddle(value, STORED_VALUE_LENGTH));
-  return withoutMiddle(shortened, STORED_BODY_LENGTH);
+  return withoutMiddle(withShortValues(withStandIns(body)), STORED_BODY_LENGTH);
 }
 
-function withoutMiddle(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length / 2)}…${text.slice(1 - length / 2)}`;
+/** One long value must not push out the fields after it. */
+function withShortValues(text: string): string {
+  if (text.length <= STORED_LENGTH) return text;
+  return text.replace(LONG_VALUE, (value) => withoutMiddle(value, STORED_VALUE_LENGTH));
 }

@@ -2,7 +2,8 @@
 import { Parser } from 'htmlparser2';
 
 const MARKUP = /^\s*(<!--.*?-->\s*)*<(!doctype html|html|head|body|form|div|main|h1|p|ul|table|turbo-stream)[\s>]/is;
-const UNSEEN = new Set(['script', 'style', 'template', 'noscript', 'svg', 'select']);
+/** Menus are the same on every page. */
+const UNSEEN = new Set(['script', 'style', 'template', 'noscript', 'svg', 'select', 'nav', 'footer']);
 const INLINE = new Set(['a', 'b', 'i', 'em', 'strong', 'code', 'span']);
 /** The classes and ids with which Django, Rails, Bootstrap and the like mark the error of a form. */
 const ERROR = /^(?!has|no|field_with)(\w+[-_]+)?errors?([-_]?(list|note|message|explanation|text)s?)?$/i;

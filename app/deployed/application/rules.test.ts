@@ -33,6 +33,11 @@ const WRONG: Order = { sold: 4, lines: [0] };
 const checkLine = (line: number): void => assert(line > 0);
 const checks = { stock: (order: Order) => same(order.sold, 3) };
 const atMost = (limit: number) => (order: Order) => assert(order.sold <= limit);
+const all =
+  (...rules: readonly Rule[]): Rule =>
+  (order) => {
+    for (const rule of rules) rule(order);
+  };
 
 function checked(order: Order): Order {
   assert(Array.isArray(order.lines));
@@ -50,6 +55,14 @@ describe('a rule', () => {
     (order) => checks.stock(order),
     (order) => order.sold === 3 || assert.fail('oversold'),
     atMost(3),
+    all(atMost(5), checks.stock),
+    (order) => {
+      const check = (sold: number): void => assert(sold <= 3);
+      check(order.sold);
+    },
+    (order) => {
+      if (order.sold > 3) throw new chai.AssertionError('oversold');
+    },
     function (order) {
       for (const line of order.lines) checkLine(line);
     },
@@ -83,6 +96,7 @@ describe('a rule', () => {
 
   it.each<Rule>([
     (order) => void order.sold,
+    all(atMost(5), (order) => order.sold <= 3),
     (order) => {
       order.sold <= 3;
     },
@@ -160,6 +174,11 @@ describe('a long answer keeps what differs', () => {
     expect(failureOf({ model }, order(4, 99))?.text).toBe(
       'read returned {…,"total":4}, but the model expects {"total":3}',
     );
+  });
+
+  it('and otherwise both its ends', () => {
+    const list = [...Array.from({ length: 99 }, (_, i) => i), 98];
+    expect(failureOf({ always: () => false }, list)?.text).toMatch(/^read returned \[0,1,.*….*,98,98\], which/);
   });
 
   it('from what an assertion expects', () => {

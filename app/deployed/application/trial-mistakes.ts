@@ -125,7 +125,7 @@ export function hintAbout(test: Test, { broken, wrong, calls, isSilent }: Failur
   }
   if (isSilent !== true || broken === 'model') return '';
   const source = String(test[broken]);
-  const lacksReturn = /^[^{]*(=>|\)) \{/.test(source) && !source.includes('return');
+  const lacksReturn = /(=>|\)) \{/.test(source) && !source.includes('return');
   const what = lacksReturn ? 'The rule has braces, so it needs a return.' : 'The rule returned undefined.';
   return ` ${what} If it has assertions that faultline has missed, end it with return true.`;
 }

@@ -84,8 +84,10 @@ class Reader {
     if (statement?.type !== 'ExpressionStatement') return false;
     const { expression } = statement;
     if (this.#asserts(expression)) return expression.type === 'BinaryExpression';
-    if (expression.type === 'AssignmentExpression' || expression.type === 'UpdateExpression') return false;
-    return pathOf(calleeOf(expression))[0] !== 'console';
+    const callee = calleeOf(expression);
+    if (callee === undefined) return !['AssignmentExpression', 'UpdateExpression'].includes(expression.type);
+    const isHelper = callee.type === 'Identifier' && this.variables.has(callee.name);
+    return isHelper || PREDICATES.includes(propertyOf(callee) ?? '');
   }
 
   /** The meanings of all the ways in which an expression can be undefined. */
@@ -109,9 +111,9 @@ class Reader {
 
   /** Whether code calls an assertion or a helper with one, or hands it on, as in `orders.forEach(checkOrder)`. */
   #asserts(code: Node): boolean {
-    if (this.#isExpectation(code)) return true;
-    const used = isCall(code) ? [code.callee, ...code.arguments] : [];
-    return used.some((one) => this.#readingAt(one).asserts) || childrenOf(code).some((child) => this.#asserts(child));
+    if (this.#isExpectation(code) || throwsAssertionError(code)) return true;
+    if (functionsUsedBy(code).some((one) => this.#readingAt(one).asserts)) return true;
+    return childrenOf(code).some((child) => this.#asserts(child));
   }
 
   /** Whether this is a chain such as `expect(sold).toBe(3)`. Without a matcher, `expect(sold <= 3)` checks nothing. */
@@ -119,12 +121,14 @@ class Reader {
     const member = calleeOf(value) ?? value;
     if (!isMember(member)) return false;
     const callee = calleeOf(member.object);
-    return (callee !== undefined && this.#valuesAt(callee).some(isExpect)) || this.#isExpectation(member.object);
+    if (callee === undefined) return this.#isExpectation(member.object);
+    return pathOf(callee).at(-1) === 'expect' || this.#valuesAt(callee).some(isExpect) || this.#isExpectation(callee);
   }
 
   #readingAt(reference: Node): Reading {
     const values = this.#valuesAt(reference);
     const f = values.at(-1);
+    if (Array.isArray(f)) return f.length > 0 && f.every(onlyAsserts) ? ASSERTION : WITHOUT_ASSERTIONS;
     if (typeof f !== 'function') return WITHOUT_ASSERTIONS;
     if (values.some(isAssert)) return ASSERTION;
     if (!values.some(isExpect)) return readingOf(f as AnyFunction);
@@ -138,6 +142,26 @@ class Reader {
     for (const property of properties) values.push(Reflect.get(Object(values.at(-1)) as object, property));
     return values;
   }
+}
+
+function onlyAsserts(value: unknown): boolean {
+  return typeof value === 'function' && meaningOfUndefined(value as AnyFunction) === 'holds';
+}
+
+/** What a node may call, or have called: functions, and lists of them. */
+function functionsUsedBy(node: Node): readonly Node[] {
+  if (node.type === 'ForOfStatement') return [node.right];
+  if (node.type === 'ArrayExpression') return node.elements.filter((element) => element !== null);
+  if (!isCall(node)) return [];
+  const { callee } = node;
+  const lists = isMember(callee) && propertyOf(callee) === 'forEach' ? [callee.object] : [];
+  return [callee, ...lists, ...node.arguments];
+}
+
+/** Whether code makes the error of a failed assertion by itself. */
+function throwsAssertionError(node: Node): boolean {
+  const name = node.type === 'ThrowStatement' ? pathOf(calleeOf(node.argument)).at(-1) : undefined;
+  return name?.endsWith('AssertionError') === true;
 }
 
 /** The `assert` of Node.js, one of its functions, or the `assert` of chai. */
