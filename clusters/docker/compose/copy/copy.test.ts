@@ -151,13 +151,19 @@ describe('the mounts of a copy', () => {
     expect(notes).toEqual(['Empty in the copy: ./x']);
   });
 
-  it.each<[string, HostPath]>([
-    ['/docker-entrypoint-initdb.d', { kind: 'folder' }],
-    ['/bitnami/postgresql/conf', { kind: 'folder' }],
-    ['/data/conf', { kind: 'folder' }],
-    ['/dump.gz', { kind: 'file', mode: 0o644, isSmall: false }],
-  ])('make %s read-only', (target, path) => {
-    const { file, notes } = bound(target, path);
+  it.each(['/docker-entrypoint-initdb.d', '/bitnami/postgresql/conf', '/data/conf', '/app'])(
+    'give a large folder at %s a private view',
+    (target) => {
+      const { file, seeds, largeSeeds, notes } = bound(target, { kind: 'folder' });
+      const [volume = ''] = largeSeeds;
+      expect(file.services['db']?.volumes?.[0]).toMatchObject({ type: 'volume', source: volume, read_only: false });
+      expect([seeds.get(volume), notes]).toEqual(['/shop/x', []]);
+    },
+  );
+
+  it('make a large file read-only', () => {
+    const target = '/dump.gz';
+    const { file, notes } = bound(target, { kind: 'file', mode: 0o644, isSmall: false });
     expect(file.services['db']?.volumes?.[0]).toEqual({ type: 'bind', source: '/shop/x', target, read_only: true });
     expect(notes).toEqual(['Read-only in the copy: ./x']);
   });

@@ -34,6 +34,8 @@ export interface Copy {
   readonly nodes: readonly PlacedNode[];
   /** For each volume that starts as a copy of a host folder, that folder. */
   readonly seeds: ReadonlyMap<string, string>;
+  /** The volumes among those whose folders are too large for a plain copy. */
+  readonly largeSeeds: ReadonlySet<string>;
   /** Tells the user how the copy differs from the original. */
   readonly notes: readonly string[];
 }
@@ -51,6 +53,7 @@ export function copyOf(project: Project, nodes: readonly CopiedNode[], options: 
     file: JSON.parse(JSON.stringify(file)) as ComposeFile,
     nodes: placed,
     seeds: copier.mounts.seeds,
+    largeSeeds: copier.mounts.largeSeeds,
     notes: copier.notes(file),
   };
 }

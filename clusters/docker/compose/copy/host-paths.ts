@@ -12,12 +12,11 @@ import { reasonOf, removeContainer, withDeadline } from '../../deadline.js';
 import type { Engine } from '../../engine/connect.js';
 import { helperIdentity, labelsOf } from '../../labels.js';
 import type { Copy } from './copy.js';
+import { OF_THE_MACHINE } from './mounts.js';
 import { escaped, unescaped } from '../read/project.js';
 import type { Helper } from './volumes.js';
 
 const UPLOAD_MS = 5 * 60_000;
-/** Paths that refer to the engine's host, and so are never uploaded. */
-const OF_THE_MACHINE = /^\/($|(proc|sys|dev|lib|var\/(log|lib\/docker))(\/|$))/;
 
 /**
  * The engine looks up mounted paths on its own host, which may lack them or have other files there. This sends those

@@ -4,6 +4,8 @@ import { freeName, tmpfsOf, unescaped, type Mount, type Project, type Service } 
 /** Where servers write, for images that declare no VOLUME. */
 const DATA_PATH = /^\/var\/(lib|log)\/|^\/bitnami(\/|$)|(data|datadir|\blogs?|storage|store)\d*(\/db)?$/;
 const CONFIG_PATH = /\b(etc|conf|config|certs?|(pre)?initdb)\b/;
+/** Paths that refer to the engine's host, and so are never copied or uploaded. */
+export const OF_THE_MACHINE = /^\/($|(proc|sys|dev|lib|var\/(log|lib\/docker))(\/|$))/;
 
 const isWithin = (path: string, folder: string): boolean => posix.join(path, '/').startsWith(posix.join(folder, '/'));
 const isSame = (a: string, b: string): boolean => isWithin(a, b) && isWithin(b, a);
@@ -15,12 +17,14 @@ export class Mounts {
   readonly frozen = new Set<string>();
   /** For each volume that starts as a copy of a host folder, that folder. */
   readonly seeds = new Map<string, string>();
+  /** The volumes among those whose folders are too large for a plain copy. */
+  readonly largeSeeds = new Set<string>();
   readonly #project: Project;
   readonly #taken: Record<string, unknown>;
   /** The volume for each data folder. Services that share the folder share the volume. */
   readonly #folders = new Map<string, string>();
-  /** The same for the other writable folders, if they are small enough to copy. */
-  readonly #smallFolders = new Map<string, string>();
+  /** The same for the other writable folders, such as the sources. */
+  readonly #copiedFolders = new Map<string, string>();
   /** The files that some service may write, if they are small enough to copy. */
   readonly #smallFiles = new Set<string>();
 
@@ -59,7 +63,8 @@ export class Mounts {
       return;
     }
     if (read_only === true) return;
-    if (path?.kind === 'folder' && path.isSmall === true) this.#smallFolders.set(source, this.#newVolume(name, target));
+    const isCopied = path?.kind === 'folder' && (path.isSmall === true || !OF_THE_MACHINE.test(source));
+    if (isCopied) this.#copiedFolders.set(source, this.#newVolume(name, target));
     if (path?.kind === 'file' && path.isSmall === true) this.#smallFiles.add(source);
   }
 
@@ -69,9 +74,11 @@ export class Mounts {
       this.emptied.add(this.#shown(source));
       return { type: 'volume', source: volume, target, read_only };
     }
-    const seeded = this.#smallFolders.get(source);
+    const seeded = this.#copiedFolders.get(source);
     if (seeded !== undefined) {
+      const path = this.#project.paths[source];
       this.seeds.set(seeded, unescaped(source));
+      if (path?.kind === 'folder' && path.isSmall !== true) this.largeSeeds.add(seeded);
       return { type: 'volume', source: seeded, target, read_only, volume: { nocopy: true } };
     }
     const readOnly = { type, source, target, read_only: true };

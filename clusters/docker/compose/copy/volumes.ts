@@ -1,10 +1,13 @@
 import type Docker from 'dockerode';
 import { FaultlineError } from '../../../../src/index.js';
 import { helperIdentity } from '../../labels.js';
-import { EXEC_TIMEOUT_MS, runOnce } from '../../program/exec.js';
+import { runOnce } from '../../program/exec.js';
 import { readText } from '../../program/files.js';
 import { projectName } from './draft.js';
 import type { Service } from '../read/project.js';
+
+/** A project's folder may have hundreds of thousands of files. */
+const COPY_MS = 10 * 60_000;
 
 export interface Helper {
   readonly runId: string;
@@ -25,7 +28,7 @@ export async function seedVolumes(
   const { exitCode, stderr } = await runOnce(
     docker,
     { Image: image, ...helperIdentity(runId, 'seed'), HostConfig: { NetworkMode: 'none', Mounts: mounts } },
-    { argv: ['cp', '-a', '/from/.', '/to'], timeoutMs: EXEC_TIMEOUT_MS },
+    { argv: ['cp', '-a', '/from/.', '/to'], timeoutMs: COPY_MS },
   );
   if (exitCode !== 0)
     throw new FaultlineError('copy-start', `cannot copy a mounted folder: ${stderr.trim()}`, {
@@ -60,7 +63,8 @@ export async function handOverVolumes(
   const { exitCode, stderr } = await runOnce(
     docker,
     { Image: image, ...helperIdentity(runId, 'chown'), HostConfig: { NetworkMode: 'none', Mounts: mounts } },
-    { argv: ['chown', '-R', '--', uid, '/volumes'], timeoutMs: EXEC_TIMEOUT_MS },
+    // An overlay stores each file that is touched, even if its owner stays the same.
+    { argv: ['find', '/volumes', '!', '-user', uid, '-exec', 'chown', '-h', '--', uid, '{}', '+'], timeoutMs: COPY_MS },
   );
   if (exitCode !== 0)
     throw new FaultlineError('copy-start', `cannot give the user ${user} its volumes: ${stderr.trim()}`, {

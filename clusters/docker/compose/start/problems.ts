@@ -21,8 +21,8 @@ export function problemOf(info: Inspected): string | undefined {
 export function remediesFor(output: string, isOffline: boolean, audience: Audience = {}): string[] {
   if (READ_ONLY.test(output))
     return [
-      'A large mounted folder is read-only in the copy. Create any missing mount point in it, and mount a volume',
-      'where the service writes. A second file can add that volume: --compose FILE,OVERRIDE.',
+      'It writes to a read-only mount, such as a folder that is too large to copy. Mount a volume where it writes.',
+      'A second file can add that volume: --compose FILE,OVERRIDE.',
     ];
   const empty = 'Check that it can start with empty volumes.';
   const internet = allowInternet(audience);

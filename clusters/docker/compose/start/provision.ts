@@ -15,6 +15,7 @@ import type { PlacedNode } from '../copy/copy.js';
 import { fillableBytes } from '../copy/disks.js';
 import { draftOf, needsAgents } from '../copy/draft.js';
 import { sendHostPaths } from '../copy/host-paths.js';
+import { mountOverlays } from '../copy/overlays.js';
 import { mountOwnFiles } from '../copy/own-files.js';
 import { mountLayers } from '../copy/power.js';
 import { handOverVolumes, seedVolumes } from '../copy/volumes.js';
@@ -69,7 +70,8 @@ async function startCopy(
   context.defer('remove', () => sweepRun(docker, runId));
   context.defer('disconnect', guardCopy(runId, log));
   request.waiting?.('the containers to be created');
-  const seeds = await sendHostPaths(engine, copy, { runId, image });
+  const folders = await sendHostPaths(engine, copy, { runId, image });
+  const seeds = await mountOverlays(engine, { ...copy, seeds: folders }, { runId, image, log });
   await mountOwnFiles(source, copy.file, { runId, image });
   const room = needs.includes('full-disk') ? fillableBytes(engine.facts.memoryBytes) : undefined;
   const caches = needs.includes('power-loss')

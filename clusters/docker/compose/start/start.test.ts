@@ -31,7 +31,7 @@ it('hides the passwords in files that Compose copies during a start, even if tha
   const db = { configs: [{ source: 'conf', target: '/etc/db.conf' }], secrets: [{ source: 'root' }] };
   const copy = { file: { services: { db } }, nodes: [{ program: 'db' }] } as unknown as Copy;
   const preparation = { steps: [], stores: [], workers: [] };
-  const source = { compose, engine: { docker }, layout: {}, project: {}, preparation } as unknown as Source;
+  const source = { compose, engine: { docker }, layout: {}, project: {}, preparation, idle: [] } as unknown as Source;
   const starter = new CopyStarter(source, copy, {
     runId: 'r',
     clock: realClock(),
@@ -41,7 +41,7 @@ it('hides the passwords in files that Compose copies during a start, even if tha
 });
 
 it.each([
-  ['mkdir /app/node_modules: read-only file system', /^A large mounted folder .*OVERRIDE\.$/],
+  ['mkdir /app/node_modules: read-only file system', /^It writes to a read-only mount.*OVERRIDE\.$/],
   ['getaddrinfo EAI_AGAIN', /^If it needs the internet/],
   ['no such table', /empty volumes.*internet/],
 ])('suggests a remedy for "%s"', (output, remedy) => expect(remediesFor(output, true).join(' ')).toMatch(remedy));
@@ -73,6 +73,7 @@ function copyWith(services: Record<string, Service>, lives: Record<string, objec
     },
     project: { file: { services: { ...services, vault: {} } } },
     warnings: [],
+    idle: [],
     preparation: { steps: [], stores: [], workers: [] },
     ...{ layout: {}, deployment: {}, needs: new Map(), unneeded: [{ name: 'vault', aliases: [] }] },
   } as unknown as Source;
