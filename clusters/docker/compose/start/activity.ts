@@ -13,6 +13,9 @@ const SHELL = /^-?(ba|da|a|z|k)?sh$/;
 const WRAPPER = /^((docker|dumb)-init|tini(-static)?|catatonit|init|su|sudo|runuser|timeout)$/;
 /** These only pass output on, or wait for events. */
 const PASSIVE = /^(tail|cat|tee|logger|pause|crond?)$/;
+/** A program that builds again whenever a file changes. */
+const WATCHER =
+  /\s--watch(?!=false)\b|\b(nodemon|watchexec|chokidar|inotifywait)\b|\b(tsc|webpack|sass|rollup)\b.* -w\b|[\s:]watch$/;
 /** The count and the unit in `sleep 1.5m`. */
 const SLEEP_TIME = / ([\d.]+)([smhd]?)$/;
 const UNIT_MS: Readonly<Record<string, number>> = { '': 1000, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
@@ -55,6 +58,9 @@ export function isIdle(process: Process, longMs: number): boolean {
   if (children.length === 0) return isShell(process) && !command.includes(' ');
   return (isShell(process) || WRAPPER.test(programOf(process))) && children.every((child) => isIdle(child, longMs));
 }
+
+/** Whether a process or one below it watches files, and so never ends. */
+export const watchesFiles = (main: Process): boolean => flattened(main).some(({ command }) => WATCHER.test(command));
 
 /** Whether a script is still in charge of something, so that more steps may follow. */
 export const hasScript = (main: Process): boolean =>

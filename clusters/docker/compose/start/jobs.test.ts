@@ -18,7 +18,11 @@ it.each([
     ({ Id: 'a', Config, HostConfig: {}, RestartCount: 0, State: { ...State, Pid: 1 } }) as unknown as Inspected;
   const container = { inspect: async () => info(), top: async () => ({ Processes: [['1', '0', State.command]] }) };
   const source = {
-    ...{ engine: { docker: { getContainer: () => container } }, project: { name: kind }, deployment: {} },
+    ...{
+      engine: { docker: { getContainer: () => container } },
+      project: { file: { services: {} }, name: kind },
+      deployment: {},
+    },
     needs: new Map([['seed', { setup: kind }]]),
   } as unknown as Source;
   let ns = 0;

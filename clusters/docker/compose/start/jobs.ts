@@ -4,12 +4,14 @@ import { addSetting } from '../../../shared/choose/refusal.js';
 import { inspect, serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
 import type { Source } from '../choose/source.js';
+import { alwaysRestarts } from '../read/project.js';
 import { isIdle, mainProcessOf } from './activity.js';
 import { hasEndedWell, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
 import { SetupWatch, type Sighting, type Worker } from './setup.js';
 
 const SHOWN_COLUMNS = 200;
+const BUILD = /\b(npm|yarn|pnpm|bun) (run )?(build|dev|watch)[\w:-]*$/;
 const NODE_VERSION = /^Node\.js v\d/;
 /** How long a job may wait for its own dependencies once the nodes are up. */
 const HELD_MS = 120_000;
@@ -105,9 +107,18 @@ export class SetupWatcher {
     if (worker === 'server') return undefined;
     const isNamed = !isNode && deployment.alsoStart?.includes(service) === true;
     const limitMs = learned.get(this.#keyOf(service)) ?? (isNamed ? Infinity : undefined);
-    const watch = this.#watches.get(info.Id) ?? new SetupWatch(worker, limitMs);
+    const watch =
+      this.#watches.get(info.Id) ?? new SetupWatch(this.#buildsForGood(service) ? 'watcher' : worker, limitMs);
     this.#watches.set(info.Id, watch);
     return watch;
+  }
+
+  /** A build that the engine would always restart is meant to stay up, with its `--watch` hidden in a script. */
+  #buildsForGood(service: string): boolean {
+    const { project, needs } = this.source;
+    const definition = project.file.services[service] ?? {};
+    const command = [...(definition.entrypoint ?? []), ...(definition.command ?? [])].join(' ');
+    return needs.get(service)?.setup !== 'server' && alwaysRestarts(definition) && BUILD.test(command);
   }
 
   /** A node logs and listens anyway, so only its processes show whether its entry point is done. */
@@ -146,6 +157,7 @@ export class SetupWatcher {
 const WAITS: Readonly<Record<Worker, (service: string) => string>> = {
   job: (service) => `the job ${service} to finish`,
   maybe: (service) => `${service} to finish or fall quiet, in case it sets the nodes up`,
+  watcher: (service) => `${service} to finish its first build`,
   node: (service) => `the entry point of ${service} to finish its setup`,
 };
 

@@ -1,10 +1,10 @@
-import { flattened, hasScript, isIdle, sleepMsOf, worksBesideServer, type Process } from './activity.js';
+import { flattened, hasScript, isIdle, sleepMsOf, watchesFiles, worksBesideServer, type Process } from './activity.js';
 
 /**
- * Who may be setting the nodes up: a `job`, a service that `maybe` is one, or the entry point of a `node`. Names say
- * little, so this only decides how much patience it gets.
+ * Who may be setting the nodes up: a `job`, a service that `maybe` is one, or the entry point of a `node`. A `watcher`
+ * builds files and stays up, so it is done once it falls quiet. Names say little, so this only decides the patience.
  */
-export type Worker = 'job' | 'maybe' | 'node';
+export type Worker = 'job' | 'maybe' | 'node' | 'watcher';
 
 /** What can be seen of a running container. */
 export interface Sighting {
@@ -23,6 +23,7 @@ const PATIENCE: Readonly<Record<Worker, { quietMs: number; totalMs: number; long
   job: { quietMs: 60_000, totalMs: 300_000, longMs: 180_000 },
   maybe: { quietMs: 30_000, totalMs: 150_000, longMs: 120_000 },
   node: { quietMs: 12_000, totalMs: 60_000, longMs: 30_000 },
+  watcher: { quietMs: 4000, totalMs: 30_000, longMs: 30_000 },
 };
 /** The patience with one that fails again and again. */
 const FAILING_MS = 15_000;
@@ -30,7 +31,13 @@ const FAILING_MS = 15_000;
 const CALM_MS = 1000;
 /** What later copies allow for an endless one, beyond the time of its last news. */
 const MARGIN_MS = 3000;
+/** What a build prints when it has done its first pass. */
+const WATCHING = /\b(watching|waiting) (\w+ ){0,2}for (file )?changes|\bis watching the files/i;
 const WORD_WITH_DIGIT = /\w*\d\w*/g;
+
+function showsWatcher({ main, lines }: Sighting): boolean {
+  return (main !== undefined && watchesFiles(main)) || lines.some((line) => WATCHING.test(line));
+}
 
 /** Decides from a series of sightings when a container has done its part of the setup. Times are in milliseconds. */
 export class SetupWatch {
@@ -47,7 +54,7 @@ export class SetupWatch {
 
   /** `limitMs` is what an earlier watch of the same service has `learned`. Infinity awaits even a silent one. */
   constructor(
-    readonly worker: Worker,
+    public worker: Worker,
     private readonly limitMs = PATIENCE[worker].totalMs,
   ) {}
 
@@ -68,9 +75,10 @@ export class SetupWatch {
       return this.state;
     }
     this.#note(sighting, ms);
+    if (this.worker !== 'node' && showsWatcher(sighting)) this.worker = 'watcher';
     // The delay before a restart has grown while the nodes were down. The job has not yet had its chance.
     if (isRestarting && newRestarts === 0) this.#wakesMs = ms;
-    if (ms >= this.#endMs(newRestarts > 1)) this.state = 'endless';
+    if (ms >= this.#endMs(newRestarts > 1)) this.state = this.worker === 'watcher' ? 'done' : 'endless';
     return this.state;
   }
 
@@ -86,10 +94,11 @@ export class SetupWatch {
 
   /** When the wait ends, unless there is more news. */
   #endMs(keepsFailing: boolean): number {
-    if (this.limitMs === Infinity) return PATIENCE.job.totalMs;
-    const { quietMs } = PATIENCE[this.worker];
+    if (this.limitMs === Infinity && this.worker !== 'watcher') return PATIENCE.job.totalMs;
+    const { quietMs, totalMs } = PATIENCE[this.worker];
+    const limitMs = this.worker === 'watcher' ? totalMs : this.limitMs;
     const patienceMs = keepsFailing ? Math.min(FAILING_MS, quietMs) : quietMs;
-    return Math.min(this.limitMs, Math.max(this.#newsMs, this.#wakesMs) + patienceMs);
+    return Math.min(limitMs, Math.max(this.#newsMs, this.#wakesMs) + patienceMs);
   }
 
   /** A command or a line is news the first time. Times and counters do not make it new. */
