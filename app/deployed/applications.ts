@@ -43,6 +43,11 @@ export function applicationOf(named: NamedTests): Application | undefined {
   return application;
 }
 
+/** The commands of a test file, which a plan does not store. There are none unless the file has been loaded. */
+export function loadedCommands(named: NamedTests): Application['commands'] {
+  return loaded.get(keyOf(named))?.commands ?? {};
+}
+
 /** The workload of a plan: the tests of its application, or else the registered one of that name. */
 export function workloadIn(plan: NamedTests & { readonly workload: string }): Workload {
   const application = plan.workload === APP_WORKLOAD ? applicationOf(plan) : undefined;

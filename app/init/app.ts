@@ -38,6 +38,9 @@ export const tests = {
   },
 };
 
+// If you migrate by hand, name the commands. The databases of a private copy start empty.
+// export const prepare = ['npm run migrate'];
+
 // If the requests need a login, return their headers. Cookies are kept.
 // export async function login(api) {
 //   const { token } = await api.post('/login', { user: 'test', password: process.env.TEST_PASSWORD });

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
 import { secretSpansInCode } from '../../../src/secrets/hide.js';
+import { loadedCommands } from '../../deployed/applications.js';
 import { hinted, knownDatabase, planned } from '../../deployed/clients.js';
 import { ingredientsOf, publicCopies, type PublicFile, type UserFile } from '../../registry/built-ins.js';
 import { importsOf, packageVersion } from '../../shared/imports.js';
@@ -18,7 +19,8 @@ export async function sourcesOf(plan: StoredPlan, signal: AbortSignal): Promise<
   const modules = file === undefined ? plugins : [...plugins, file];
   if (deployed === undefined && modules.length === 0) return undefined;
   const code = importsOf(modules);
-  const project = deployed?.deployment.compose && (await ingredientsOf(hinted(planned(deployed)), signal));
+  const deployment = deployed && hinted({ ...planned(deployed), ...loadedCommands(plan) });
+  const project = deployment?.compose && (await ingredientsOf(deployment, signal));
   const { files: composed = [], used: inProject = [], passed = [], lacking = [] } = project ?? {};
   const all = [...composed, ...code.files.map((path): UserFile => ({ path, kind: 'other' }))]
     .sort((a, b) => Number(a.kind === 'other') - Number(b.kind === 'other'))

@@ -1,10 +1,9 @@
 /** Decides what happens in a copy before the application starts: its stores come up, and `prepare` runs. */
 import type { Deployment, ServiceCommand } from '../../../../src/index.js';
 import { andList, plural } from '../../../../src/internal.js';
-import { partsOf } from '../../../shared/choose/application/parts.js';
+import { partsOf, usesDatabase } from '../../../shared/choose/application/parts.js';
 import { isClient, namesOf, type Classified, type Group } from '../../../shared/choose/kinds.js';
 import type { NodeService } from '../../../shared/choose/nodes.js';
-import { uses } from '../../../shared/choose/ties.js';
 
 export interface Step extends ServiceCommand {
   readonly service: string;
@@ -47,15 +46,14 @@ export function preparationOf(services: Group, nodes: readonly NodeService[], de
 }
 
 /** The service with the application's own code. A proxy or the pages may be in front of it. */
-export function ownServiceOf(services: Group, nodes: readonly NodeService[]): string {
+function ownServiceOf(services: Group, nodes: readonly NodeService[]): string {
   const candidates = [
     ...nodes.filter(({ isBehindProxy }) => isBehindProxy),
     ...nodes.filter(({ hasClients, mayServe }) => hasClients || mayServe),
     ...nodes,
   ].flatMap((node) => services.filter(({ name, database }) => name === node.service && database === undefined));
-  const usesDatabase = (service: Classified): boolean =>
-    services.some((other) => other.database !== undefined && uses(service, other));
-  const likeliest = candidates.filter((service) => !isClient(service)).find(usesDatabase) ?? candidates[0];
+  const likeliest =
+    candidates.find((service) => !isClient(service) && usesDatabase(service, services)) ?? candidates[0];
   return likeliest?.name ?? nodes[0]?.service ?? '';
 }
 

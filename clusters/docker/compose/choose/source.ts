@@ -1,16 +1,18 @@
 import { basename } from 'node:path';
 import { messageOf, type Deployment } from '../../../../src/index.js';
-import { partsOf } from '../../../shared/choose/application/parts.js';
+import { isNamedServer, partsOf } from '../../../shared/choose/application/parts.js';
 import { withHints, wordsOf, type Candidate, type Hints } from '../../../shared/choose/candidate.js';
 import { explainServices } from '../../../shared/choose/explain.js';
-import { CLIENT, isApplication, PROXY, type Classified, type Group } from '../../../shared/choose/kinds.js';
+import { CLIENT, isApplication, namesOf, PROXY, type Classified, type Group } from '../../../shared/choose/kinds.js';
 import { requireServices } from '../../../shared/choose/nodes.js';
 import { addSetting, refusal } from '../../../shared/choose/refusal.js';
 import { connectEngine, type Engine } from '../../engine/connect.js';
 import { ProjectImages } from '../read/images.js';
 import type { Project } from '../read/project.js';
 import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
+import { withCommands } from './commands.js';
 import { factsOf } from './facts.js';
+import { idleAmong, refuseIdle } from './idle.js';
 import { layoutOf, servicesOf, type CopyLayout } from './layout.js';
 import { needsOf, type Need } from './needs.js';
 import { omittedServices, selectServices, sharedPart } from './omitted.js';
@@ -34,6 +36,8 @@ interface Selection {
   /** Those that could be started, but that no node seems to need. */
   readonly unneeded: Group;
   readonly preparation: Preparation;
+  /** The services of an application whose commands seem to start no server. */
+  readonly idle: readonly string[];
 }
 
 /** A project and the means to copy it. */
@@ -66,6 +70,7 @@ export async function select(images: Images, deployment: Deployment): Promise<Se
     requireServices(setting, deployment[setting] ?? [], all, deployment);
   const omitted = omittedServices(images.project, deployment.leaveOut);
   requireHosts('prepare', all, omitted, deployment);
+  requireHosts('command', all, omitted, deployment);
   const possible = all.filter((name) => !omitted.has(name));
   if (deployment.isApplication === true) await fetchApplication(images, possible, deployment);
   else await fetchPossibleNodes(images, possible, deployment);
@@ -119,7 +124,8 @@ async function fetchPossibleNodes(images: Images, possible: readonly string[], d
 /** Gets the images that show the command and the port of an application. Those of its consoles are not needed. */
 async function fetchApplication(images: Images, possible: readonly string[], deployment: Deployment): Promise<void> {
   await images.inspect(possible);
-  const services = servicesOf(images.project, deployment).filter(({ name }) => possible.includes(name));
+  const project = withCommands(images.project, deployment);
+  const services = servicesOf(project, deployment).filter(({ name }) => possible.includes(name));
   const asked = services.filter(({ name }) => deployment.service?.includes(name));
   const servers = [...partsOf(services, asked)].flatMap(([{ name }, part]) => (part === 'server' ? name : []));
   await images.fetch(servers);
@@ -149,8 +155,11 @@ function requireImages({ failures }: Images, services: readonly string[]): void 
 
 /** Chooses with the images that are known so far. Throws if a copy cannot have an essential service. */
 function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deployment: Deployment): Selection {
-  const { project } = images;
+  const project = withCommands(images.project, deployment);
   const services = servicesOf(project, deployment);
+  const runsApplication = deployment.isApplication === true && deployment.start === undefined;
+  const runnable = runsApplication ? services.filter(({ name }) => !omitted.has(name)) : [];
+  refuseIdle(runnable, deployment);
   const layout = layoutOf(project, deployment, services);
   const nodes = [...new Set(layout.nodes.map(({ service }) => service))];
   const allNeeds = needsOf(project, services, nodes, deployment, omitted);
@@ -167,6 +176,9 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
   const title = deployment.isApplication === true ? 'Not started' : 'Not started, because no node needs them';
   if (unneeded.length > 0) lines.push(`${title}: ${shortList(unneeded)}`);
   for (const [name, why] of skipped) lines.push(`warning: ${name} may matter to the nodes, but is not started: ${why}`);
+  const idle = namesOf(idleAmong(runnable));
+  for (const { name } of idleAmong(runnable).filter(isNamedServer))
+    lines.push(`warning: ${name} seems to start no server. If it should, export its command in the test file.`);
   const details = explainServices(services, layout.nodes, (name) => {
     if (needs.has(name)) return `started, because ${needs.get(name)?.reason}`;
     if (skipped.has(name)) return `not started: ${skipped.get(name)}`;
@@ -178,7 +190,7 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
     .filter((service) => !needs.has(service.name) && service.replicas > 0 && mayUseNodes(service, relations))
     .map(({ name }) => name);
   const described = { ...layout, lines, details, unstartedUsers };
-  return { project, deployment: { ...deployment, leaveOut }, layout: described, needs, unneeded, preparation };
+  return { project, deployment: { ...deployment, leaveOut }, layout: described, needs, unneeded, preparation, idle };
 }
 
 /** Whether a service that keeps running may use the nodes. An application may have their address in its image. */

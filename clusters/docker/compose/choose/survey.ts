@@ -6,7 +6,8 @@ import { inspectImage } from '../read/images.js';
 import { imageOf, replicasOf, type ImageFacts, type Project } from '../read/project.js';
 import { findCompose, resolveProject } from '../read/resolve.js';
 import { classifyProject } from './classify.js';
-import { layoutOf } from './layout.js';
+import { refuseIdle } from './idle.js';
+import { layoutOf, servicesOf } from './layout.js';
 
 export interface Survey {
   readonly nodes: readonly string[];
@@ -58,6 +59,7 @@ export async function surveyCompose(
 }
 
 function surveyApplication(project: Project, choice: Deployment): Survey {
+  refuseIdle(servicesOf(project, choice), choice);
   const { nodes, lines, guess } = layoutOf(project, choice);
   const serving = nodes.filter(({ hasClients }) => hasClients);
   return {

@@ -9,8 +9,9 @@ import { labelsOf } from '../../labels.js';
 import { ONLY_PREPARES } from '../choose/needs.js';
 import type { Source } from '../choose/source.js';
 import type { Service } from '../read/project.js';
-import { copyOf, type Copy, type PlacedNode } from './copy.js';
+import { copyOf, literal, type Copy, type PlacedNode } from './copy.js';
 import { diskObstacle, mountDisks, shrinkDisks } from './disks.js';
+import { relayToNeighbors } from './neighbors.js';
 
 /** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
 const DEFAULT_GATEWAY = '172.17.0.1';
@@ -40,6 +41,7 @@ export function draftOf(
     };
   for (const [name, service] of Object.entries(copy.file.services))
     if (needs.get(name)?.reason === ONLY_PREPARES) service.deploy = { ...service.deploy, replicas: 0 };
+  relayToNeighbors(copy, project, { image: purpose.image, labels: literal(labelsOf(purpose.runId, 'exec')) });
   // An internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
   if (deployment.internet !== true && namesHost(copy, engine))
     for (const network of Object.values(copy.file.networks ?? {}))

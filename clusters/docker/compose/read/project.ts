@@ -49,6 +49,8 @@ export interface Service {
   depends_on?: Record<string, { condition: string; required?: boolean }>;
   healthcheck?: { test?: string[]; disable?: boolean; interval?: string; start_period?: string; retries?: number };
   post_start?: Record<string, unknown>[];
+  /** The service whose network it shares in the original, if the copy gives it one of its own. */
+  'x-neighbor'?: string;
 }
 
 export interface Attachment {

@@ -79,12 +79,12 @@ export class Bystanders {
     const { Running, Restarting, ExitCode } = info.State;
     if (Restarting) return undefined;
     if (!Running) return ExitCode === 0 ? 'ends like a job' : undefined;
-    if (await this.#staysAsleep(info)) return 'only sleeps';
+    if (await this.staysAsleep(info)) return 'only sleeps';
     return isLeftBehind && isHealthy(info) ? `never listens on port ${node.port}` : undefined;
   }
 
   /** A busy script may look idle for a moment, but not twice with the same processes. */
-  async #staysAsleep(info: Suspect['info']): Promise<boolean> {
+  async staysAsleep(info: Suspect['info']): Promise<boolean> {
     const main = await this.#processOf(info);
     const processes = main === undefined ? [] : flattened(main);
     const isAsleep = processes.length > 0 && processes.every((process) => isIdle(process, LONG_SLEEP_MS));

@@ -9,6 +9,7 @@ import { serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
 import { readLog } from '../../program/log.js';
 import { learnSecretsOf, secretsInFiles } from '../../secrets.js';
+import { howToStart, startsNoServer } from '../choose/idle.js';
 import { unneededHint, type Source } from '../choose/source.js';
 import type { Copy, PlacedNode } from '../copy/copy.js';
 import { containerName, projectName } from '../copy/draft.js';
@@ -322,12 +323,20 @@ export class CopyStarter {
   async #diagnose(laggards: readonly Laggard[], containers: readonly Inspected[], progress: Progress, isOver: boolean) {
     progress.noteDiagnosis();
     await this.#refuseMissing(laggards.map(({ info }) => info));
+    await this.#refuseIdle(laggards);
     progress.failedJob = (await this.#jobsIn(containers)).failure;
     const isAnotherServing = [...progress.ready].some(({ hasClients }) => hasClients);
     const isLate = isOver && progress.failedJob === undefined;
     if (isLate && !isAnotherServing) this.#bystanders.refuseTier(laggards);
     const isLeftBehind = isLate && isAnotherServing;
     for (const laggard of laggards) await this.#bystanders.refuse({ ...laggard, isLeftBehind });
+  }
+
+  /** Throws if a node that should listen has shown that it only sleeps. */
+  async #refuseIdle(laggards: readonly Laggard[]): Promise<void> {
+    const { idle } = this.#source;
+    for (const { node, info } of laggards.filter((laggard) => idle.includes(laggard.node.service)))
+      if (await this.#bystanders.staysAsleep(info)) throw startsNoServer(node.service, idle.length > 1);
   }
 
   /** Throws if one of these containers has failed to look up a service that was thought unnecessary. */
@@ -417,6 +426,8 @@ export class CopyStarter {
   #remediesForService(info: Inspected): string[] {
     const service = serviceOf(info);
     const node = this.#copy.nodes.find(({ program }) => program === service);
+    const { idle } = this.#source;
+    if (node !== undefined && idle.includes(node.service)) return [howToStart(node.service, idle.length > 1)];
     const remedies: string[] = [];
     if (node?.guessed !== undefined) remedies.push(hintWithout(node.service, this.#copy.nodes));
     if (node !== undefined && this.#request.needs.includes('power-loss')) remedies.push(WITHOUT_FUSE);
