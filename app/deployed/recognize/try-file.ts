@@ -58,13 +58,17 @@ function withClientsAt(serving: readonly Node[], cluster: Cluster): Cluster {
     hasClients,
     ...(hasImplied && instance.hasClients && !hasClients && { isImplied: true }),
   });
-  const viewOf = (node: Node): Pick<Node, 'name' | 'index' | 'endpoint' | 'instance' | 'tier'> => ({
+  const viewOf = (node: Node): Pick<Node, 'name' | 'index' | 'logDir' | 'endpoint' | 'exec' | 'instance' | 'tier'> => ({
     name: node.name,
     index: node.index,
+    logDir: node.logDir,
     endpoint: (port) => node.endpoint(port),
+    exec: (...args) => node.exec(...args),
     ...defined({ tier: tierOf(node.name, tiers) }),
     ...(node.instance && { instance: instanceOf(node.instance, serving.includes(node)) }),
   });
   const jobs = cluster.jobs?.bind(cluster);
-  return { provider: cluster.provider, nodes: cluster.nodes.map(viewOf), ...(jobs && { jobs }) } as unknown as Cluster;
+  const { provider, isFresh } = cluster;
+  const view = { provider, isFresh, nodes: cluster.nodes.map(viewOf), ...(jobs && { jobs }) };
+  return { ...view, unexpectedExits: () => cluster.unexpectedExits() } as unknown as Cluster;
 }
