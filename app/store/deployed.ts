@@ -10,6 +10,9 @@ const instanceSchema = z.object({
   isStateless: z.literal(true).exactOptional(),
   isImplied: z.literal(true).exactOptional(),
   isBehindProxy: z.literal(true).exactOptional(),
+  hasHttpPort: z.literal(true).exactOptional(),
+  isAddressed: z.literal(true).exactOptional(),
+  isOutside: z.literal(true).exactOptional(),
   whyNotStopped: z.string().exactOptional(),
   operator: z.string().exactOptional(),
   tmpfs: names.exactOptional(),
@@ -39,6 +42,8 @@ export const deployedSchema = z.object({
     internet: z.boolean().exactOptional(),
     isApplication: z.boolean().exactOptional(),
     neverKill: names.exactOptional(),
+    outside: z.record(z.string(), z.int()).exactOptional(),
+    addressed: names.exactOptional(),
   }),
   /** What n1, n2 and so on stand for. */
   instances: z.array(instanceSchema).readonly(),

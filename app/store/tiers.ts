@@ -46,7 +46,7 @@ function tiersAmong(instances: readonly Instance[]): readonly Tier[] {
       nodes: [...(known?.nodes ?? []), `n${i + 1}`],
       hasClients: known?.hasClients === true || instance.hasClients,
       keepsData: known?.keepsData === true || instance.isStateless !== true,
-      ...defined({ whyNotStopped: known?.whyNotStopped ?? instance.whyNotStopped }),
+      ...defined({ whyNotStopped: known?.whyNotStopped ?? instance.whyNotStopped, isOutside: instance.isOutside }),
     });
   });
   return [...tiers.values()];

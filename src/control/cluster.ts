@@ -1,20 +1,13 @@
 import type { Random } from '../random/random.js';
 import type { Capability, ClusterCapability } from './capability.js';
 import type { Disk } from './disk.js';
+import type { Endpoint } from './endpoint.js';
 import type { Detour, Net } from './links.js';
 import type { Exchange } from './machine.js';
 import type { LiveInstance } from './deployment.js';
 import { getsClients, type Tier } from './tiers.js';
 
-/** A TCP address. */
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-  /** Set for an `https://` address. Only an application, or a known database with that scheme, gets one. */
-  readonly usesTls?: true;
-  /** The path in an application's address, such as `/api`. */
-  readonly basePath?: string;
-}
+export type { Endpoint };
 
 export interface ExecResult {
   readonly exitCode: number;

@@ -1,3 +1,5 @@
+import type { Endpoint } from './endpoint.js';
+
 /** When an image may be fetched from a registry. If it is not given, FAULTLINE_PULL decides. */
 export type Pull = 'missing' | 'never';
 
@@ -34,6 +36,10 @@ export interface Deployment extends ServiceChoice {
   readonly isApplication?: boolean;
   /** The services of an application that no fault may kill. */
   readonly neverKill?: readonly string[];
+  /** The services that stand in for those of other companies, each with its port. */
+  readonly outside?: Readonly<Record<string, number>>;
+  /** The names that the tests of an application pass to `api.at`. They need not be those of services. */
+  readonly addressed?: readonly string[];
   /** The commands that prepare a copy, in order. A plan does not store them, because they may contain passwords. */
   readonly prepare?: readonly ServiceCommand[];
   /** The commands that replace those of the services in a copy. A plan does not store them either. */
@@ -192,6 +198,12 @@ export interface Instance {
   readonly isImplied?: true;
   /** Set if it handles the requests of an application, which the nodes with clients only pass on. */
   readonly isBehindProxy?: true;
+  /** Set if it is a part of an application that may answer HTTP on its port for clients. */
+  readonly hasHttpPort?: true;
+  /** Set if the tests of an application send requests to it by name, with `api.at`. */
+  readonly isAddressed?: true;
+  /** Set if it stands in for a service of another company. Faults hit the calls to it, but never its program. */
+  readonly isOutside?: true;
   /** Set if a stop would destroy its data. Faults that can end a program then spare its whole tier. */
   readonly whyNotStopped?: string;
   /** The operator or custom resource that manages it on Kubernetes, which is expected to replace a lost primary. */
@@ -213,6 +225,8 @@ export interface LiveInstance extends Instance {
   hosts(): readonly string[];
   /** Whether the container's health check passes. True if there is none. */
   isHealthy(): Promise<boolean>;
+  /** Where clients reach another port of the container. */
+  endpointAt?(port: number): Promise<Endpoint>;
   /** Reads a small text file from the container, such as a secret. */
   readFile?(path: string): Promise<string>;
   /** Hides the passwords of the whole project, including those in its files. */

@@ -9,6 +9,8 @@ export interface Tier {
   readonly keepsData: boolean;
   /** Set if a stop would destroy its data. Faults that can end a program then spare it. */
   readonly whyNotStopped?: string;
+  /** Set if it is no part of the system, which only calls it. Faults hit those calls, but never its programs. */
+  readonly isOutside?: true;
 }
 
 /** What an adapter's `tier` may return in place of a name. Both settings default to true. */

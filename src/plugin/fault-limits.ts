@@ -22,6 +22,7 @@ export function whySpared(tier: Tier, demands: Demands, damage: Run['damage'] | 
   const { needs, hits, isNamed = false } = demands;
   if (hits !== undefined && !tier.keepsData) return `${tier.name} keeps no data`;
   if (tier.whyNotStopped !== undefined && needs.some((need) => ENDING.includes(need))) return tier.whyNotStopped;
+  if (tier.isOutside && needs.includes('pause')) return `${tier.name} is an outside service`;
   const isAskedFor = damage === 'majority' || (isNamed && tier.nodes.length === 2);
   if (isAskedFor && needs.includes('disk-damage')) return undefined;
   if (hits !== 'replicas' || minoritySize(tier.nodes.length) > 0) return undefined;

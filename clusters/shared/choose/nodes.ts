@@ -10,10 +10,7 @@ import { isStatelessTier, nameTiers, plannedTiers, type NamedTier } from './tier
 import { areTwins, belongTogether, connected, isFollower } from './ties.js';
 import { tmpfsUseOf, type TmpfsUse } from './tmpfs.js';
 
-export interface NodeService
-  extends TmpfsUse, Pick<Instance, 'tier' | 'isStateless' | 'isImplied' | 'isBehindProxy' | 'whyNotStopped'> {
-  readonly service: string;
-  readonly hasClients: boolean;
+export interface NodeService extends TmpfsUse, Omit<Instance, 'label' | 'operator' | 'tmpfs'> {
   readonly port: number;
   readonly peerPorts: readonly number[];
   /** Set unless the user has named it. `doubtful`: nothing shows that it starts a server. */

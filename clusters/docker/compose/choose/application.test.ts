@@ -380,6 +380,60 @@ describe('the entrance of an application', () => {
   });
 });
 
+describe('the services that tests name', () => {
+  const TWO = `
+    ballot: { ${built('ballot')}, ${ports(80)}, ${after('db')} }
+    tally: { ${built('tally')}, ${ports(1234, 8080)}, ${after('db')} }
+    ui: { ${built('ui')}, ${ports(5173)} }
+    db: { image: postgres }`;
+  const WITH_BANK = `api: { ${built()}, ${ports(3000)} }\nbank: { image: node, ${ports(80)} }`;
+
+  it('reaches another server at its HTTP port, whatever the port of the first is', async () => {
+    const { layout } = await choose(TWO, { service: ['ballot'], port: 81 });
+    expect(layout.nodes.find(({ label }) => label === 'tally')).toMatchObject({ port: 8080, hasHttpPort: true });
+  });
+
+  it('keeps a service that is started only for api.at', async () => {
+    const { layout } = await choose(TWO, { answers: { serving: ['ballot'] }, addressed: ['ui', 'ballot'] });
+    expect(layout.lines).toEqual([
+      'Requests go to ballot, port 80',
+      'Reached with api.at: ui (port 5173)',
+      'Also under test: db, tally, ui',
+    ]);
+  });
+
+  it.each<[string[], string[][]]>([
+    [['ballot'], [[], ['tally']]],
+    [
+      ['tally', 'ballot'],
+      [[], ['ballot']],
+    ],
+  ])('has no doubt about the front if they name %j', async (addressed, above) => {
+    const { layout } = await choose(TWO, { addressed, leaveOut: ['ui'] });
+    expect(layout.guess?.fronts?.map((front) => front.above)).toEqual(above);
+  });
+
+  it('starts an outside service, and takes it neither for a front nor for a store', async () => {
+    const { layout } = await choose(WITH_BANK, { outside: { bank: 4000 }, addressed: ['bank'] });
+    expect(layout.guess).toBeUndefined();
+    expect(layout.nodes).toMatchObject([
+      { label: 'api', hasClients: true },
+      { label: 'bank', port: 4000, hasClients: false, isOutside: true },
+    ]);
+    expect(layout.nodes.map(({ whyNotStopped }) => whyNotStopped).join()).toMatch(/in memory.*an outside service/);
+  });
+
+  it.each<[Deployment, RegExp]>([
+    [{ outside: { bnak: 80 } }, /"bnak" in outside, but there is no such service The services are api, bank, mailer/],
+    [{ outside: { bank: 80 }, service: ['bank'] }, /bank is an outside service/],
+    [{ outside: { bank: 80 }, leaveOut: ['bank'] }, /bank cannot be a node, because it is in leaveOut/],
+    [{ addressed: ['mailer'] }, /which port mailer answers HTTP Declare that port/],
+  ])('refuses %j', async (choice, expected) => {
+    const refused = choose(`${WITH_BANK}\nmailer: { ${built()} }`, choice);
+    expect(await refused.then(String, (error: FaultlineError) => `${error.message} ${error.hint}`)).toMatch(expected);
+  });
+});
+
 describe('the kills of an application', () => {
   const MOUNTED = 'volumes: [{ type: bind, source: /conf, target: /etc/db.conf, read_only: true }]';
 

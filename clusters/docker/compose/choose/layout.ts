@@ -85,7 +85,7 @@ function sparedIfVolatile(node: CopiedNode): Instance {
 
 /** A database that cannot be copied stays a candidate. It is then refused, rather than replaced by the next best. */
 function candidatesAmong(services: Group, omitted: Omitted, choice: Deployment): Group {
-  const named = [choice.service, choice.nodes, choice.withoutClients].flat();
+  const named = [choice.service, choice.nodes, choice.withoutClients, Object.keys(choice.outside ?? {})].flat();
   return services.filter(({ name, replicas, database }) => {
     if (!omitted.has(name) || named.includes(name)) return true;
     const isSwitchedOff = replicas <= 0 || choice.leaveOut?.includes(name) === true;

@@ -5,7 +5,8 @@ import { byPurpose } from '../purpose.js';
 import { refusal } from '../refusal.js';
 import { connected, reachedFrom, stemOf, uses } from '../ties.js';
 import { declaresPort, httpPortOf, isUnlikely } from './http-port.js';
-import { isNamedServer, partsOf, usesDatabase, type Part, type Parts } from './parts.js';
+import { isNamedServer, partsAsWished, usesDatabase, type Part, type Parts } from './parts.js';
+import type { Wishes } from './wishes.js';
 
 /** The parts that may get the requests, the likeliest first. */
 const FRONT_PARTS: readonly Part[] = ['proxy', 'server', 'unknown', 'frontend'];
@@ -15,13 +16,12 @@ const COLOR = /-?\b(blue|green)\b/;
 export class Application {
   readonly #parts: Parts;
 
-  /** `asked` are the services that the user has named as those that answer the requests. */
   constructor(
     readonly all: Group,
-    private readonly asked: Group,
+    readonly wishes: Wishes,
     readonly mentions: Mentions,
   ) {
-    this.#parts = partsOf(all, asked);
+    this.#parts = partsAsWished(all, wishes);
   }
 
   is(service: Classified, ...parts: readonly Part[]): boolean {
@@ -37,14 +37,16 @@ export class Application {
   twinsAmong(services: Group): Group[] {
     const nameOf = (service: Classified): string => stemOf(service).replace(COLOR, '');
     return connected(services, (a, b) => {
-      if (a.image !== b.image || nameOf(a) !== nameOf(b) || this.is(a, 'dependency', 'no node')) return false;
+      if (a.image !== b.image || nameOf(a) !== nameOf(b) || this.is(a, 'dependency', 'outside', 'no node'))
+        return false;
       return this.#parts.get(a) === this.#parts.get(b) && byPurpose([a, b]).length === 1;
     });
   }
 
   /** The sets of services that may answer the requests, the likeliest first. Throws if there is none. */
   fronts({ port }: Deployment): Group[] {
-    const { all, asked } = this;
+    const { all } = this;
+    const { asked } = this.wishes;
     if (asked.length > 1) return [asked];
     const tiers = this.twinsAmong(all);
     if (asked.length === 1) return tiers.filter((tier) => tier.some((service) => asked.includes(service)));
@@ -83,14 +85,15 @@ export class Application {
     }));
   }
 
-  /** The front, the application's other code, and all that they rely on. */
+  /** The front, the application's other code, the services that the tests name, and all that they rely on. */
   membersWith(front: Group): Group {
     const possible = this.all.filter((service) => !this.is(service, 'no node'));
     // The sources may have its address where faultline does not look.
     const isUnclaimed = (service: Classified): boolean =>
       service.database !== undefined && !possible.some((other) => other !== service && uses(other, service));
     const core = possible.filter((service) => this.is(service, 'server', 'worker') || isUnclaimed(service));
-    const members = reachedFrom([...front, ...core], possible, (user, used) => {
+    const { addressed, outside } = this.wishes;
+    const members = reachedFrom([...front, ...core, ...addressed, ...outside], possible, (user, used) => {
       if (user.dependsOn?.includes(used.name) === true) return true;
       if (used.kind === 'voter') return uses(used, user);
       // A server names its pages and its proxy for the sake of links and CORS.
@@ -113,6 +116,9 @@ export class Application {
     if (a === undefined || b === undefined || a === b) return false;
     const rankOf = (service: Classified): number => FRONT_PARTS.findIndex((part) => this.is(service, part));
     if (rankOf(a) !== rankOf(b)) return rankOf(a) < rankOf(b);
+    // A test need not name the service that gets its requests anyway. If it names both, either will do.
+    const { addressed } = this.wishes;
+    if (addressed.includes(a) || addressed.includes(b)) return addressed.indexOf(a) < addressed.indexOf(b);
     if (opennessOf(a) !== opennessOf(b)) return opennessOf(a) > opennessOf(b);
     // A shared env_file makes every service name every other, so depends_on says more.
     if (b.dependsOn?.includes(a.name) === true) return false;

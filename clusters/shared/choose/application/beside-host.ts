@@ -6,26 +6,34 @@ import type { Mentions } from '../mentions.js';
 import { nodeOf, type Choice, type NodeService } from '../nodes.js';
 import { portOf } from '../ports.js';
 import { refusal } from '../refusal.js';
-import { uses } from '../ties.js';
 import { tmpfsUseOf } from '../tmpfs.js';
 import { Application } from './application.js';
 import { isPool, whyDataIsAtRisk } from './data.js';
+import { usesDatabase } from './parts.js';
+import { checkedWishes } from './wishes.js';
 
 /** Nothing in the project shows which services the application uses, so all that it may use are nodes. */
 export function chooseBesideHost(all: Group, mentions: Mentions, deployment: Deployment): Choice {
-  const application = new Application(all, [], mentions);
+  const application = new Application(all, checkedWishes(all, { ...deployment, service: [] }), mentions);
   refuseOwnServer(application, deployment);
-  const members = all.filter((service) => application.is(service, 'dependency', 'unknown', 'worker', 'server'));
+  const members = all.filter((service) =>
+    application.is(service, 'dependency', 'unknown', 'worker', 'server', 'outside'),
+  );
   if (members.length === 0)
     throw refusal('the compose file has no service that the application could use', 'Use --at instead of --compose.');
   const reasons = new Map(members.map((service) => [service, whyNeverKilled(service, application, deployment)]));
   const nodes = members.map((service): NodeService => {
     const reason = reasons.get(service);
     const isStateless = reason === undefined && (application.is(service, 'worker') || isPool(service));
+    const isOutside = application.is(service, 'outside');
+    const port = isOutside
+      ? deployment.outside?.[service.name]
+      : portOf(service, [service], deployment.databases ?? []);
     return {
-      ...nodeOf(service, false, portOf(service, [service], deployment.databases ?? []) ?? 0),
+      ...nodeOf(service, false, port ?? 0),
       tier: service.name,
       ...(isStateless && { isStateless }),
+      ...(isOutside && { isOutside }),
       ...(reason !== undefined && { whyNotStopped: `${service.name} is never killed (${reason})` }),
     };
   });
@@ -38,10 +46,8 @@ export function chooseBesideHost(all: Group, mentions: Mentions, deployment: Dep
 /** A program of another maker that uses no database, such as a converter of documents, is a helper. */
 function refuseOwnServer(application: Application, { alsoStart = [] }: Deployment): void {
   const { all } = application;
-  const usesDatabase = (service: Classified): boolean =>
-    all.some((other) => other.database !== undefined && uses(service, other));
   const isOwn = (service: Classified): boolean =>
-    service.name === 'app' || service.isBuilt === true || usesDatabase(service);
+    service.name === 'app' || service.isBuilt === true || usesDatabase(service, all);
   const servers = namesOf(all.filter((service) => application.is(service, 'server') && isOwn(service)));
   const names = servers.filter((name) => !alsoStart.includes(name));
   if (names.length === 0) return;
@@ -54,6 +60,7 @@ function refuseOwnServer(application: Application, { alsoStart = [] }: Deploymen
 }
 
 function whyNeverKilled(service: Classified, application: Application, { neverKill = [] }: Deployment) {
+  if (application.is(service, 'outside')) return 'it is an outside service';
   if (neverKill.includes(service.name)) return 'it is in neverKill';
   const { dataOnTmpfs } = tmpfsUseOf(service);
   if (dataOnTmpfs !== undefined) return `its data is on the tmpfs ${dataOnTmpfs}`;

@@ -1,7 +1,6 @@
 /** Chooses the nodes of a web application, and says which of them faults must not kill. */
 import type { Deployment, Guess } from '../../../../src/index.js';
 import { orList } from '../../../../src/internal.js';
-import { productOf, startsAsUsual } from '../candidate.js';
 import { namesOf, type Classified, type Group } from '../kinds.js';
 import type { Mentions } from '../mentions.js';
 import { nodeOf, type Choice, type NodeService } from '../nodes.js';
@@ -13,6 +12,7 @@ import { Application } from './application.js';
 import { isPool, keepsFiles, whyDataIsAtRisk } from './data.js';
 import { httpPortOf } from './http-port.js';
 import { usesDatabase } from './parts.js';
+import { checkedWishes } from './wishes.js';
 
 /** The nodes of an application. */
 interface Cast {
@@ -21,14 +21,15 @@ interface Cast {
   readonly serving: Group;
   readonly backing: Group;
   /** Those that are nodes only until the trial has shown that they do not answer the requests. */
-  readonly outsiders: Group;
+  readonly onTrial: Group;
 }
 
 export function chooseApplication(services: Group, mentions: Mentions, deployment: Deployment): Choice {
   const all = services.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  const application = new Application(all, askedAmong(all, deployment), mentions);
+  const application = new Application(all, checkedWishes(all, deployment), mentions);
   const cast = castOf(application, deployment);
-  const { fronts, serving, backing, outsiders } = cast;
+  const { fronts, serving, backing, onTrial } = cast;
+  const { addressed, outside } = application.wishes;
   const members = [...serving, ...backing];
   const tiers = [serving, ...application.twinsAmong(backing)];
   const frontPort = portAtFront(serving, deployment);
@@ -36,46 +37,39 @@ export function chooseApplication(services: Group, mentions: Mentions, deploymen
 
   const nodes = members.map((service): NodeService => {
     const front = fronts.find((tier) => tier.includes(service));
-    const ownPort = portOf(service, [service], deployment.databases ?? []) ?? frontPort;
-    const port = front === undefined ? ownPort : portAtFront([service, ...front], deployment);
+    const port = nodePortOf(service, application, cast, deployment) ?? frontPort;
     const reason = reasons.get(service);
     return {
       ...nodeOf(service, serving.includes(service), port),
       tier: tierNameOf(service, tiers, all),
       ...(isStateless(service, application, members) && reason === undefined && { isStateless: true }),
       ...(isBehindProxy(service, application, serving) && { isBehindProxy: true }),
+      ...(hasHttpPort(service, application) && { hasHttpPort: true }),
+      ...(addressed.includes(service) && { isAddressed: true }),
+      ...(outside.includes(service) && { isOutside: true }),
       ...(reason !== undefined && { whyNotStopped: `${service.name} is never killed (${reason})` }),
       ...(front !== undefined && front !== serving && { mayServe: true }),
     };
   });
 
-  const inside = members.filter((service) => !outsiders.includes(service));
-  const spared = inside.filter((service) => reasons.get(service) !== undefined);
+  const settled = members.filter((service) => !onTrial.includes(service));
+  const tested = settled.filter((service) => !outside.includes(service));
+  const spared = tested.filter((service) => reasons.get(service) !== undefined);
+  const withPorts = (group: Group): string =>
+    nodes
+      .filter(({ service, hasClients }) => !hasClients && namesOf(group).includes(service))
+      .map(({ service, port }) => `${service} (port ${port})`)
+      .join(', ');
   const lines = [
     `Requests go to ${listOf(serving)}, port ${frontPort}${alternativesTo(fronts)}`,
-    ...labeled('Also under test', listOf(backing.filter((service) => inside.includes(service)))),
+    ...labeled('Reached with api.at', withPorts(addressed)),
+    ...labeled('Also under test', listOf(backing.filter((service) => tested.includes(service)))),
+    ...labeled('Outside, and never killed or paused', withPorts(outside)),
     ...labeled('Never killed', spared.map((service) => `${service.name} (${reasons.get(service)})`).join(', ')),
   ];
   if (fronts.length === 1) return { nodes, lines };
-  const guess: Guess = { parts: [namesOf(serving)], doubtful: [], fronts: application.describeFronts(fronts, inside) };
+  const guess: Guess = { parts: [namesOf(serving)], doubtful: [], fronts: application.describeFronts(fronts, settled) };
   return { nodes, lines, guess };
-}
-
-function askedAmong(all: Group, deployment: Deployment): Group {
-  const { service: names = [] } = deployment;
-  const unknown = names.find((name) => !namesOf(all).includes(name));
-  if (unknown !== undefined)
-    throw refusal(
-      `the requests cannot go to "${unknown}", because there is no such service`,
-      `The services are ${namesOf(all).join(', ')}. One that is in a profile needs COMPOSE_PROFILES.`,
-    );
-  const asked = all.filter(({ name }) => names.includes(name));
-  const database = asked.find((service) => service.runsDatabase || startsAsUsual(service));
-  if (database === undefined) return asked;
-  throw refusal(
-    `${database.name} runs ${productOf(database)}, so it cannot answer the requests of the tests`,
-    'Name the service that answers HTTP. Faults hit its databases too.',
-  );
 }
 
 function castOf(application: Application, deployment: Deployment): Cast {
@@ -89,10 +83,36 @@ function castOf(application: Application, deployment: Deployment): Cast {
   const fronts = settled.length > 0 ? [settled] : application.fronts(deployment).filter((tier) => !isSilent(tier));
   const [serving = []] = fronts;
   const members = planned === undefined ? application.membersWith(serving) : inPlan(false);
-  const onTrial = fronts.slice(1).flatMap((front) => application.membersWith(front));
-  const outsiders = [...new Set(onTrial)].filter((service) => !members.includes(service));
-  const backing = [...members, ...outsiders].filter((service) => !serving.includes(service));
-  return { fronts, serving, backing, outsiders };
+  const ofOtherFronts = fronts.slice(1).flatMap((front) => application.membersWith(front));
+  const onTrial = [...new Set(ofOtherFronts)].filter((service) => !members.includes(service));
+  const backing = [...members, ...onTrial].filter((service) => !serving.includes(service));
+  return { fronts, serving, backing, onTrial };
+}
+
+/** The port to which the tests send their requests. For other services, it is the one that the application uses. */
+function nodePortOf(service: Classified, application: Application, cast: Cast, deployment: Deployment) {
+  if (application.is(service, 'outside')) return deployment.outside?.[service.name];
+  const isAddressed = application.wishes.addressed.includes(service);
+  const hasClients = cast.serving.includes(service);
+  if (isAddressed && !hasClients && service.database === undefined) return addressedPortOf(service);
+  const front = cast.fronts.find((tier) => tier.includes(service));
+  if (front !== undefined) return portAtFront([service, ...front], deployment);
+  if (hasHttpPort(service, application)) return httpPortOf(service);
+  return portOf(service, [service], deployment.databases ?? []);
+}
+
+function hasHttpPort(service: Classified, application: Application): boolean {
+  return application.is(service, 'server', 'frontend', 'proxy') && httpPortOf(service) !== undefined;
+}
+
+function addressedPortOf(service: Classified): number {
+  const port = httpPortOf(service);
+  if (port !== undefined) return port;
+  throw refusal(
+    `a test calls api.at('${service.name}'), but the project does not say on which port ${service.name} answers HTTP`,
+    'Declare that port, as with expose: [3000] in a compose file. If the service stands in for that of another ' +
+      `company, write: export const outside = ${JSON.stringify({ [service.name]: 3000 })};`,
+  );
 }
 
 /** The port of the first of these twins. Often only one of them publishes it. */
@@ -126,6 +146,7 @@ function isBehindProxy(service: Classified, application: Application, serving: G
 
 /** Without a dependency, an application can only keep its data itself. */
 function isStateless(service: Classified, application: Application, members: Group): boolean {
+  if (application.is(service, 'outside')) return false;
   if (application.is(service, 'dependency', 'unknown')) return isPool(service);
   const isBehind = (other: Classified): boolean => application.is(other, 'server', 'worker') && other !== service;
   if (application.is(service, 'proxy', 'frontend') && members.some(isBehind)) return true;
@@ -138,14 +159,16 @@ function whyNeverKilled(
   { serving }: Cast,
   { neverKill = [] }: Deployment,
 ): string | undefined {
-  const { all, mentions } = application;
+  const { all, mentions, wishes } = application;
+  if (application.is(service, 'outside')) return 'it is an outside service';
   if (neverKill.includes(service.name)) return 'it is in neverKill';
   const { dataOnTmpfs } = tmpfsUseOf(service);
   if (dataOnTmpfs !== undefined) return `its data is on the tmpfs ${dataOnTmpfs}`;
-  if (serving.includes(service)) {
-    const hasStore = keepsFiles(service) || all.some((other) => application.is(other, 'dependency', 'unknown'));
-    return hasStore ? undefined : 'it has no database and no data folder, so its data may be in memory';
-  }
+  const hasStore = keepsFiles(service) || all.some((other) => application.is(other, 'dependency', 'unknown'));
+  const isEntrance = serving.includes(service) || wishes.addressed.includes(service);
+  const getsRequests = isEntrance || isBehindProxy(service, application, serving);
+  if (getsRequests && !hasStore) return 'it has no database and no data folder, so its data may be in memory';
+  if (serving.includes(service)) return undefined;
   if (application.is(service, 'dependency', 'unknown'))
     return whyDataIsAtRisk(service, mentions.textOf(service.name), all);
   return mayBeStandIn(service, application) ? 'it uses no database, so its data may be in memory' : undefined;

@@ -4,6 +4,7 @@ import { isNoServer, type Classified, type Group } from '../kinds.js';
 import { haveSameMaker } from '../stack.js';
 import { stemOf, uses } from '../ties.js';
 import { declaresPort, httpPortOf } from './http-port.js';
+import type { Wishes } from './wishes.js';
 
 export type Part =
   /** Runs the application's code, and may answer HTTP. */
@@ -18,6 +19,8 @@ export type Part =
   | 'dependency'
   /** A program of another maker. It may be a dependency, or answer the requests. */
   | 'unknown'
+  /** Stands in for a service of another company, as the test file says. */
+  | 'outside'
   /** A job, a console or an exporter. */
   | 'no node';
 
@@ -89,6 +92,15 @@ function onlyLooksLikeJob(service: Classified): boolean {
   if (service.isJob || service.database !== undefined || JOB_NAME.test(name)) return false;
   if (ENDLESS_LOOP.test(service.argv.join(' '))) return true;
   return isMarkedAsWorker(service) || (isNamedServer(service) && kind !== 'idle');
+}
+
+/** The parts of all services, with what the test file says about them. */
+export function partsAsWished(all: Group, { asked, addressed, outside }: Wishes): Parts {
+  const inside = all.filter((service) => !outside.includes(service));
+  const parts = new Map(partsOf(inside, asked));
+  for (const service of outside) parts.set(service, 'outside');
+  for (const service of addressed) if (parts.get(service) === 'no node') parts.set(service, 'dependency');
+  return parts;
 }
 
 /** `asked` are the services that the user has named as those that answer the requests. */
