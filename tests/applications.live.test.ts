@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { createServer as createHttpServer } from 'node:http';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -179,6 +180,12 @@ describe('a test file', () => {
     expect(verdictsIn(results)).toEqual(['last unit/é-2: valid']);
   });
 
+  it('may export helpers whose names are close to those of newer settings', async () => {
+    const helpers = `export const outcomeOf = () => 1, outcomes = ['a'], status = 1000, started = 1000;`;
+    const { code, text } = await tested(stockWith() + helpers);
+    expect(code, text).toBe(0);
+  });
+
   // In this process, the test runner would compile it.
   it('may be written in TypeScript', async () => {
     const app = file('typed.ts', stockWith('always: (product: { sold: number }): boolean => product.sold <= 1'));
@@ -200,6 +207,7 @@ describe('a mistake ends with exit code 254 and its cause', () => {
   it.each([
     ['no tests', 'export const tests = {};', 'it exports no tests'],
     ['a typo in an export', `${ALL} export const header = {};`, 'Did you mean headers?'],
+    ['a typo in outcome', `${ALL} export const outcomes = () => 'ok';`, 'Did you mean outcome?'],
     ['seconds in settleMs', `${ALL} export const settleMs = 30;`, 'settleMs cannot be 30'],
     ['a typo in a field', stockWith('allways: () => true'), 'no field allways. Did you mean always?'],
     ['no actions', stockWith('actions: {}'), 'stock: actions cannot be'],
@@ -314,4 +322,76 @@ it('sends the host of --at, so that no request reaches the default site', async 
   const at = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   await tested(stockWith(), { at: `http://${at}` });
   expect([...hosts]).toEqual([at]);
+});
+
+const COUNTER = `export const tests = { count: {
+  actions: { add: (api, id) => api.post('/' + id) },
+  read: (api, id) => api.get('/' + id),
+  always: (count, calls) => count >= calls.filter((call) => call.ok).length,
+} };`;
+
+/** A correct server for that test. */
+function counter(): RequestListener {
+  const counts = new Map<unknown, number>();
+  return ({ method, url }, response) => {
+    counts.set(url, (counts.get(url) ?? 0) + Number(method === 'POST'));
+    response.end(String(counts.get(url)));
+  };
+}
+
+async function listening(server: ReturnType<typeof createHttpServer | typeof createHttpsServer>): Promise<string> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+const hasOpenssl = !(await execa('openssl', ['version'], { reject: false })).failed;
+
+it.skipIf(!hasOpenssl)('speaks TLS to a development server below a base path (needs openssl)', async () => {
+  const [key, cert] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
+  const flags = '-x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=test';
+  await execa`openssl req ${flags.split(' ')} -keyout ${key} -out ${cert}`;
+  const roots = new Set<unknown>();
+  await using server = createHttpsServer({ key: readFileSync(key), cert: readFileSync(cert) }, counter());
+  server.on('request', ({ url }) => roots.add(url?.split('/')[1]));
+  const address = await listening(server);
+
+  const { code, text } = await tested(COUNTER, { at: `https://${address}/Shop/` });
+  expect(code, text).toBe(0);
+  expect([...roots]).toEqual(['Shop']);
+  expect((await tested(COUNTER, { at: address })).text).toContain('has https:// if it speaks TLS');
+});
+
+it('passes on a server that keeps forgetting its sessions', async () => {
+  const count = counter();
+  let [session, requests] = [0, 0];
+  await using server = createHttpServer((request, response) => {
+    if (++requests % 100 === 0) session++;
+    if (request.url === '/login') response.writeHead(200, { 'set-cookie': `sid=${session}` }).end();
+    else if (request.headers.cookie === `sid=${session}`) count(request, response);
+    else response.writeHead(302, { location: '/login' }).end('-1');
+  });
+  const source = `${COUNTER} export const login = (api) => api.post('/login');`;
+  const { code, text } = await tested(source, { at: await listening(server), time: '2s' });
+  expect(code, text).toBe(0);
+  expect(session).toBeGreaterThan(0);
+});
+
+it.each([
+  [406, 'Not Acceptable', 'faultline sends accept: application/json'],
+  [403, '{"message":"Missing or null Origin"}', 'export const headers = { origin:'],
+  [403, 'CSRF verification failed', 'may lack a CSRF token'],
+  [302, '', 'add { answeredBy: 302 }'],
+  [200, '{"errors":[{"message":"No such field"}]}', /never succeeded .*No such field.*Check the query/],
+])('has a remedy for a setup that gets %i %s', async (status, body, remedy) => {
+  await using server = createHttpServer((_request, response) => response.writeHead(status).end(body));
+  const setup = "setup: (api) => api.post('/graphql', { query: 'mutation { create }' })";
+  const { code, text } = await tested(stockWith(setup), { at: await listening(server) });
+  expect(text).toMatch(remedy);
+  expect(code).toBe(254);
+});
+
+it('says where a header came to be undefined', async () => {
+  const setup = "setup: async (api) => api.as('ann', { authorization: 'Bearer ' + (await api.get('/none')).token })";
+  const { text } = await tested(stockWith(setup));
+  expect(text).toMatch(/stock: setup: the header authorization ends in undefined \(.*:\d+\) setup: GET \/none → 404/);
 });
