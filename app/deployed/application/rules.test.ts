@@ -1,4 +1,3 @@
-/* oxlint-disable no-unused-expressions -- Some of these rules forget their return on purpose. */
 import assert, { strictEqual as same } from 'node:assert';
 import { chai, describe, expect, it } from 'vitest';
 import type { Operation } from '../../../src/history/op.js';
@@ -98,6 +97,7 @@ describe('a rule', () => {
     (order) => void order.sold,
     all(atMost(5), (order) => order.sold <= 3),
     (order) => {
+      // oxlint-disable-next-line no-unused-expressions
       order.sold <= 3;
     },
     (order) => {
@@ -113,6 +113,7 @@ describe('a rule', () => {
   it.each<Rule>([
     (order) => {
       assert(order.sold > 0);
+      // oxlint-disable-next-line no-unused-expressions
       order.sold <= 3;
     },
     (order) => order.shipped && assert(order.sold <= 4),
