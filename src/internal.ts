@@ -1,6 +1,7 @@
 /** Tools that the built-in plug-ins share with the application. The package does not export them. */
 export { SPARED } from './control/cluster.js';
 export * from './control/instance-of.js';
+export * from './control/logged-error.js';
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';
 export { argvOfLine, wordsIn } from './control/shell-words.js';

@@ -10,7 +10,15 @@ import {
   type ProgramEnd,
   type ProvisionRequest,
 } from '../../src/index.js';
-import { andList, formatDuration, hide, lastOutput } from '../../src/internal.js';
+import {
+  andList,
+  formatDuration,
+  hide,
+  hintForEmptyCopy,
+  loggedError,
+  quoteOfOutput,
+  quoteOfServer,
+} from '../../src/internal.js';
 import { APP, type HostNode } from './node.js';
 import type { Launch } from './plan.js';
 import { refusal } from './refusal.js';
@@ -23,8 +31,9 @@ const OTHER_PORT_MS = 2000;
 const HTTP_MS = 1000;
 const NODE_DEBUGGER_PORT = 9229;
 const SHOWN_LINES = 12;
+const SILENCE = '. It printed nothing.';
 
-type Setting = Pick<ProvisionRequest, 'clock' | 'signal' | 'waiting'>;
+type Setting = Pick<ProvisionRequest, 'clock' | 'signal' | 'waiting' | 'deployment'>;
 
 /** Throws a usage error that quotes the log, unless each command succeeds. */
 export async function runPreparations(node: HostNode, { prepare }: Launch, setting: Setting): Promise<void> {
@@ -35,7 +44,8 @@ export async function runPreparations(node: HostNode, { prepare }: Launch, setti
     const end = await poll(() => node.lastEnd(), PREPARE_MS, setting);
     if (end?.code === 0) continue;
     const fate = end === undefined ? `did not end within ${formatDuration(PREPARE_MS)}` : `failed ${withStatus(end)}`;
-    throw failure(`prepare: ${line} ${fate}`, log, 'Correct the command in the test file. It runs on this machine.');
+    const quote = quoteOfOutput(readFileSync(log, 'utf8'), SHOWN_LINES) || SILENCE;
+    throw refusal(`prepare: ${line} ${fate}${quote}`, 'Correct the command in the test file. It runs on this machine.');
   }
 }
 
@@ -53,13 +63,13 @@ export async function startApplication(node: HostNode, launch: Launch, setting: 
       end.code === 0
         ? 'The command must stay in the foreground for as long as the application runs.'
         : `Check that the command works in the folder ${start.folder}.`;
-    throw failure(`${subject} exited ${withStatus(end)} before it answered`, log, hint);
+    throw failure(`${subject} exited ${withStatus(end)} before it answered`, log, hint, setting);
   };
   const found = await poll(look, startMs, setting);
   if (found === undefined) {
     const where = isGuess ? '' : ` on port ${address.port}`;
     const what = `${subject} did not answer${where} within ${formatDuration(startMs)}`;
-    throw failure(what, log, await hintAboutSilence(node, launch));
+    throw failure(what, log, await hintAboutSilence(node, launch), setting);
   }
   node.address = found;
   node.expectEnd(false);
@@ -155,8 +165,9 @@ function withStatus({ code, signal }: ProgramEnd): string {
   return signal === null ? `with exit code ${code}` : `by ${signal}`;
 }
 
-function failure(what: string, logPath: string, hint: string): FaultlineError {
-  const output = lastOutput(hide(readFileSync(logPath, 'utf8')), SHOWN_LINES);
-  const quote = output === '' ? '. It printed nothing.' : ['. Its last output:', ...output.split('\n')].join('\n    ');
-  return refusal(what + quote, hint);
+function failure(what: string, logPath: string, hint: string, { deployment = {} }: Setting): FaultlineError {
+  const log = readFileSync(logPath, 'utf8');
+  const migration = deployment.compose === undefined ? undefined : loggedError(log)?.migration;
+  const remedy = migration === undefined ? hint : hintForEmptyCopy(migration, deployment.prepare !== undefined);
+  return refusal(what + (quoteOfServer(log, SHOWN_LINES) || SILENCE), remedy);
 }

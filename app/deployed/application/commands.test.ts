@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { argvOfLine } from '../../../src/control/shell-words.js';
-import { commandsOf } from './commands.js';
+import { commandsOf, refuseUnusedFunctions } from './commands.js';
 
 const steps = (prepare: unknown) => commandsOf({ prepare }).prepare;
 
@@ -54,7 +54,10 @@ describe('the exports prepare and command', () => {
   it('refuses other values and unknown options, and leaves a helper function alone', () => {
     for (const value of [3, '', { web: true }, [null]]) expect(() => steps(value)).toThrow(/prepare cannot be/);
     expect(() => steps('docker compose run -v .:/x web y')).toThrow(/the option -v/);
-    expect(commandsOf({ prepare: () => undefined })).toEqual({});
+    const exports = { prepare: () => undefined };
+    expect(commandsOf(exports)).toEqual({});
+    expect(() => refuseUnusedFunctions(exports, 'export function prepare() {} setup: prepare')).not.toThrow();
+    expect(() => refuseUnusedFunctions(exports, 'export function prepare() {}')).toThrow(/cannot be a function/);
   });
 });
 

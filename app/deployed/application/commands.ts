@@ -40,6 +40,15 @@ export function commandsOf(exports: Exports): Commands {
   return { ...(prepare.length > 0 && { prepare }), ...(command.length > 0 && { command }) };
 }
 
+/** A function with the name of a setting is taken for a helper. If the file never uses it, it was meant otherwise. */
+export function refuseUnusedFunctions(exports: Exports, source: string): void {
+  for (const setting of ['prepare', 'command'] as const) {
+    const uses = source.match(RegExp(`\\b${setting}\\b`, 'g')) ?? [];
+    if (typeof exports[setting] === 'function' && uses.length === 1)
+      throw mistake(`${setting} cannot be a function`, `${howToWrite(setting)} Requests belong in setup or login.`);
+  }
+}
+
 /** What a setting says for each service. A function of that name is a helper of the file's own. */
 function entriesOf(setting: Setting, exports: Exports): (readonly [string | undefined, unknown])[] {
   const value = exports[setting];

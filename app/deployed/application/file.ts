@@ -7,6 +7,7 @@ import { defined } from '../../shared/defined.js';
 import { editDistance, guess, lookUp, nearestName } from '../../shared/suggest.js';
 import { membersOf, type Exports } from '../client-file/members.js';
 import { mistake, show } from '../client-file/mistake.js';
+import { COMMAND_EXAMPLES, commandsOf, type Commands } from './commands.js';
 
 /** The operations of a round beside its actions. */
 export const SETUP = 'setup';
@@ -108,7 +109,7 @@ const FIELD_EXAMPLES: Readonly<Record<string, string>> = {
   expires: 'true',
 } satisfies Record<keyof typeof TEST.shape, string>;
 
-export interface AppFile extends z.infer<typeof SETTINGS> {
+export interface AppFile extends z.infer<typeof SETTINGS>, Commands {
   readonly path: string;
   /** The tests of the run. */
   readonly tests: readonly Test[];
@@ -127,7 +128,7 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
       `${retrying.name}: retry repeats the requests of api, which connect replaces`,
       'Remove retry, and let the action or its client repeat the request.',
     );
-  return { path, ...settings, tests };
+  return { path, ...settings, ...commandsOf(exports), tests };
 }
 
 function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
@@ -145,12 +146,14 @@ function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
 
 /** The setting of which an export seems to be a misspelling. */
 function settingMeantBy(key: string, value: unknown): string | undefined {
-  const known = Object.keys(SETTING_EXAMPLES);
+  const known = Object.keys({ ...SETTING_EXAMPLES, ...COMMAND_EXAMPLES });
   if (key === 'tests' || known.includes(key)) return undefined;
   const nearest = nearestName(key, known);
+  if (nearest === undefined) return undefined;
+  const isClose = editDistance(key.toLowerCase(), nearest.toLowerCase()) <= 1;
+  if (nearest in COMMAND_EXAMPLES) return isClose && typeof [value].flat()[0] === 'string' ? nearest : undefined;
   const later = LATER_SETTINGS.find((setting) => setting === nearest);
   if (later === undefined) return nearest;
-  const isClose = editDistance(key.toLowerCase(), later.toLowerCase()) <= 1;
   return isClose && SETTINGS.shape[later].safeParse(value).success ? later : undefined;
 }
 

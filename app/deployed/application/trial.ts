@@ -7,13 +7,14 @@ import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { formatDuration } from '../../shared/text.js';
 import { mistake } from '../client-file/mistake.js';
-import { firstAnswerMs, refuseExited } from '../recognize/complete.js';
+import { firstAnswerMs } from '../recognize/complete.js';
 import type { Session } from './client.js';
 import { NO_RESPONSE } from './exchange.js';
 import { failureIn, unsettledIn } from './failure.js';
 import { READ, SETUP, type Test } from './file.js';
 import { hasWorked, isAnswered, keyOf, statusOf } from './round.js';
 import { drawScript } from './script.js';
+import { ServerLogs } from './server-logs.js';
 import { withCalls } from './steps.js';
 import { hintAbout, hintFor, LOG_IN, refuseBlindTest, refuseUnsuccessful } from './trial-mistakes.js';
 
@@ -50,6 +51,7 @@ class Setback extends Error {
 export async function tryTests(session: Session, signal: AbortSignal): Promise<void> {
   const { clock, cluster, system, waiting } = session.run;
   const { isFresh = false } = cluster;
+  const logs = await ServerLogs.fromNow(session.run, session.file.prepare !== undefined);
   const startNs = clock.now();
   let answeringNs: number | undefined;
   for (let attempt = 1; ; attempt++) {
@@ -61,11 +63,12 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
       return;
     } catch (error) {
       if (!(error instanceof Setback)) throw error;
-      if (isFresh) refuseExited(cluster);
+      if (isFresh) logs.refuseExited();
       if (!error.isStarting) answeringNs ??= clock.now();
       const hasWaited = (sinceNs = Infinity, ms: number): boolean => clock.now() - sinceNs > ms * NS_PER_MS;
       const isLate = hasWaited(startNs, firstAnswerMs('compose', system.startMs));
-      if (!isFresh || isLate || hasWaited(answeringNs, ERRORS_MS)) throw error.mistake;
+      if (!isFresh || isLate || hasWaited(answeringNs, ERRORS_MS))
+        throw await logs.explain(error.mistake, error.isStarting);
       waiting?.(`the application to answer: ${error.message.split('\n').at(-1)?.trim()}`);
       await clock.sleep(PAUSE_MS, signal);
     }

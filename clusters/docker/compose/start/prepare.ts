@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, NS_PER_MS, type ProvisionRequest } from '../../../../src/index.js';
-import { argvOfLine, formatDuration, hide, lastOutput, LOOK_BACK } from '../../../../src/internal.js';
+import { argvOfLine, formatDuration, hide, LOOK_BACK, quoteOfOutput } from '../../../../src/internal.js';
 import { withDeadline } from '../../deadline.js';
 import { serviceOf, type Inspected } from '../../inspect.js';
 import { labelsOf } from '../../labels.js';
@@ -21,7 +21,6 @@ const SILENT_MS = 120_000;
 const TOTAL_MS = 900_000;
 const POLL_MS = 200;
 const SHOWN_LINES = 15;
-const SHOWN_COLUMNS = 300;
 /** The exit codes for a program that is missing or cannot be executed. */
 const NOT_RUN = [126, 127];
 
@@ -94,6 +93,7 @@ export class Preparer {
     this.#latest.set(step.service, container);
     await this.stage.extra('start', name, oneOff).catch((error: unknown) => {
       this.request.signal.throwIfAborted();
+      this.log.push(`${step.service}$ ${step.line}\n${messageOf(error)}`);
       throw failure(step, 'cannot be run', messageOf(error), hintAboutProgram(step));
     });
     return async () => {
@@ -197,11 +197,9 @@ function namesInCopy(services: readonly string[], { nodes }: Pick<Copy, 'nodes'>
 }
 
 function failure({ service, line }: Step, problem: string, output: string, hint: string): FaultlineError {
-  const lines = lastOutput(hide(output), SHOWN_LINES).split('\n');
-  const quote =
-    output.trim() === '' ? [] : ['. Its last output:', ...lines.map((text) => text.slice(0, SHOWN_COLUMNS))];
-  const message = `prepare: \`${hide(line)}\` in ${service} ${problem}${quote.join('\n  ')}`;
-  return new FaultlineError('prepare-failed', message, { kind: 'usage', hint });
+  const message = `prepare: \`${hide(line)}\` in ${service} ${problem}${quoteOfOutput(output, SHOWN_LINES)}`;
+  const whole = "All of its output is in the run's folder, as services/faultline-prepare.log.";
+  return new FaultlineError('prepare-failed', message, { kind: 'usage', hint: `${hint}\n  ${whole}` });
 }
 
 const hintAboutProgram = ({ service }: Step): string =>

@@ -1,7 +1,15 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { FaultlineError, messageOf, type Jobs, type ProvisionRequest } from '../../../../src/index.js';
-import { hide, lastOutput, LOOK_BACK } from '../../../../src/internal.js';
+import {
+  hide,
+  hintForEmptyCopy,
+  lastOutput,
+  loggedError,
+  LOOK_BACK,
+  quoteOfOutput,
+  quoteOfServer,
+} from '../../../../src/internal.js';
 import { mentionedIn } from '../../../shared/choose/hosts.js';
 import { settingsFile } from '../../../shared/choose/refusal.js';
 import { withDeadline } from '../../deadline.js';
@@ -29,7 +37,6 @@ import { StoreWatcher } from './stores.js';
 const START_MS = 90_000;
 const POLL_MS = 250;
 const SHOWN_LINES = 8;
-const SHOWN_COLUMNS = 300;
 /** Enough lines to reach past a stack trace. */
 const JOB_LINES = 200;
 const ERLANG_PORTS = [4369, 25_672];
@@ -406,12 +413,16 @@ export class CopyStarter {
 
   /** `failedJob` comes first in the message, as the likely cause. */
   async #failure(info: Inspected, problem: string, failedJob?: string): Promise<FaultlineError> {
-    const log = lastOutput(await this.#logOf(info), SHOWN_LINES);
-    const lines = log.split('\n').map((line) => line.slice(0, SHOWN_COLUMNS));
-    const output = log === '' ? '' : ['. Its last output:', ...lines].join('\n  ');
+    const { isApplication = false, prepare } = this.#source.deployment;
+    const log = await this.#logOf(info);
+    const output = isApplication ? quoteOfServer(log, SHOWN_LINES) : quoteOfOutput(log, SHOWN_LINES);
+    const migration = isApplication ? loggedError(log)?.migration : undefined;
     const cause = failedJob === undefined ? '' : `${failedJob}\n  `;
     const message = `${cause}${serviceOf(info)} did not start in the copy: it ${hide(problem)}${output}`;
-    const remedies = [...this.#remediesForProblem(problem, log), ...this.#remediesForService(info)];
+    const remedies =
+      migration === undefined
+        ? [...this.#remediesForProblem(problem, output), ...this.#remediesForService(info)]
+        : [hintForEmptyCopy(migration, prepare !== undefined)];
     return new FaultlineError('copy-start', message, { hint: remedies.join('\n  ') });
   }
 
