@@ -106,6 +106,8 @@ export interface ComingFault {
   readonly value: unknown;
   /** Whether it starts its round, so that no other fault of that round is in force. */
   readonly isFirst: boolean;
+  /** Set in a replay, whose faults do not wait: when the call will come, in nanoseconds on the run's clock. */
+  readonly atNs?: number;
 }
 
 /** How a client file's function for one operation is called, and what its result means. */

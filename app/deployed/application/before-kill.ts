@@ -30,7 +30,8 @@ interface Aim {
 
 type HeldRound = Aim & { readonly turn: Turn };
 
-export function* beforeKill(cue: Cue, steering: Steering, run: Run): Iterable<gen.Generator> {
+/** `atNs` is the time of a kill that does not wait for its cue. */
+export function* beforeKill(cue: Cue, steering: Steering, run: Run, atNs = 0): Iterable<gen.Generator> {
   const aims = steering.passing.filter(isLasting).flatMap((test) => aimsOf(test, steering));
   if (aims.length === 0) return cue.give();
   const lengthMs = Math.max(1, ...aims.map(({ test, f }) => steering.survey.usualMs(test, f)));
@@ -53,7 +54,7 @@ export function* beforeKill(cue: Cue, steering: Steering, run: Run): Iterable<ge
   }
 
   const ready = rounds.filter((round) => hasDone(round, round.before.length));
-  yield strike(ready, lengthMs, cue, run.clock.now());
+  yield strike(ready, lengthMs, cue, Math.max(run.clock.now(), atNs - Math.round(lengthMs * NS_PER_MS)));
   cue.give();
   endAll(turns, steering);
 }

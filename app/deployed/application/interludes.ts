@@ -30,17 +30,17 @@ export class Interludes {
   }
 
   /** Resolves when the load is ready for this call of a nemesis. */
-  async before({ nemesis, f, value, isFirst }: ComingFault, signal: AbortSignal): Promise<void> {
+  async before({ nemesis, f, value, isFirst, atNs }: ComingFault, signal: AbortSignal): Promise<void> {
     const { clock } = this.run;
     if (nemesis === 'pause' && f === 'stop') await clock.sleep(this.#pauses.current?.overtimeMs ?? 0, signal);
     // A kill later in its round meets the calls that an earlier fault has held up.
-    else if (nemesis === 'kill' && isFirst) await this.#aimKill().wait(clock, signal);
+    else if (nemesis === 'kill' && isFirst) await this.#aimKill(atNs).wait(clock, signal);
     else await this.#pauses.expect(value)?.cue.wait(clock, signal);
   }
 
-  #aimKill(): Cue {
+  #aimKill(atNs: number | undefined): Cue {
     const cue = new Cue();
-    this.#all.push(beforeKill(cue, this.steering, this.run));
+    this.#all.push(beforeKill(cue, this.steering, this.run, atNs));
     return cue;
   }
 }

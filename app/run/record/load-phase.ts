@@ -18,6 +18,7 @@ import type { Recording } from './recording.js';
 import { regularRun } from './regular-clients.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { Conductor } from './rounds/conductor.js';
+import { giveNotice } from './script-notices.js';
 import { timedFaults, timedOps } from './script.js';
 
 const KEYS_PER_SHARD = 2;
@@ -42,6 +43,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const work = plan.script?.load === undefined ? unscripted(recording, startNs) : timedOps(plan.script.load, startNs);
   const all = any(sparing(clients(widening(work, recording)), recording), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinTime(all, recording, startNs);
+  using _notices = giveNotice(recording, startNs);
   await using intervals = new Intervals(recording, load);
   if (rounds === undefined) {
     load.start(limited);
