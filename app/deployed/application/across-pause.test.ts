@@ -38,7 +38,13 @@ function atReplica(ms: number): gen.SimulatedOutcome {
 function roundsOf(tests: object, names: readonly string[], pauses = true): readonly (readonly Operation[])[] {
   const workload = workloadOf(readAppFile('app.mjs', { tests }));
   const cluster = { nodes: names.map((name) => ({ name })) };
-  const run = { cluster, concurrency: THREADS, rate: 100, random: Random.fromSeed(1) } as unknown as Run;
+  const run = {
+    cluster,
+    concurrency: THREADS,
+    rate: 100,
+    timeMs: 240_000,
+    random: Random.fromSeed(1),
+  } as unknown as Run;
   const jam = fault('jam', JAM, AT.jam, AT.paused + 10);
   const pause = pauses ? fault('pause', null, AT.paused, AT.resumed) : gen.concat();
   const load = gen.onUpdate(gen.any(gen.clients(workload.generator(run)), jam, pause), (generator, event) => {
