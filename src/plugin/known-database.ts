@@ -52,6 +52,8 @@ export interface DeployedSystem extends Pick<
   | 'unbearable'
   | 'onlyIfNamed'
   | 'failover'
+  | 'countsOnRestarts'
+  | 'hasUnlinkedNodes'
   | 'survivesPower'
   | keyof LogPatterns
 > {

@@ -39,6 +39,8 @@ export interface Workload {
   readonly audits?: boolean;
   /** The checkers to run in addition to the standard ones (statistics, liveness and coverage). */
   readonly checkers: readonly CheckerRef[];
+  /** Set if its checkers already show the simplest violation, so that the run looks for none without faults. */
+  readonly choosesExamples?: boolean;
   /** How a client file implements each operation. By default, it is called with the key and the value. */
   readonly forms?: Readonly<Record<string, OperationForm>>;
   /**

@@ -68,6 +68,8 @@ function systemOf(file: AppFile, sessionOf: (run: Run) => Session): DeployedSyst
   return {
     workloads: [APP_WORKLOAD],
     failover: false,
+    countsOnRestarts: true,
+    hasUnlinkedNodes: true,
     onlyIfNamed: { clock: NOT_FOR_APPLICATIONS, disk: NOT_FOR_APPLICATIONS, memory: NOT_FOR_APPLICATIONS },
     footprint: () => 'new data for each of several hundred rounds, and that data stays behind',
     client: {

@@ -62,6 +62,7 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
     },
     brokenKeys: (history, context) => brokenKeysOf(file, history, context),
     checkers: [checkerOf(file)],
+    choosesExamples: true,
   };
 }
 

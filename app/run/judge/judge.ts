@@ -73,8 +73,8 @@ export async function judgeRun(
   const { history, faultFree, cleanStart, onlyLags } = checked;
   const evidence = { results, history, readLogs: facts.readLogs, faultFree, cleanStart, onlyLags };
   const usual = await headlineOf(plan, evidence, limits.deadline);
-  const headline = plan.app === undefined ? usual : applicationAnswer(plan, evidence, usual);
-  const known = besidesKnown(plan, { ...results, ...headline }, goneIn(ops));
+  const headline = applicationAnswer(plan, evidence, usual);
+  const known = besidesKnown({ ...results, ...headline }, goneIn(ops));
   // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;
   return { format, runId, verdict, ...headline, ...known, ...details };
@@ -107,8 +107,7 @@ async function runCheckers(
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
   const judged = markKnown(await judge(unlessStarved(checkers, ops), paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
-  // The tests of an application choose their own examples.
-  const mayBeFaultFree = isViolated && plan.app === undefined;
+  const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
   const onlyLags = isViolated && (await isExplainedByLag(plan, paired, context));
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.

@@ -47,22 +47,21 @@ function hasNewFinding(result: Pick<StoredChecker, 'valid' | 'details'> & { anom
 
 /** If all findings of a run are known, returns the verdict on the rest of it. `gone` names servers that went away. */
 export function besidesKnown(
-  plan: StoredPlan,
   results: Evidence['results'] & Pick<StoredResults, 'tests'>,
   gone: string | undefined,
 ): Pick<StoredResults, 'besidesKnown' | 'advice'> {
   const judging = results.checkers.filter(({ judges }) => judges !== 'coverage');
   const hasKnown = judging.some(({ anomalies }) => anomalies.some(isKnown));
   if (results.verdict !== 'invalid' || !hasKnown || judging.some(hasNewFinding)) return {};
-  const gap = gone ?? gapOfLoad(plan, results) ?? gapOfTests(results) ?? results.checkers.map(gapOfCheck).find(Boolean);
+  const gap = gone ?? gapOfLoad(results) ?? gapOfTests(results) ?? results.checkers.map(gapOfCheck).find(Boolean);
   if (gap === undefined) return { besidesKnown: 'valid', advice: `${ALL_KNOWN}, and its other checks passed.` };
   return { besidesKnown: 'unknown', advice: `${ALL_KNOWN}, but it cannot rule out others: ${gap}.` };
 }
 
-function gapOfLoad(plan: StoredPlan, results: Evidence['results']): string | undefined {
+function gapOfLoad(results: Evidence['results'] & Pick<StoredResults, 'tests'>): string | undefined {
   if (results.interrupted) return 'it was interrupted';
-  // The load of an application ends early only when every test has failed.
-  if (plan.app !== undefined || !hasEndedEarly(results)) return undefined;
+  // A load of several tests ends early only when each has failed.
+  if (results.tests !== undefined || !hasEndedEarly(results)) return undefined;
   return 'the load ended early, at what then looked like another finding. Set --time to run the whole load';
 }
 

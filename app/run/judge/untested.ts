@@ -25,7 +25,7 @@ export function untestedIn(
   { uncounted }: Pick<Coverage, 'uncounted'>,
   writesMissedIn: (fault: RecordedFault) => number,
 ): Untested {
-  const { sequences = [], compactsAfter, missingExports, timing, nodes, app } = plan;
+  const { sequences = [], compactsAfter, missingExports, timing, nodes } = plan;
   const counts = (fault: RecordedFault): boolean => tookEffect(fault) && !(fault.startIndex in uncounted);
   const whole = rounds.filter(({ faults, cutShort }) => cutShort !== true && faults.some(counts));
   const played = new Set(whole.map(({ sequence }) => sequence));
@@ -39,7 +39,7 @@ export function untestedIn(
   const missedCompaction = (fault: RecordedFault): boolean =>
     compactions.some((op) => shortensLogsDuring(fault, op)) && writesMissedIn(fault) > 0;
   const neededSnapshot = compactsAfter === undefined ? atReplicas.some(missedCompaction) : longestLag >= compactsAfter;
-  const hasReplicas = timing?.failover === true && app === undefined;
+  const hasReplicas = timing?.failover === true;
   const changedMembers = faults.some(({ nemesis }) => nemesis === 'members');
   return {
     sequences: sequences.filter((name) => !played.has(name)),

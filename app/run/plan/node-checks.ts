@@ -18,9 +18,9 @@ export function plannedPatterns(system: System, bugs: readonly string[] = []): S
   return { found: logPatterns.map(storedPattern), ignored: ignoredLogPatterns.map(storedPattern) };
 }
 
-/** Makes crashes findings. Applications are exempt, because many exit after an error and count on a restart. */
+/** Makes crashes findings, unless they are to be expected. */
 export function withCrashCheck(plan: StoredPlan, system: System): StoredPlan {
-  if (plan.app !== undefined || isInUse(plan.deployed) || expectsCrashes(system, plan.bugs)) return plan;
+  if (system.countsOnRestarts === true || isInUse(plan.deployed) || expectsCrashes(system, plan.bugs)) return plan;
   // The patterns of the bundled systems cover all that can end a simulated program.
   if (isBundled(plan) && plan.world !== undefined) return plan;
   if (isWellKnown(plan, system)) return { ...plan, checksCrashes: true };

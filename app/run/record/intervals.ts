@@ -10,8 +10,8 @@ const CHECK_MS = 2000;
 const POLL_MS = 50;
 /** Nodes that have just started may be slow, so a calm with a burst lasts for this many successes, within a limit. */
 const BUSY_CALM = { successes: 300, mostMs: 8000 };
-/** A slow application needs longer to show its races, and to repeat them with fewer calls. */
-const APP_CALM = { successes: 2000, mostMs: 20_000 };
+/** A load that steers itself needs longer on a slow system to find its races, and to repeat them with fewer calls. */
+const STEERED_CALM = { successes: 2000, mostMs: 20_000 };
 
 /** The times of a load without faults: the calm at its start, and the audits. It also owns the interim check. */
 export class Intervals implements AsyncDisposable {
@@ -73,10 +73,10 @@ export class Intervals implements AsyncDisposable {
   }
 
   get #needsMoreCalm(): boolean {
-    const { plan, activity } = this.recording;
+    const { plan, parts, activity } = this.recording;
     const lacks = ({ successes, mostMs }: typeof BUSY_CALM): boolean =>
       activity.successes < successes && this.#elapsedMs < mostMs;
-    if (plan.app !== undefined) return plan.playsOnce === true && lacks(APP_CALM);
+    if (parts.workload.steersItself === true) return plan.playsOnce === true && lacks(STEERED_CALM);
     return plan.burst !== undefined && lacks(BUSY_CALM);
   }
 

@@ -99,9 +99,9 @@ export class Recording {
     return this.#proven.signal.aborted;
   }
 
-  /** Whether every node must reach every other. An application often keeps its services in separate networks. */
+  /** Whether every node must reach every other. */
   get checksLinks(): boolean {
-    return this.nemeses.size > 0 && this.plan.app === undefined;
+    return this.nemeses.size > 0 && this.parts.system.hasUnlinkedNodes !== true;
   }
 
   /** Extra time for a nemesis, which may have to start the nodes one after the other. */

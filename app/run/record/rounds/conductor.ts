@@ -241,8 +241,7 @@ export class Conductor {
     const { timer } = this.#context;
     const { run, plan, activity } = this.recording;
     const crashes = run.cluster.unexpectedExits().length;
-    // Many applications exit when a connection breaks, and count on being restarted.
-    const isHopeless = plan.app === undefined && crashes > MAX_CRASHES_PER_NODE * plan.nodes;
+    const isHopeless = run.system.countsOnRestarts !== true && crashes > MAX_CRASHES_PER_NODE * plan.nodes;
     if (crashes === this.#crashes || isHopeless) return;
     // A nemesis with its own pace may be keeping nodes down.
     if (plan.nemeses.some((name) => activity.hasFault(name))) return;
