@@ -31,6 +31,7 @@ export interface ContainerNodeSpec extends Omit<EngineNodeSpec, 'memoryBytes' | 
   readonly hosts: LiveInstance['hosts'];
   /** Where clients reach the node now. */
   readonly endpoint: () => Endpoint;
+  readonly endpointAt?: NonNullable<LiveInstance['endpointAt']>;
   /** Adds the result of a health check to the engine's report, if that has none yet. */
   readonly withHealth?: (info: Docker.ContainerInspectInfo) => Promise<Docker.ContainerInspectInfo>;
   /** The ISO time from which the log is collected. Defaults to the container's creation. */
@@ -63,6 +64,7 @@ export class ContainerNode extends EngineNode implements Node, AsyncDisposable {
     this.instance = {
       ...instanceOf(spec.instance),
       hosts,
+      ...(spec.endpointAt && { endpointAt: spec.endpointAt }),
       env: environmentOf(info),
       argv: argvOf(info),
       image: info.Config.Image,

@@ -15,7 +15,7 @@ import {
 import { knownSecrets } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
-import { provisionCopyWithPorts } from '../docker/compose/start/provision.js';
+import { provisionCopy } from '../docker/compose/start/provision.js';
 import { LocalNet } from '../local/relay/net.js';
 import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
@@ -60,11 +60,11 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
   const { doors } = wiring;
   const ofContainers = needs.filter((need) => !need.startsWith('link'));
   const copyRequest = { ...request, deployment: forCopy(deployment), nodeCount: nodeCount - 1, needs: ofContainers };
-  const { parts, endpoints } = await provisionCopyWithPorts(copyRequest, context, doors);
+  const parts = await provisionCopy(copyRequest, context);
 
   const net = new LocalNet(context.names, clock, random.fork('links'));
   context.defer('collect', () => net[Symbol.asyncDispose]());
-  const { ports, taken } = await openDoors(net, doors, endpoints);
+  const { ports, taken } = await openDoors(net, doors, parts.nodes);
   const fence = new Fence(closedPorts(wiring, ports));
   context.defer('remove', () => fence[Symbol.dispose]());
   const node = await HostNode.create(instanceBesideCopy(deployment), request, context);
@@ -123,15 +123,16 @@ async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wi
 }
 
 /** A relay takes the published port if that is free, so that an address in the code leads to the copy as well. */
-async function openDoors(net: LocalNet, doors: readonly Door[], endpoints: readonly Endpoint[]) {
+async function openDoors(net: LocalNet, doors: readonly Door[], nodes: ClusterParts['nodes']) {
   const ports = new Map<Door, number>();
   const taken: number[] = [];
-  for (const [i, door] of doors.entries()) {
-    const { node, placeholder, published } = door;
+  for (const door of doors) {
+    const { node, port, placeholder, published } = door;
+    const endpoint = await nodes.find(({ name }) => name === node)?.instance?.endpointAt?.(port);
     const areFree = await Promise.all(published.map(isFree));
     const usual = published.find((_, k) => areFree[k]);
     taken.push(...published.filter((_, k) => !areFree[k]));
-    await net.open(APP_NODE, node, placeholder, endpoints[i] as Endpoint, usual);
+    await net.open(APP_NODE, node, placeholder, endpoint as Endpoint, usual);
     ports.set(door, net.way(APP_NODE, node, placeholder).port);
   }
   return { ports, taken };

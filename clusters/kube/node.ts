@@ -81,6 +81,7 @@ export class PodNode extends ForeignNode implements Node {
     private readonly seat: Seat,
     private readonly site: NodeSite,
     readonly endpoint: () => Endpoint,
+    endpointAt: (port: number) => Promise<Endpoint>,
     private readonly tracers: Tracers | undefined,
   ) {
     super();
@@ -102,6 +103,7 @@ export class PodNode extends ForeignNode implements Node {
       env: settings.envOf(pod, container),
       argv: settings.argvOf(pod, container),
       hosts: () => [...hostNamesOf(seat.pod ?? pod), seat.pod?.status.podIP ?? []].flat(),
+      endpointAt,
       isHealthy: async () => statusOf(seat.pod, container.name)?.ready === true,
       readFile: async (path) => settings.filesOf(pod, container)[path] ?? this.#read(path),
       redact: hide,

@@ -1,4 +1,4 @@
-import type { Capability, ClusterContext, ClusterParts, ProvisionRequest } from '../../src/index.js';
+import type { Capability, ClusterContext, ClusterParts, Endpoint, ProvisionRequest } from '../../src/index.js';
 import { formatDuration, knownSecrets } from '../../src/internal.js';
 import { allOf } from '../shared/async.js';
 import { needsLinks } from '../shared/links/means.js';
@@ -58,12 +58,14 @@ export async function provisionPods(request: ProvisionRequest, context: ClusterC
   const nodes = await allOf(
     seats.map(async (seat, index) => {
       const { target } = seat;
-      const endpoint = await forward(() => {
-        const host = seat.pod?.status.podIP;
-        return host === undefined ? undefined : { host, port: target.port };
-      });
+      const endpointAt = (port: number): Promise<Endpoint> =>
+        forward(() => {
+          const host = seat.pod?.status.podIP;
+          return host === undefined ? undefined : { host, port };
+        });
+      const endpoint = await endpointAt(target.port);
       const tracers = traces ? new Tracers(helpers, target, allowed?.tracesAsRoot === true) : undefined;
-      const node = new PodNode(`n${index + 1}`, index, seat, site, () => endpoint, tracers);
+      const node = new PodNode(`n${index + 1}`, index, seat, site, () => endpoint, endpointAt, tracers);
       context.defer('collect', () => node.close());
       return node;
     }),

@@ -13,7 +13,7 @@ import { POWER_LAYER } from '../../power/probe.js';
 import type { PlacedNode } from '../copy/copy.js';
 import { disksOf } from '../copy/disks.js';
 import { limitsOf, needsAgents } from '../copy/draft.js';
-import type { Target } from './endpoints.js';
+import type { Reach, Target } from './endpoints.js';
 import { filterNames } from '../names/names.js';
 import type { ServiceLogs } from './service-logs.js';
 import type { CopyStarter } from './start.js';
@@ -33,7 +33,7 @@ export interface StartedCopy {
   readonly starter: CopyStarter;
   readonly logs: ServiceLogs;
   readonly seats: readonly Seat[];
-  /** Those of the nodes, and then those of any further ports. */
+  readonly reach: Reach;
   readonly endpoints: readonly Endpoint[];
   readonly agents: readonly AgentClient[];
   readonly caches: readonly (WriteCache | undefined)[];
@@ -112,6 +112,7 @@ async function adoptNodes(copy: StartedCopy, request: ProvisionRequest, context:
       instance: seat,
       hosts: () => [...seat.hosts, ...seat.interfaces.map(({ address }) => address)],
       endpoint: () => copy.endpoints[index] ?? seat.target,
+      endpointAt: (port) => copy.reach({ host: seat.target.host, port }),
       withHealth: (reported) => starter.withHealth(seat, reported),
     });
     copy.logs.skip(info);

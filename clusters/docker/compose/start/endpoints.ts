@@ -10,18 +10,21 @@ export interface Target extends Endpoint {
   readonly networkId: string;
 }
 
-/** Returns where clients reach each target: at its own address, or else through a tunnel. */
-export async function endpointsOf(
+/** Returns where clients reach a port of a node. */
+export type Reach = (target: Endpoint) => Promise<Endpoint>;
+
+/** Finds the way to the hosts of these targets: their own addresses, or else a tunnel. */
+export async function reachOf(
   docker: Docker,
   targets: readonly Target[],
   request: Pick<ProvisionRequest, 'runId' | 'log'> & { readonly image: string },
   context: ClusterContext,
-): Promise<readonly Endpoint[]> {
+): Promise<Reach> {
   const direct = await allOf(targets.map((target) => isDirect(target, bridgeOf(target.networkId))));
-  if (direct.every(Boolean)) return targets.map(({ host, port }) => ({ host, port }));
+  if (direct.every(Boolean)) return async ({ host, port }) => ({ host, port });
   const networks = targets.map(({ networkId }) => networkId);
   const forward = await openTunnel(docker, networks, request, context);
-  return allOf(targets.map((target) => forward(() => target)));
+  return (target) => forward(() => target);
 }
 
 function bridgeAddress(networkId: string, interfaces = networkInterfaces()): string | undefined {

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { ClusterContext, ClusterParts, Endpoint, ProvisionRequest } from '../../../../src/index.js';
+import type { ClusterContext, ClusterParts, ProvisionRequest } from '../../../../src/index.js';
 import { allOf } from '../../../shared/async.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import type { AgentClient } from '../../../shared/helpers/agent-requests.js';
@@ -20,7 +20,7 @@ import { mountOwnFiles } from '../copy/own-files.js';
 import { mountLayers } from '../copy/power.js';
 import { handOverVolumes, seedVolumes } from '../copy/volumes.js';
 import { adoptCopy, type Seat, type StartedCopy } from './adopt.js';
-import { endpointsOf, namingClients } from './endpoints.js';
+import { namingClients, reachOf } from './endpoints.js';
 import { guardCopy } from './guard.js';
 import { ServiceLogs } from './service-logs.js';
 import { CopyStarter } from './start.js';
@@ -31,28 +31,8 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
   return adoptCopy(await startCopy({ ...request, needs }, context), request, context);
 }
 
-/** A port inside the container of a node. */
-interface NodePort {
-  readonly node: string;
-  readonly port: number;
-}
-
-/** Like `provisionCopy`, and also returns where this machine reaches each of these ports. */
-export async function provisionCopyWithPorts(
-  request: ProvisionRequest,
-  context: ClusterContext,
-  ports: readonly NodePort[],
-): Promise<{ readonly parts: ClusterParts; readonly endpoints: readonly Endpoint[] }> {
-  const copy = await startCopy(request, context, ports);
-  return { parts: await adoptCopy(copy, request, context), endpoints: copy.endpoints.slice(copy.seats.length) };
-}
-
 /** Starts the containers with what cannot be added later: agents, power layers and small disks. */
-async function startCopy(
-  request: ProvisionRequest,
-  context: ClusterContext,
-  furtherPorts: readonly NodePort[] = [],
-): Promise<StartedCopy> {
+async function startCopy(request: ProvisionRequest, context: ClusterContext): Promise<StartedCopy> {
   const { runId, needs, signal, log } = request;
   const source = await loadProject(request.deployment, signal);
   const { engine, layout } = source;
@@ -95,12 +75,10 @@ async function startCopy(
 
   request.waiting?.('the connections to the nodes');
   const seats = await allOf(copy.nodes.map((node) => seatOf(node, starter)));
-  const further = furtherPorts.flatMap(({ node, port }) =>
-    seats.filter(({ name }) => name === node).map(({ target }) => ({ ...target, port })),
-  );
-  const targets = [...seats.map(({ target }) => target), ...further];
-  const endpoints = await endpointsOf(docker, targets, { ...request, image }, context);
-  return { engine, image, starter, logs, seats, endpoints, agents, caches };
+  const targets = seats.map(({ target }) => target);
+  const reach = await reachOf(docker, targets, { ...request, image }, context);
+  const endpoints = await allOf(targets.map(reach));
+  return { engine, image, starter, logs, seats, reach, endpoints, agents, caches };
 }
 
 /** Creates all containers, and starts the agents if the run needs them. */
