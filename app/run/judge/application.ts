@@ -158,15 +158,33 @@ function hitClause(fault: RecordedFault, steps: readonly TestStep[], names: Node
   const lengthOf = ({ startNs, endNs = Infinity }: TestStep): number => endNs - startNs;
   const meets = ({ startNs, endNs = Infinity, node }: TestStep, { from, hit }: HitSpan): boolean =>
     from >= startNs && from <= endNs && (hit.from === node || hit.to === node);
+  const lostReply = replyOfWitness(hits, steps);
+  if (lostReply !== undefined) return hitWords(lostReply.span, lostReply.step, names);
   const isUnusual = ({ answer, isRepeat }: TestStep): number => Number(!/^[23]/.test(answer) || isRepeat === true);
   for (const step of steps.toSorted((a, b) => isUnusual(b) - isUnusual(a) || lengthOf(b) - lengthOf(a))) {
     const ownFirst = ({ to }: HitSpan): number => Math.abs((step.endNs ?? to) - to);
     const [span] = hits.filter((one) => meets(step, one)).sort((a, b) => ownFirst(a) - ownFirst(b));
-    if (span === undefined) continue;
-    const hit = `a ${messageWords(span.hit, names)} was ${fateWords(span.hit)}`;
-    return `${hit} while ${step.call} was open (perhaps that of another call)`;
+    if (span !== undefined) return hitWords(span, step, names);
   }
   return `single messages between the services were ${fault.kind === 'cut' ? 'cut' : 'delayed'}`;
+}
+
+/**
+ * If the wrong answer came from a service that the other calls reach only through the application, its replies matter
+ * most: without one, the application does not learn what that service has done.
+ */
+function replyOfWitness(hits: readonly HitSpan[], steps: readonly TestStep[]) {
+  const witness = steps.findLast(({ isWrong }) => isWrong)?.node;
+  const replies = hits.filter(({ hit }) => hit.isReply === true && hit.from === witness);
+  for (const step of steps.filter(({ node }) => node !== witness)) {
+    const span = replies.find(({ from }) => from >= step.startNs && from <= (step.endNs ?? Infinity));
+    if (span !== undefined) return { span, step };
+  }
+  return undefined;
+}
+
+function hitWords({ hit }: HitSpan, { call }: TestStep, names: NodeNames): string {
+  return `a ${messageWords(hit, names)} was ${fateWords(hit)} while ${call} was open (perhaps that of another call)`;
 }
 
 function adviceFor({ broken }: TestResult, wrong: TestStep, isLate: boolean, afterward: readonly RecordedFault[]) {
