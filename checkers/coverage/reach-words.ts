@@ -44,8 +44,9 @@ function lackOf(
   { tiers }: CheckContext,
 ): string | undefined {
   if (Object.keys(faults).length === 0) return 'faults';
-  const keepsData = tiers?.find((tier) => tier.name === name)?.keepsData === true;
-  const due = keepsData ? FOR_TIERS_WITH_DATA : FOR_EVERY_TIER;
+  const tier = tiers?.find((one) => one.name === name);
+  if (tier?.isOutside) return undefined;
+  const due = tier?.keepsData ? FOR_TIERS_WITH_DATA : FOR_EVERY_TIER;
   const lacking = due.filter((nemesis) => injected.has(nemesis) && faults[nemesis] === undefined);
   const nouns = lacking.map((nemesis) => (nemesis === 'power' ? 'power failure' : nemesis));
   return lacking.length === 0 ? undefined : orList(nouns);

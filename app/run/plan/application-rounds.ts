@@ -1,4 +1,5 @@
 /** The rounds of faults that a correct application must survive. */
+import type { Instance } from '../../../src/control/deployment.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { joinKind } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
@@ -25,10 +26,14 @@ export interface Roles {
 /** A proxy in front of the servers gets no faults of its own, which would only keep the calls from the application. */
 export function rolesOf(tiers: readonly Tier[], { deployed }: StoredPlan, random: Random): Roles {
   const front = tiers.find(({ hasClients }) => hasClients);
-  const proxied = tiers.filter(({ name }) => deployed?.instances.some((one) => one.tier === name && one.isBehindProxy));
-  const others = random.shuffle(tiers.filter((tier) => tier !== front && !proxied.includes(tier)));
+  const tiersWith = (test: (instance: Instance) => boolean | undefined): readonly Tier[] =>
+    tiers.filter(({ name }) => deployed?.instances.some((one) => one.tier === name && test(one)));
+  const proxied = tiersWith(({ isBehindProxy }) => isBehindProxy);
+  const addressed = tiersWith(({ isAddressed, hasHttpPort, hasClients }) => isAddressed && hasHttpPort && !hasClients);
+  const servers = [...new Set([...(proxied.length > 0 ? proxied : [front]), ...addressed])];
+  const others = random.shuffle(tiers.filter((tier) => tier !== front && !servers.includes(tier)));
   return {
-    servers: proxied.length > 0 ? proxied : [front],
+    servers,
     workers: others.filter(({ keepsData }) => !keepsData),
     stores: others.filter(({ keepsData }) => keepsData),
   };

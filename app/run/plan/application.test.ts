@@ -55,6 +55,19 @@ describe('the faults of an application', () => {
     expect(steps.map(({ tier }) => tier)).not.toContain('nginx');
   });
 
+  it('treat a second entrance like the first', () => {
+    const tally = instance('tally', { isStateless: true, isAddressed: true, hasHttpPort: true });
+    const stopped = stepsOf([...SHOP, tally]).flatMap(({ fault, tier }) => (fault === 'terminate/one' ? tier : []));
+    expect(stopped).toEqual(['api', 'tally']);
+  });
+
+  it('cut the way to an outside service, but leave its program alone', () => {
+    const bank = instance('bank', { isOutside: true, whyNotStopped: 'it is an outside service' });
+    const { rounds = [] } = planOf([...SHOP, bank]);
+    expect(rounds.map(({ between }) => between)).toContainEqual(['api', 'bank']);
+    expect(rounds.flatMap(({ steps }) => steps).filter(({ tier }) => tier === 'bank')).toEqual([]);
+  });
+
   it('fit a single service', () => {
     const faults = stepsOf([{ service: 'api', label: 'api', hasClients: true }]).map(({ fault }) => fault);
     expect(faults).toEqual(['abandon/writes', 'kill/one', 'pause/one', 'terminate/one', 'kill/one']);
