@@ -22,6 +22,12 @@ export interface Route {
 
 type Settings = Pick<AppFile, 'outside'>;
 
+const COMPUTED_NAME =
+  "If the name is computed, write it out once, as in api.at('admin'). That makes the service a node.";
+
+/** The endpoints that a trial has found, for the nodes that take no plain HTTP. */
+const moved = new WeakMap<Node, Endpoint>();
+
 /** The routes of one client. */
 export class Routes {
   readonly own: Route;
@@ -58,9 +64,11 @@ export class Routes {
       ...Object.keys(this.settings.outside ?? {}),
     ]);
     const known = named.size === 0 ? '' : `It knows ${andList([...named])}. `;
+    const hasContainers = this.cluster.nodes.some(({ instance }) => instance?.image !== undefined);
+    const ifComputed = hasContainers ? `\n  ${COMPUTED_NAME}` : '';
     return mistake(
       `api.at does not know the service ${show(service)}`,
-      `${known}Name any other with its port, as in: export const outside = { payments: 4000 };`,
+      `${known}Name any other with its port, as in: export const outside = { payments: 4000 };${ifComputed}`,
     );
   }
 }
@@ -74,9 +82,15 @@ function besides(node: Node, port: number): Replica {
   return { node: node.name, endpoint: () => ({ host: node.endpoint('client').host, port }) };
 }
 
-function endpointOf(node: Node): Endpoint | undefined {
+/** Sends all later requests for a node to another of its ports. */
+export function moveEndpoint(node: Node, endpoint: Endpoint): void {
+  moved.set(node, endpoint);
+}
+
+/** Where a node gets its requests. Undefined while its container is stopped. */
+export function endpointOf(node: Node): Endpoint | undefined {
   try {
-    return node.endpoint('client');
+    return moved.get(node) ?? node.endpoint('client');
   } catch {
     return undefined;
   }

@@ -116,8 +116,10 @@ function refuseJobs(cluster: Pick<Cluster, 'nodes' | 'unexpectedExits'>, { doubt
 }
 
 function withOtherTiers(error: unknown, others: readonly FrontTier[]): unknown {
-  if (others.length === 0 || !isUsageError(error)) return error;
-  const tried = `The client got no answer from ${orList(others.map(nameOf))} either.`;
+  // The hint may already say how to send single requests to another tier.
+  const unmentioned = others.map(nameOf).filter((name) => hintOf(error)?.includes(`'${name}'`) !== true);
+  if (unmentioned.length === 0 || !isUsageError(error)) return error;
+  const tried = `The client got no answer from ${orList(unmentioned)} either.`;
   return usageError(error.message, [hintOf(error), tried].filter(Boolean).join('\n  '));
 }
 
