@@ -10,6 +10,7 @@ import { APP_WORKLOAD } from '../../store/app-tests.js';
 import { importUserFile } from '../client-file/import-file.js';
 import { membersOf } from '../client-file/members.js';
 import { mistake } from '../client-file/mistake.js';
+import { addressedIn } from './addressed.js';
 import { Session } from './client.js';
 import { commandsOf, type Commands } from './commands.js';
 import { readAppFile, type AppFile } from './file.js';
@@ -38,7 +39,8 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
   const forServices = await inFile(path, async () => commandsOf(membersOf(module)));
   const commands = { ...forServices, ...defined({ startEnv: file.startEnv, startMs: file.startMs }) };
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
-  const { service, port, neverKill, leaveOut, alsoStart, internet } = file;
+  const { service, port, neverKill, leaveOut, alsoStart, internet, outside } = file;
+  const addressed = addressedIn(file);
   const sessionOf = sessionsOf(file);
   return {
     file,
@@ -46,7 +48,7 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
     choice: {
       isApplication: true,
       ...commands,
-      ...defined({ service, port, neverKill, leaveOut, alsoStart, internet }),
+      ...defined({ service, port, neverKill, leaveOut, alsoStart, internet, outside, addressed }),
     },
     system: systemOf(file, sessionOf),
     workload: workloadOf(file, (run) => sessionOf(run).survey),

@@ -40,9 +40,10 @@ export function withCommands(project: Project, deployment: Deployment): Project 
 }
 
 /** The service for a command that names none: the one that the user has chosen, an idle one, or else the server. */
-function serverIn(services: Group, { service: named = [], leaveOut = [] }: Deployment): string {
+function serverIn(services: Group, { service: named = [], leaveOut = [], outside = {} }: Deployment): string {
   const parts = partsOf(services, []);
-  const possible = services.filter((service) => !leaveOut.includes(service.name) && parts.get(service) !== 'proxy');
+  const excluded = [...leaveOut, ...Object.keys(outside)];
+  const possible = services.filter((service) => !excluded.includes(service.name) && parts.get(service) !== 'proxy');
   const servers = possible.filter((service) => parts.get(service) === 'server');
   const idle = idleAmong(possible);
   const choices = [

@@ -1,5 +1,5 @@
-import type { Deployment } from '../../../../src/index.js';
-import { addSetting, type Audience } from '../../../shared/choose/refusal.js';
+import type { Deployment, Instance } from '../../../../src/index.js';
+import { addSetting, settingsFile, type Audience } from '../../../shared/choose/refusal.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';
 
 export const NO_MEMORY = 'ran out of memory, and the kernel killed it';
@@ -37,3 +37,9 @@ export function remedyIfOffline(output: string, deployment: Deployment): string 
 
 const allowInternet = (audience: Audience): string =>
   `If it needs the internet, ${addSetting('internet = true', audience)}`;
+
+/** Where to correct the port on which a node was expected to listen. */
+export function portRemedy({ hasClients, isOutside }: Instance, audience: Audience): string {
+  if (hasClients) return `set \`port\` in ${settingsFile(audience)}`;
+  return isOutside ? 'correct `outside` in the test file' : 'correct its `ports` or `expose`';
+}

@@ -11,7 +11,6 @@ import {
   quoteOfServer,
 } from '../../../../src/internal.js';
 import { mentionedIn } from '../../../shared/choose/hosts.js';
-import { settingsFile } from '../../../shared/choose/refusal.js';
 import { withDeadline } from '../../deadline.js';
 import { serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
@@ -29,7 +28,7 @@ import { jobsIn, SetupWatcher } from './jobs.js';
 import { hasEndedWell, hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
 import { Preparer } from './prepare.js';
-import { NO_MEMORY, problemOf, remediesFor } from './problems.js';
+import { NO_MEMORY, portRemedy, problemOf, remediesFor } from './problems.js';
 import { Progress } from './progress.js';
 import { StoreWatcher } from './stores.js';
 
@@ -377,8 +376,9 @@ export class CopyStarter {
     learnSecretsOf(services, [...passwords, ...(await secretsInFiles(this.#docker, services, copiedInto))]);
   }
 
-  async #portProblem({ name, holder, port, hasClients }: PlacedNode): Promise<string | undefined> {
-    if (!hasClients) return undefined;
+  async #portProblem(node: PlacedNode): Promise<string | undefined> {
+    const { name, holder, port, hasClients, isAddressed, isOutside } = node;
+    if (!hasClients && !isAddressed && !isOutside) return undefined;
     const open = await listenersOf(this.container(holder));
     const forClients = open.find((listener) => listener.port === port);
     if (forClients !== undefined) {
@@ -389,7 +389,7 @@ export class CopyStarter {
     // Patroni and RabbitMQ open other ports long before the one for clients.
     const known = this.#source.deployment.databases?.flatMap(({ otherPorts = [] }) => otherPorts) ?? [];
     const isStarting = open.some((listener) => [...known, ...ERLANG_PORTS].includes(listener.port));
-    const advice = isStarting ? '' : ` (set \`port\` in ${settingsFile(this.#source.deployment)})`;
+    const advice = isStarting ? '' : ` (${portRemedy(node, this.#source.deployment)})`;
     const instead = others && `, only on ${others}${advice}`;
     return `accepts no connections from outside on port ${port}${instead}`;
   }
