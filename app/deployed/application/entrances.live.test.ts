@@ -120,7 +120,8 @@ describe('the mistake that ends a trial', () => {
 
   it('names another service that may know the path', () => {
     const tally = backEnd('tally', { hasHttpPort: true });
-    expect(hintAfter([got(200), got(404)], tally)).toContain("api.at('tally').post(path)");
+    expect(hintAfter([got(200), { ...got(404), method: 'GET' }], tally)).toContain("api.at('tally').get(path)");
+    expect(hintAfter([got(404), got(200)], tally)).toBe('Check it.');
     expect(hintAfter([got(200), got(500)], tally)).toBe('Check it.');
     expect(hintAfter([got(404)], backEnd('db', {}))).toBe('Check it.');
   });

@@ -39,7 +39,7 @@ export class Entrances {
   }
 
   /** Adds the other places to which these requests could have gone to the mistake that has ended a trial. */
-  withAlternatives(error: unknown, requests: readonly RecordedRequest[]): unknown {
+  withAlternatives<Thrown>(error: Thrown, requests: readonly RecordedRequest[]): Thrown | Error {
     if (!isUsageError(error)) return error;
     const plain = requests.filter(({ service }) => service === undefined);
     const advice = [...this.#aboutOtherServices(plain), ...this.#aboutFront(plain)];
@@ -94,7 +94,10 @@ export class Entrances {
   }
 
   #aboutOtherServices(requests: readonly RecordedRequest[]): string[] {
-    const refused = requests.findLast(({ status = 0 }) => NOT_HERE.includes(status));
+    const isKnownHere = ({ method, path }: RecordedRequest): boolean =>
+      requests.some((other) => other.method === method && other.path === path && isAccepted(other));
+    const refusals = requests.filter(({ status = 0, isExpected }) => NOT_HERE.includes(status) && !isExpected);
+    const refused = refusals.findLast((request) => !isKnownHere(request));
     const others = this.#services((node) => node.instance?.hasHttpPort === true && !getsClients(node));
     if (refused === undefined || others.length === 0) return [];
     const example = `api.at('${others[0]}').${refused.method.toLowerCase()}(path)`;

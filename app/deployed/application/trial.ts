@@ -2,6 +2,7 @@
 import { clientNodes, labelOf, type Node } from '../../../src/control/cluster.js';
 import { isUsageError } from '../../../src/errors.js';
 import type { Operation } from '../../../src/history/op.js';
+import type { RecordedRequest } from '../../../src/history/requests.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -9,6 +10,7 @@ import { formatDuration } from '../../shared/text.js';
 import { mistake } from '../client-file/mistake.js';
 import { firstAnswerMs } from '../recognize/complete.js';
 import type { Session } from './client.js';
+import { Entrances } from './entrances.js';
 import { NO_RESPONSE } from './exchange.js';
 import { failureIn, unsettledIn } from './failure.js';
 import { READ, SETUP, type Test } from './file.js';
@@ -53,22 +55,26 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
   const { isFresh = false } = cluster;
   const logs = await ServerLogs.fromNow(session.run, session.file.prepare !== undefined);
   const startNs = clock.now();
+  const entrances = new Entrances(session.file, session.run, signal);
   let answeringNs: number | undefined;
   for (let attempt = 1; ; attempt++) {
+    const trial = new Trial(session, attempt, signal);
     try {
       session.forgetTrial();
-      await new Trial(session, attempt, signal).play();
+      await trial.play();
       refuseShortTimeout(session);
       session.isOnTrial = false;
       return;
     } catch (error) {
-      if (!(error instanceof Setback)) throw error;
+      signal.throwIfAborted();
+      if (await entrances.switchToTls(trial.requests)) continue;
+      if (!(error instanceof Setback)) throw entrances.withAlternatives(error, trial.requests);
       if (isFresh) logs.refuseExited();
       if (!error.isStarting) answeringNs ??= clock.now();
       const hasWaited = (sinceNs = Infinity, ms: number): boolean => clock.now() - sinceNs > ms * NS_PER_MS;
       const isLate = hasWaited(startNs, firstAnswerMs('compose', system.startMs));
       if (!isFresh || isLate || hasWaited(answeringNs, ERRORS_MS))
-        throw await logs.explain(error.mistake, error.isStarting);
+        throw await logs.explain(entrances.withAlternatives(error.mistake, trial.requests), error.isStarting);
       waiting?.(`the application to answer: ${error.message.split('\n').at(-1)?.trim()}`);
       await clock.sleep(PAUSE_MS, signal);
     }
@@ -87,6 +93,8 @@ function refuseShortTimeout({ survey, run }: Session): void {
 }
 
 class Trial {
+  /** All that it has sent so far. */
+  readonly requests: RecordedRequest[] = [];
   #events = 0;
   #rounds = 0;
 
@@ -207,6 +215,7 @@ class Trial {
     const event = () => ({ ...call, index: this.#events++, time: this.session.run.clock.now(), process: 0 });
     const invoke = { ...event(), type: 'invoke' as const };
     const outcome = await perform();
+    this.requests.push(...(outcome.requests ?? []));
     this.signal.throwIfAborted();
     return { invoke, completion: { ...event(), ...outcome } };
   }
