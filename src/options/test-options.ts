@@ -225,7 +225,7 @@ export const TEST_OPTIONS = {
     flag: '--call-timeout <duration>',
     group: 'Load',
     help: 'timeout for each client operation',
-    defaultText: '2s, or 6s with --app',
+    defaultText: '2s; with --app, 6s for each request, or more if the application is slow',
     ...timeSpan(10),
     plan: planField('callTimeoutMs', z.number(), 2000),
   },
