@@ -87,14 +87,17 @@ describe('--start with --at', { timeout: 120_000 }, () => {
     expect(all).toMatch(/app was never killed/);
   });
 
-  it.each(['SIGKILL', 'SIGINT'] as const)('leaves no process after %s', async (signal) => {
+  async function expectNoProcessAfter(signal: NodeJS.Signals): Promise<void> {
     const { run, pids, survivors } = project();
     const running = run(await argvFor(`STORE=file ${COUNTER}`, '--nemesis none'));
     await expect.poll(pids, { timeout: 60_000 }).toHaveLength(2);
     running.kill(signal);
     await running;
     await expect.poll(survivors, { timeout: 20_000 }).toEqual([]);
-  });
+  }
+
+  it('leaves no process if faultline is killed', () => expectNoProcessAfter('SIGKILL'));
+  it('leaves no process after Ctrl-C', LONG, () => expectNoProcessAfter('SIGINT'));
 
   it('starts nothing if the address is taken', async () => {
     const { run, pids } = project();

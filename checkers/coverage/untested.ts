@@ -29,7 +29,7 @@ export interface UntestedNemeses {
   readonly gaps: readonly Anomaly[];
   /** Takes the place of `gaps` if there are only a few among many nemeses. */
   readonly warnings: readonly Anomaly[];
-  /** The names of the optional nemeses that did not get a fair chance. */
+  /** The names of the optional nemeses that did not get a fair chance, and of those that were pointless. */
   readonly excused: readonly string[];
 }
 
@@ -46,11 +46,18 @@ export function untestedNemeses(
     const finding = findingAbout(nemesis, faults, history, context);
     if (finding === undefined) continue;
     const isOptional = context.optionalNemeses?.includes(nemesis) === true;
-    if (isOptional && !threw.has(nemesis) && !hadFairChance(nemesis, finding, context)) excused.push(nemesis);
+    const lackedChance = isOptional && !threw.has(nemesis) && !hadFairChance(nemesis, finding, context);
+    if (lackedChance || wasPointless(nemesis, faults)) excused.push(nemesis);
     else untested.push({ nemesis, finding });
   }
   if (isTolerated(untested, context)) return { gaps: [], warnings: untested.map(asWarning), excused };
   return { gaps: untested.map(({ finding }) => finding), warnings: [], excused };
+}
+
+/** Whether its faults only met nodes whose data would not have survived them. The run's warnings say so. */
+function wasPointless(nemesis: string, faults: readonly RecordedFault[]): boolean {
+  const started = faults.filter((fault) => fault.nemesis === nemesis);
+  return started.length > 0 && started.every(({ details }) => details['isPointless'] === true);
 }
 
 /** Says why a nemesis was not tested. Undefined if it was. */

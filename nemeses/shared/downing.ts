@@ -53,12 +53,14 @@ export interface DowningStart extends FaultStart {
 export abstract class Downing<Start extends DowningStart> extends NodeFault<Start> {
   protected readonly nothingHeld = 'no node was stopped by this fault';
   protected abstract readonly way: Pick<WayDown, 'name' | 'past'>;
+  #hasMetVolatile = false;
 
   protected abstract down(node: Node, signal: AbortSignal): Promise<string>;
 
   async begin(signal: AbortSignal): Promise<FaultValue> {
     await this.hit(this.start.rule, signal, (node) => this.#bringDown(node, signal));
-    return { ...this.value, [this.way.past]: this.heldNames() };
+    const isPointless = this.#hasMetVolatile && !this.observed;
+    return { ...this.value, [this.way.past]: this.heldNames(), ...(isPointless && { isPointless }) };
   }
 
   async #bringDown(node: Node, signal: AbortSignal): Promise<void> {
@@ -75,6 +77,8 @@ export abstract class Downing<Start extends DowningStart> extends NodeFault<Star
   /** Notes that a node has declined the fault. Rethrows any other error. */
   #spare(node: Node, error: unknown): undefined {
     if (!(error instanceof FaultlineError && error.code === SPARED)) throw error;
+    // Such a node declines only if its data would not survive. Others have reasons that may pass.
+    this.#hasMetVolatile ||= node.spare !== undefined;
     this.held.delete(node);
     releaseNode(node, this);
     this.findings.set(node.name, `spared, because ${error.message}`);

@@ -31,8 +31,11 @@ import { suitsTier } from './scoped-faults.js';
 
 /** Without --time, each round of faults is played once. That takes this long only if the services restart slowly. */
 const MOST_LOAD_MS = 240_000;
-/** The concurrent calls before the first fault, and their greatest share of a shorter --time. */
-const CALM = { ms: 6000, share: 0.2 };
+/**
+ * The concurrent calls before the first fault, and their greatest share of a shorter --time. The few faults of --at
+ * with --start take only seconds, which would leave too little time for races.
+ */
+const CALM = { ms: 6000, atMs: 20_000, share: 0.2 };
 /** The time for `eventually`. Job queues commonly need a minute to notice that a worker has died. */
 const SETTLE_MS = { afterFaults: 75_000, otherwise: 20_000 };
 
@@ -119,7 +122,7 @@ export function applicationSchedule(
   const { rounds, families } = drawFamilies(APPLICATION_FAMILIES, run, new RoundDrawer({ faults }, random), 0);
   if (rounds.length === 0) return undefined;
   const timeMs = time ?? MOST_LOAD_MS + pausesMs;
-  const calmMs = Math.min(CALM.ms, Math.round(CALM.share * timeMs));
+  const calmMs = Math.min(plan.cluster === 'at' ? CALM.atMs : CALM.ms, Math.round(CALM.share * timeMs));
   const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };
   return { schedule: [...schedule], rounds, families, ...nemesesOf(rounds, plan, false), ...length };
 }
