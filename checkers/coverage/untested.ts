@@ -15,6 +15,8 @@ const TOLERATE_ONE_IN = 5;
 /** A round gives a nemesis one short fault, which may well have no effect. This many without one are suspicious. */
 const FAIR_TRIES = 3;
 
+const NOT_DURABLE = 'the data of its target would not survive a restart';
+
 const obstacleNote = z.looseObject({ obstacle: z.string() });
 
 /** A requested nemesis that had no observed effect, and the finding that says so. */
@@ -47,7 +49,8 @@ export function untestedNemeses(
     if (finding === undefined) continue;
     const isOptional = context.optionalNemeses?.includes(nemesis) === true;
     const lackedChance = isOptional && !threw.has(nemesis) && !hadFairChance(nemesis, finding, context);
-    if (lackedChance || wasPointless(nemesis, faults)) excused.push(nemesis);
+    const isDispensable = wasPointless(nemesis, faults) && faults.some(tookEffect);
+    if (lackedChance || isDispensable) excused.push(nemesis);
     else untested.push({ nemesis, finding });
   }
   if (isTolerated(untested, context)) return { gaps: [], warnings: untested.map(asWarning), excused };
@@ -84,7 +87,7 @@ function withoutEffect(nemesis: string, started: readonly RecordedFault[], histo
     return { kind: 'unsteered', message: `${which} failed: ${failure}`, brief, ops };
   }
   const brief = `No ${shorten(nemesis, 28)} fault took effect, so that kind of fault was not tested.`;
-  const obstacle = obstacleOf(nemesis, history);
+  const obstacle = wasPointless(nemesis, started) ? NOT_DURABLE : obstacleOf(nemesis, history);
   if (obstacle !== undefined)
     return { kind: 'fault-impossible', message: `nemesis ${nemesis}: ${obstacle}`, brief, ops };
   const why =

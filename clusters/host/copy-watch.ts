@@ -98,7 +98,7 @@ export class CopyWatch implements CopyCheck {
     const servers = sockets.filter(({ local }) => !own.includes(local.port)).map(({ remote }) => remote);
     for (const server of servers) if (!harmless.includes(server.port)) this.#outsiders.add(wordsOf(server));
     const isClosed = (server: Place): boolean =>
-      fence.closed[isLoopback(server) ? 'local' : 'remote'].includes(server.port);
+      fence.ports.closed[isLoopback(server) ? 'local' : 'remote'].includes(server.port);
     const reached = servers.find(isClosed);
     const attempt = fence.firstAttempt();
     if (reached !== undefined)

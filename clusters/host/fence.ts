@@ -1,28 +1,33 @@
 /**
- * Keeps programs that run on Node.js from connecting to the user's own databases. The watch on their sockets would see
+ * Keeps programs that run on Node.js from talking to the user's own databases. The watch on their sockets would see
  * such a connection only once it is open, which is too late for a migration.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { readOrEmpty } from '../shared/fallback.js';
 import type { Variables } from './variables.js';
 
-/** The ports to which the application must not connect. */
-export interface ClosedPorts {
-  /** On this machine. */
-  readonly local: readonly number[];
-  /** On any other. */
-  readonly remote: readonly number[];
+export interface FencedPorts {
+  /** The application must not connect to these, on this machine and on any other. */
+  readonly closed: { readonly local: readonly number[]; readonly remote: readonly number[] };
+  /** These lead to the copy. On any other port, the first message must not be that of a database's client. */
+  readonly relays: readonly number[];
 }
 
 /** The application may run on any version of Node.js, so this is plain CommonJS. */
 const SCRIPT = String.raw`
 const { Socket } = require('net');
 const { appendFileSync } = require('fs');
-const closed = require('./ports.json');
+const { closed, relays } = require('./ports.json');
+
 const LOCAL_HOST = /^(localhost|.*\.localhost|(::ffff:)?127(\.\d+){3}|0\.0\.0\.0|::1?)$/i;
-const DATABASE_SOCKET = /\.s\.PGSQL\.\d+$|\/(mysql|mariadb|redis|valkey|mongodb)[\w-]*\.sock$/;
+const FIRST_MESSAGES = [
+  /^\0\0[^]{2}(\0\x03\0[^]|\x04\xd2\x16\x2f)/, // PostgreSQL
+  /^[^]{2}\0\x01[^]{9}\0{19}/, // MySQL
+  /^\*\d+\r\n\$\d+\r\n/, // Redis
+  /^[^]{8}\0{4}[\xd4\xdd]\x07\0\0/, // MongoDB
+  /^AMQP\0/,
+];
 
 function optionsIn(args) {
   const [first, second] = Array.isArray(args[0]) ? args[0] : args;
@@ -31,36 +36,59 @@ function optionsIn(args) {
   return { port: first, host: typeof second === 'string' ? second : undefined };
 }
 
-function closedAddress(options) {
-  if (options.path) return DATABASE_SOCKET.test(options.path) ? options.path : undefined;
-  const host = options.host || 'localhost';
-  const ports = LOCAL_HOST.test(host) ? closed.local : closed.remote;
-  return ports.includes(Number(options.port)) ? host + ':' + options.port : undefined;
+function refuse(socket, address) {
+  appendFileSync(__dirname + '/attempts', address + '\n');
+  process.nextTick(() => socket.destroy(new Error('faultline refused a connection to ' + address)));
+}
+
+function inspectFirstMessage(socket, address) {
+  const write = socket.write;
+  socket.write = function (data, ...rest) {
+    const head = Buffer.from(data.slice(0, 32)).toString('latin1');
+    const isForDatabase = FIRST_MESSAGES.some((message) => message.test(head));
+    if (isForDatabase) refuse(socket, address);
+    socket.write = isForDatabase ? () => false : write;
+    return socket.write(data, ...rest);
+  };
 }
 
 const connect = Socket.prototype.connect;
 Socket.prototype.connect = function (...args) {
-  const address = closedAddress(optionsIn(args));
-  if (address === undefined) return connect.apply(this, args);
-  appendFileSync(__dirname + '/attempts', address + '\n');
-  this.connecting = true;
-  process.nextTick(() => this.destroy(new Error('faultline refused a connection to ' + address)));
-  return this;
+  const options = optionsIn(args);
+  const host = options.host || 'localhost';
+  const port = Number(options.port);
+  const address = options.path || host + ':' + port;
+  const isLocal = LOCAL_HOST.test(host);
+  if (!options.path && closed[isLocal ? 'local' : 'remote'].includes(port)) {
+    this.connecting = true;
+    refuse(this, address);
+    return this;
+  }
+  const result = connect.apply(this, args);
+  if (options.path || !isLocal || !relays.includes(port)) inspectFirstMessage(this, address);
+  return result;
 };
 `;
 
 export class Fence implements Disposable {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'faultline-fence-'));
+  readonly #folder: string;
 
-  constructor(readonly closed: ClosedPorts) {
-    writeFileSync(join(this.#folder, 'ports.json'), JSON.stringify(closed));
+  /** Its files are kept in a new folder below `parent`. */
+  constructor(
+    parent: string,
+    readonly ports: FencedPorts,
+  ) {
+    this.#folder = resolve(parent, 'fence');
+    mkdirSync(this.#folder);
+    writeFileSync(join(this.#folder, 'ports.json'), JSON.stringify(ports));
     writeFileSync(join(this.#folder, 'fence.cjs'), SCRIPT);
   }
 
-  /** Makes every Node.js process with this environment load the fence. */
-  around(env: Variables): Variables {
-    const option = `--require ${JSON.stringify(join(this.#folder, 'fence.cjs'))}`;
-    return { ...env, NODE_OPTIONS: `${option} ${env['NODE_OPTIONS'] ?? ''}`.trim() };
+  /** Adds the variable that makes every Node.js process load the fence. */
+  around(variables: Variables): Variables {
+    const others = variables['NODE_OPTIONS'] ?? process.env['NODE_OPTIONS'] ?? '';
+    const own = `--require ${JSON.stringify(join(this.#folder, 'fence.cjs'))}`;
+    return { ...variables, NODE_OPTIONS: `${own} ${others}`.trim() };
   }
 
   /** The first address to which a connection was refused, if any. */

@@ -12,7 +12,7 @@ import {
   type ProvisionRequest,
   type ServiceCommand,
 } from '../../src/index.js';
-import { knownSecrets } from '../../src/internal.js';
+import { andList, knownSecrets } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
 import { provisionCopy } from '../docker/compose/start/provision.js';
@@ -21,7 +21,7 @@ import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
 import { doorsOf, withPorts, type Door } from './doors.js';
 import { redirect, redirectCommand } from './environment.js';
-import { Fence, type ClosedPorts } from './fence.js';
+import { Fence, type FencedPorts } from './fence.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
@@ -50,6 +50,7 @@ export async function layoutWithCopy(
     `Ports that will lead to the copy: ${placeholders}`,
     ...(app.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...copy.lines,
+    ...(await warningsAboutOwnServers(doors)),
   ];
   return { ...copy, instances: [app, ...copy.instances], lines, startMs: Math.max(wish.startMs, copy.startMs ?? 0) };
 }
@@ -65,9 +66,9 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
   const net = new LocalNet(context.names, clock, random.fork('links'));
   context.defer('collect', () => net[Symbol.asyncDispose]());
   const { ports, taken } = await openDoors(net, doors, parts.nodes);
-  const fence = new Fence(closedPorts(wiring, ports));
-  context.defer('remove', () => fence[Symbol.dispose]());
   const node = await HostNode.create(instanceBesideCopy(deployment), request, context);
+  const fence = new Fence(node.dataDir, fencedPorts(wiring, ports));
+  context.defer('collect', () => fence[Symbol.dispose]());
   const watch = new CopyWatch({ node, net, fence, ports, taken, clock, onLost: context.onLost });
   const watching = new AbortController();
   context.defer('stop', () => watching.abort());
@@ -92,6 +93,15 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
     warnings: () => [...(parts.warnings?.() ?? []), ...watch.warnings()],
     ...(parts.jobs && { jobs: parts.jobs }),
   };
+}
+
+async function warningsAboutOwnServers(doors: readonly Door[]): Promise<readonly string[]> {
+  const ports = doors.flatMap(({ isDatabase, published }) => (isDatabase ? published : []));
+  const areFree = await Promise.all(ports.map(isFree));
+  const taken = ports.filter((_, i) => !areFree[i]).map((port) => `localhost:${port}`);
+  if (taken.length === 0) return [];
+  const risk = 'Outside Node.js, a migration that ignores these variables could write there';
+  return [`warning: a server of yours is running at ${andList(taken)}. ${risk}.`];
 }
 
 /** Leaves out what only concerns the application. */
@@ -138,10 +148,10 @@ async function openDoors(net: LocalNet, doors: readonly Door[], nodes: ClusterPa
   return { ports, taken };
 }
 
-/** The ports at which the user's own servers may be. */
-function closedPorts({ doors, strangePorts }: Wiring, ports: ReadonlyMap<Door, number>): ClosedPorts {
+/** Closes the ports at which the user's own servers may be. */
+function fencedPorts({ doors, strangePorts }: Wiring, ports: ReadonlyMap<Door, number>): FencedPorts {
   const remote = [...strangePorts, ...doors.flatMap(({ product }) => product?.port ?? [])];
   const relays = [...ports.values()];
   const local = [...remote, ...doors.flatMap(({ published }) => published)].filter((port) => !relays.includes(port));
-  return { local, remote };
+  return { closed: { local, remote }, relays };
 }

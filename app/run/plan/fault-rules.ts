@@ -208,6 +208,8 @@ function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | u
 /** A server may mishandle an abandoned request in a way that harms its other users. */
 function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | undefined {
   if (name !== ABANDON || !isBuiltInNemesis(name) || !SHARED_CLUSTERS.includes(run.cluster)) return undefined;
+  // The application of --start has no other clients.
+  if (run.deployed?.deployment.start !== undefined) return undefined;
   return ifNamed(name, 'deployment', `with --${run.cluster}, it runs only if --nemesis names it`);
 }
 

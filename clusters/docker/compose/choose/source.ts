@@ -124,6 +124,8 @@ async function fetchPossibleNodes(images: Images, possible: readonly string[], d
 /** Gets the images that show the command and the port of an application. Those of its consoles are not needed. */
 async function fetchApplication(images: Images, possible: readonly string[], deployment: Deployment): Promise<void> {
   await images.inspect(possible);
+  // With --start, a server among the services is refused, which needs no image.
+  if (deployment.start !== undefined) return;
   const project = withCommands(images.project, deployment);
   const services = servicesOf(project, deployment).filter(({ name }) => possible.includes(name));
   const asked = services.filter(({ name }) => deployment.service?.includes(name));
