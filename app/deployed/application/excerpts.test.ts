@@ -77,7 +77,7 @@ describe('a response', () => {
       page('<ul class="errorlist"><li>Taken.</li><li>Too <b>long</b>.</li></ul>'),
       'page "Tom & Co": Taken. Too long.',
     ],
-    [200, page('<p class="error" hidden>No</p><p class="has-error">Name</p>'), 'page "Tom & Co"'],
+    [200, page('<p class="error" hidden>No</p><label class="error">Name</label>'), 'page "Tom & Co"'],
     [403, page('<h1>CSRF check failed</h1>'), 'page "Tom & Co": CSRF check failed'],
     [200, '<form><p class="error">It is full.</p></form>', 'page: It is full.'],
   ])('with HTML is shown by its title and its error: %s %s', async (status, body, words) => {

@@ -72,7 +72,7 @@ function partOf(tag: string, attributes: Readonly<Record<string, string>>, outer
   const { class: classes = '', id = '', role, style = '' } = attributes;
   if (outer === 'unseen' || UNSEEN.has(tag) || 'hidden' in attributes || /display:\s*none/.test(style)) return 'unseen';
   if (tag === 'title') return 'title';
-  if (['html', 'body', 'form'].includes(tag)) return outer;
+  if (['html', 'body', 'form', 'label'].includes(tag)) return outer;
   const isMarked = [id, ...classes.split(/\s+/)].some((name) => ERROR.test(name) || OTHER_ERRORS.includes(name));
   return isMarked || role === 'alert' ? 'error' : outer;
 }
