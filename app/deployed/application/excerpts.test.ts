@@ -4,7 +4,7 @@ import { Identity } from './identity.js';
 import { draftOf, requestOf } from './request.js';
 
 const requestWith = (body: unknown, method = 'POST', path = '/') =>
-  requestOf(draftOf(method, path, [body], new Identity()), '');
+  requestOf(draftOf(method, path, [body], new Identity()), '', 0);
 
 async function storedBody(body: unknown): Promise<string | undefined> {
   return storedRequest({ method: 'POST', node: 'n1', ...wordsOfRequest(await requestWith(body)) }).body;

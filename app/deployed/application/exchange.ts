@@ -130,7 +130,7 @@ export class Exchange {
 
   async #sendUntilAnswered(sender: Sender, draft: Draft): Promise<AppResponse> {
     const { clock, signal, retries } = this.setting;
-    const request = await requestOf(draft, sender.route.basePath);
+    const request = await requestOf(draft, sender.route.basePath, clock.wallMs());
     let isInDoubt = false;
     for (let turn = 0; ; turn++) {
       const { fate, response, record, isLoggedOut } = await this.#attempt(sender, request, turn);
@@ -206,11 +206,11 @@ export class Exchange {
   }
 
   #receive({ route, identity }: Sender, request: Request, response: AppResponse): Attempt {
-    const { purpose, isUsual } = this.setting;
+    const { purpose, isUsual, clock } = this.setting;
     const outcome = route.isOutside ? undefined : this.setting.outcome;
     const hasOwnCredentials = Object.keys(request.options.headers ?? {}).some((name) => CREDENTIALS.test(name));
     const hasSession = purpose !== 'login' && !route.isOutside && (identity.hasSession || hasOwnCredentials);
-    identity.keepCookiesOf(response, request.message.path);
+    identity.keepCookiesOf(response, request.message.path, clock.wallMs());
     return { ...meaningOf(request, response, { outcome, hasSession, isUsual }), response };
   }
 }

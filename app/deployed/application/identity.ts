@@ -37,8 +37,7 @@ export class Identity {
   }
 
   /** The `cookie` header of a request, if it has one. Longer paths come first (RFC 6265, 5.4). */
-  cookieFor(target: string): string | undefined {
-    const nowMs = Date.now();
+  cookieFor(target: string, nowMs: number): string | undefined {
     const pairs = [...this.#allCookies.values()]
       .filter(({ path, expiresMs }) => expiresMs > nowMs && pathMatch(withoutQuery(target), path))
       .sort((a, b) => b.path.length - a.path.length)
@@ -67,12 +66,13 @@ export class Identity {
   }
 
   /** `target` is the path of the request. */
-  keepCookiesOf({ headers }: AppResponse, target: string): void {
+  keepCookiesOf({ headers }: AppResponse, target: string, nowMs: number): void {
     for (const line of [headers['set-cookie'] ?? []].flat()) {
       const cookie = parse(line);
       if (cookie === undefined) continue;
       const path = cookie.path ?? defaultPath(withoutQuery(target));
-      this.#keep({ name: cookie.key, value: cookie.value, path, expiresMs: cookie.expiryTime(new Date()) ?? Infinity });
+      const expiresMs = cookie.expiryTime(new Date(nowMs)) ?? Infinity;
+      this.#keep({ name: cookie.key, value: cookie.value, path, expiresMs });
     }
   }
 

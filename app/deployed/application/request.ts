@@ -55,10 +55,11 @@ function argumentsOf([first, second]: readonly unknown[]): Pick<Draft, 'body' | 
   return { body: first, options: second ?? {} };
 }
 
-export async function requestOf(draft: Draft, basePath: string): Promise<Request> {
+/** `nowMs` is the time of day, by which cookies expire. */
+export async function requestOf(draft: Draft, basePath: string, nowMs: number): Promise<Request> {
   const { method, identity } = draft;
   const path = (basePath + draft.path).replace(/[^!-~]+/g, encodeURIComponent);
-  const cookie = identity.cookieFor(path);
+  const cookie = identity.cookieFor(path, nowMs);
   const shared = identity.headers;
   const own = Object.entries(draft.options.headers ?? {}).find(([name]) => name.toLowerCase() === 'content-type')?.[1];
   // Handlers expect an object, and some frameworks reject JSON without any content.
