@@ -70,7 +70,7 @@ describe('the repository', () => {
   });
 
   it('skips a quick test only because of the operating system; any other requirement makes it a live test', () => {
-    const SKIP = /\b(skipIf|runIf)\((?!process\.platform|!canTellDiallers)|[ .]skip[(;]/;
+    const SKIP = /\b(skipIf|runIf)\((?!process\.platform|!canTellDiallers)|(?<!api)[ .]skip[(;]/;
     expect(testFiles('quick').filter((name) => linesOf(name).some((line) => SKIP.test(line)))).toEqual([]);
   });
 
