@@ -64,7 +64,7 @@ export interface Workload {
   readonly steersItself?: true;
   /** Receives each event of a nemesis, so that a load that steers itself can time its calls by a fault. */
   observeFault?(event: Op, run: Run): void;
-  /** Is awaited before a round starts or stops a fault, so that such a load can get ready. It must limit its wait. */
+  /** Is awaited before most faults start or stop, so that such a load can get ready. It must limit its wait. */
   readonly beforeFault?: (call: ComingFault, run: Run, signal: AbortSignal) => Promise<void>;
   /** Whether the system has been too slow for a useful sample so far. A load without `--time` then goes on a while. */
   hasTriedLittle?(run: Run): boolean;

@@ -9,6 +9,7 @@ import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
+import { giveNotice, whenLoadIsReady } from './fault-notices.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
 import { endingWhen, gated } from './gates.js';
 import { Intervals } from './intervals.js';
@@ -18,7 +19,6 @@ import type { Recording } from './recording.js';
 import { regularRun } from './regular-clients.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { Conductor } from './rounds/conductor.js';
-import { giveNotice } from './script-notices.js';
 import { timedFaults, timedOps } from './script.js';
 
 const KEYS_PER_SHARD = 2;
@@ -35,9 +35,11 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const rounds = plan.script?.faults === undefined ? plan.rounds : undefined;
   const conducted = rounds === undefined ? [] : parts.nemeses.filter((nemesis) => nemesis.drawFault !== undefined);
   const independent = [...recording.nemeses].filter(([name]) => !conducted.some((nemesis) => nemesis.name === name));
+  const ownFaults = (name: string, nemesis: RunningNemesis): Generator =>
+    load.holdable(spaced(recording, name, faultSchedule(name, nemesis, run), startNs));
   const faults = independent.map(([name, nemesis]) =>
     plan.script?.faults === undefined
-      ? load.holdable(spaced(recording, name, faultSchedule(name, nemesis, run), startNs))
+      ? whenLoadIsReady(name, ownFaults(name, nemesis), recording)
       : timedFaults(name, plan.script.faults, startNs),
   );
   const work = plan.script?.load === undefined ? unscripted(recording, startNs) : timedOps(plan.script.load, startNs);
