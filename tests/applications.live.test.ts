@@ -24,7 +24,7 @@ async function startServer(bugs: string): Promise<string> {
 
 const [correct, buggy] = await Promise.all([startServer(''), startServer('oversell,charge-twice,lose-job')]);
 
-/** Each client plays a round after the load, so even the shortest load reaches `sometimes` here. */
+/** A round with one action follows the load, so even the shortest load reaches `sometimes` here. */
 const STOCK = `{
   setup: (api, id) => api.put('/products/' + id, { stock: 1 }),
   actions: { buy: (api, id) => api.post('/products/' + id) },
