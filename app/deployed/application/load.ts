@@ -1,4 +1,5 @@
 /** Makes a system and a workload of the test file for `--app`. */
+import { readFile } from 'node:fs/promises';
 import type { Deployment } from '../../../src/control/deployment.js';
 import { isUsageError } from '../../../src/errors.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
@@ -12,7 +13,7 @@ import { membersOf } from '../client-file/members.js';
 import { mistake } from '../client-file/mistake.js';
 import { addressedIn } from './addressed.js';
 import { Session } from './client.js';
-import { commandsOf, type Commands } from './commands.js';
+import { refuseUnusedFunctions, type Commands } from './commands.js';
 import { readAppFile, type AppFile } from './file.js';
 import { aroundTrial } from './started.js';
 import { tryTests } from './trial.js';
@@ -36,8 +37,9 @@ export interface Application {
 export async function loadApplication(path: string, chosen: readonly string[] | undefined): Promise<Application> {
   const module = await inFile(path, () => importUserFile(path, 'test file'));
   const file = await inFile(path, async () => readAppFile(path, module, chosen));
-  const forServices = await inFile(path, async () => commandsOf(membersOf(module)));
-  const commands = { ...forServices, ...defined({ startEnv: file.startEnv, startMs: file.startMs }) };
+  await inFile(path, async () => refuseUnusedFunctions(membersOf(module), await readFile(path, 'utf8')));
+  const { prepare, command, startEnv, startMs } = file;
+  const commands = defined({ prepare, command, startEnv, startMs });
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
   const { service, port, neverKill, leaveOut, alsoStart, internet, outside } = file;
   const addressed = addressedIn(file);
