@@ -112,7 +112,7 @@ export class CopyWatch implements CopyCheck {
     const doors = [...this.copy.ports.keys()];
     const port = Number(/\d+$/.exec(deed)?.[0]);
     const published = doors.find((door) => door.published.includes(port));
-    const door = published ?? doors.find(({ product }) => product?.port === port) ?? this.#databases()[0];
+    const door = published ?? doors.find(({ product }) => product?.port === port) ?? this.#unused()[0];
     const advice = [
       `${consequence} The address may be in the code, or in a file that overrides the environment.`,
       ...(door === undefined ? [] : [howToRedirect(door)]),

@@ -23,6 +23,8 @@ interface Stranger {
   readonly setting: Setting;
   readonly host: string;
   readonly port: number;
+  /** The databases that it may be. */
+  readonly products: readonly Product[];
 }
 
 export interface Redirection {
@@ -86,7 +88,7 @@ class Rewriter {
     const ports = named === undefined ? products.map(({ port }) => port) : [Number(named)];
     const door = ports.map((port) => this.#doorAt(host, port)).find(Boolean);
     if (door !== undefined) return { changes: { [name]: LOOPBACK, [portName]: door.placeholder }, strangers: [] };
-    const strangers = products.length === 0 ? [] : ports.slice(0, 1).map((port) => ({ setting, host, port }));
+    const strangers = products.length === 0 ? [] : ports.slice(0, 1).map((port) => ({ setting, host, port, products }));
     return { changes: {}, strangers };
   }
 
@@ -105,7 +107,7 @@ class Rewriter {
       const port = digits === undefined ? product?.port : Number(digits);
       const door = port === undefined ? undefined : this.#doorAt(host, port);
       if (door !== undefined) return `${start}${LOOPBACK}:${door.placeholder}`;
-      if (product !== undefined) strangers.push({ setting, host, port: port ?? product.port });
+      if (product !== undefined) strangers.push({ setting, host, port: port ?? product.port, products: [product] });
       return text;
     };
     const inKeywords = (text: string, start: string, host: string, middle: string, digits: string): string => {
@@ -153,13 +155,20 @@ function describeStranger({ setting, host, port }: Stranger): string {
 
 function strangerRefusal(stranger: Stranger, doors: readonly Door[]): Error {
   const { name } = stranger.setting;
-  const placeholder = doors.find(({ isDatabase }) => isDatabase)?.placeholder ?? '{db}';
+  const refused = 'Nothing was started, because the tests might write to that database.';
+  const { placeholder } = doors.find(({ product }) => stranger.products.some((one) => one === product)) ?? {};
+  if (placeholder === undefined)
+    return refusal(
+      describeStranger(stranger),
+      `${refused} Add such a service to the compose file. If the application does not need it, add to the test file:` +
+        `\n  export const startEnv = { ${name}: '' };`,
+    );
   const example = HOST_VARIABLE.test(name)
     ? `${name}: '${LOOPBACK}', ${name.replace(HOST_VARIABLE, '$1PORT')}: '${placeholder}'`
     : `${name}: '...@${LOOPBACK}:${placeholder}/...'`;
   return refusal(
     describeStranger(stranger),
-    'Nothing was started, because the tests might write to that database. Give the variable another value in the ' +
-      `test file, where ${placeholder} stands for a port of the copy:\n  export const startEnv = { ${example} };`,
+    `${refused} Give the variable another value in the test file, where ${placeholder} stands for a port of the ` +
+      `copy:\n  export const startEnv = { ${example} };`,
   );
 }
