@@ -17,6 +17,7 @@ const NOT_HERE = [404, 405];
 const isRedirect = ({ status = 0 }: RecordedRequest): boolean => status >= 300 && status < 400;
 const isAccepted = ({ status = Infinity }: RecordedRequest): boolean => status < 300;
 const isUnheard = ({ status }: RecordedRequest): boolean => status === undefined || status === 400;
+const isContainer = ({ instance }: Node): boolean => instance?.endpointAt !== undefined;
 
 /** The nodes that get the requests of a trial. */
 export class Entrances {
@@ -48,7 +49,8 @@ export class Entrances {
   }
 
   async #secure(node: Node, requests: readonly RecordedRequest[]): Promise<boolean> {
-    const unheard = requests.find(isUnheard);
+    // An address says by itself whether it takes TLS.
+    const unheard = isContainer(node) ? requests.find(isUnheard) : undefined;
     if (unheard !== undefined && (await this.#probe(node, unheard)?.isTlsOnly())) return this.#useTls(node);
     const redirected = requests.find(isRedirect);
     const probe = redirected && this.#probe(node, redirected);
@@ -83,7 +85,7 @@ export class Entrances {
 
   #deadEnd(node: Node, redirect: URL): Error {
     const message = `${labelOf(node)} redirects requests to ${redirect.origin}`;
-    if (node.instance?.endpointAt === undefined) return mistake(message, `Use that address: --at ${redirect.origin}`);
+    if (!isContainer(node)) return mistake(message, `Use that address: --at ${redirect.origin}`);
     const bypass = this.#bypass();
     if (endpointOf(node)?.usesTls) return mistake(message, [aboutHost(redirect.hostname), ...bypass].join('\n  '));
     const otherPort = 'If it speaks TLS on another port, write that into the test file: export const port = 4443;';
@@ -109,7 +111,7 @@ export class Entrances {
     const isTurnedAway = (request: RecordedRequest): boolean => isUnheard(request) || request.status === 404;
     if (requests.some(isAccepted) || !requests.some(isTurnedAway)) return [];
     const bypass = this.#bypass();
-    const usesTls = this.run.cluster.nodes.some((node) => node.instance?.endpointAt && endpointOf(node)?.usesTls);
+    const usesTls = this.run.cluster.nodes.some((node) => isContainer(node) && endpointOf(node)?.usesTls);
     return bypass.length > 0 || usesTls ? [aboutHost('shop.example'), ...bypass] : [];
   }
 
