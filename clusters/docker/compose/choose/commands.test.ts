@@ -59,6 +59,17 @@ describe('a dev container', () => {
     expect((await selectFrom([app])).idle).toEqual(['app']);
   });
 
+  it('is started if its script sleeps only once the server has ended', async () => {
+    const app = 'app: { image: node, command: [sh, -c, "node app.js || sleep 1d"], ports: [{ target: 80 }] }';
+    expect((await selectFrom([app])).layout.lines.join()).not.toContain('no server');
+  });
+
+  it('gets the command instead of an outside service', async () => {
+    const services = ['dev: { image: node, command: [sleep, 1d] }', 'pay-api: { image: node }'];
+    const choice = { command: [{ line: 'npm start' }], port: 3000, outside: { 'pay-api': 4000 } };
+    expect((await selectFrom(services, choice)).project.file.services['dev']?.command).toEqual(['npm', 'start']);
+  });
+
   it('must be named if there are several', async () => {
     const services = ['one', 'two'].map((name) => `${name}: { image: node, command: [sleep, 1d] }`);
     await expect(selectFrom(services, { command: [{ line: 'npm start' }] })).rejects.toThrow(/not clear which/);

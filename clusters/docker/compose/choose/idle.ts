@@ -1,6 +1,7 @@
 /** Recognizes dev containers, which only wait for someone to start the server in them. */
-import type { Deployment, FaultlineError } from '../../../../src/index.js';
+import type { Deployment } from '../../../../src/index.js';
 import { partsOf } from '../../../shared/choose/application/parts.js';
+import { imageName } from '../../../shared/choose/candidate.js';
 import { callsIn, lastPart } from '../../../shared/choose/command.js';
 import type { Classified, Group } from '../../../shared/choose/kinds.js';
 import { refusal } from '../../../shared/choose/refusal.js';
@@ -12,6 +13,10 @@ const WAITS = /^(sleep|tail|pause)$/;
 /** What a script does around its waiting. */
 const FILLER = /^(echo|printf|true|:|wait|trap|exit)$/;
 const ENTRY_SCRIPT = /entrypoint|\.sh$/;
+/** The entry points of these images only run the command. */
+const RUNTIME = /^(node|php|bun|deno)$/;
+
+export const STARTS_NO_SERVER = 'starts no server: its command only sleeps or waits';
 
 /** Whether a command does nothing but keep its container alive. */
 export function onlyWaits(argv: readonly string[]): boolean {
@@ -27,13 +32,14 @@ export function idleAmong(services: Group): Group {
 }
 
 /** Throws if the application can only be in a service that starts no server. */
-export function refuseIdle(services: Group, { service: named = [], planned }: Deployment): void {
+export function refuseIdle(services: Group, deployment: Deployment): void {
+  const { service: named = [], planned, outside = {} } = deployment;
   // The nodes of a plan have answered before.
   if (planned !== undefined) return;
-  const idle = idleAmong(services).filter((service) => !mayServeAnyway(service));
+  const idle = idleAmong(services).filter((service) => !mayServeAnyway(service, deployment));
   const parts = partsOf(services, []);
   const mayAnswerInstead = (other: Classified, sleeper: Classified): boolean => {
-    if (idle.includes(other)) return false;
+    if (idle.includes(other) || other.name in outside) return false;
     const part = parts.get(other);
     if (part === 'proxy' || part === 'frontend') return !uses(other, sleeper);
     return part === 'server' || part === 'unknown';
@@ -41,24 +47,25 @@ export function refuseIdle(services: Group, { service: named = [], planned }: De
   const isApplication = (sleeper: Classified): boolean =>
     named.length > 0 ? named.includes(sleeper.name) : !services.some((other) => mayAnswerInstead(other, sleeper));
   const application = idle.find(isApplication);
-  if (application !== undefined) throw startsNoServer(application.name, idle.length > 1);
+  if (application === undefined) return;
+  throw refusal(`${application.name} ${STARTS_NO_SERVER}`, howToStart(application.name, idle.length > 1));
 }
 
-/** The project's own entry point may start a server in the background. Only a start can tell. */
-function mayServeAnyway({ argv: [first = ''], isBuilt, files, published, exposed }: Classified): boolean {
-  const isOwnScript = ENTRY_SCRIPT.test(first) && (isBuilt === true || first in files);
-  return isOwnScript && published.length + exposed.length > 0;
+/** An entry point or a script may start a server before it goes to sleep. Only a start can tell. */
+function mayServeAnyway(service: Classified, { service: named = [], port }: Deployment): boolean {
+  const { name, argv, isBuilt, files, published, exposed } = service;
+  const [first = ''] = argv;
+  const isOfRuntime = isBuilt !== true && !(first in files) && RUNTIME.test(imageName(service));
+  const runsMore = !onlyWaits(argv) || (ENTRY_SCRIPT.test(first) && !isOfRuntime);
+  const hasPort = published.length + exposed.length > 0 || (named.includes(name) && port !== undefined);
+  return runsMore && hasPort;
 }
 
 /** `hasRivals` says that other services are idle too, so that the command must name this one. */
-export function startsNoServer(service: string, hasRivals: boolean): FaultlineError {
-  return refusal(`${service} starts no server: its command only sleeps or waits`, howToStart(service, hasRivals));
-}
-
 export function howToStart(service: string, hasRivals: boolean): string {
   const value = hasRivals ? `{ '${service}': 'npm start' }` : "'npm start'";
   return (
-    `Write the command that starts the server in ${service} into the test file, as in: export const command = ${value}; ` +
+    `Say how to start the server in the test file, as in: export const command = ${value};\n  ` +
     'Unless the compose file shows its port, add: export const port = 3000;'
   );
 }

@@ -12,7 +12,7 @@ import type { Project } from '../read/project.js';
 import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
 import { withCommands } from './commands.js';
 import { factsOf } from './facts.js';
-import { idleAmong, refuseIdle } from './idle.js';
+import { idleAmong, onlyWaits, refuseIdle } from './idle.js';
 import { layoutOf, servicesOf, type CopyLayout } from './layout.js';
 import { needsOf, type Need } from './needs.js';
 import { omittedServices, selectServices, sharedPart } from './omitted.js';
@@ -179,7 +179,7 @@ function selectWith(images: Images, omitted: ReadonlyMap<string, string>, deploy
   if (unneeded.length > 0) lines.push(`${title}: ${shortList(unneeded)}`);
   for (const [name, why] of skipped) lines.push(`warning: ${name} may matter to the nodes, but is not started: ${why}`);
   const idle = namesOf(idleAmong(runnable));
-  for (const { name } of idleAmong(runnable).filter(isNamedServer))
+  for (const { name } of idleAmong(runnable).filter((service) => isNamedServer(service) && onlyWaits(service.argv)))
     lines.push(`warning: ${name} seems to start no server. If it should, export its command in the test file.`);
   const details = explainServices(services, layout.nodes, (name) => {
     if (needs.has(name)) return `started, because ${needs.get(name)?.reason}`;

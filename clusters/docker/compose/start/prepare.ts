@@ -203,7 +203,7 @@ function failure({ service, line }: Step, problem: string, output: string, hint:
 }
 
 const hintAboutProgram = ({ service }: Step): string =>
-  `The command runs inside the image of ${service}. For another service, write: export const prepare = { NAME: '...' };`;
+  `The command runs inside the image of ${service}. For another one: export const prepare = { NAME: '...' };`;
 
 const mustEnd = ({ service }: Step): string =>
   'A command of prepare must end, so it cannot start the server. If the entry point of the image does that, ' +

@@ -16,7 +16,7 @@ import { serviceOf, type Inspected } from '../../inspect.js';
 import { LABEL } from '../../labels.js';
 import { readLog } from '../../program/log.js';
 import { learnSecretsOf, secretsInFiles } from '../../secrets.js';
-import { howToStart, startsNoServer } from '../choose/idle.js';
+import { howToStart, STARTS_NO_SERVER } from '../choose/idle.js';
 import { unneededHint, type Source } from '../choose/source.js';
 import type { Copy, PlacedNode } from '../copy/copy.js';
 import { containerName, projectName } from '../copy/draft.js';
@@ -341,8 +341,8 @@ export class CopyStarter {
   /** Throws if a node that should listen has shown that it only sleeps. */
   async #refuseIdle(laggards: readonly Laggard[]): Promise<void> {
     const { idle } = this.#source;
-    for (const { node, info } of laggards.filter((laggard) => idle.includes(laggard.node.service)))
-      if (await this.#bystanders.staysAsleep(info)) throw startsNoServer(node.service, idle.length > 1);
+    for (const { info } of laggards.filter(({ node }) => idle.includes(node.service)))
+      if (await this.#bystanders.staysAsleep(info)) throw await this.#failure(info, STARTS_NO_SERVER);
   }
 
   /** Throws if one of these containers has failed to look up a service that was thought unnecessary. */
@@ -427,6 +427,7 @@ export class CopyStarter {
   }
 
   #remediesForProblem(problem: string, log: string): string[] {
+    if (problem === STARTS_NO_SERVER) return [];
     if (problem === NO_MEMORY) return ['Raise its mem_limit, or give the engine more memory.'];
     const { deployment } = this.#source;
     const remedies = remediesFor(log + problem, deployment.internet !== true, deployment);
