@@ -31,6 +31,29 @@ export function clipDiffering(text: string, others: readonly string[], length: n
   return clip(text, length - end.length) + end;
 }
 
+/** Leaves out whole fields of a decoded form, from its end, but none in which it differs from one of the `others`. */
+export function clipForm(form: string, others: readonly string[], length: number): string {
+  const fields = form.split('&');
+  const otherForms = others.map((other) => other.split('&'));
+  const kept: (string | undefined)[] = [...fields];
+  const shown = (): string => withGaps(kept, () => '…').join('&');
+  for (const [i, field] of [...fields.entries()].slice(1).reverse()) {
+    if (shown().length <= length) break;
+    if (otherForms.every((other) => other.includes(field))) kept[i] = undefined;
+  }
+  const fieldLength = Math.floor(length * (1 - LEAD_SHARE));
+  const clipped = (field: string, i: number): string =>
+    clipDiffering(
+      field,
+      otherForms.flatMap((other) => other[i] ?? []),
+      fieldLength,
+    );
+  return withGaps(
+    kept.map((field, i) => field && clipped(field, i)),
+    () => '…',
+  ).join('&');
+}
+
 /** Cuts a text to `length` characters, and keeps both its ends. */
 export function withoutMiddle(text: string, length: number): string {
   if (text.length <= length) return text;

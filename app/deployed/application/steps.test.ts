@@ -75,11 +75,17 @@ describe('a clipped value', () => {
 
   it('keeps the field in which forms differ', () => {
     const call = (n: number): Call => ({ requests: [{ body: `text=${text}&guest=${n}&more=${text}` }] });
-    expect(linesOf(call(5), call(6))[1]).toMatch(/text=Some words.*….*&guest=6&more/);
+    expect(linesOf(call(5), call(6))[1]).toMatch(/text=Some words.*….*&guest=6&/);
   });
 
   it('keeps what has changed since the previous read', () => {
     const read = (total: number): Call => ({ f: 'read', requests: [{}], value: { text, total } });
     expect(linesOf(read(1), read(2))[1]).toBe('read: POST /2 → 200 {…,"total":2}');
   });
+});
+
+it('shortens a form by whole fields, and keeps the one that differs', () => {
+  const form = (n: number) => `login=ann&first=${'a'.repeat(40)}&last=${'b'.repeat(40)}&mail=${n}@example.com&lang=en`;
+  const [line] = linesOf({ requests: [{ body: form(1) }] }, { requests: [{ body: form(2) }] });
+  expect(line).toContain(` login=ann&first=${'a'.repeat(40)}&…&mail=1@example.com&… →`);
 });

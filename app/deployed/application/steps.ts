@@ -7,7 +7,7 @@ import { defined } from '../../shared/defined.js';
 import { lineOf, type TestStep } from '../../store/app-tests.js';
 import { parsed } from './body.js';
 import { ROUND_ID } from './credentials.js';
-import { clipDiffering, showDiffering } from './differences.js';
+import { clipDiffering, clipForm, showDiffering } from './differences.js';
 import { READ, SETUP } from './file.js';
 import { isPage, textOfPage } from './pages.js';
 import { isAction, isAnswered, isPartlyDone, overlapping, requestsOf, wasRefused, wasSkipped } from './round.js';
@@ -18,6 +18,7 @@ const VALUE_LENGTH = 100;
 const FULL_LENGTH = 2000;
 /** A message about a mistake shows the first call and this many of the last. */
 const LAST_IN_MESSAGE = 8;
+const FORM = /^(multipart )?[\w.[\]-]+=[^&]*&/;
 /** Ids and stand-ins, in which any digit may occur by chance. */
 const RANDOM_WORDS = new RegExp(String.raw`${ROUND_ID.source}|\*{3}_\w{8}|[\da-f]{8}[\da-f-]*`, 'g');
 
@@ -128,6 +129,7 @@ class CallWords {
   /** Keeps what differs from the same request of the other calls. Words before JSON, such as `query Cart`, stay. */
   #excerpt(text: string, position: number, field: 'body' | 'remark'): string {
     const others = this.siblings.flatMap((sibling) => requestsOf(sibling)[position]?.[field] ?? []);
+    if (text.length > this.length && FORM.test(text)) return clipForm(text, others, this.length);
     const { words, data } = split(text);
     if (text.length <= this.length || data === undefined) return clipDiffering(text, others, this.length);
     const otherData = others.flatMap((other) => [split(other).data ?? null]);
