@@ -134,8 +134,8 @@ function refuseFaults(options: Options): void {
   if (options.nemesis?.every(needsOnlyAddresses) === true) return;
   throw usageError(
     `${longFlag(TEST_OPTIONS[fault])}: --at cannot harm the nodes, because it has only addresses`,
-    `Remove the option, or use --compose or --attach to test with faults. Only --nemesis ${ABANDON} works here.` +
-      (options.app === undefined ? '' : ' With --start, faultline runs the application, and can kill and pause it.'),
+    `Remove the option, or use --compose or --attach to test with faults. Only --nemesis ${ABANDON} works here. ` +
+      'An application that --start runs can be killed and paused too.',
   );
 }
 
