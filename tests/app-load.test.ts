@@ -16,6 +16,7 @@ import {
   type Call,
   type CheckContext,
   type Op,
+  type Operation,
   type Outcome,
   type Run,
 } from '../src/index.js';
@@ -141,6 +142,14 @@ describe('a slow server', () => {
     const usualMs = { setup: 1000, pay: 1000, read: 1000 };
     const { result } = await played((_, { sleep }) => sleep(1000).then(() => 200), { usualMs, loadMs: 60_000 });
     expect(result.rounds).toBeGreaterThan(20);
+  });
+
+  it('keeps its load if only a few calls wait long', async () => {
+    const server: Server = ({ value }, { sleep }) => sleep(value === 7 ? 2000 : 50).then(() => 200);
+    const { calls } = await played(server, { loadMs: 20_000 });
+    const isOpen = ({ invoke, completion = invoke }: Operation): boolean =>
+      invoke.time < 18_000 * NS_PER_MS && completion.time > 17_900 * NS_PER_MS;
+    expect(new Set(calls.filter(isOpen).map(({ invoke }) => invoke.key)).size).toBeGreaterThanOrEqual(4);
   });
 
   it('is stuck if it no longer answers a single client', async () => {

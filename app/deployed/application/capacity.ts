@@ -17,14 +17,18 @@ const SLOW = { leastMs: 1500, setup: 2.5, other: CLIENTS + 2 };
 /** The statuses by which a server or its proxy turns a setup away because it has too much to do. */
 const OVERLOADED = [429, 502, 503, 504];
 
-/** A limit that grows while calls are quick, and is halved when one is slow. After that, it grows more slowly. */
+/** A limit that grows while calls are quick, and is halved when most are slow. After that, it grows more slowly. */
 class Throttle {
   #limit: number;
   #loweredNs: number | undefined;
+  /** By how many the slow calls have lately outnumbered the quick ones. */
+  #slow = 0;
 
+  /** `tolerated` is the number of slow calls in a row that may be due to one round, as when they wait for a lock. */
   constructor(
     first: number,
     private readonly most: number,
+    private readonly tolerated: number,
   ) {
     this.#limit = Math.max(1, Math.min(most, first));
   }
@@ -34,8 +38,13 @@ class Throttle {
   }
 
   raise(): void {
+    this.#slow = Math.max(0, this.#slow - 1);
     const step = this.#loweredNs === undefined ? 1 : 1 / this.limit;
     this.#limit = Math.min(this.most, this.#limit + step);
+  }
+
+  noteSlow(call: Operation, open: number): void {
+    if (++this.#slow > this.tolerated) this.lower(call, open);
   }
 
   /** `open` is the number of calls that were under way. One that began before the last halving says nothing new. */
@@ -43,6 +52,7 @@ class Throttle {
     if (invoke.time < (this.#loweredNs ?? -Infinity)) return;
     this.#limit = Math.max(1, Math.min(this.#limit, open) / 2);
     this.#loweredNs = completion.time;
+    this.#slow = 0;
   }
 }
 
@@ -55,8 +65,10 @@ export class Capacity {
     { concurrency, callTimeoutMs = Infinity }: Pick<Run, 'concurrency' | 'callTimeoutMs'>,
   ) {
     const queueMs = Math.min(FIRST_QUEUE_MS, callTimeoutMs / 2);
-    this.#setups = new Throttle(queueMs / survey.slowestRequestMs((f) => f === SETUP), concurrency);
-    this.#calls = new Throttle(queueMs / survey.slowestRequestMs((f) => f !== SETUP), concurrency);
+    const firstSetups = queueMs / survey.slowestRequestMs((f) => f === SETUP);
+    const firstCalls = queueMs / survey.slowestRequestMs((f) => f !== SETUP);
+    this.#setups = new Throttle(firstSetups, concurrency, 1);
+    this.#calls = new Throttle(firstCalls, concurrency, CLIENTS);
   }
 
   /** How many setups may run at once. */
@@ -83,7 +95,8 @@ export class Capacity {
     const slowMs = Math.max(SLOW.leastMs, multiple * this.survey.usualMs(test, invoke.f));
     const tookMs = (completion.time - invoke.time) / NS_PER_MS;
     const wasTurnedAway = isSetup && !isAnswered(call) && OVERLOADED.includes(statusOf(call) ?? 0);
-    if (tookMs > slowMs || completion.error?.code === 'timeout' || wasTurnedAway) throttle.lower(call, open);
+    if (completion.error?.code === 'timeout' || wasTurnedAway) throttle.lower(call, open);
+    else if (tookMs > slowMs) throttle.noteSlow(call, open);
     else if (isAnswered(call) && tookMs < slowMs / 2) throttle.raise();
   }
 }

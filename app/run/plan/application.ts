@@ -30,7 +30,7 @@ import { nemesesOf, type PlannedSchedule } from './schedule.js';
 import { suitsTier } from './scoped-faults.js';
 
 /** Without --time, each round of faults is played once. That takes this long only if the services restart slowly. */
-const MOST_LOAD_MS = 240_000;
+const MOST_LOAD_MS = 300_000;
 /**
  * The concurrent calls before the first fault, and their greatest share of a shorter --time. The few faults of --at
  * with --start take only seconds, which would leave too little time for races.
