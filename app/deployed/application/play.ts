@@ -73,7 +73,6 @@ export function play(turn: Turn, callGapNs: number): gen.Generator {
     return step === undefined || time === undefined ? 'pending' : { f: step.f, value: step.value, key, time };
   });
   const pause = gen.sleep(callGapNs / NS_PER_MS);
-  // The client fails this read at once if the setup has failed.
   const lastRead = test.read === undefined ? [] : [pause, { f: READ, key }];
   return gen.concat(pause, calls, ...lastRead, gen.synchronize(gen.concat()));
 }

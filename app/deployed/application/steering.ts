@@ -100,6 +100,10 @@ export class Steering {
     return !this.#unprepared.has(key);
   }
 
+  hasFailedSetup({ key }: Turn): boolean {
+    return this.#unprepared.has(key) && !this.#settingUp.has(key);
+  }
+
   observe(event: Op): void {
     const { type, f, key, process } = event;
     if (key === undefined) return;

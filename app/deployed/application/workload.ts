@@ -100,7 +100,7 @@ function usualRounds(steering: Steering, { concurrency, rate }: Run, isOver: () 
       }
       const turn = steering.begin();
       if (turn === undefined) return;
-      yield until(isOver, play(turn, callGapNs));
+      yield until(() => isOver() || steering.hasFailedSetup(turn), play(turn, callGapNs));
       if (!steering.end(turn)) yield gen.sleep(UNSERVED_MS);
     }
   }
