@@ -35,7 +35,12 @@ function atReplica(ms: number): gen.SimulatedOutcome {
 }
 
 /** The rounds of a load whose clients talk to these nodes. A single one is a proxy that takes turns. */
-function roundsOf(tests: object, names: readonly string[], pauses = true): readonly (readonly Operation[])[] {
+function roundsOf(
+  tests: object,
+  names: readonly string[],
+  pauses = true,
+  failingSetups = 0,
+): readonly (readonly Operation[])[] {
   const workload = workloadOf(readAppFile('app.mjs', { tests }));
   const cluster = { nodes: names.map((name) => ({ name })) };
   const run = {
@@ -52,7 +57,10 @@ function roundsOf(tests: object, names: readonly string[], pauses = true): reado
     return generator;
   });
   let proxied = 0;
-  const model = ({ thread, time }: gen.SimulatedCall): gen.SimulatedOutcome => {
+  let failed = 0;
+  const model = ({ thread, time, f }: gen.SimulatedCall): gen.SimulatedOutcome => {
+    const isHeldSetup = f === 'setup' && time >= AT.jam * NS_PER_MS;
+    if (isHeldSetup && failed++ < failingSetups) return { type: 'fail', latencyMs: 1 };
     const reachesReplica = typeof thread === 'number' && (names.length === 1 ? proxied++ : thread) % 2 === 0;
     return reachesReplica && pauses ? atReplica(time / NS_PER_MS) : { type: 'ok', latencyMs: 1 };
   };
@@ -75,6 +83,11 @@ describe('the load across the longest pause', () => {
     ['behind a proxy', ['n3']],
   ])('changes and reads the data of a call that has stopped at each step, %s', (_, nodes) => {
     expect(roundsOf({ cart: CART }, nodes).map(testedStep)).toEqual(expect.arrayContaining([0, 1, 2, 3, 4]));
+  });
+
+  it('does so with few rounds too', () => {
+    const rounds = roundsOf({ cart: CART }, ['n1', 'n2'], true, 40);
+    expect(rounds.map(testedStep)).toEqual(expect.arrayContaining([0, 1, 2, 3, 4]));
   });
 
   it('leaves out a test whose data expires, and plays it again afterward', () => {

@@ -25,6 +25,8 @@ import { ALL_ENDED, atMost, until, waitUntil } from './waiting.js';
 const GAP_IN_DELAYS = 0.75;
 /** The first actions go on for this much longer than the links should be slow, because a jam takes time to apply. */
 const OVERRUN_MS = 1000;
+/** Fewer rounds use only a share of that time, around the moment at which the links are held. */
+const LEAST_SHARE = 1 / 3;
 const MAX_ROUNDS = 300;
 /** A round's later actions, as a share of its test's `calls`. A counter needs two to show that one was lost. */
 const LATER_ACTIONS = { share: 0.25, least: 2 };
@@ -48,7 +50,8 @@ export function* acrossPause(pause: Pause, steering: Steering, run: Run): Iterab
 
   const hasStopped = (): boolean => pause.pausedNs !== undefined || pause.isOver;
   const prepared = turns.filter((turn) => isSetUp(turn, steering));
-  yield until(hasStopped, gen.onThreads(atReplica, firstActions(prepared, pause)));
+  const first = firstActions(prepared, turns.length, pause, steering.survey);
+  yield until(hasStopped, gen.onThreads(atReplica, first));
   yield waitUntil(hasStopped);
 
   const isOver = (): boolean => pause.isOver;
@@ -98,9 +101,14 @@ function beginRounds({ slowMs, delayMs }: Pause, steering: Steering, fanOut: num
   return order.slice(0, MAX_ROUNDS).map((test) => steering.beginOf(test));
 }
 
-function firstActions(turns: readonly Turn[], { slowNs, slowMs }: Pause): gen.Generator {
-  const gapNs = Math.round(((slowMs + OVERRUN_MS) * NS_PER_MS) / turns.length);
-  return gen.fromArray(turns.map((turn, i) => ({ ...actionOf(turn, 1), time: slowNs + i * gapNs })));
+/** `planned` is the number of rounds that a quick application would have set up. */
+function firstActions(turns: readonly Turn[], planned: number, pause: Pause, survey: Survey): gen.Generator {
+  const { slowNs, slowMs } = pause;
+  const longestMs = Math.max(0, ...turns.map(({ test }) => survey.usualMs(test, survey.openerOf(test))));
+  const share = Math.min(1, Math.max(turns.length / planned, LEAST_SHARE + longestMs / slowMs));
+  const startNs = slowNs + Math.round((1 - share) * slowMs * NS_PER_MS);
+  const gapNs = Math.round((share * (slowMs + OVERRUN_MS) * NS_PER_MS) / turns.length);
+  return gen.fromArray(turns.map((turn, i) => ({ ...actionOf(turn, 1), time: startNs + i * gapNs })));
 }
 
 /**

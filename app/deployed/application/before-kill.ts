@@ -1,5 +1,5 @@
 /**
- * The rounds that a kill interrupts. Paying or redeeming succeeds once a round, so in the usual load a kill mostly meets
+ * The rounds that a kill interrupts. Paying or redeeming succeeds once a round, so a kill at any moment mostly meets
  * setups, reads and refusals. These rounds are each brought to the point at which an action succeeds. Those actions
  * then leave one after the other, and the first answer sets off the kill, which thus finds a call at every step.
  */

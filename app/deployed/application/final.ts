@@ -62,7 +62,7 @@ interface Unread {
 
 /**
  * Hands the rounds of the load to as many clients as the application can take. A client whose read fails goes on to
- * the last round of the same test. If that one is answered, the trouble is with the round, and not with the application.
+ * the last round of the same test. If that one is answered, the trouble is with the round, not the application.
  */
 class Rereads {
   readonly #fresh: Unread[];
