@@ -84,8 +84,8 @@ export async function excerptOf(
   const brief = show([
     ...faults.slice(0, MAX_QUOTED),
     ...differentCalls.slice(0, MAX_QUOTED),
-    // The issue shows the calls of an application as its requests.
-    ...(plan.app === undefined ? [...calls.slice(-MAX_QUOTED), ...doubts.slice(-MAX_QUOTED)] : []),
+    // The issue shows the calls of a failed test as its requests.
+    ...(results.tests === undefined ? [...calls.slice(-MAX_QUOTED), ...doubts.slice(-MAX_QUOTED)] : []),
     ...tellingLines(logged),
   ]);
   return {

@@ -104,11 +104,11 @@ function testsLines(plan: StoredPlan): readonly string[] {
   return ['Tests (the answers of the application decide what is called next):', ...lines.map(printable)];
 }
 
-/** The simulated history of the load phase. An application's rules cannot judge made-up answers, so it has no calls. */
+/** The simulated history of the load phase. A workload that steers itself needs real answers, so it makes no calls. */
 function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
   const parts = partsOf(plan);
   const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
-  const work = plan.app === undefined ? clientSchedule(plan, parts, run) : sleep(plan.timeMs);
+  const work = parts.workload.steersItself ? sleep(plan.timeMs) : clientSchedule(plan, parts, run);
   const independent = parts.nemeses.filter((nemesis) => plan.rounds === undefined || nemesis.drawFault === undefined);
   const isCalm = (timeNs: number): boolean => timeNs < (plan.calmMs ?? 0) * NS_PER_MS;
   const faults = independent.map((nemesis) =>
