@@ -206,17 +206,17 @@ function pastLinks(history: History): readonly Anomaly[] {
   const note = linksNote.safeParse(op?.value).data;
   if (op === undefined || note === undefined) return [];
   const { used, detours } = note;
-  const messages = detours.map(({ remedy, ...detour }) => `${detourWords(detour)}. ${remedy}`);
-  if (messages.length === 0 && !used) messages.push(UNUSED);
+  const finding = { kind: 'past-links', ops: [op.index] };
+  if (detours.length === 0) return used ? [] : [{ ...finding, ...UNUSED }];
   const brief = 'The nodes bypassed the links that faultline controls, so network faults were not tested.';
-  return messages.map((message) => ({ kind: 'past-links', message, brief, ops: [op.index] }));
+  return detours.map(({ remedy, ...detour }) => ({ ...finding, brief, message: `${detourWords(detour)}. ${remedy}` }));
 }
 
-const UNUSED = [
-  'the nodes sent nothing over the links between them, so no fault on links could affect them.',
-  'Each node must dial the others at node.peer(...), and UDP needs --links packets on the local cluster; ' +
-    'faultline doctor --system checks this',
-].join(' ');
+const UNUSED = {
+  message: 'the nodes sent nothing over the links between them, so no fault on links could affect them',
+  brief: 'The nodes never used the links that faultline controls, so network faults were not tested.',
+  advice: 'Each node must dial the others at node.peer(...), and UDP needs --links packets on the local cluster.',
+};
 
 function unended(faults: readonly RecordedFault[], history: History): readonly Anomaly[] {
   const { failed } = faultsOf(history);

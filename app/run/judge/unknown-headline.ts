@@ -34,6 +34,10 @@ const SPREAD_THE_KEYS =
   'Let the client spread its keys over the shards, or raise --time if the run used only a few. ' +
   'If a group is not meant to get data, let status return no gauges for it.';
 
+const USE_THE_SERVICES =
+  'Check that the calls need more than one service, and that the services reach each other by their names. ' +
+  'To test without faults, add --nemesis none.';
+
 const RETURN_A_GRUDGE =
   'Return grudge beside stop: for each node, the nodes that it cannot hear, as in { n1: ["n2"], n2: ["n1"] }.';
 
@@ -89,6 +93,8 @@ function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCo
   if (gap === 'one-shard') return SPREAD_THE_KEYS;
   if (gap === ADMIN_UNTESTED) return finding?.advice ?? runLonger(plan);
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
+  if (gap === 'past-links' && finding?.advice !== undefined)
+    return plan.deployed ? USE_THE_SERVICES : `${finding.advice} Check the adapter: ${doctorCommand(plan)}`;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
   if (pointsToAdapter && !isBorrowed({ provider: plan.cluster }))
