@@ -161,6 +161,14 @@ describe.skipIf(obstacle !== undefined)(`--start with --compose${skipped}`, { ti
     expect(own.connections).toBe(0);
   });
 
+  it("runs no migration that it cannot keep from the user's server", async () => {
+    const tests = `${TESTS}export const prepare = 'cd . && touch migrated';`;
+    const { exitCode, all, cwd } = await test((await ownServer()).port, tests, {});
+    expect(exitCode, all).toBe(EXIT.usage);
+    expect(all).toContain('cannot keep "cd . && touch migrated" from writing there');
+    expect(existsSync(join(cwd, 'migrated'))).toBe(false);
+  });
+
   it('finds a race of an application that has both its ports in its code', LONG, async () => {
     const port = await freePort();
     const fixed = { url: urlAt(port), port: await freePort() };

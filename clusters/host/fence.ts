@@ -70,6 +70,13 @@ Socket.prototype.connect = function (...args) {
 };
 `;
 
+const FENCED_COMMAND = /^\s*(\w+=\S*\s+)*(\S*\/)?(cd|node|npm|npx|pnpm|yarn|tsx)(\s|$)/;
+
+/** Whether a line for the shell starts only programs that run on Node.js. */
+export function isFenced(line: string): boolean {
+  return line.split(/&&|\|\|?|[;\n]/).every((command) => FENCED_COMMAND.test(command));
+}
+
 export class Fence implements Disposable {
   readonly #folder: string;
 

@@ -21,10 +21,11 @@ import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
 import { doorsOf, withPorts, type Door } from './doors.js';
 import { redirect, redirectCommand } from './environment.js';
-import { Fence, type FencedPorts } from './fence.js';
+import { Fence, isFenced, type FencedPorts } from './fence.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
+import { refusal } from './refusal.js';
 import { isFree } from './sockets.js';
 import type { Variables } from './variables.js';
 
@@ -50,7 +51,7 @@ export async function layoutWithCopy(
     `Ports that will lead to the copy: ${placeholders}`,
     ...(app.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...copy.lines,
-    ...(await warningsAboutOwnServers(doors)),
+    ...(await warningsAboutOwnServers(doors, wish)),
   ];
   return { ...copy, instances: [app, ...copy.instances], lines, startMs: Math.max(wish.startMs, copy.startMs ?? 0) };
 }
@@ -95,13 +96,21 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
   };
 }
 
-async function warningsAboutOwnServers(doors: readonly Door[]): Promise<readonly string[]> {
+/** Throws a usage error if nothing would keep a command of `prepare` from such a server. */
+async function warningsAboutOwnServers(doors: readonly Door[], { prepare }: Wish): Promise<readonly string[]> {
   const ports = doors.flatMap(({ isDatabase, published }) => (isDatabase ? published : []));
   const areFree = await Promise.all(ports.map(isFree));
   const taken = ports.filter((_, i) => !areFree[i]).map((port) => `localhost:${port}`);
   if (taken.length === 0) return [];
+  const running = `a server of yours is running at ${andList(taken)}`;
+  const unfenced = prepare.find((line) => !isFenced(line));
+  if (unfenced !== undefined)
+    throw refusal(
+      `--start: ${running}, and faultline cannot keep "${unfenced}" from writing there`,
+      'Nothing has been started. Stop that server, as with docker compose stop, and its port will lead to the copy.',
+    );
   const risk = 'Outside Node.js, a migration that ignores these variables could write there';
-  return [`warning: a server of yours is running at ${andList(taken)}. ${risk}.`];
+  return [`warning: ${running}. ${risk}.`];
 }
 
 /** Leaves out what only concerns the application. */
