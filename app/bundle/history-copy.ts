@@ -3,7 +3,7 @@ import { isClientOp } from '../../src/history/op.js';
 import { hideInData, hideInEvent } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { mapStrings } from '../../src/secrets/map-data.js';
-import { learnFromBody, learnFromPath } from '../deployed/application/credentials.js';
+import { learnFromBody, learnFromPath } from '../deployed/application/requests/credentials.js';
 import { JournalWriter, readHistory } from '../formats/journal.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 

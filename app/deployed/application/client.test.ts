@@ -12,7 +12,7 @@ import type { Run } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { realClock } from '../../../src/time/clock.js';
 import { Session } from './client.js';
-import { failureIn } from './failure.js';
+import { failureIn } from './judge/failure.js';
 import { readAppFile, type Test } from './file.js';
 import { hasSucceeded, wasRefused } from './round.js';
 

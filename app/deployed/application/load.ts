@@ -15,9 +15,9 @@ import { addressedIn } from './addressed.js';
 import { Session } from './client.js';
 import { refuseUnusedFunctions, type Commands } from './commands.js';
 import { readAppFile, type AppFile } from './file.js';
-import { aroundTrial } from './started.js';
-import { tryTests } from './trial.js';
-import { workloadOf } from './workload.js';
+import { aroundTrial } from './trial/started.js';
+import { tryTests } from './trial/trial.js';
+import { workloadOf } from './play/workload.js';
 
 const NOT_FOR_APPLICATIONS = 'an application does not get it unless --nemesis names it';
 

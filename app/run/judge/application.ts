@@ -5,7 +5,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showSpan } from '../../analysis/round-words.js';
 import { counts, decisiveFindings, operationCount } from '../../analysis/results.js';
 import { fateWords, hitSpans, messageWords, type HitSpan } from '../../analysis/hits.js';
-import { AFTER_LEASE_MS } from '../../deployed/application/pause-watch.js';
+import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { defined } from '../../shared/defined.js';
 import { andList, plural, shellWord } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';

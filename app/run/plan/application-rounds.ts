@@ -3,7 +3,7 @@ import type { Instance } from '../../../src/control/deployment.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { joinKind } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
-import { AFTER_LEASE_MS } from '../../deployed/application/pause-watch.js';
+import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import type { Round, Step, When } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 

@@ -3,7 +3,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { isLasting } from '../../deployed/application/file.js';
-import { AFTER_LEASE_MS } from '../../deployed/application/pause-watch.js';
+import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { formatDuration } from '../../shared/text.js';
 import { PRIORITY } from '../../store/families.js';

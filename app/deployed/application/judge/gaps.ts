@@ -1,0 +1,146 @@
+/** What a test's result says beside its failure: why it has proved too little, and what else deserves a look. */
+import type { Operation } from '../../../../src/history/op.js';
+import { plural, showCount } from '../../../shared/text.js';
+import type { Failure } from './failure.js';
+import { READ, SETUP, type Test } from '../file.js';
+import {
+  endOf,
+  hasSucceeded,
+  hasWorked,
+  isAction,
+  isAnswered,
+  isLost,
+  overlapping,
+  readsOf,
+  requestsOf,
+  statusOf,
+  wasSkipped,
+} from '../round.js';
+import { holds } from './rules.js';
+import { stepsOf } from '../proof/steps.js';
+import type { Course } from './unreadable.js';
+
+type Round = readonly Operation[];
+
+/** The reason for an unknown verdict. Its text follows the name of the test. */
+export interface Gap {
+  readonly text: string;
+  readonly advice: string;
+}
+
+/** The rounds that could not be checked in time, those in which `eventually` does not hold yet, and the first fault. */
+type Doubts = Readonly<Record<'undecided' | 'unsettled' | 'firstFault', number>>;
+
+const SETUP_ADVICE =
+  'Each setup worked with a single client. If setups cannot run side by side, lower --concurrency to 4. ' +
+  'If they are only slow, raise --call-timeout.';
+const SESSION_ADVICE =
+  'Keep sessions in a store that survives the faults, or name the service that has them in neverKill. ' +
+  'If that status is an answer, name it in answeredBy.';
+const PAGE_FOR_FORM = 'A form came back with status 200 and a page instead of its redirect, which may be a refusal.';
+const ERRORS_AS_ANSWER = "A response with GraphQL's errors counted as a success, but may be a refusal.";
+const IF_REFUSAL = "If so, export outcome and return 'refused' for it.";
+
+export function gapIn(test: Test, rounds: readonly Round[], doubts: Doubts): Gap | undefined {
+  const gap = gapInCalls(test, rounds, doubts.firstFault);
+  if (gap === undefined) return gapInReads(test, rounds, doubts);
+  // Without its setup, a round makes no calls, so that is the better explanation.
+  const setups = rounds.flat().filter(({ invoke }) => invoke.f === SETUP);
+  const failed = setups.filter((setup) => !isAnswered(setup));
+  if (2 * failed.length <= setups.length) return gap;
+  const text = `${showCount(failed.length)} of ${plural(setups.length, 'setup')} failed${suchAs(failed)}`;
+  return { text, advice: SETUP_ADVICE };
+}
+
+function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): Gap | undefined {
+  const calls = rounds.flat();
+  const callsOf = (f: string): Round => calls.filter(({ invoke }) => invoke.f === f);
+  const needed = [...Object.keys(test.actions), ...(test.read ? [READ] : [])];
+  const skipped = needed.find((f) => callsOf(f).length > 0 && callsOf(f).every(wasSkipped));
+  if (skipped !== undefined)
+    return {
+      text: `${skipped} was always skipped`,
+      advice: 'Check when it calls api.skip. If it needs other actions before it, raise calls in this test.',
+    };
+  if (!calls.some((call) => isAction(call) && hasWorked(call)))
+    return { text: 'no action succeeded', advice: 'Look at the errors of its calls in the report.' };
+  const idle = needed.find((f) => !callsOf(f).some(isAnswered));
+  if (idle !== undefined) return { text: `${idle} was never answered`, advice: 'Look at its errors in the report.' };
+  const hasRace = (round: Round): boolean => overlapping(round).length < round.length;
+  const made = rounds.map((round) => round.filter((call) => !wasSkipped(call)));
+  if (!made.some(hasRace))
+    return { text: 'no two calls ran at the same time', advice: 'Remove --concurrency, or raise --time.' };
+  const hasRules = (test.always ?? test.eventually ?? test.model) !== undefined;
+  if (hasRules || made.some((round) => hasRace(round.filter((call) => endOf(call) < firstFault)))) return undefined;
+  return {
+    text: 'no two calls ran at the same time before the first fault, after which noErrors checks nothing',
+    advice: 'Raise --time, or add --nemesis none.',
+  };
+}
+
+function gapInReads(test: Test, rounds: readonly Round[], { undecided, unsettled }: Doubts): Gap | undefined {
+  const lost = rounds.filter(isLost);
+  const isOpen = (round: Round): boolean => {
+    const read = readsOf(round).at(-1);
+    return read === undefined || !holds(test, 'eventually', read, round);
+  };
+  const unjudged = test.eventually === undefined ? 0 : lost.filter(isOpen).length;
+  if (unjudged > 0)
+    return {
+      text: `eventually could not be checked in ${plural(unjudged, 'round')} whose session was gone`,
+      advice: SESSION_ADVICE,
+    };
+  if (unsettled > 0)
+    return {
+      text: `the run ended while eventually did not hold yet in ${plural(unsettled, 'round')}`,
+      advice: 'Let the run finish. If the application is still working off its jobs, lower --rate.',
+    };
+  if (undecided > 0)
+    return { text: `${plural(undecided, 'round')} took too long to check`, advice: 'Lower calls in this test.' };
+  const reaches = (round: Round): boolean => readsOf(round).some((read) => holds(test, 'sometimes', read, round));
+  if (test.sometimes === undefined || rounds.some(reaches)) return undefined;
+  return {
+    text: 'sometimes held for no read, so the test proved little',
+    advice: 'Make that state easier to reach, for example with a smaller stock, or raise calls in this test.',
+  };
+}
+
+/** A success that was really a refusal would explain why its effect is missing. */
+export function adviceAbout({ calls }: Failure): string | undefined {
+  const requests = calls.filter(isAction).filter(hasSucceeded).flatMap(requestsOf);
+  if (requests.some(({ mayBeRefusal }) => mayBeRefusal)) return `${PAGE_FOR_FORM} ${IF_REFUSAL}`;
+  return requests.some(({ hasErrors }) => hasErrors) ? `${ERRORS_AS_ANSWER} ${IF_REFUSAL}` : undefined;
+}
+
+/** `failure` is the one that the test's result shows, if any. */
+export function warningAbout(rounds: readonly Round[], course: Course, failure?: Failure): string | undefined {
+  const isShown = failure?.broken === 'noErrors' || failure?.broken === 'read';
+  const unanswered = rounds.flat().filter((call) => endOf(call) < course.firstFault && !isAnswered(call));
+  const setups = unanswered.filter(({ invoke }) => invoke.f === SETUP);
+  const others = unanswered.filter((call) => !setups.includes(call));
+  // A race often ends in an exception, such as a violated constraint. That is no wrong answer, but worth knowing.
+  const crashed = isShown ? [] : others.filter((call) => statusOf(call) === 500);
+  const late = others.filter(({ completion }) => completion?.error?.code === 'timeout');
+  const warnings = [
+    withoutFault(crashed, 'call', 'got status 500'),
+    withoutFault(setups, 'setup', 'failed'),
+    withoutFault(late, 'call', 'timed out'),
+    lostSessions(rounds.filter(isLost).length),
+  ];
+  return warnings.filter((warning) => warning !== undefined).join('; ') || undefined;
+}
+
+function withoutFault(calls: Round, noun: string, what: string): string | undefined {
+  return calls.length === 0 ? undefined : `${plural(calls.length, noun)} ${what} without any fault${suchAs(calls)}`;
+}
+
+function lostSessions(count: number): string | undefined {
+  if (count === 0) return undefined;
+  const what = `${plural(count, 'round')} could not be read again, because the session was gone`;
+  return `${what} (if that status is an answer, name it in answeredBy)`;
+}
+
+function suchAs(calls: Round): string {
+  const step = stepsOf(calls.slice(0, 1)).at(-1);
+  return step === undefined ? '' : `, such as ${step.request} → ${step.answer}`;
+}

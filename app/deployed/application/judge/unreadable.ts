@@ -1,0 +1,53 @@
+/** Tells a round that can no longer be read from an application that is down or still recovering. */
+import type { Operation } from '../../../../src/history/op.js';
+import { READ } from '../file.js';
+import { endOf, hasLostSession, isAnswered, isServerError, requestsOf } from '../round.js';
+
+/** The runner's last read may come slightly before the bound is over. */
+export const WAITED_SHARE = 0.95;
+/** The share of the bound for which a round must have been tried, if its turn came late. */
+const TRIED_SHARE = 0.5;
+/** So many errors in a row are no chance, even if many of the application's answers are errors. */
+const BEYOND_CHANCE = 20;
+
+/** What the check of a round must know about the run. */
+export interface Course {
+  /** The index of the first event of a fault. */
+  readonly firstFault: number;
+  /** When the faults were over. */
+  readonly finalNs: number;
+  readonly settleNs: number;
+}
+
+/** Whether a call ended with an error of the application, or threw. A timeout or a broken connection is neither. */
+export function gotError(call: Operation): boolean {
+  const last = requestsOf(call).at(-1);
+  if (isAnswered(call) || hasLostSession(call)) return false;
+  return call.completion?.error?.code === 'exception' || (last !== undefined && isServerError(last));
+}
+
+/** Adds a read that has just ended to the errors that its round has had in a row. */
+export function errorsAfter(errors: readonly Operation[], read: Operation): readonly Operation[] {
+  if (isAnswered(read)) return [];
+  return gotError(read) ? [...errors, read] : errors;
+}
+
+/** The reads that got an error since the last one that was answered. */
+export function lastErrorsOf(round: readonly Operation[]): readonly Operation[] {
+  const reads = round.filter(({ invoke, completion }) => invoke.f === READ && completion !== undefined);
+  return reads.sort((a, b) => endOf(a) - endOf(b)).reduce(errorsAfter, []);
+}
+
+/**
+ * Whether a round's errors have outlasted the time for recovery. A fault may leave a round locked for a while, so that
+ * time begins when the faults are over. If the errors began before any fault, it began with them.
+ */
+export function haveLasted(errors: readonly Operation[], { firstFault, finalNs, settleNs }: Course): boolean {
+  const [first] = errors;
+  const firstFinal = errors.find(({ invoke }) => invoke.time >= finalNs);
+  if (first === undefined || firstFinal === undefined) return false;
+  const lastNs = errors.at(-1)?.invoke.time ?? 0;
+  const isWithoutFault = endOf(first) < firstFault;
+  if (isWithoutFault && errors.length >= BEYOND_CHANCE && lastNs - first.invoke.time >= settleNs) return true;
+  return lastNs - finalNs >= WAITED_SHARE * settleNs && lastNs - firstFinal.invoke.time >= TRIED_SHARE * settleNs;
+}
