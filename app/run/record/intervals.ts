@@ -12,6 +12,8 @@ const POLL_MS = 50;
 const BUSY_CALM = { successes: 300, mostMs: 8000 };
 /** A load that steers itself needs longer on a slow system to find its races, and to repeat them with fewer calls. */
 const STEERED_CALM = { successes: 2000, mostMs: 20_000 };
+/** If it has still tried little by then, a race could not be told from a bug that needs a fault. */
+const LONGEST_CALM_MS = 45_000;
 
 /** The times of a load without faults: the calm at its start, and the audits. It also owns the interim check. */
 export class Intervals implements AsyncDisposable {
@@ -73,11 +75,12 @@ export class Intervals implements AsyncDisposable {
   }
 
   get #needsMoreCalm(): boolean {
-    const { plan, parts, activity } = this.recording;
+    const { plan, parts, activity, run } = this.recording;
     const lacks = ({ successes, mostMs }: typeof BUSY_CALM): boolean =>
       activity.successes < successes && this.#elapsedMs < mostMs;
-    if (parts.workload.steersItself === true) return plan.playsOnce === true && lacks(STEERED_CALM);
-    return plan.burst !== undefined && lacks(BUSY_CALM);
+    if (parts.workload.steersItself !== true) return plan.burst !== undefined && lacks(BUSY_CALM);
+    if (plan.playsOnce !== true) return false;
+    return lacks(STEERED_CALM) || (parts.workload.hasTriedLittle?.(run) === true && this.#elapsedMs < LONGEST_CALM_MS);
   }
 
   get #elapsedMs(): number {
