@@ -5,9 +5,10 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showSpan } from '../../analysis/round-words.js';
 import { counts, decisiveFindings, operationCount } from '../../analysis/results.js';
 import { fateWords, hitSpans, messageWords, type HitSpan } from '../../analysis/hits.js';
+import { READ, SETUP } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { defined } from '../../shared/defined.js';
-import { andList, plural, shellWord } from '../../shared/text.js';
+import { andList, capitalized, plural, shellWord } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
 import { isInUse } from '../../store/deployed.js';
 import { NodeNames } from '../../store/node-names.js';
@@ -22,6 +23,8 @@ const AFTER_LOST_LEASE =
   'To get to this fault sooner, add --schedule longest-pause.';
 /** A read that comes this long after the other calls belongs to the end of the run. */
 const LATE_NS = 3000 * NS_PER_MS;
+/** If this many failures were to be expected, chance gives none in one case of twenty. */
+const TELLING_FAILURES = 3;
 
 /** `usual` is the headline that any run would get. It stays if the application was stuck or too little was tested. */
 export function applicationAnswer(
@@ -57,7 +60,7 @@ const namesOf = (tests: readonly TestResult[]): readonly string[] => tests.map((
 
 /** States what the history shows. Whether a fault was the cause, it cannot show. */
 function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: NodeNames): Partial<TestResult> {
-  const { steps = [], calmRounds } = test;
+  const { steps = [] } = test;
   const wrong = steps.findLast(({ isWrong }) => isWrong);
   if (wrong === undefined) return {};
   const pause = faults.find((fault) => isAcrossPause(steps, wrong, fault));
@@ -81,12 +84,19 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const nextKill = test.broken === 'eventually' ? afterward.find(({ harm }) => harm.state === 'killed') : undefined;
   if (nextKill !== undefined && during.length === 0)
     sentences.push(`${showSpan((nextKill.from - toNs) / NS_PER_MS)} later, ${clauseOf(nextKill, steps, names)}.`);
-  if (!wasCalm && toNs > (faults[0]?.from ?? 0))
-    sentences.push(`The test passed ${plural(calmRounds, 'round')} before the first fault.`);
+  if (!wasCalm && toNs > (faults[0]?.from ?? 0)) sentences.push(calmWords(test));
   return {
     cause: sentences.join(' '),
     ...defined({ advice: test.advice ?? adviceFor(test, wrong, isLate, afterward) }),
   };
+}
+
+/** The rounds that passed without faults say little unless the bug would have shown several times in as many. */
+function calmWords({ calmRounds, rounds, failedRounds }: TestResult): string {
+  const passed = `The test passed ${plural(calmRounds, 'round')} before the first fault`;
+  const expectedFailures = (calmRounds * failedRounds) / Math.max(1, rounds - calmRounds);
+  if (expectedFailures >= TELLING_FAILURES) return `${passed}.`;
+  return `${passed}, which is too few to show that it needs one. To find out, add --nemesis none.`;
 }
 
 /** Whether a round began before a pause that outlasts leases, went on during it, and was wrong only afterward. */
@@ -108,15 +118,22 @@ function lastEndOf(steps: readonly TestStep[]): number {
   return Math.max(...steps.map(({ startNs, endNs = startNs }) => endNs));
 }
 
-/** Names the calls that overlapped, if the round is so small that only they did. */
+/** Names the calls that overlapped. If several groups did, the last one with two actions is the likeliest race. */
 function collisions(steps: readonly TestStep[]): readonly string[] {
   const groups = [...groupBy(steps, ({ group }) => group).values()];
-  const callsOf = (group: readonly TestStep[]) => [...groupBy(group, ({ event }) => event).values()];
-  const [only, other] = groups.map(callsOf).filter(({ length }) => length > 1);
-  if (only === undefined || other !== undefined) return [];
-  const [first, second, third] = only.map(([{ call }]) => call);
-  if (third !== undefined) return [`${only.length} calls ran at the same time.`];
-  return [`${first === second ? `Two calls of ${first}` : `The calls ${first} and ${second}`} ran at the same time.`];
+  const callsOf = (group: readonly TestStep[]): readonly string[] =>
+    [...groupBy(group, ({ event }) => event).values()].map(([{ call }]) => call);
+  const crowded = groups.map(callsOf).filter(({ length }) => length > 1);
+  const [only] = crowded;
+  if (only !== undefined && crowded.length === 1) return [`${capitalized(callWords(only))} ran at the same time.`];
+  const last = crowded.map((calls) => calls.filter((call) => call !== READ)).findLast(({ length }) => length > 1);
+  return last === undefined ? [] : [`The last actions that ran at the same time were ${callWords(last)}.`];
+}
+
+function callWords(calls: readonly string[]): string {
+  const names = [...new Set(calls)];
+  if (calls.length === 2) return names.length === 1 ? `two calls of ${andList(names)}` : `the calls ${andList(names)}`;
+  return `${calls.length} calls of ${andList(names)}`;
 }
 
 function repeats(steps: readonly TestStep[]): readonly string[] {
@@ -161,7 +178,9 @@ function hitClause(fault: RecordedFault, steps: readonly TestStep[], names: Node
   const lostReply = replyOfWitness(hits, steps);
   if (lostReply !== undefined) return hitWords(lostReply.span, lostReply.step, names);
   const isUnusual = ({ answer, isRepeat }: TestStep): number => Number(!/^[23]/.test(answer) || isRepeat === true);
-  for (const step of steps.toSorted((a, b) => isUnusual(b) - isUnusual(a) || lengthOf(b) - lengthOf(a))) {
+  // A setup is often the longest call, but it has succeeded.
+  const played = steps.filter(({ call }) => call !== SETUP);
+  for (const step of played.toSorted((a, b) => isUnusual(b) - isUnusual(a) || lengthOf(b) - lengthOf(a))) {
     const ownFirst = ({ to }: HitSpan): number => Math.abs((step.endNs ?? to) - to);
     const [span] = hits.filter((one) => meets(step, one)).sort((a, b) => ownFirst(a) - ownFirst(b));
     if (span !== undefined) return hitWords(span, step, names);
