@@ -1,4 +1,5 @@
 /** Chooses which requests of a failed round to show, and what to say beside each. */
+import { groupBy } from '../../src/history/group-by.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { showSpan } from '../analysis/round-words.js';
 import type { TestStep } from '../store/app-tests.js';
@@ -6,6 +7,8 @@ import type { NodeNames } from '../store/node-names.js';
 
 /** What came right before the wrong answer is always shown. */
 const LAST_STEPS = 6;
+/** The share of a shortened round that one call may take. */
+const MOST_OF_CALL = 1 / 3;
 /** A call was probably held up if it took this long, and this multiple of the quickest in its round. */
 const SLOW = { ms: 90, multiple: 5 };
 
@@ -25,11 +28,11 @@ export function withoutLongSetup(steps: readonly TestStep[]): Record<'setup' | '
   return setup.length > 1 ? { setup, rest: steps.filter((step) => !setup.includes(step)) } : { setup: [], rest: steps };
 }
 
-/** A round that is longer than `limit` keeps its unusual requests and its last ones. */
+/** A round that is longer than `limit` keeps its unusual calls and its last ones. */
 export function stepRows(steps: readonly TestStep[], names: NodeNames, limit: number): readonly StepRow[] {
   const slowMs = Math.max(SLOW.ms, SLOW.multiple * Math.min(...steps.map(msOf)));
   const weight = (step: TestStep): number => (steps.slice(-LAST_STEPS).includes(step) ? 3 : weightOf(step, slowMs));
-  const kept = new Set(steps.toSorted((a, b) => weight(a) - weight(b)).slice(-limit));
+  const kept = wholeCalls(steps.toSorted((a, b) => weight(a) - weight(b)).reverse(), limit);
   const hasReplicas = new Set(steps.map(({ node }) => node)).size > 1;
   const rows: StepRow[] = [];
   for (const step of steps) {
@@ -48,6 +51,17 @@ export function stepRows(steps: readonly TestStep[], names: NodeNames, limit: nu
     else rows.push({ omitted: 1 });
   }
   return rows;
+}
+
+/** Takes the calls of these steps in order, as long as they fit. A very long call keeps only its chief requests. */
+function wholeCalls(byImportance: readonly TestStep[], limit: number): ReadonlySet<TestStep> {
+  if (byImportance.length <= limit) return new Set(byImportance);
+  const kept: TestStep[] = [];
+  for (const call of groupBy(byImportance, ({ event }) => event).values()) {
+    const shown = call.slice(0, MOST_OF_CALL * limit);
+    if (kept.length + shown.length <= limit) kept.push(...shown);
+  }
+  return new Set(kept);
 }
 
 function msOf({ startNs, endNs = startNs }: TestStep): number {

@@ -77,10 +77,11 @@ function bracketOf(rows: readonly StepRow[], i: number): string {
   const row = rows[i];
   const group = row !== undefined && 'step' in row && row.overlaps ? row.step.group : undefined;
   if (group === undefined) return ' ';
-  const goesOn = stepAt(rows, i + 1)?.group === group;
-  if (stepAt(rows, i - 1)?.group === group) return goesOn ? '│' : '└';
-  // The other calls of its group may be omitted.
-  return goesOn ? '┌' : '│';
+  // Calls of its group may be omitted.
+  const shown = rows.flatMap((one) => ('step' in one && one.step.group === group ? [one] : []));
+  if (new Set(shown.map(({ step }) => step.event)).size === 1) return ' ';
+  if (row === shown[0]) return '┌';
+  return row === shown.at(-1) ? '└' : '│';
 }
 
 function noteLines({ cause, advice, warning }: TestResult, { columns }: Layout): readonly string[] {
