@@ -27,6 +27,7 @@ describe('the line of a call', () => {
   it.each<[Call, string]>([
     [{ requests: [{}], value: { id: 7 } }, '200 {"id":7}'],
     [{ requests: [{ remark }] }, '200 {"id":7}'],
+    [{ requests: [{ remark }], value: { status: 200, headers: {}, body: { id: 7 } } }, '200 {"id":7}'],
     [{ requests: [{ remark }], value: 7 }, '200 {"id":7}, and add returned 7'],
     [{ requests: [{ remark }], f: 'read', value: 7 }, '200, and read returned 7'],
     [

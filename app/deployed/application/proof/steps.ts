@@ -159,7 +159,7 @@ class CallWords {
     const { invoke, completion } = this.call;
     const { status, remark } = request;
     const value = completion?.value ?? null;
-    if (value === null) return response;
+    if (value === null || (invoke.f !== READ && isResponse(value, request))) return response;
     const result = showResult(value, this.contrasts, this.length);
     const isCombined = requestsOf(this.call).filter(({ isRepeat }) => !isRepeat).length > 1;
     // The history has no words for a successful response if its body is the result.
@@ -199,6 +199,11 @@ function noteOn(request: RecordedRequest): string {
 
 function isPlainSuccess(request: RecordedRequest): boolean {
   return request.status !== undefined && isSuccess(request) && !request.hasErrors && !request.mayBeRefusal;
+}
+
+/** Whether a result is what `api.send` has returned. */
+function isResponse(result: unknown, { status }: RecordedRequest): boolean {
+  return isRecord(result) && result['status'] === status && 'headers' in result && 'body' in result;
 }
 
 /** Whether a result is just the body that the words for its response describe. */
