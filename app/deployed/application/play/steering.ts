@@ -201,7 +201,8 @@ export class Steering {
     const { test, smallest } = standing;
     const failure = serverErrorIn(test, round, this.firstFault) ?? failureIn(test, round, CHECK_MS);
     const script = typeof failure === 'object' ? scriptOf(failure) : undefined;
-    if (script !== undefined && smallest === undefined) this.run.announce?.(`${test.name} has failed; the run goes on`);
+    if (script !== undefined && smallest === undefined)
+      this.run.announce?.(`${test.name} has failed; the run goes on, and looks for a smaller round that fails`);
     if (script !== undefined && (smallest === undefined || sizeOf(script) < sizeOf(smallest)))
       Object.assign(standing, { smallest: script, passed: 0 });
     else if (smallest !== undefined && round.some(isAnswered)) standing.passed++;
