@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { relative } from 'node:path';
+import { basename, relative, resolve } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf, wallClock, type FaultlineError, type Pull } from '../../../../src/index.js';
 import { andList } from '../../../../src/internal.js';
@@ -80,11 +80,25 @@ export class ProjectImages {
     const names = outdated.map(([name]) => name);
     const builders = [...new Set(names.map((name) => this.#builderOf(name)))];
     const images = names.length === 1 ? `image of ${first[0]} is` : `images of ${andList(names)} are`;
+    if (outdated.every(([name, changed]) => this.#mounts(name, changed)))
+      return [
+        `the ${images} older than ${first[1]}. The current file is mounted, so that matters only if the build ` +
+          `compiles or installs from it. In that case, run \`docker compose build ${builders.join(' ')}\`.`,
+      ];
     return [
       `the ${images} older than ${first[1]}, so this run may test old code. ` +
         `With --pull never, nothing is built: run \`docker compose build ${builders.join(' ')}\`. ` +
         'If the warning stays, add --no-cache, or list that file in .dockerignore.',
     ];
+  }
+
+  /** Whether a service gets this file of the project from the host. A mount does not replace a Dockerfile. */
+  #mounts(name: string, changed: string): boolean {
+    const { file, directory } = this.project;
+    const path = resolve(directory, changed);
+    const folders = file.services[name]?.volumes?.flatMap(({ type, source }) => (type === 'bind' && source) || []);
+    if (/dockerfile/i.test(basename(path))) return false;
+    return folders?.some((folder) => !relative(resolve(directory, folder), path).startsWith('..')) === true;
   }
 
   /** Replaces an image that is older than its sources, if it may. Returns whether it has tried to. */
