@@ -5,7 +5,7 @@ import type { AppFile } from './file.js';
 const NAMING_CALL = /\.at\(\s*['"`]([\w.-]+)['"`]\s*\)/g;
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm;
 
-/** Returns undefined if there are none. A name that is computed is not found, and needs a service that starts anyway. */
+/** Returns undefined if there are none. A computed name is not found, so its service must start anyway. */
 export function addressedIn({ path, tests, login }: AppFile): string[] | undefined {
   // These may be defined in other modules.
   const functions = [login, ...tests.flatMap(({ setup, actions, read }) => [setup, ...Object.values(actions), read])];

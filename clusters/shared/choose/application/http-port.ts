@@ -11,7 +11,7 @@ const VARIABLES = ['PORT', 'HTTP_PORT', 'SERVER_PORT', 'APP_PORT', 'ASPNETCORE_H
 /** As in `--port 8000`, `-p 3000`, `--bind :8000` and `runserver 0.0.0.0:8000`. */
 const IN_COMMAND = /(?:(?:--(?:server\.)?port|-p)[ =]|(?:0\.0\.0\.0|\[::\]|[ =]0?):)(\d{2,5})\b/g;
 
-/** What the compose file publishes says most, and what the image exposes least. A service's only port is always tried. */
+/** What the compose file publishes says most, and what the image exposes least. An only port is always tried. */
 export function httpPortOf(service: Candidate & { readonly declared: Candidate }): number | undefined {
   const { published, exposed, declared } = service;
   const inVariables = VARIABLES.map((variable) => Number(settingOf(service, variable)));

@@ -51,5 +51,5 @@ function refuseUnknown(all: Group, deployment: Deployment): void {
 function listOf(all: Group, { kube }: Deployment): string {
   const names = namesOf(all).join(', ');
   if (kube === undefined) return `The services are ${names}. One that is in a profile needs COMPOSE_PROFILES.`;
-  return `--kube selects the pods of ${names}. Give it a label selector that also matches those of the missing service.`;
+  return `--kube selects the pods of ${names}. Give it a label selector that also matches the missing service.`;
 }
