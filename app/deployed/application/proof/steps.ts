@@ -110,7 +110,8 @@ class CallWords {
   /** Whether this is an action, and none of its requests shows its number. */
   get hidesN(): boolean {
     const n = new RegExp(String.raw`(?<!\d)${Number(this.call.invoke.value)}(?!\d)`);
-    return isAction(this.call) && !this.exchanges.some(({ request }) => n.test(request.replace(RANDOM_WORDS, '')));
+    const hasNumber = typeof this.call.invoke.value === 'number';
+    return hasNumber && !this.exchanges.some(({ request }) => n.test(request.replace(RANDOM_WORDS, '')));
   }
 
   #request({ user, service, method, path, body }: RecordedRequest, position: number): string {
