@@ -61,10 +61,11 @@ export function laterRounds(roles: Roles): readonly Round[] {
     held(LONG_HOLDS_MS, 3000),
     round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
     ...cutsOf(roles).map(outage),
+    // A server that is slow to restart could otherwise use up the time before any kill has reached the data.
+    ...each(stores, 'kill/one', 500),
     ...servers.map((tier) => strike(tier, 'jam/incoming')),
     ...servers.map((tier) => slow(tier, 10)),
     ...servers.map(aimedKill),
-    ...each(stores, 'kill/one', 500),
     ...each([...workers, ...alone], 'pause/one', 2000),
     ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
     ...each(stores, 'pause/one', 4000),
