@@ -277,6 +277,15 @@ describe('a lost session', () => {
     expect(received.map(({ path }) => path)).toEqual(['/login', '/login', '/']);
   });
 
+  it('is ruled out for a round once another was read with the same session', async () => {
+    const { reply } = withSessions(403);
+    const ofData = (request: Received): Reply => (request.path.endsWith('1') ? [403, 'no owner'] : reply(request));
+    const { call } = await client(ofData, { read: (api, id) => api.get(`/${id}`) }, { login });
+    const valueOf = async (key: string) => (await call('read', key)).completion?.value;
+    const values = [await valueOf('it-1'), await valueOf('it-1'), await valueOf('it-2'), await valueOf('it-1')];
+    expect(values).toEqual([undefined, undefined, { sold: 1 }, 'no owner']);
+  });
+
   it('is not suspected of a 403 that is expected, usual or for a sender without a session', async () => {
     const reply = ({ path }: Received): Reply => (path === '/login' ? [200, {}, { 'set-cookie': 'sid=1' }] : 403);
     const expecting = await client(reply, { read: (api) => api.get('/', { answeredBy: 403 }) }, { login });

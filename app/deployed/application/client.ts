@@ -17,6 +17,7 @@ import { apiOf, Users } from './requests/api.js';
 import { hasSurprise } from './requests/effect.js';
 import { storedRequest } from './proof/excerpts.js';
 import { Exchange, type CallSetting } from './requests/exchange.js';
+import { Denials } from './denials.js';
 import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './requests/http.js';
 import { Identity } from './requests/identity.js';
@@ -55,7 +56,14 @@ interface Place {
 interface Performed {
   readonly outcome: Outcome;
   readonly exchange: Exchange;
+  /** Whether its requests had no credentials but those of `login`. */
+  readonly usesOnlyLogin: boolean;
 }
+
+/** Makes a call. With `trustsSession`, a denial is an ordinary answer. */
+type Performer = (trustsSession?: boolean) => Promise<Performed>;
+
+type Renewal = 'needless' | 'impossible' | 'failed' | 'done';
 
 /** What the clients of a run share. */
 export class Session {
@@ -72,6 +80,7 @@ export class Session {
   readonly #latenciesMs = new Map<Test, number>();
   /** The doubtful responses that each function got in the trial. They are ordinary answers for that function. */
   readonly #usual = new Set<string>();
+  readonly #denials = new Denials();
   #limits: LimitsNote | undefined;
   #ids = 0;
   #logins = 0;
@@ -139,15 +148,14 @@ export class Session {
     const test = testOf(key, this.file);
     const subject = test && this.#subjectOf(test, key, f);
     if (test === undefined || subject === undefined) return { type: 'fail', error: { code: 'not-set-up' } };
-    const perform = (): Promise<Performed> => this.#perform(test, subject, call, place);
+    const perform = (trustsSession = false): Promise<Performed> =>
+      this.#perform(test, subject, call, { ...place, trustsSession });
+    if (f === READ && this.isOnTrial) return (await this.#readOnTrial(perform, place)).outcome;
+    if (f === READ) return await this.#read(perform, test, key, place);
     const logins = this.#logins;
-    const performed = await (this.isOnTrial && f === READ ? this.#readOnTrial(perform, place) : perform());
-    const { outcome, exchange } = performed;
-    if (exchange.loggedOut !== undefined && !this.isOnTrial) {
-      const renewal = exchange.loggedOut.user === undefined ? await this.#renewLogin(logins, place) : 'impossible';
-      if (f === READ && renewal === 'impossible') return asLost(performed);
-      if (f === READ && renewal === 'done') return afterRepeat(outcome, asLost(await perform()));
-    }
+    const performed = await perform();
+    const { outcome } = performed;
+    if (!this.isOnTrial) await this.#renewLogin(performed, logins, place);
     if (f !== SETUP) return outcome;
     const ending = endOfSetup(performed);
     if (ending.type === 'ok') this.#subjects.set(key, subject);
@@ -156,7 +164,7 @@ export class Session {
   }
 
   /** A session may end during the trial too. So a doubtful response is usual only if it outlasts a new login. */
-  async #readOnTrial(perform: () => Promise<Performed>, { node, signal }: Place): Promise<Performed> {
+  async #readOnTrial(perform: Performer, { node, signal }: Place): Promise<Performed> {
     const known = this.#usual.size;
     const first = await perform();
     const learned = [...this.#usual].slice(known);
@@ -166,15 +174,41 @@ export class Session {
     return await perform();
   }
 
-  /** `logins` is the count when the denied call began. Many calls are denied at once, and one login serves them all. */
-  async #renewLogin(logins: number, { node, signal }: Place): Promise<'done' | 'failed' | 'impossible'> {
-    if (this.file.login === undefined) return 'impossible';
+  /** Repeats a read after a new login if it is denied. No rule sees a denial that may be about the session. */
+  async #read(perform: Performer, test: Test, key: Key, place: Place): Promise<Outcome> {
+    const sessionNow = (): string | undefined =>
+      this.#loggingIn === undefined ? `${test.name} ${place.node.name} ${this.#logins}` : undefined;
+    const [logins, session] = [this.#logins, sessionNow()];
+    const denied = session === undefined ? [] : this.#denials.soFar(session);
+    const first = await perform();
+    const isServed = first.outcome.type === 'ok' && first.exchange.requests.every(isSuccess);
+    if (isServed && first.usesOnlyLogin && session === sessionNow()) this.#denials.confirm(denied);
+    const renewal = await this.#renewLogin(first, logins, place);
+    if (renewal !== 'done') return renewal === 'impossible' ? asLost(first) : first.outcome;
+
+    const renewed = sessionNow();
+    const second = await perform(this.#denials.isAboutData(key));
+    if (!second.usesOnlyLogin) return afterRepeat(first.outcome, asLost(second));
+    const isDenied = second.exchange.loggedOut !== undefined;
+    if (isDenied && renewed !== undefined && renewed === sessionNow()) this.#denials.note(renewed, key);
+    return afterRepeat(first.outcome, second.outcome);
+  }
+
+  /** `logins` is the count when the call began. Many calls are denied at once, and one login serves them all. */
+  async #renewLogin({ exchange: { loggedOut } }: Performed, logins: number, { node, signal }: Place): Promise<Renewal> {
+    if (loggedOut === undefined) return 'needless';
+    if (this.file.login === undefined || loggedOut.user !== undefined) return 'impossible';
     if (logins === this.#logins) await this.logIn(node, signal);
     return logins === this.#logins ? 'failed' : 'done';
   }
 
-  async #perform(test: Test, subject: Subject, { f, key = '', value }: Call, place: Place): Promise<Performed> {
-    const { connections, signal, node, driver } = place;
+  async #perform(
+    test: Test,
+    subject: Subject,
+    { f, key = '', value }: Call,
+    place: Place & Pick<CallSetting, 'trustsSession'>,
+  ): Promise<Performed> {
+    const { connections, signal, node, driver, trustsSession } = place;
     const { id, users } = subject;
     // The calls of a round run at the same time, so the cookies that one of them gets stay with it.
     const identity = f === SETUP ? subject.identity : new Identity(subject.identity);
@@ -185,7 +219,14 @@ export class Session {
     using watchdog = this.#newWatchdog(signal);
     const patientMs = PATIENCE.multiple * this.survey.usualMs(test, f);
     const patienceMs = Math.round(Math.min(patientMs, PATIENCE.share * watchdog.limitMs));
-    const exchange = this.#newExchange(name, watchdog, { connections, purpose, retries, givesUpMs, patienceMs });
+    const exchange = this.#newExchange(name, watchdog, {
+      connections,
+      purpose,
+      retries,
+      givesUpMs,
+      patienceMs,
+      trustsSession,
+    });
     const routes = this.#routesOf(node);
     const api = this.file.connect === undefined ? apiOf({ exchange, routes, users, identity }) : driver;
     const outcome = await locatedOutcome(name, f, exchange, async () => {
@@ -198,7 +239,7 @@ export class Session {
     const requests = exchange.requests.length;
     if (purpose === 'action' && requests === 1) this.#latenciesMs.set(test, callMs);
     if (this.isOnTrial && outcome.type === 'ok') this.survey.note(test, f, { callMs, requestMs, requests });
-    return { outcome, exchange };
+    return { outcome, exchange, usesOnlyLogin: subject.identity.isEmpty && !exchange.hasOwnHeaders };
   }
 
   #newWatchdog(deadline: AbortSignal): Watchdog {

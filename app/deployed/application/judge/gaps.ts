@@ -5,6 +5,7 @@ import type { Failure } from './failure.js';
 import { READ, SETUP, type Test } from '../file.js';
 import {
   endOf,
+  hasLostSession,
   hasSucceeded,
   hasWorked,
   isAction,
@@ -16,6 +17,7 @@ import {
   statusOf,
   wasSkipped,
 } from '../round.js';
+import { LOGIN_PAGE } from '../requests/meaning.js';
 import { holds } from './rules.js';
 import { stepsOf } from '../proof/steps.js';
 import type { Course } from './unreadable.js';
@@ -78,8 +80,19 @@ function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): G
   };
 }
 
-function gapInReads(test: Test, rounds: readonly Round[], { undecided, unsettled }: Doubts): Gap | undefined {
+function gapInReads(
+  test: Test,
+  rounds: readonly Round[],
+  { undecided, unsettled, firstFault }: Doubts,
+): Gap | undefined {
   const lost = rounds.filter(isLost);
+  const denied = lost.flatMap((round) => round.find((call) => endOf(call) < firstFault && mayBeAboutData(call)) ?? []);
+  if (denied.length > 0)
+    return {
+      text: `read was denied without any fault in ${plural(denied.length, 'round')}${suchAs(denied)}`,
+      advice:
+        'If that status is an answer, name it in answeredBy, so that the rules see it. Otherwise a session has expired.',
+    };
   const isOpen = (round: Round): boolean => {
     const read = readsOf(round).at(-1);
     return read === undefined || !holds(test, 'eventually', read, round);
@@ -103,6 +116,13 @@ function gapInReads(test: Test, rounds: readonly Round[], { undecided, unsettled
     text: 'sometimes held for no read, so the test proved little',
     advice: 'Make that state easier to reach, for example with a smaller stock, or raise calls in this test.',
   };
+}
+
+/** A 401 or a redirect to the login page is about the session, but a race may cause any other denial. */
+function mayBeAboutData(call: Operation): boolean {
+  const { status = 0, remark = '' } = requestsOf(call).at(-1) ?? {};
+  const isRedirect = status >= 300 && status < 400;
+  return hasLostSession(call) && (status === 403 || (isRedirect && !LOGIN_PAGE.test(remark)));
 }
 
 /** A success that was really a refusal would explain why its effect is missing. */

@@ -37,6 +37,8 @@ export interface CallSetting {
   readonly outcome: AppOutcome | undefined;
   /** Whether the trial has seen this in a call of the same function. */
   readonly isUsual: (event: string) => boolean;
+  /** Set if the session is known to be good, so that a denial is an answer. */
+  readonly trustsSession?: boolean | undefined;
   /** Is called whenever a request begins or ends. Its repeats do not count. */
   readonly onProgress?: () => void;
   readonly retries: boolean;
@@ -79,6 +81,8 @@ export class Exchange {
   isInDoubt = false;
   /** Whether the test has asked for `api.url`, so that it may have made requests of its own. */
   hasShownUrl = false;
+  /** Whether any request had a user or headers of its own, which may be credentials. */
+  hasOwnHeaders = false;
   /** The sender whom the application no longer knew. */
   loggedOut: Sender | undefined;
   /** The requests whose end has not been awaited yet, and the first error of one. */
@@ -131,6 +135,7 @@ export class Exchange {
   async #sendUntilAnswered(sender: Sender, draft: Draft): Promise<AppResponse> {
     const { clock, signal, retries } = this.setting;
     const request = await requestOf(draft, sender.route.basePath, clock.wallMs());
+    this.hasOwnHeaders ||= sender.user !== undefined || draft.options.headers !== undefined;
     let isInDoubt = false;
     for (let turn = 0; ; turn++) {
       const { fate, response, record, isLoggedOut } = await this.#attempt(sender, request, turn);
@@ -206,10 +211,11 @@ export class Exchange {
   }
 
   #receive({ route, identity }: Sender, request: Request, response: AppResponse): Attempt {
-    const { purpose, isUsual, clock } = this.setting;
+    const { purpose, isUsual, clock, trustsSession } = this.setting;
     const outcome = route.isOutside ? undefined : this.setting.outcome;
     const hasOwnCredentials = Object.keys(request.options.headers ?? {}).some((name) => CREDENTIALS.test(name));
-    const hasSession = purpose !== 'login' && !route.isOutside && (identity.hasSession || hasOwnCredentials);
+    const mayBeLoggedOut = purpose !== 'login' && !route.isOutside && trustsSession !== true;
+    const hasSession = mayBeLoggedOut && (identity.hasSession || hasOwnCredentials);
     identity.keepCookiesOf(response, request.message.path, clock.wallMs());
     return { ...meaningOf(request, response, { outcome, hasSession, isUsual }), response };
   }

@@ -26,10 +26,15 @@ export class Identity {
     return { ...this.parent?.headers, ...Object.fromEntries(this.#headers) };
   }
 
+  /** Whether it adds nothing to its parent. */
+  get isEmpty(): boolean {
+    return this.#headers.size === 0 && this.#cookies.size === 0;
+  }
+
   /** Whether it has got anything that the root lacks, which has the fixed headers of the test file. */
   get hasSession(): boolean {
     if (this.parent === undefined) return false;
-    return this.#headers.size > 0 || this.#cookies.size > 0 || this.parent.hasSession;
+    return !this.isEmpty || this.parent.hasSession;
   }
 
   get #allCookies(): ReadonlyMap<string, KeptCookie> {

@@ -12,7 +12,7 @@ const TOO_MANY_REQUESTS = 429;
 /** Timeout middleware and proxies send these after the handler has begun. */
 const TIMEOUTS = [408, 499];
 const REDIRECTS = [301, 302, 303, 307, 308];
-const LOGIN_PAGE = /(log|sign)[-_]?(in|on)\b|\/sessions?\/new\b/i;
+export const LOGIN_PAGE = /(log|sign)[-_]?(in|on)\b|\/sessions?\/new\b/i;
 const OUTCOMES: readonly unknown[] = ['ok', 'refused', 'unknown'] satisfies ResponseOutcome[];
 const OUTCOME_HINT = "It returns 'ok', 'refused' or 'unknown', or nothing to let the status decide.";
 
