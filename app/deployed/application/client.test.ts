@@ -402,7 +402,7 @@ describe('cookies', () => {
   it.each([
     ['a=2; Path=/shop', '/', '/shop/cart', 'a=2; a=1'],
     ['b=2; Path=/shop', '/', '/shopping', 'a=1'],
-    ['b=2', '/shop/login', '/other', 'a=1'],
+    ['b=2', '/shop/login', '/other', 'a=1; b=2'],
     ['b=2; Secure; Domain=shop.example', '/', '/', 'a=1; b=2'],
     ['a=; Max-Age=0', '/', '/', undefined],
     ['a=1; Expires=Thu, 01 Jan 1970 00:00:00 GMT', '/', '/', undefined],
@@ -412,6 +412,13 @@ describe('cookies', () => {
     await call('setup');
     await call('read');
     expect(received.at(-1)?.headers.cookie).toBe(expected);
+  });
+
+  it('of a user stay in the folder that has set them, unless they have a path', async () => {
+    const act: Action = (api) => set(api.as('ann'), 'a=1', '/shop/login').then(() => api.as('ann').get('/other'));
+    const { call, received } = await client(reply, acting(act));
+    await call();
+    expect(received.map(({ headers }) => headers.cookie)).toEqual([undefined, undefined]);
   });
 
   it('stay with their user and their round, and only a user keeps those of an action', async () => {

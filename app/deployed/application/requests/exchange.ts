@@ -210,13 +210,14 @@ export class Exchange {
     }
   }
 
-  #receive({ route, identity }: Sender, request: Request, response: AppResponse): Attempt {
+  #receive({ route, identity, user }: Sender, request: Request, response: AppResponse): Attempt {
     const { purpose, isUsual, clock, trustsSession } = this.setting;
     const outcome = route.isOutside ? undefined : this.setting.outcome;
     const hasOwnCredentials = Object.keys(request.options.headers ?? {}).some((name) => CREDENTIALS.test(name));
     const mayBeLoggedOut = purpose !== 'login' && !route.isOutside && trustsSession !== true;
     const hasSession = mayBeLoggedOut && (identity.hasSession || hasOwnCredentials);
-    identity.keepCookiesOf(response, request.message.path, clock.wallMs());
+    // Released test files rely on a cookie without a Path going everywhere. A user is as strict as a browser.
+    identity.keepCookiesOf(response, user === undefined ? '/' : request.message.path, clock.wallMs());
     return { ...meaningOf(request, response, { outcome, hasSession, isUsual }), response };
   }
 }
