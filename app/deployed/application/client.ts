@@ -22,7 +22,7 @@ import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './requests/http.js';
 import { Identity } from './requests/identity.js';
 import { outcomeOf } from './requests/outcome.js';
-import { SESSION_LOST, testOf } from './round.js';
+import { LOGIN, SESSION_LOST, testOf } from './round.js';
 import { Routes } from './requests/routes.js';
 import { withCalls } from './proof/steps.js';
 import { LONGEST_REQUEST_MS, Survey } from './play/survey.js';
@@ -34,7 +34,6 @@ const GIVING_UP = { share: 0.25, latencies: 1.5 };
 const PATIENCE = { multiple: 8, share: 0.5 };
 const ID_WORD_LENGTH = 10;
 const SERIAL_DIGITS = 6;
-const LOGIN = 'login';
 
 /** What a round's calls are about. */
 interface Subject {
@@ -257,7 +256,8 @@ export class Session {
     const isUsual = (event: string): boolean => {
       const entry = `${name}: ${event}`;
       if (this.isOnTrial) this.#usual.add(entry);
-      return this.#usual.has(entry);
+      // A later login may be told that its user already exists.
+      return name === LOGIN || this.#usual.has(entry);
     };
     const timing = { signal: watchdog.signal, onProgress: () => watchdog.renew() };
     return new Exchange({ ...setting, ...timing, clock: this.run.clock, outcome: this.file.outcome, isUsual });

@@ -8,6 +8,9 @@ export { SKIPPED, wasSkipped } from '../../../src/history/refused-calls.js';
 /** The error code of a read whose session is gone and cannot be renewed, so that its round can no longer be read. */
 export const SESSION_LOST = 'session-lost';
 
+/** The name of a call of the export `login`. */
+export const LOGIN = 'login';
+
 /** The key of a round, such as `stock-12`. */
 export function keyOf(test: Test, serial: number | string): string {
   return `${test.name}-${serial}`;
@@ -85,7 +88,9 @@ export function hasWorked(call: Operation): boolean {
   const last = requests.at(-1);
   if (last?.isExpected === true) return true;
   if (last?.effect === 'none') return requests.some(({ isExpected }) => isExpected);
-  return hasSucceeded(call) && !requests.some(({ hasErrors, outcome }) => hasErrors && outcome === undefined);
+  // A login or a setup may try to create what already exists.
+  const decisive = call.invoke.f === LOGIN || call.invoke.f === SETUP ? requests.slice(-1) : requests;
+  return hasSucceeded(call) && !decisive.some(({ hasErrors, outcome }) => hasErrors && outcome === undefined);
 }
 
 /** The index of the event that ended a call. */
