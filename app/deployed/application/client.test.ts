@@ -122,6 +122,11 @@ describe('an action', () => {
     expect(effect(await call())).toBe('ok');
   });
 
+  it('is partly done if its last write is refused, also in the trial and before a read', async () => {
+    const { onTrial } = await client(inTurn(201, 409, 200), acting(inOrder('POST /a', 'POST /b', 'GET /c')));
+    expect(effect(await onTrial())).toBe('neither');
+  });
+
   it('that was partly done may or may not count in a model', async () => {
     const model = class {
       total = 0;

@@ -23,6 +23,8 @@ export function effectOf(
   if (!isSuccess(last)) return answers.some((one) => one.record !== last && isChange(one)) ? 'partial' : undefined;
   if (lastingRefusals(answers).length === 0) return undefined;
   if (!answers.some(isChange)) return 'none';
+  const lastWrite = answers.findLast(({ isReadOnly }) => !isReadOnly);
+  if (lastWrite !== undefined && !isChange(lastWrite) && lastWrite.record.isExpected !== true) return 'partial';
   return hasSurprise(answers, isUsual) ? 'partial' : undefined;
 }
 
