@@ -354,6 +354,13 @@ describe('a body', () => {
     expect([file.name, [...new Uint8Array(await file.arrayBuffer())]]).toEqual(['a.bin', [0, 255]]);
   });
 
+  it.each([
+    ['{"n":1}', '{"n":1}'],
+    ['a', '"a"'],
+  ])('sends the string %s as JSON if the exported headers name that', async (body, expected) => {
+    expect(String((await sent(body, {}, { 'content-type': 'application/json' })).content)).toBe(expected);
+  });
+
   it('stays a form although the exported headers name JSON', async () => {
     const { type } = await sent(new URLSearchParams({ a: '1' }), {}, { 'content-type': 'application/json' });
     expect(type).toBe('application/x-www-form-urlencoded');

@@ -38,11 +38,16 @@ export async function encoded(body: unknown, { own, shared }: NamedTypes): Promi
   const bytes = bytesOf(body);
   if (bytes !== undefined) return { content: bytes, type: named ?? BYTES_TYPE };
   const type = named ?? JSON_TYPE;
-  const isRaw = typeof body === 'string' && (own !== undefined || !/json/i.test(type));
+  const isRaw = typeof body === 'string' && (own !== undefined || !/json/i.test(type) || isJsonFor(shared, body));
   if (isRaw) return { content: Buffer.from(body), type };
   if (/urlencoded|multipart/i.test(type) && Object.keys(body ?? {}).length > 0)
     throw mistake(`an object would be sent as JSON, although its content-type is ${type}`, BODIES);
   return { content: Buffer.from(stringifyKeepingIntegers(body, asJsonPart)), type };
+}
+
+/** With a JSON type for all requests, a test may send finished JSON as well as a string that has yet to be quoted. */
+function isJsonFor(shared: string | undefined, text: string): boolean {
+  return shared !== undefined && typeof parsed(text) === 'object' && text !== '';
 }
 
 /** The type contains the boundary, so it replaces any that the test has named. */
