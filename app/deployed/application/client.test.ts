@@ -167,6 +167,15 @@ describe('GraphQL', () => {
     expect(await effectAfter([failing('lost')], act)).toBe(expected);
   });
 
+  it('hides a variable that is passed as a password', async () => {
+    const signIn = { query: 'mutation In($p: String) { login(password: $p) }', variables: { p: 'walnut-7f3a9' } };
+    const { call } = await client(
+      () => 200,
+      acting((api) => api.post('/graphql', signIn)),
+    );
+    expect(JSON.stringify(await call())).not.toContain('walnut');
+  });
+
   it('succeeds with an empty list of errors', async () => {
     expect(await effectAfter([[200, { data: {}, errors: [] }]], mutate)).toBe('ok');
   });

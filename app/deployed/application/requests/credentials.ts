@@ -10,6 +10,7 @@ const CREDENTIAL = /auth|token|key|secret|sess|sid\b|jwt|csrf|xsrf|remember|pass
 const NO_CREDENTIAL = /idempoten|cache|surrogate|authenticate|^access-control-/i;
 /** The parameter is either an API key or the key of some data. The latter has the id of its round. */
 const KEY_PARAMETER = /(?<=[?&]key=)[^&#\s…]{12,}/gi;
+const ARGUMENT = /\b(\w+)\s*:\s*\$(\w+)/g;
 export const ROUND_ID = /[a-z]+-[a-z\d]+-\d{6}/;
 /** A word or a sentence, as in `{ errors: { password: "can't be blank" } }`. It is hidden only in its own field. */
 const PROSE = /^[A-Za-z][a-z']{0,10}( [a-z']+)*\.?$/;
@@ -50,6 +51,13 @@ export function learnFromBody(body: unknown): void {
     if (isSecretLeaf(text, name, parent)) learn(text);
     else if (text.length >= LEAST_TOKEN_LENGTH) learnFromText(text);
   }
+}
+
+/** A GraphQL variable is a secret if it is passed as one, as in `login(password: $p)`. */
+export function learnFromVariables(documents: readonly string[], body: unknown): void {
+  const variables = leavesOf(body).filter(([, , parent]) => parent === 'variables');
+  for (const [, argument = '', variable] of documents.join(' ').matchAll(ARGUMENT))
+    for (const [name, text] of variables) if (name === variable) learnFromBody({ [argument]: text });
 }
 
 function learnFromText(text: string): void {

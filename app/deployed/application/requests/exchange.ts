@@ -8,7 +8,7 @@ import { defined } from '../../../shared/defined.js';
 import { formatDuration } from '../../../shared/text.js';
 import { mistake } from '../../client-file/mistake.js';
 import { parsed } from './body.js';
-import { learnFromBody, learnFromHeaders, learnFromPath } from './credentials.js';
+import { learnFromBody, learnFromHeaders, learnFromPath, learnFromVariables } from './credentials.js';
 import { isChange, type Answer } from './effect.js';
 import { wordsOfRequest, wordsOfResponse } from '../proof/excerpts.js';
 import { originOf, type Connections } from './http.js';
@@ -164,7 +164,9 @@ export class Exchange {
     const replica = route.replicas[turn % route.replicas.length] as Replica;
     learnFromHeaders(message.headers);
     learnFromPath(message.path);
-    learnFromBody(parsed(Buffer.from(message.content ?? []).toString()));
+    const body = parsed(Buffer.from(message.content ?? []).toString());
+    learnFromBody(body);
+    if (request.documents.length > 0) learnFromVariables(request.documents, body);
     const sent: RecordedRequest = {
       method: message.method,
       ...wordsOfRequest(request),
