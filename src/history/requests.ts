@@ -19,6 +19,8 @@ export interface RecordedRequest {
   /** The user that `api.as` has named, and the service that `api.at` has. */
   readonly user?: string;
   readonly service?: string;
+  /** Set if that service is no part of the application. */
+  readonly isOutside?: true;
   /** Set for a POST that only reads, as a GraphQL query does. */
   readonly isReadOnly?: true;
   /** What the response meant, if its status did not decide that. */

@@ -76,8 +76,8 @@ export function isLost(round: readonly Operation[]): boolean {
 }
 
 /** Whether the application has answered with a 5xx that the test does not expect, or with what counts like one. */
-export function isServerError({ status = 0, outcome, isExpected, service }: RecordedRequest): boolean {
-  if (service !== undefined || isExpected === true) return false;
+export function isServerError({ status = 0, outcome, isExpected, isOutside }: RecordedRequest): boolean {
+  if (isOutside === true || isExpected === true) return false;
   const isRedirect = status >= 300 && status < 400;
   return outcome === undefined ? status >= 500 : outcome === 'unknown' && !isRedirect;
 }

@@ -172,6 +172,7 @@ export class Exchange {
       ...wordsOfRequest(request),
       node: replica.node,
       ...defined({ user, service }),
+      ...(route.isOutside && { isOutside: true }),
       ...(request.isReadOnly && message.method === 'POST' && { isReadOnly: true }),
       ...(turn > 0 && { isRepeat: true }),
     };
