@@ -71,7 +71,7 @@ function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): G
   const hasRace = (round: Round): boolean => overlapping(round).length < round.length;
   const made = rounds.map((round) => round.filter((call) => !wasSkipped(call)));
   if (!made.some(hasRace))
-    return { text: 'no two calls ran at the same time', advice: 'Remove --concurrency, or raise --time.' };
+    return { text: 'no two calls ran at the same time', advice: 'Raise --time, and remove any --concurrency.' };
   const hasRules = (test.always ?? test.eventually ?? test.model) !== undefined;
   if (hasRules || made.some((round) => hasRace(round.filter((call) => endOf(call) < firstFault)))) return undefined;
   return {
@@ -90,8 +90,7 @@ function gapInReads(
   if (denied.length > 0)
     return {
       text: `read was denied without any fault in ${plural(denied.length, 'round')}${suchAs(denied)}`,
-      advice:
-        'If that status is an answer, name it in answeredBy, so that the rules see it. Otherwise a session has expired.',
+      advice: 'If that status is an answer, name it in answeredBy. Otherwise let the sessions last longer.',
     };
   const isOpen = (round: Round): boolean => {
     const read = readsOf(round).at(-1);

@@ -359,10 +359,9 @@ describe('the entrance of an application', () => {
     [
       'an API with a dashboard and a job that prepares it',
       'api:8000 dashboard db* redis*! worker; jobs prestart; tries api dashboard',
-      `api: { image: acme/store, ${ports(8000)},
-         depends_on: { prestart: { condition: service_completed_successfully } } }
-       prestart: { image: acme/store, ${run('bash prestart.sh')}, ${after('db')} }
-       worker: { image: acme/store, ${run('celery worker')}, ${after('db', 'redis')} }
+      `api: { image: store, ${ports(8000)}, depends_on: { prestart: { condition: service_completed_successfully } } }
+       prestart: { image: store, ${run('bash prestart.sh')}, ${after('db')} }
+       worker: { image: store, ${run('celery worker')}, ${after('db', 'redis')} }
        dashboard: { image: acme/store-dashboard, ${ports(80)} }
        adminer: { image: adminer, ${ports(8080)}, ${after('db')} }
        ${STORES}`,
