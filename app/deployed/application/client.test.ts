@@ -14,7 +14,7 @@ import { realClock } from '../../../src/time/clock.js';
 import { Session } from './client.js';
 import { failureIn } from './judge/failure.js';
 import { readAppFile, type Test } from './file.js';
-import { hasSucceeded, wasRefused } from './round.js';
+import { hasSucceeded, isAnswered, wasRefused } from './round.js';
 
 interface Received {
   readonly method: string;
@@ -295,9 +295,10 @@ describe('a lost session', () => {
     const { reply } = withSessions(403);
     const ofData = (request: Received): Reply => (request.path.endsWith('1') ? [403, 'no owner'] : reply(request));
     const { call } = await client(ofData, { read: (api, id) => api.get(`/${id}`) }, { login });
-    const valueOf = async (key: string) => (await call('read', key)).completion?.value;
+    const valueOf = (key: string) =>
+      call('read', key).then((read) => (isAnswered(read) ? read.completion?.value : null));
     const values = [await valueOf('it-1'), await valueOf('it-1'), await valueOf('it-2'), await valueOf('it-1')];
-    expect(values).toEqual([undefined, undefined, { sold: 1 }, 'no owner']);
+    expect(values).toEqual([null, null, { sold: 1 }, 'no owner']);
   });
 
   it('is not suspected of a 403 that is expected, usual or for a sender without a session', async () => {
