@@ -63,6 +63,28 @@ describe('the variables of an application', () => {
     expect(() => redirect([], DOORS, { DB_PORT: '{dbb}' })).toThrow('no port of the copy');
   });
 
+  it('of startEnv lead to the copy too', () => {
+    const explicit = { STORE: 'postgres://localhost:5433/shop', DB_PORT: '5433' };
+    expect(redirect(inFile({ DB_HOST: 'localhost', DB_PORT: '1' }), DOORS, explicit).variables).toEqual({
+      STORE: 'postgres://127.0.0.1:{db}/shop',
+      DB_HOST: '127.0.0.1',
+      DB_PORT: '{db}',
+    });
+  });
+
+  it.each<Variables>([{ STORE: 'postgres://localhost:6543/shop' }, { DB_HOST: 'db.example.com' }, { PGPORT: '6543' }])(
+    'of startEnv are refused with %j',
+    (explicit) => {
+      expect(() => redirect([], DOORS, explicit)).toThrow('in startEnv names a database');
+    },
+  );
+
+  it('keep a host whose port is a placeholder, and may be emptied', () => {
+    const explicit = { DB_PORT: '{db}', MONGO_HOST: '' };
+    const settings = inFile({ DB_HOST: 'localhost', DB_PORT: '6543', MONGO_HOST: 'localhost' });
+    expect(redirect(settings, DOORS, explicit)).toEqual({ variables: explicit, strangePorts: [6543, 27_017] });
+  });
+
   it('include the usual ones that are unset and can mean only one service', () => {
     const doors = [
       door('db', 5432, [], { DATABASE_URL: 'first', PGPORT: '{db}', PGUSER: 'postgres' }),

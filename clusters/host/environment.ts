@@ -27,6 +27,13 @@ interface Stranger {
   readonly products: readonly Product[];
 }
 
+interface Rewriting {
+  readonly changes: Variables;
+  readonly strangers: readonly Stranger[];
+}
+
+const UNCHANGED: Rewriting = { changes: {}, strangers: [] };
+
 export interface Redirection {
   /** The variables to set, with the placeholders of doors. */
   readonly variables: Variables;
@@ -40,21 +47,32 @@ export interface Redirection {
  */
 export function redirect(all: readonly Setting[], doors: readonly Door[], explicit: Variables = {}): Redirection {
   refuseUnknownPlaceholders(explicit, doors);
-  const settings = all.filter(({ name }) => !NOT_SETTINGS.test(name));
-  const effective = new Map(settings.map((setting) => [setting.name, setting]));
-  const rewriter = new Rewriter(doors, effective);
+  const usersOwn = all.filter(({ name }) => !NOT_SETTINGS.test(name));
+  const withoutExplicit = new Rewriter(doors, byName(usersOwn));
+  const strangePorts = usersOwn.flatMap((setting) =>
+    withoutExplicit.rewrite(setting).strangers.map(({ port }) => port),
+  );
+
+  const effective = byName([...usersOwn, ...explicitSettings(explicit)]);
+  const filled = [...effective.values()].filter(({ value }) => value !== '');
+  const rewriter = new Rewriter(doors, byName(filled));
   const rewritten: Record<string, string> = {};
-  const strangePorts: number[] = [];
-  for (const setting of settings) {
+  for (const setting of filled) {
     const { changes, strangers } = rewriter.rewrite(setting);
-    strangePorts.push(...strangers.map(({ port }) => port));
-    const isOverruled = effective.get(setting.name) !== setting || setting.name in explicit;
-    if (isOverruled) continue;
     if (strangers[0] !== undefined) throw strangerRefusal(strangers[0], doors);
     Object.assign(rewritten, changes);
   }
   const usual = Object.entries(usualVariables(doors)).filter(([name]) => !effective.has(name));
-  return { variables: { ...Object.fromEntries(usual), ...rewritten, ...explicit }, strangePorts };
+  return { variables: { ...Object.fromEntries(usual), ...explicit, ...rewritten }, strangePorts };
+}
+
+export function explicitSettings(startEnv: Variables = {}): readonly Setting[] {
+  return Object.entries(startEnv).map(([name, value]) => ({ name, value, source: 'startEnv', isExplicit: true }));
+}
+
+/** The last setting of each name. */
+function byName(settings: readonly Setting[]): ReadonlyMap<string, Setting> {
+  return new Map(settings.map((setting) => [setting.name, setting]));
 }
 
 /** Points the addresses in a command line at the copy. Throws a usage error if one is that of another database. */
@@ -72,19 +90,25 @@ class Rewriter {
     private readonly effective: ReadonlyMap<string, Setting>,
   ) {}
 
-  rewrite(setting: Setting): { readonly changes: Variables; readonly strangers: readonly Stranger[] } {
+  rewrite(setting: Setting): Rewriting {
+    if (this.#hasPlaceholder(setting.value)) return UNCHANGED;
     const prefix = HOST_VARIABLE.exec(setting.name)?.[1];
     // HOST and PORT are the application's own address.
     const isHost = Boolean(prefix) && !/:\d|:\/\//.test(setting.value.replace(/^\[?::1\]?$/, ''));
     if (isHost) return this.#rewritePair(setting, `${prefix}PORT`);
-    if (/.PORT$/.test(setting.name)) return { changes: this.#rewriteLonePort(setting), strangers: [] };
+    if (/.PORT$/.test(setting.name)) return this.#rewriteLonePort(setting);
     return this.#rewriteText(setting);
   }
 
-  #rewritePair(setting: Setting, portName: string) {
+  #hasPlaceholder(text: string): boolean {
+    return this.doors.some(({ placeholder }) => text.includes(placeholder));
+  }
+
+  #rewritePair(setting: Setting, portName: string): Rewriting {
     const { name, value: host } = setting;
     const products = PRODUCTS.filter(({ prefix }) => prefix.test(portName.slice(0, -'PORT'.length)));
     const named = this.effective.get(portName)?.value;
+    if (this.#hasPlaceholder(named ?? '')) return UNCHANGED;
     const ports = named === undefined ? products.map(({ port }) => port) : [Number(named)];
     const door = ports.map((port) => this.#doorAt(host, port)).find(Boolean);
     if (door !== undefined) return { changes: { [name]: LOOPBACK, [portName]: door.placeholder }, strangers: [] };
@@ -93,11 +117,19 @@ class Rewriter {
   }
 
   /** A port without a host means this machine. */
-  #rewriteLonePort({ name, value }: Setting): Variables {
+  #rewriteLonePort(setting: Setting): Rewriting {
+    const { name, value, isExplicit = false } = setting;
     const prefix = name.slice(0, -'PORT'.length);
+    const port = Number(value);
     const hasHost = [...this.effective.keys()].some((other) => HOST_VARIABLE.exec(other)?.[1] === prefix);
-    const door = hasHost ? undefined : this.doors.find(({ published }) => published.includes(Number(value)));
-    return door === undefined ? {} : { [name]: door.placeholder };
+    if (hasHost || Number.isNaN(port)) return UNCHANGED;
+    const door = isExplicit
+      ? this.#doorAt(LOOPBACK, port)
+      : this.doors.find(({ published }) => published.includes(port));
+    if (door !== undefined) return { changes: { [name]: door.placeholder }, strangers: [] };
+    const products = PRODUCTS.filter((product) => product.prefix.test(prefix));
+    if (!isExplicit || products.length === 0) return UNCHANGED;
+    return { changes: {}, strangers: [{ setting, host: 'localhost', port, products }] };
   }
 
   #rewriteText(setting: Setting) {
@@ -163,9 +195,10 @@ function strangerRefusal(stranger: Stranger, doors: readonly Door[]): Error {
       `${refused} Add such a service to the compose file. If the application does not need it, add to the test file:` +
         `\n  export const startEnv = { ${name}: '' };`,
     );
+  const address = name.endsWith('PORT') ? placeholder : `...@${LOOPBACK}:${placeholder}/...`;
   const example = HOST_VARIABLE.test(name)
     ? `${name}: '${LOOPBACK}', ${name.replace(HOST_VARIABLE, '$1PORT')}: '${placeholder}'`
-    : `${name}: '...@${LOOPBACK}:${placeholder}/...'`;
+    : `${name}: '${address}'`;
   return refusal(
     describeStranger(stranger),
     `${refused} Give the variable another value in the test file, where ${placeholder} stands for a port of the ` +

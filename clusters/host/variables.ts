@@ -9,6 +9,8 @@ export interface Setting {
   readonly value: string;
   /** A file, or "the environment". */
   readonly source: string;
+  /** Whether it is certainly for the application. A file or the environment may also serve Compose. */
+  readonly isExplicit?: boolean;
 }
 
 /** As in `node --env-file=.env.dev` and `dotenv -e .env.dev`. */
