@@ -41,6 +41,7 @@ export { onSocketWrite } from './plugin/socket-writes.js';
 export { isTrialKey } from './plugin/trial-key.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
+export { learnSecretsOfCommands } from './control/command-secrets.js';
 export { hide } from './secrets/hide.js';
 export { knownSecrets } from './secrets/known.js';
 export { isOrdinary, isSecretFileName, isSecretName } from './secrets/names.js';

@@ -1,4 +1,5 @@
 /** The secrets of a plan. Only its system's options and --start can hold any, and the command that repeats them. */
+import { learnSecretsOfCommands } from '../../src/control/command-secrets.js';
 import { hide, hideInCode, hideInData, hideInRecord, secretSpans } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { leavesOf, mapStrings } from '../../src/secrets/map-data.js';
@@ -32,6 +33,7 @@ export function learnSecretsOfPlan(plan: StoredPlan): void {
   const paths = [process.cwd(), ...(deployed?.deployment.compose ?? [])];
   knownSecrets().addNames([suite, system, workload, ...nemeses, ...labels, ...searchedWords, ...paths]);
   knownSecrets().addEnvironment();
+  learnSecretsOfCommands([deployed?.deployment.start ?? '']);
   learnSecretsOfOptions(plan.systemOptions);
 }
 

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { whyUnreachable, type Deployment, type Endpoint, type Instance } from '../../src/index.js';
-import { hide, knownSecrets } from '../../src/internal.js';
+import { hide, knownSecrets, learnSecretsOfCommands } from '../../src/internal.js';
 import { endpointOf } from '../at/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import { APP, type HostCommand } from './node.js';
@@ -46,6 +46,7 @@ export async function wishOf(deployment: Deployment): Promise<Wish> {
   const prepare = (deployment.prepare ?? []).filter(({ service }) => service === undefined).map((one) => one.line);
   const settings = settingsFor([...prepare, line], folder, ownVariables());
   learnSecrets(settings, startEnv);
+  learnSecretsOfCommands([...prepare, line]);
   const address = namedAddress(deployment);
   if (address !== undefined) await refuseTaken(address);
   return { line, prepare, folder, startMs, settings, address };

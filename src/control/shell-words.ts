@@ -2,6 +2,8 @@
 
 /** A word with its quoted parts and escaped characters. */
 const WORD = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[^\s"'\\])+/g;
+/** A word, or an operator between commands. The `&` of a redirection belongs to its word. */
+const TOKEN = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[<>]&|&>|[^\s"'\\;&|()])+|([;&|()\n])/g;
 const QUOTED = /"((?:\\[^]|[^"\\])*)"|'([^']*)'|\\([^])/g;
 const ESCAPE_IN_QUOTES = /\\(["\\$`])/g;
 /** Operators, expansions, comments, and a quote that is never closed. */
@@ -15,10 +17,25 @@ export interface Word {
   readonly text: string;
   /** Where it begins in the line. */
   readonly index: number;
+  readonly end: number;
 }
 
 export function wordsIn(line: string): Word[] {
-  return [...line.matchAll(WORD)].map((match) => ({ text: unquoted(match[0]), index: match.index }));
+  return [...line.matchAll(WORD)].map(wordOf);
+}
+
+/** The words of each command in a list or a pipeline. */
+export function simpleCommandsIn(line: string): Word[][] {
+  const commands: Word[][] = [[]];
+  for (const match of line.matchAll(TOKEN)) {
+    if (match[1] === undefined) commands.at(-1)?.push(wordOf(match));
+    else commands.push([]);
+  }
+  return commands.filter((words) => words.length > 0);
+}
+
+function wordOf({ 0: raw, index }: RegExpExecArray): Word {
+  return { text: unquoted(raw), index, end: index + raw.length };
 }
 
 function unquoted(word: string): string {

@@ -1,0 +1,16 @@
+import { describe, expect, it } from 'vitest';
+import { layoutAlone } from './alone.js';
+
+describe('the description of a start', () => {
+  it.each([
+    ['node api.js --secret kq81zzv', 'node api.js --secret ***'],
+    ['node api.js --password hunter', 'node api.js --password ***'],
+    ['node api.js --api-key=w7r2mmx', 'node api.js --api-key=***'],
+    ['mysql -pj4n8ccd shop', 'mysql -p*** shop'],
+    ["API_TOKEN='u3 v9' npm start", "API_TOKEN='***' npm start"],
+    ['node api.js --secret $SECRET -p 3000', 'node api.js --secret $SECRET -p 3000'],
+  ])('shows %s as %s', async (line, shown) => {
+    const { lines } = await layoutAlone({ start: 'npm start', prepare: [{ line }] });
+    expect(lines).toContain(`Prepared on this machine with: ${shown}`);
+  });
+});
