@@ -4,6 +4,7 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { hasSubstitution, simpleCommandsIn } from '../../src/internal.js';
 import { readOrEmpty } from '../shared/fallback.js';
 import type { Variables } from './variables.js';
 
@@ -70,11 +71,12 @@ Socket.prototype.connect = function (...args) {
 };
 `;
 
-const FENCED_COMMAND = /^\s*(\w+=\S*\s+)*(\S*\/)?(cd|node|npm|npx|pnpm|yarn|tsx)(\s|$)/;
+const FENCED_PROGRAM = /(^|\/)(cd|node|npm|npx|pnpm|yarn|tsx)$/;
 
 /** Whether a line for the shell starts only programs that run on Node.js. */
 export function isFenced(line: string): boolean {
-  return line.split(/&&|\|\|?|[;\n]/).every((command) => FENCED_COMMAND.test(command));
+  const programs = simpleCommandsIn(line).flatMap((words) => words.find(({ text }) => !/^\w+=/.test(text)) ?? []);
+  return !hasSubstitution(line) && programs.every(({ text }) => FENCED_PROGRAM.test(text));
 }
 
 export class Fence implements Disposable {

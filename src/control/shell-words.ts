@@ -34,6 +34,12 @@ export function simpleCommandsIn(line: string): Word[][] {
   return commands.filter((words) => words.length > 0);
 }
 
+/** Whether a line runs a command for its output, with `$(...)` or backticks. */
+export function hasSubstitution(line: string): boolean {
+  const expanded = line.replace(QUOTED, (_, double?: string) => double?.replace(ESCAPE_IN_QUOTES, '') ?? '');
+  return /\$\(|`/.test(expanded);
+}
+
 function wordOf({ 0: raw, index }: RegExpExecArray): Word {
   return { text: unquoted(raw), index, end: index + raw.length };
 }
