@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { layoutAlone } from './alone.js';
+import { layoutWithCopy } from './with-copy.js';
 
 describe('the description of a start', () => {
   it.each([
@@ -13,4 +14,9 @@ describe('the description of a start', () => {
     const { lines } = await layoutAlone({ start: 'npm start', prepare: [{ line }] });
     expect(lines).toContain(`Prepared on this machine with: ${shown}`);
   });
+});
+
+it('refuses a command that calls the engine beside a copy', async () => {
+  const deployment = { compose: ['compose.yaml'], start: 'docker compose up -d && npm start' };
+  await expect(layoutWithCopy(deployment, new AbortController().signal)).rejects.toThrow('your own containers');
 });

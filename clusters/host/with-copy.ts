@@ -12,7 +12,7 @@ import {
   type ProvisionRequest,
   type ServiceCommand,
 } from '../../src/index.js';
-import { andList, knownSecrets } from '../../src/internal.js';
+import { andList, callsEngine, knownSecrets } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
 import { provisionCopy } from '../docker/compose/start/provision.js';
@@ -42,6 +42,7 @@ export async function layoutWithCopy(
   signal: AbortSignal,
   onProgress?: (line: string) => void,
 ): Promise<Layout> {
+  refuseEngineCall(deployment);
   const copy = (await composeProvider.layout?.(forCopy(deployment), signal, onProgress)) as Layout;
   const { wish, doors, variables } = await wiringOf(deployment, signal);
   const app = instanceBesideCopy(deployment);
@@ -94,6 +95,14 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
     warnings: () => [...(parts.warnings?.() ?? []), ...watch.warnings()],
     ...(parts.jobs && { jobs: parts.jobs }),
   };
+}
+
+function refuseEngineCall({ start = '' }: Deployment): void {
+  if (!callsEngine(start)) return;
+  throw refusal(
+    '--start calls Docker or Podman, which would act on your own containers',
+    "faultline starts the copy itself. Name only the command of the application, as in --start 'npm start'.",
+  );
 }
 
 /** Throws a usage error if nothing would keep a command of `prepare` from such a server. */

@@ -11,6 +11,7 @@ const SYNTAX = /[;&|<>()$`*?~#\n"']/;
 const EXPANSION = /(?<!\\)[$`]/;
 /** The setting of a variable, or a command that only a shell has. */
 const SHELL_START = /^\s*(\w+=|(cd|exec|exit|export|source|\.)\s)/;
+const ENGINE_CALL = /(^|[;&|(\n])\s*(\w+=\S*\s+)*(sudo\s+)?(\S*\/)?(docker|podman)(-compose)?(\s|$)/;
 
 export interface Word {
   /** Without its quotes. */
@@ -38,6 +39,11 @@ export function simpleCommandsIn(line: string): Word[][] {
 export function hasSubstitution(line: string): boolean {
   const expanded = line.replace(QUOTED, (_, double?: string) => double?.replace(ESCAPE_IN_QUOTES, '') ?? '');
   return /\$\(|`/.test(expanded);
+}
+
+/** Whether a line calls Docker or Podman anywhere. Such a call would reach the user's own project. */
+export function callsEngine(line: string): boolean {
+  return ENGINE_CALL.test(line);
 }
 
 function wordOf({ 0: raw, index }: RegExpExecArray): Word {

@@ -1,7 +1,7 @@
 /** Reads the exports `prepare` and `command` of a test file. */
 import type { Deployment, ServiceCommand } from '../../../src/control/deployment.js';
 import { isRecord } from '../../../src/history/is-record.js';
-import { wordsIn, type Word } from '../../../src/control/shell-words.js';
+import { callsEngine, wordsIn, type Word } from '../../../src/control/shell-words.js';
 import { shellWord } from '../../../src/text.js';
 import type { Exports } from '../client-file/members.js';
 import { mistake, show } from '../client-file/mistake.js';
@@ -20,8 +20,6 @@ const LINE_CONTINUATION = /\\\r?\n/g;
 const COMPOSE = /^(?:sudo )?(?:docker|podman)[ -]compose\s/;
 /** Separates commands that begin with a call of the engine. */
 const NEXT_CALL = /\s*(?:&&|;|\n)\s*(?=(?:sudo )?(?:docker|podman)\b)/;
-/** A call of the engine anywhere in a line. It would reach the user's own project. */
-const ENGINE_CALL = /(^|[;&|(\n])\s*(\w+=\S*\s+)*(sudo\s+)?(\S*\/)?(docker|podman)(-compose)?(\s|$)/;
 /** The options of Compose, and of its `run` and `exec`, that take a value. */
 const WITH_VALUE = {
   compose: /^(-[fp]|--(file|project-name|project-directory|profile|env-file|ansi|progress))$/,
@@ -73,7 +71,7 @@ function lineOf(setting: Setting, value: unknown): string {
 }
 
 function refuseEngineCall(setting: Setting, line: string): void {
-  if (ENGINE_CALL.test(line)) throw notForCopy(setting, line);
+  if (callsEngine(line)) throw notForCopy(setting, line);
 }
 
 /** Reads `docker compose run` or `docker compose exec`, which is never run as it stands. */
