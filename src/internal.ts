@@ -4,7 +4,14 @@ export * from './control/instance-of.js';
 export * from './control/logged-error.js';
 export * from './control/needs-client.js';
 export * from './control/separate-servers.js';
-export { argvOfLine, callsEngine, hasSubstitution, simpleCommandsIn, wordsIn } from './control/shell-words.js';
+export {
+  argvOfLine,
+  callsEngine,
+  hasSubstitution,
+  simpleCommandsIn,
+  wordsIn,
+  type Word,
+} from './control/shell-words.js';
 export { isReplicated, shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export * from './history/abandoned.js';

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -27,6 +27,8 @@ describe('the variables of an application', () => {
     ['localhost:6379,ssl=false', '127.0.0.1:{cache},ssl=false'],
     ['Host=localhost;Port=5433;Database=shop', 'Host=127.0.0.1;Port={db};Database=shop'],
     ['host=localhost user=me port=5433', 'host=127.0.0.1 user=me port={db}'],
+    ['port=5433 dbname=x host=localhost', 'port={db} dbname=x host=127.0.0.1'],
+    ['host=db dbname=x', 'host=127.0.0.1 port={db} dbname=x'],
     ['me:pw@tcp(localhost:5433)/shop', 'me:pw@tcp(127.0.0.1:{db})/shop'],
     ['http://localhost:3000', undefined],
     ['smtp://mail.example.com:1025', undefined],
@@ -51,6 +53,7 @@ describe('the variables of an application', () => {
     { DIRECT_URL: 'postgres://localhost:5432/shop' },
     { EVENTS: 'mongodb+srv://events.example.com' },
     { DB_HOST: 'db.example.com' },
+    { DSN: 'host=localhost port=6543 dbname=x' },
     { PGHOST: '/var/run/postgresql' },
   ])('are refused with %j', (variables) => {
     expect(() => redirect(inFile(variables), DOORS)).toThrow(/^--start: \w+ in \.env names a database at [^@]+$/);
@@ -83,6 +86,35 @@ describe('the variables of an application', () => {
     const explicit = { DB_PORT: '{db}', MONGO_HOST: '' };
     const settings = inFile({ DB_HOST: 'localhost', DB_PORT: '6543', MONGO_HOST: 'localhost' });
     expect(redirect(settings, DOORS, explicit)).toEqual({ variables: explicit, strangePorts: [6543, 27_017] });
+  });
+
+  it.each([
+    ['PGPORT=5433 PORT=1025 python3 s.py', 'PGPORT={db} PORT=1025 python3 s.py'],
+    ["export DB_HOST='localhost'; export DB_PORT=5433; x", 'export DB_HOST=127.0.0.1; export DB_PORT={db}; x'],
+    ['REDIS_HOST=localhost x', 'REDIS_HOST=127.0.0.1 REDIS_PORT={cache} x'],
+    ['DB_HOST=localhost DB_PORT=$PGPORT x', 'DB_HOST=localhost DB_PORT=$PGPORT x'],
+  ])('are rewritten in %s', (line, expected) => {
+    expect(redirectCommand(line, '--start', DOORS)).toBe(expected);
+  });
+
+  it.each([
+    'PGPORT=5433 DB_HOST=localhost DB_PORT=6543 x',
+    'PGPORT=6543 x',
+    "DSN='host=localhost port=6543 dbname=x' x",
+  ])('are refused in %s', (line) => {
+    expect(() => redirectCommand(line, '--start', DOORS)).toThrow('localhost:6543, which is not in the copy');
+  });
+
+  it.each<[string, Variables, string]>([
+    ['cd backend && node --env-file=.env s.js', {}, 'backend/.env'],
+    ['NODE_ENV=test npm start', {}, '.env.test'],
+    ['npm start', { NODE_ENV: 'test' }, '.env.test'],
+  ])('of %s with %j come from %s', (line, startEnv, source) => {
+    const folder = mkdtempSync(join(tmpdir(), 'variables-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    mkdirSync(join(folder, 'backend'));
+    writeFileSync(join(folder, source), 'A=1\n');
+    expect(settingsFor([line], folder, {}, startEnv)).toEqual([{ name: 'A', value: '1', source }]);
   });
 
   it('include the usual ones that are unset and can mean only one service', () => {

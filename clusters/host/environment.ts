@@ -1,5 +1,5 @@
 /** Decides which variables lead the application to the copy. It starts nothing, and connects to nothing. */
-import { orList } from '../../src/internal.js';
+import { orList, simpleCommandsIn, type Word } from '../../src/internal.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import type { Door } from './doors.js';
 import { PRODUCTS, type Product } from './products.js';
@@ -13,6 +13,10 @@ const URL_START = new RegExp(String.raw`(\b([a-z][a-z\d]*)(?:\+\w+)?://(?:[^\s/]
 const HOST_AND_PORT = new RegExp(String.raw`(?<![\w.:-])${HOST}:(\d+)\b(?![^\s/]*@)`, 'gi');
 /** As in `host=localhost port=5432` and `Server=localhost;Port=5432`. */
 const KEYWORDS = new RegExp(String.raw`\b((?:host|server)=)${HOST}([ ;].*?\bport=|[ ;]port=)(\d+)`, 'gi');
+const HOST_KEYWORD = new RegExp(String.raw`(?<=(?<![\w-])(?:host|server)=)${HOST}`, 'i');
+const PORT_KEYWORD = /(?<=(?<![\w-])port=)\d+/i;
+const DATABASE_KEYWORD = /(?<![\w-])(dbname|[Dd]atabase)=/;
+const POSTGRES_PORT = 5432;
 const HOST_VARIABLE = /^(\w*?)(?:HOST(?:NAME)?|SERVER)$/;
 const PLACEHOLDER = /(?<!\$)\{[\w.-]+(:\d+)?\}/g;
 /** These repeat the command line or describe the machine. */
@@ -75,12 +79,54 @@ function byName(settings: readonly Setting[]): ReadonlyMap<string, Setting> {
   return new Map(settings.map((setting) => [setting.name, setting]));
 }
 
-/** Points the addresses in a command line at the copy. Throws a usage error if one is that of another database. */
-export function redirectCommand(line: string, source: string, doors: readonly Door[]): string {
-  const setting = { name: 'a command', value: line, source };
-  const { changes, strangers } = new Rewriter(doors, new Map()).rewrite(setting);
-  const [stranger] = strangers;
-  if (stranger === undefined) return changes[setting.name] ?? line;
+/**
+ * Points the addresses in a command line at the copy. `settings` are those that the command inherits. Throws a usage
+ * error if an address is that of another database.
+ */
+export function redirectCommand(
+  line: string,
+  source: string,
+  doors: readonly Door[],
+  settings: readonly Setting[] = [],
+): string {
+  const value = redirectAssignments(line, source, doors, settings);
+  const setting = { name: 'a command', value, source };
+  return changesInCommand(new Rewriter(doors, new Map()).rewriteText(setting))[setting.name] ?? value;
+}
+
+/** Rewrites the hosts and ports in words such as `DB_PORT=5432`. */
+function redirectAssignments(line: string, source: string, doors: readonly Door[], settings: readonly Setting[]) {
+  const commands = simpleCommandsIn(line).map((words) => words.flatMap((word) => assignmentIn(word, source) ?? []));
+  const all = commands.flat();
+  const inheritedPorts = settings.filter(({ name, value }) => name.endsWith('PORT') && value !== '');
+  const edits = new Map<Setting, Variables>();
+  for (const command of commands) {
+    const effective = byName([...inheritedPorts, ...all, ...command]);
+    const rewriter = new Rewriter(doors, effective);
+    for (const assignment of command) {
+      for (const [name, value] of Object.entries(changesInCommand(rewriter.rewrite(assignment)))) {
+        // A port that the line does not set yet is added beside its host.
+        const place = all.find((one) => one === effective.get(name)) ?? assignment;
+        edits.set(place, { ...edits.get(place), [name]: value });
+      }
+    }
+  }
+  return all.reduceRight((text, assignment) => {
+    const words = Object.entries(edits.get(assignment) ?? {}).map(([name, value]) => `${name}=${value}`);
+    return words.length === 0 ? text : text.slice(0, assignment.index) + words.join(' ') + text.slice(assignment.end);
+  }, line);
+}
+
+function assignmentIn({ text, index, end }: Word, source: string) {
+  const [, name, value = ''] = /^(\w+)=([^]+)/.exec(text) ?? [];
+  if (name === undefined) return undefined;
+  const isPort = name.endsWith('PORT') && /^(\d+$|\$)/.test(value);
+  const isHost = HOST_VARIABLE.test(name) && /^([\w./-]+|::1)$/.test(value);
+  return isPort || isHost ? { name, value, source, isExplicit: true, index, end } : undefined;
+}
+
+function changesInCommand({ changes, strangers: [stranger] }: Rewriting): Variables {
+  if (stranger === undefined) return changes;
   throw refusal(describeStranger(stranger), 'Let the command read the address from a variable, such as $DATABASE_URL.');
 }
 
@@ -97,7 +143,7 @@ class Rewriter {
     const isHost = Boolean(prefix) && !/:\d|:\/\//.test(setting.value.replace(/^\[?::1\]?$/, ''));
     if (isHost) return this.#rewritePair(setting, `${prefix}PORT`);
     if (/.PORT$/.test(setting.name)) return this.#rewriteLonePort(setting);
-    return this.#rewriteText(setting);
+    return this.rewriteText(setting);
   }
 
   #hasPlaceholder(text: string): boolean {
@@ -108,7 +154,8 @@ class Rewriter {
     const { name, value: host } = setting;
     const products = PRODUCTS.filter(({ prefix }) => prefix.test(portName.slice(0, -'PORT'.length)));
     const named = this.effective.get(portName)?.value;
-    if (this.#hasPlaceholder(named ?? '')) return UNCHANGED;
+    const isUnknown = named?.startsWith('$') === true && isLocalHost(host);
+    if (isUnknown || this.#hasPlaceholder(named ?? '')) return UNCHANGED;
     const ports = named === undefined ? products.map(({ port }) => port) : [Number(named)];
     const door = ports.map((port) => this.#doorAt(host, port)).find(Boolean);
     if (door !== undefined) return { changes: { [name]: LOOPBACK, [portName]: door.placeholder }, strangers: [] };
@@ -132,7 +179,7 @@ class Rewriter {
     return { changes: {}, strangers: [{ setting, host: 'localhost', port, products }] };
   }
 
-  #rewriteText(setting: Setting) {
+  rewriteText(setting: Setting): Rewriting {
     const strangers: Stranger[] = [];
     const inUrl = (text: string, start: string, scheme: string, host: string, digits?: string): string => {
       const product = productOf(scheme);
@@ -151,7 +198,25 @@ class Rewriter {
       return door === undefined ? text : `${LOOPBACK}:${door.placeholder}`;
     };
     const value = setting.value.replace(URL_START, inUrl).replace(KEYWORDS, inKeywords).replace(HOST_AND_PORT, alone);
+    if (value === setting.value && strangers.length === 0) return this.#rewriteKeywords(setting);
     return { changes: value === setting.value ? {} : { [setting.name]: value }, strangers };
+  }
+
+  /** Keywords that name a database may come in any order, and PostgreSQL's may leave the port out. */
+  #rewriteKeywords(setting: Setting): Rewriting {
+    const { name, value } = setting;
+    const host = HOST_KEYWORD.exec(value)?.[0];
+    const digits = PORT_KEYWORD.exec(value)?.[0];
+    const hasUsualPort = /\bdbname=/.test(value) && !/\bport=/i.test(value);
+    if (host === undefined || !DATABASE_KEYWORD.test(value)) return UNCHANGED;
+    if (digits === undefined && !hasUsualPort) return UNCHANGED;
+    const port = Number(digits ?? POSTGRES_PORT);
+    const door = this.#doorAt(host, port);
+    const products = PRODUCTS.filter(({ prefix }) => prefix.test('DB'));
+    if (door === undefined) return { changes: {}, strangers: [{ setting, host, port, products }] };
+    const address = hasUsualPort ? `${LOOPBACK} port=${door.placeholder}` : LOOPBACK;
+    const changed = value.replace(PORT_KEYWORD, door.placeholder).replace(HOST_KEYWORD, address);
+    return { changes: { [name]: changed }, strangers: [] };
   }
 
   /** A file that Compose reads too may have the service's own name and port. */

@@ -44,7 +44,7 @@ export async function wishOf(deployment: Deployment): Promise<Wish> {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw refusal(`--start-in: there is no folder ${startIn}`, 'Name the folder in which the command works.');
   const prepare = (deployment.prepare ?? []).filter(({ service }) => service === undefined).map((one) => one.line);
-  const settings = settingsFor([...prepare, line], folder, ownVariables());
+  const settings = settingsFor([...prepare, line], folder, ownVariables(), startEnv);
   learnSecrets(settings, startEnv);
   learnSecretsOfCommands([...prepare, line]);
   const address = namedAddress(deployment);

@@ -1,5 +1,6 @@
 /** The variables that an application gets from its environment and from its `.env` files. */
-import { resolve } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
+import { simpleCommandsIn } from '../../src/internal.js';
 import { entriesIn, textOf } from '../docker/compose/read/env-file.js';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -23,10 +24,15 @@ export function ownVariables(): Variables {
 }
 
 /** The settings that these commands probably see, with the one that wins last. Empty values are left out. */
-export function settingsFor(lines: readonly string[], folder: string, environment: Variables): readonly Setting[] {
-  const mode = environment['NODE_ENV'] ?? 'development';
-  const named = lines.flatMap((line) => [...line.matchAll(NAMED_FILE)].map(([, file = '']) => file));
-  const files = new Set(['.env', `.env.${mode}`, '.env.local', `.env.${mode}.local`, ...named]);
+export function settingsFor(
+  lines: readonly string[],
+  folder: string,
+  environment: Variables,
+  startEnv: Variables = {},
+): readonly Setting[] {
+  const mode = startEnv['NODE_ENV'] ?? environment['NODE_ENV'] ?? 'development';
+  // A usual file that a later command reads again must not overrule a file that an earlier one has named.
+  const files = lines.flatMap((line) => [...new Set(filesFor(line, mode))]);
   const settings: Setting[] = [];
   const valueOf = (name: string): string | undefined =>
     environment[name] ?? settings.findLast((setting) => setting.name === name)?.value;
@@ -36,6 +42,22 @@ export function settingsFor(lines: readonly string[], folder: string, environmen
   }
   for (const [name, value] of Object.entries(environment)) settings.push({ name, value, source: 'the environment' });
   return settings.filter(({ name, value }) => name !== '' && value !== '');
+}
+
+/** The files that a line may read, with the one that wins last. It may change the folder and `NODE_ENV`. */
+function filesFor(line: string, usualMode: string): readonly string[] {
+  const files: string[] = [];
+  let folder = '.';
+  let mode = usualMode;
+  for (const command of simpleCommandsIn(line)) {
+    const words = command.map(({ text }) => text);
+    const pathOf = (path: string): string => (isAbsolute(path) ? path : join(folder, path));
+    mode = words.map((word) => /^NODE_ENV=([\w.-]+)$/.exec(word)?.[1]).findLast(Boolean) ?? mode;
+    const named = [...words.join(' ').matchAll(NAMED_FILE)].map(([, file = '']) => file);
+    files.push(...['.env', `.env.${mode}`, '.env.local', `.env.${mode}.local`, ...named].map(pathOf));
+    if (words[0] === 'cd') folder = pathOf(words[1] ?? '.');
+  }
+  return files;
 }
 
 /** A reference to an unknown variable stays, because it may be part of a password. */

@@ -20,7 +20,7 @@ import { LocalNet } from '../local/relay/net.js';
 import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
 import { doorsOf, withPorts, type Door } from './doors.js';
-import { redirect, redirectCommand } from './environment.js';
+import { explicitSettings, redirect, redirectCommand } from './environment.js';
 import { Fence, isFenced, type FencedPorts } from './fence.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
@@ -145,8 +145,9 @@ async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wi
   const doors = doorsOf(await loadProject(forCopy(deployment), signal));
   const { variables, strangePorts } = redirect(wish.settings, doors, deployment.startEnv);
   knownSecrets().addPrograms([{ env: variables, commands: [] }]);
-  const line = redirectCommand(wish.line, '--start', doors);
-  const prepare = wish.prepare.map((command) => redirectCommand(command, 'prepare', doors));
+  const inherited = [...wish.settings, ...explicitSettings(deployment.startEnv)];
+  const line = redirectCommand(wish.line, '--start', doors, inherited);
+  const prepare = wish.prepare.map((command) => redirectCommand(command, 'prepare', doors, inherited));
   return { wish: { ...wish, line, prepare }, doors, variables: { ...portVariable(wish), ...variables }, strangePorts };
 }
 
