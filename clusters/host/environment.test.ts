@@ -117,6 +117,15 @@ describe('the variables of an application', () => {
     expect(settingsFor([line], folder, {}, startEnv)).toEqual([{ name: 'A', value: '1', source }]);
   });
 
+  it('are read by the rules of dotenv', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'variables-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const lines = ['A=`a b`', 'EMPTY=', 'B=5433#c', '  # N=1', 'stray', 'export C=${H}:1', '', 'H = db', 'L=$L'];
+    writeFileSync(join(folder, '.env'), lines.join('\r\n'));
+    const variables = Object.fromEntries(settingsFor(['x'], folder, {}).map(({ name, value }) => [name, value]));
+    expect(variables).toEqual({ A: 'a b', B: '5433', C: 'db:1', H: 'db', L: '$L' });
+  });
+
   it('include the usual ones that are unset and can mean only one service', () => {
     const doors = [
       door('db', 5432, [], { DATABASE_URL: 'first', PGPORT: '{db}', PGUSER: 'postgres' }),

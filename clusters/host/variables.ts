@@ -1,7 +1,8 @@
 /** The variables that an application gets from its environment and from its `.env` files. */
 import { isAbsolute, join, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
 import { simpleCommandsIn } from '../../src/internal.js';
-import { entriesIn, textOf } from '../docker/compose/read/env-file.js';
+import { textOf } from '../docker/compose/read/env-file.js';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -33,15 +34,17 @@ export function settingsFor(
   const mode = startEnv['NODE_ENV'] ?? environment['NODE_ENV'] ?? 'development';
   // A usual file that a later command reads again must not overrule a file that an earlier one has named.
   const files = lines.flatMap((line) => [...new Set(filesFor(line, mode))]);
-  const settings: Setting[] = [];
-  const valueOf = (name: string): string | undefined =>
-    environment[name] ?? settings.findLast((setting) => setting.name === name)?.value;
-  for (const source of files) {
-    for (const { key, value, isExpanded } of entriesIn(textOf(resolve(folder, source))))
-      settings.push({ name: key, value: isExpanded ? expanded(value, valueOf) : value, source });
-  }
-  for (const [name, value] of Object.entries(environment)) settings.push({ name, value, source: 'the environment' });
-  return settings.filter(({ name, value }) => name !== '' && value !== '');
+  const raw = files.flatMap((source) => settingsIn(textOf(resolve(folder, source)), source));
+  const inFiles = raw.map((setting) => ({ ...setting, value: expanded(setting, raw, environment) }));
+  const inherited = Object.entries(environment).map(([name, value]) => ({ name, value, source: 'the environment' }));
+  return [...inFiles, ...inherited].filter(({ name, value }) => name !== '' && value !== '');
+}
+
+/** Reads a file by the rules of dotenv, which differ from those of Compose. */
+function settingsIn(text: string, source: string): readonly Setting[] {
+  // Node.js 20 takes a line that is no setting for the start of the next name.
+  const settings = Object.entries(parseEnv(text.replace(/^[ \t]+/gm, '')));
+  return settings.map(([key, value = '']) => ({ name: /[\w.-]*$/.exec(key)?.[0] ?? '', value, source }));
 }
 
 /** The files that a line may read, with the one that wins last. It may change the folder and `NODE_ENV`. */
@@ -61,9 +64,12 @@ function filesFor(line: string, usualMode: string): readonly string[] {
 }
 
 /** A reference to an unknown variable stays, because it may be part of a password. */
-function expanded(value: string, valueOf: (name: string) => string | undefined): string {
-  return value.replace(
-    REFERENCE,
-    (text, bare?: string, braced?: string, fallback?: string) => valueOf(bare ?? braced ?? '') ?? fallback ?? text,
-  );
+function expanded(setting: Setting, all: readonly Setting[], environment: Variables): string {
+  // Leaving the setting out ends a cycle of references.
+  const others = all.filter((other) => other !== setting);
+  return setting.value.replace(REFERENCE, (text, bare?: string, braced?: string, fallback?: string) => {
+    const name = bare ?? braced ?? '';
+    const referred = others.findLast((other) => other.name === name);
+    return environment[name] ?? (referred && expanded(referred, others, environment)) ?? fallback ?? text;
+  });
 }
