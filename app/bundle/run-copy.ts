@@ -58,10 +58,7 @@ function movedPlan(plan: StoredPlan, { moved, start }: BundledProject): object {
   const file = client?.includes('.') === true ? moved(client) : client;
   const paths = Object.entries({ plugin: plugins?.map(moved), compose: compose?.join(), client: file, app });
   const flags = paths.flatMap(([flag, value = []]) => [value].flat().map((it) => ` --${flag} ${shellWord(it)}`));
-  const rest = withWorkingStandIn(plan.command).replace(
-    / --(plugin|compose|client|app|start-in) ('[^']*'|\\.|[^\s'])+/g,
-    '',
-  );
+  const rest = withoutPaths(withWorkingStandIn(plan.command));
   return {
     ...plan,
     origin: undefined,
@@ -72,6 +69,12 @@ function movedPlan(plan: StoredPlan, { moved, start }: BundledProject): object {
     systemOptions: mapStrings(plan.systemOptions, withWorkingStandIn),
     command: rest.startsWith('faultline test') ? rest + flags.join('') : `faultline replay ${relative(start, 'run')}`,
   };
+}
+
+/** Removes the options that name paths. Quoted text stays, because the command of --start may have the same flags. */
+export function withoutPaths(command: string): string {
+  const optionOrQuoted = / --(?:plugin|compose|client|app|start-in) (?:'[^']*'|\\.|[^\s'])+|('[^']*'|\\.)/g;
+  return command.replace(optionOrQuoted, '$1');
 }
 
 /** Edits whole lines, many at a time, because a log may be too long for one string. */
