@@ -126,6 +126,12 @@ describe('the variables of an application', () => {
     expect(variables).toEqual({ A: 'a b', B: '5433', C: 'db:1', H: 'db', L: '$L' });
   });
 
+  it('may have braces that are no ports', () => {
+    const explicit = { FORMAT: '{name} {level}', REPORT: '{id}', LINK: 'http://localhost:3000/{id}' };
+    expect(redirect([], DOORS, explicit).variables).toEqual(explicit);
+    expect(() => redirect([], DOORS, { STORE: 'redis://127.0.0.1:{cach}' })).toThrow('no port of the copy');
+  });
+
   it('include the usual ones that are unset and can mean only one service', () => {
     const doors = [
       door('db', 5432, [], { DATABASE_URL: 'first', PGPORT: '{db}', PGUSER: 'postgres' }),

@@ -18,7 +18,9 @@ const PORT_KEYWORD = /(?<=(?<![\w-])port=)\d+/i;
 const DATABASE_KEYWORD = /(?<![\w-])(dbname|[Dd]atabase)=/;
 const POSTGRES_PORT = 5432;
 const HOST_VARIABLE = /^(\w*?)(?:HOST(?:NAME)?|SERVER)$/;
-const PLACEHOLDER = /(?<!\$)\{[\w.-]+(:\d+)?\}/g;
+/** Braces after a host or a keyword, or with the number of a port. Others may belong to a template. */
+const PLACEHOLDER = /(?<=(?:localhost|127\.0\.0\.1|:\/\/[^\s/]+):|\bport=)\{[\w.-]+(:\d+)?\}|^\{[\w.-]+:\d{4,5}\}$/gi;
+const PORT_VARIABLE = /(^|_|PG)PORT$/;
 /** These repeat the command line or describe the machine. */
 const NOT_SETTINGS = /^(npm_|FAULTLINE_|SUDO_|CI_|GITHUB_|(no|https?|all)_proxy$|_$)/i;
 
@@ -237,10 +239,16 @@ function usualVariables(doors: readonly Door[]): Variables {
   return Object.fromEntries(all.filter(([name]) => all.filter(([other]) => other === name).length === 1));
 }
 
+/** The braces in a variable that stand where a port belongs. */
+export function placeholdersIn(name: string, value: string): readonly string[] {
+  if (PORT_VARIABLE.test(name) && /^\{[\w.:-]+\}$/.test(value)) return [value];
+  return value.match(PLACEHOLDER) ?? [];
+}
+
 function refuseUnknownPlaceholders(explicit: Variables, doors: readonly Door[]): void {
   const known = doors.map(({ placeholder }) => placeholder);
   for (const [name, value] of Object.entries(explicit)) {
-    const unknown = value.match(PLACEHOLDER)?.find((placeholder) => !known.includes(placeholder));
+    const unknown = placeholdersIn(name, value).find((placeholder) => !known.includes(placeholder));
     if (unknown !== undefined)
       throw refusal(`startEnv: ${name} has ${unknown}, which is no port of the copy`, `Use ${orList(known)}.`);
   }

@@ -20,3 +20,12 @@ it('refuses a command that calls the engine beside a copy', async () => {
   const deployment = { compose: ['compose.yaml'], start: 'docker compose up -d && npm start' };
   await expect(layoutWithCopy(deployment, new AbortController().signal)).rejects.toThrow('your own containers');
 });
+
+it('warns of the settings that need a copy', async () => {
+  const prepare = [{ service: 'db', line: 'createdb shop' }];
+  const { lines } = await layoutAlone({ start: 'x', prepare, startEnv: { DB_PORT: '{db}', FORMAT: '{name} {level}' } });
+  expect(lines.filter((line) => line.startsWith('warning'))).toEqual([
+    expect.stringContaining('prepare is skipped for db'),
+    expect.stringContaining('DB_PORT of startEnv keeps {db} as text'),
+  ]);
+});
