@@ -51,7 +51,8 @@ function refuseBesideStart({ start, startIn, app, service }: Options, key: Deplo
   if (app === undefined)
     throw usageError(
       '--start runs an application, whose tests --app must name',
-      'Add --app FILE, which faultline init app drafts. To test something else, remove --start or FAULTLINE_START.',
+      'Add --app FILE, which faultline init app drafts. To test something else, remove --start, FAULTLINE_START or ' +
+        '"start" in faultline.json.',
     );
   if (key !== 'at' && key !== 'compose')
     throw usageError(
