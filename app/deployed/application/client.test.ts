@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -28,7 +28,7 @@ type Reply = number | readonly [status: number, body?: unknown, headers?: Record
 
 async function serve(reply: (request: Received) => Reply) {
   const received: Received[] = [];
-  const server = createServer(async (request, response) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { method = '', url: path = '', headers } = request;
     const asked = { method, path, headers, content: await buffer(request) };
     received.push(asked);
@@ -37,7 +37,8 @@ async function serve(reply: (request: Received) => Reply) {
     response
       .writeHead(status, sent)
       .end(typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body));
-  });
+  };
+  const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   return { received, port: (server.address() as AddressInfo).port };
@@ -228,7 +229,7 @@ describe('outcome', () => {
   it.each([
     [() => 'fail', /outcome returned .*fail/],
     [async () => 'ok', 'outcome returned a promise'],
-    [() => JSON.parse('{'), 'outcome threw for POST /a → 200'],
+    [(): unknown => JSON.parse('{'), 'outcome threw for POST /a → 200'],
   ])('must decide at once', async (outcome, message) => {
     await expect(effectAfter([200], post, { outcome })).rejects.toThrow(message);
   });
@@ -313,20 +314,24 @@ describe('a lost session', () => {
 
 describe('a large integer', () => {
   const [FIRST, SECOND] = ['1234567890123456789', '1234567890123456800'];
+  type Ids = { readonly ids: readonly [number, number, number]; readonly price: number };
   const ids: Reply = [200, `{"ids":[${FIRST},${SECOND},${FIRST}],"price":0.1000000000000000055}`];
 
   it('is compared by its digits in a rule', async () => {
     const seen: unknown[] = [];
-    const always: AppTest['always'] = ({ ids: [a, b, c], price }, [first]) =>
+    const always: AppTest['always'] = ({ ids: [a, b, c], price }: Ids, [first]) =>
       seen.push(new Set([a, b, c]).size, a === c, a < b, b < a, first?.result === a, BigInt(b), price);
-    const { call, test } = await client(() => ids, { always, ...acting(async (api) => (await api.post('/a')).ids[0]) });
+    const { call, test } = await client(() => ids, {
+      always,
+      ...acting(async (api) => ((await api.post('/a')) as Ids).ids[0]),
+    });
     failureIn(test, [await call(), await call('read')], 5000);
     expect(seen).toEqual([2, true, true, false, true, BigInt(SECOND), 0.1]);
   });
 
   it('goes back to the server unchanged', async () => {
     const act: Action = async (api) => {
-      const [id] = (await api.get('/a')).ids;
+      const [id] = ((await api.get('/a')) as Ids).ids;
       await api.post('/orders/' + id, { id, big: BigInt(id), text: String(id) });
     };
     const { call, received } = await client(() => ids, acting(act));
@@ -445,11 +450,9 @@ describe('cookies', () => {
 
   it('stay with their user and their round, and only a user keeps those of an action', async () => {
     const act: Action = (api) => Promise.all([set(api.as('ann', { 'x-team': 'red' }), 'ann=1'), set(api, 'plain=1')]);
-    const read: Action = async (api) => [
-      await api.as('ann').get('/'),
-      await api.as('bob').get('/'),
-      await api.get('/'),
-    ];
+    const read: Action = async (api) => {
+      for (const sender of [api.as('ann'), api.as('bob'), api]) await sender.get('/');
+    };
     const login = (api: AppApi) => set(api, 'admin=1').then(() => ({ 'x-role': 'admin' }));
     const { call, received } = await client(reply, { ...acting(act), read }, { login, headers: { 'x-site': 'a' } });
     await call();
