@@ -225,7 +225,7 @@ export const TEST_OPTIONS = {
     flag: '--call-timeout <duration>',
     group: 'Load',
     help: 'timeout for each client operation',
-    defaultText: '2s; with --app, 6s for each request, or more if the application is slow',
+    defaultText: '2s, or with --app at least 6s for each request',
     ...timeSpan(10),
     plan: planField('callTimeoutMs', z.number(), 2000),
   },
