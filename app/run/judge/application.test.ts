@@ -24,7 +24,14 @@ it.each([
   [[['buy', 'buy', 'cancel'], ['read']], '3 calls of buy and cancel ran at the same time.'],
   [
     [['buy', 'cancel'], ['buy', 'read', 'buy'], ['buy', 'read'], ['read']],
-    'The last actions that ran at the same time were two calls of buy.',
+    'Before the wrong read, two calls of buy ran at the same time.',
+  ],
+  [
+    [
+      ['buy', 'buy'],
+      ['cancel', 'cancel', 'read'],
+    ],
+    'Before the wrong read, two calls of buy ran at the same time.',
   ],
 ])('names the calls that raced in %j', (groups, sentence) => {
   expect(causeOf(groups)).toContain(sentence);

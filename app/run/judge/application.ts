@@ -73,7 +73,7 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const afterward = isLate ? faults.filter(({ from }) => from > toNs) : [];
   const wasCalm = !faults.some(({ from }) => from <= lastEndOf(steps));
 
-  const sentences = [...collisions(steps), ...repeats(steps)];
+  const sentences = [...collisions(steps, wrong), ...repeats(steps)];
   if (wasCalm) sentences.push('No fault had been injected.');
   else if (during.length === 0) sentences.push('No fault was in force during the round.');
   else sentences.push(`During the round, ${faultClauses(during, steps, names).join(', and ')}.`);
@@ -118,16 +118,18 @@ function lastEndOf(steps: readonly TestStep[]): number {
   return Math.max(...steps.map(({ startNs, endNs = startNs }) => endNs));
 }
 
-/** Names the calls that overlapped. If several groups did, the last one with two actions is the likeliest race. */
-function collisions(steps: readonly TestStep[]): readonly string[] {
+/** Names the calls that overlapped. Of several groups, the last before a wrong read is the likeliest race. */
+function collisions(steps: readonly TestStep[], wrong: TestStep): readonly string[] {
   const groups = [...groupBy(steps, ({ group }) => group).values()];
   const callsOf = (group: readonly TestStep[]): readonly string[] =>
     [...groupBy(group, ({ event }) => event).values()].map(([{ call }]) => call);
   const crowded = groups.map(callsOf).filter(({ length }) => length > 1);
   const [only] = crowded;
   if (only !== undefined && crowded.length === 1) return [`${capitalized(callWords(only))} ran at the same time.`];
-  const last = crowded.map((calls) => calls.filter((call) => call !== READ)).findLast(({ length }) => length > 1);
-  return last === undefined ? [] : [`The last actions that ran at the same time were ${callWords(last)}.`];
+  const earlier = groups.filter(([{ group }]) => group < wrong.group).map(callsOf);
+  const last = earlier.map((calls) => calls.filter((call) => call !== READ)).findLast(({ length }) => length > 1);
+  if (last === undefined || wrong.call !== READ) return [];
+  return [`Before the wrong read, ${callWords(last)} ran at the same time.`];
 }
 
 function callWords(calls: readonly string[]): string {
