@@ -357,6 +357,12 @@ describe('the entrance of an application', () => {
       { 'photos-learning': image('python -m learning', 3003) },
     ],
     [
+      "a server that uses a database's image for its tools",
+      'api:8000* db*',
+      `api: { image: postgres, ${run('node server.js')}, ${ports(8000)}, ${after('db')} }
+       db: { image: postgres }`,
+    ],
+    [
       'an API with a dashboard and a job that prepares it',
       'api:8000 dashboard db* redis*! worker; jobs prestart; tries api dashboard',
       `api: { image: store, ${ports(8000)}, depends_on: { prestart: { condition: service_completed_successfully } } }

@@ -54,6 +54,8 @@ const SETUP_COMMAND = anyOf(String.raw`migrat(e|ions?) seeds? db:(prepare|setup|
 const ENDLESS_LOOP = /\bwhile (true|:|sleep \S+) *[;\n]/;
 /** An option such as `--migrate`, and all that follows it, says nothing about a program's purpose. */
 const OPTIONS = / --.*/;
+/** Python is missing, because Patroni runs on it. */
+const WEB_RUNTIME = /^(node|bun|deno|ruby|php)$/;
 
 /** Corrects what was guessed with a database in mind, and finds the jobs that only their command gives away. */
 export function asApplication(services: Group): Group {
@@ -66,8 +68,17 @@ export function asApplication(services: Group): Group {
 
 /** The project's own code may be named after what it connects to, as in `kafka-consumer`. */
 function withoutFalseDatabase(service: Classified): Classified {
-  if (service.kind !== 'database' || service.isBuilt !== true || isPlainlyServer(service)) return service;
-  return { ...service, database: undefined, kind: 'unknown', reason: 'the project builds it' };
+  if (service.kind !== 'database') return service;
+  const unknown = { ...service, database: undefined, kind: 'unknown' } as const;
+  if (servesOwnCode(service)) return { ...unknown, reason: 'its command runs a script' };
+  if (service.isBuilt !== true || isPlainlyServer(service)) return service;
+  return { ...unknown, reason: 'the project builds it' };
+}
+
+/** It may use the image of a database only for its tools. */
+function servesOwnCode({ main, published, database }: Classified): boolean {
+  const hasOwnPort = published.length > 0 && !published.includes(database?.port ?? 0);
+  return hasOwnPort && WEB_RUNTIME.test(main?.program ?? '');
 }
 
 const commandOf = ({ main }: Classified): string =>
