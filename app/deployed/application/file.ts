@@ -31,6 +31,12 @@ export function isLasting({ read, expires }: Test): boolean {
   return read !== undefined && expires !== true;
 }
 
+/** The names of the functions that a round calls after its setup. */
+export function functionsOf({ actions, read }: Pick<Test, 'actions'> & { readonly read?: unknown }): readonly string[] {
+  const names = Object.keys(actions);
+  return read === undefined ? names : [...names, READ];
+}
+
 const callable = <F>() => z.custom<F>((value) => typeof value === 'function');
 const name = z.string().min(1);
 const services = z.union([z.array(name), name.transform((one) => [one])]);
@@ -197,7 +203,7 @@ function testOf(testName: string, draft: unknown, noErrorsByDefault = false): Te
   if (model !== undefined && /\bthis\.#/.test(String(model)))
     throw wrong('faultline cannot compare the private fields of a model', 'Remove the # from their names.');
   const methods = Object.getOwnPropertyNames(model?.prototype ?? {});
-  const functions = [...Object.keys(actions), ...(read === undefined ? [] : [READ])];
+  const functions = functionsOf({ actions, read });
   const strays = methods.filter((method) => !functions.includes(method));
   for (const f of functions.filter((one) => !methods.includes(one))) {
     const typo = nearestName(f, strays);

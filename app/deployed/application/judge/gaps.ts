@@ -2,7 +2,7 @@
 import type { Operation } from '../../../../src/history/op.js';
 import { plural, showCount } from '../../../shared/text.js';
 import type { Failure } from './failure.js';
-import { READ, SETUP, type Test } from '../file.js';
+import { functionsOf, SETUP, type Test } from '../file.js';
 import {
   endOf,
   hasLostSession,
@@ -57,7 +57,7 @@ export function gapIn(test: Test, rounds: readonly Round[], doubts: Doubts): Gap
 function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): Gap | undefined {
   const calls = rounds.flat();
   const callsOf = (f: string): Round => calls.filter(({ invoke }) => invoke.f === f);
-  const needed = [...Object.keys(test.actions), ...(test.read ? [READ] : [])];
+  const needed = functionsOf(test);
   const skipped = needed.find((f) => callsOf(f).length > 0 && callsOf(f).every(wasSkipped));
   if (skipped !== undefined)
     return {

@@ -13,7 +13,7 @@ import type { Session } from '../client.js';
 import { Entrances } from './entrances.js';
 import { NO_RESPONSE } from '../requests/exchange.js';
 import { failureIn, unsettledIn } from '../judge/failure.js';
-import { READ, SETUP, type Test } from '../file.js';
+import { functionsOf, READ, SETUP, type Test } from '../file.js';
 import { hasWorked, isAnswered, keyOf, statusOf } from '../round.js';
 import { drawScript } from '../play/script.js';
 import { ServerLogs } from './server-logs.js';
@@ -138,7 +138,7 @@ class Trial {
   /** Plays rounds until each function of the test has worked once. */
   async #playAlone(client: Client, test: Test): Promise<void> {
     this.session.run.waiting?.(`a trial of the test ${test.name}`);
-    const needed = [...(test.setup ? [SETUP] : []), ...Object.keys(test.actions), ...(test.read ? [READ] : [])];
+    const needed = test.setup === undefined ? functionsOf(test) : [SETUP, ...functionsOf(test)];
     const rounds: (readonly Operation[])[] = [];
     const lacking = (): readonly string[] =>
       needed.filter((f) => !rounds.flat().some((call) => call.invoke.f === f && hasWorked(call)));
