@@ -177,7 +177,8 @@ export class Session {
   async #read(perform: Performer, test: Test, key: Key, place: Place): Promise<Outcome> {
     const sessionNow = (): string | undefined =>
       this.#loggingIn === undefined ? `${test.name} ${place.node.name} ${this.#logins}` : undefined;
-    const [logins, session] = [this.#logins, sessionNow()];
+    const logins = this.#logins;
+    const session = sessionNow();
     const denied = session === undefined ? [] : this.#denials.soFar(session);
     const first = await perform();
     const isServed = first.outcome.type === 'ok' && first.exchange.requests.every(isSuccess);

@@ -41,7 +41,8 @@ export function textOfPage(html: string): string {
 }
 
 function inWords(title: string, text: string): string {
-  return `page${title === '' ? '' : ` "${title}"`}${text === '' ? '' : `: ${text}`}`;
+  const page = title === '' ? 'page' : `page "${title}"`;
+  return text === '' ? page : `${page}: ${text}`;
 }
 
 function partsOf(html: string): Page {

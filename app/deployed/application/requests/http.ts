@@ -64,7 +64,9 @@ export class Connections implements Disposable {
 
 /** Such as `http://localhost:3000`. */
 export function originOf({ host, port, usesTls }: Endpoint): string {
-  return `${usesTls ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const scheme = usesTls ? 'https' : 'http';
+  const name = host.includes(':') ? `[${host}]` : host;
+  return `${scheme}://${name}:${port}`;
 }
 
 function untrusted({ host }: Endpoint, error: Error): Error {
