@@ -157,7 +157,7 @@ describe('a slow server', () => {
     expect(recovers).toBe(false);
   });
 
-  it('is told that its setups failed', async () => {
+  it('gets a result that names its failed setups', async () => {
     const { result } = await played(async ({ f }, { isFinal }) => (f === 'setup' && !isFinal() ? 500 : 200));
     expect(result.verdict).toBe('unknown');
     expect(result.text).toMatch(/^\d+ of \d+ setups failed, such as POST \/ → 500/);

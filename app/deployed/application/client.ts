@@ -257,7 +257,7 @@ export class Session {
     const isUsual = (event: string): boolean => {
       const entry = `${name}: ${event}`;
       if (this.isOnTrial) this.#usual.add(entry);
-      // A later login may be told that its user already exists.
+      // A login that registers its user gets "already exists" from its second call on, which the trial has not seen.
       return name === LOGIN || this.#usual.has(entry);
     };
     const timing = { signal: watchdog.signal, onProgress: () => watchdog.renew() };

@@ -12,7 +12,7 @@ const POLL_MS = 50;
 const BUSY_CALM = { successes: 300, mostMs: 8000 };
 /** A load that steers itself needs longer on a slow system to find its races, and to repeat them with fewer calls. */
 const STEERED_CALM = { successes: 2000, mostMs: 20_000 };
-/** If it has still tried little by then, a race could not be told from a bug that needs a fault. */
+/** A workload that has tried little gets at most this long, so that a plain race shows before the first fault. */
 const LONGEST_CALM_MS = 45_000;
 
 /** The times of a load without faults: the calm at its start, and the audits. It also owns the interim check. */

@@ -7,7 +7,7 @@ import { endOf, hasLostSession, isAnswered, isServerError, requestsOf } from '..
 export const WAITED_SHARE = 0.95;
 /** The share of the bound for which a round must have been tried, if its turn came late. */
 const TRIED_SHARE = 0.5;
-/** So many errors in a row are no chance, even if many of the application's answers are errors. */
+/** At least this many errors in a row rule out chance, even if the application often answers with an error. */
 const BEYOND_CHANCE = 20;
 
 /** What the check of a round must know about the run. */

@@ -52,7 +52,7 @@ function fetchVariables(session: Session, scopes: Runtime.RemoteObject, names: R
   }
 }
 
-/** A debugger is told of all scripts as it starts. */
+/** Enabling the debugger makes V8 report every loaded script with its URL. */
 function urlOf(session: Session, scriptId: string): string {
   if (!urlsOfScripts.has(scriptId)) {
     session.on('Debugger.scriptParsed', ({ params }) => urlsOfScripts.set(params.scriptId, params.url));
