@@ -35,7 +35,7 @@ export interface Launch {
   readonly startMs: number;
 }
 
-/** Throws a usage error if the settings do not let faultline start the application and identify its server. */
+/** Throws a usage error if the application cannot be started here, or if its address does not suit `--start`. */
 export async function wishOf(deployment: Deployment): Promise<Wish> {
   const { start: line = '', startIn = '.', startMs = START_MS, startEnv = {} } = deployment;
   if (process.platform === 'win32')
