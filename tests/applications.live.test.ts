@@ -355,7 +355,7 @@ it.skipIf(!hasOpenssl)('speaks TLS to a development server below a base path (ne
   server.on('request', ({ url }) => roots.add(url?.split('/')[1]));
   const address = await listening(server);
 
-  const { code, text } = await tested(COUNTER, { at: `https://${address}/Shop/` });
+  const { code, text } = await tested(COUNTER, { at: `https://${address.replace('127.0.0.1', 'localhost')}/Shop/` });
   expect(code, text).toBe(0);
   expect([...roots]).toEqual(['Shop']);
   expect((await tested(COUNTER, { at: address })).text).toContain('has https:// if it speaks TLS');

@@ -5,10 +5,10 @@ import { TLSSocket } from 'node:tls';
 import type { Endpoint } from '../../../../src/control/cluster.js';
 import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { mistake } from '../../client-file/mistake.js';
-import { isLoopback } from '../../client-file/nodes.js';
 import { decoded, MAX_RESPONSE_BYTES } from './body.js';
 
 const AGENT = { keepAlive: true, noDelay: true, timeout: 60_000 };
+const LOOPBACK_HOST = /^(localhost|127(\.\d+){3}|::1)$/;
 
 export interface Message {
   readonly method: string;
@@ -42,7 +42,7 @@ export class Connections implements Disposable {
     const site = this.isUsersAddress ? {} : { host: `localhost:${port}` };
     const options = { host, port, method, path, headers: { ...site, ...length, ...message.headers }, signal };
     // Development servers and private copies sign their own certificates.
-    const rejectUnauthorized = this.isUsersAddress && !isLoopback(endpoint);
+    const rejectUnauthorized = this.isUsersAddress && !LOOPBACK_HOST.test(host);
     return new Promise((resolve, reject) => {
       const request = usesTls
         ? https.request({ ...options, agent: this.#secure, rejectUnauthorized }, resolve)
