@@ -1,8 +1,10 @@
 /** Lists the operations of a document. */
 import { isRecord } from '../../../../src/history/is-record.js';
 import { parameterBodyOf, requestBodyOf, responseSchemaOf } from './bodies.js';
-import { isPlainPath } from './paths.js';
-import { listOf, type Raw, recordOf, textOf, textsOf } from './raw.js';
+import { Budget, MAX_OPERATIONS, tooMany } from './limits.js';
+import { Needs } from './needs.js';
+import { isPlainPath, serverPathOf } from './paths.js';
+import { excerptOf, listOf, type Raw, recordOf, textOf, textsOf } from './raw.js';
 import type { References, Target } from './references.js';
 import { Schemas } from './schema.js';
 import type { Link, Method, Operation, Parameter } from './types.js';
@@ -10,37 +12,70 @@ import type { Link, Method, Operation, Parameter } from './types.js';
 const METHODS: readonly Method[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const PLACES: readonly Parameter['in'][] = ['path', 'query', 'header'];
 
+export interface Source {
+  readonly root: Raw;
+  readonly basePath: string;
+  /** Where the server offers the document. */
+  readonly documentPath: string;
+  /** The number of values in a part of the document. */
+  readonly sizeOf: (part: Raw) => number;
+}
+
 export class Operations {
+  readonly #budget = new Budget();
   readonly #schemas: Schemas;
+  readonly #needs = new Needs();
 
   constructor(
-    private readonly root: Raw,
+    private readonly source: Source,
     private readonly references: References,
   ) {
-    this.#schemas = new Schemas(references);
+    this.#schemas = new Schemas(references, this.#budget);
   }
 
-  all(): readonly Operation[] {
-    const paths = Object.entries(recordOf(this.root['paths'])).filter(([path]) => !path.startsWith('x-'));
-    return paths.flatMap(([path, raw]) => {
-      const item = this.references.follow(raw).value;
+  /** A path whose description is elsewhere has no operations, but a warning. */
+  read(): { readonly operations: readonly Operation[]; readonly warnings: readonly string[] } {
+    const operations: Operation[] = [];
+    const warnings: string[] = [];
+    for (const [path, raw] of Object.entries(recordOf(this.source.root['paths']))) {
+      if (path.startsWith('x-')) continue;
+      const { value: item, problem } = this.#follow(raw);
+      if (problem !== undefined) warnings.push(`${excerptOf(path)} is left out, because ${problem}`);
       const methods = METHODS.filter((method) => isRecord(item[method.toLowerCase()]));
-      return methods.map((method) => this.#operation(method, path, item));
-    });
+      operations.push(...methods.map((method) => this.#operation(method, path, item)));
+      if (operations.length > MAX_OPERATIONS) throw tooMany(MAX_OPERATIONS, 'operations');
+    }
+    return { operations, warnings };
+  }
+
+  /** What a reference leads to is read anew for each use. */
+  #follow(value: unknown): Target {
+    const target = this.references.follow(value);
+    if (target.value !== value) this.#budget.spend(this.source.sizeOf(target.value));
+    return target;
   }
 
   #operation(method: Method, path: string, item: Raw): Operation {
     const raw = recordOf(item[method.toLowerCase()]);
-    const follow = (value: unknown): Target => this.references.follow(value);
+    const follow = (value: unknown): Target => this.#follow(value);
     const listed = [...listOf(item['parameters']), ...listOf(raw['parameters'])].map(follow);
     const declared = lastOfEach(listed.map(({ value }) => value));
     const parameters = this.#parameters(path, declared);
     const requestBody = follow(raw['requestBody']);
     const body =
       requestBodyOf(requestBody.value, this.#schemas) ??
-      parameterBodyOf(declared, raw['consumes'] ?? this.root['consumes'], this.#schemas);
+      parameterBodyOf(
+        declared,
+        this.#budget.spendOn(listOf(raw['consumes'] ?? this.source.root['consumes'])),
+        this.#schemas,
+      );
     const successes = successesOf(raw).map((response) => follow(response).value);
-    const needed = [...listed, requestBody, body?.schema];
+    const schemas = [body?.schema, ...parameters.filter(({ required }) => required).map(({ schema }) => schema)];
+    const problems = [
+      this.#placeProblem(path, raw['servers'] ?? item['servers']),
+      ...[...listed, requestBody].map(({ problem }) => problem),
+      ...schemas.map((schema) => this.#needs.problemOf(schema)),
+    ];
     return {
       method,
       path,
@@ -52,8 +87,15 @@ export class Operations {
       body,
       response: successes.map((response) => responseSchemaOf(response, this.#schemas)).find(Boolean),
       links: successes.flatMap((response) => this.#links(response)),
-      problem: isPlainPath(path) ? needed.map((part) => part?.problem).find(Boolean) : 'its path is not a plain path',
+      problem: problems.find(Boolean),
     };
+  }
+
+  #placeProblem(path: string, servers: unknown): string | undefined {
+    if (!isPlainPath(path)) return 'its path is not a plain path';
+    const { basePath, documentPath } = this.source;
+    const own = serverPathOf(servers, documentPath) ?? basePath;
+    return own === basePath ? undefined : 'it belongs to another server';
   }
 
   #parameters(path: string, declared: readonly Raw[]): readonly Parameter[] {
@@ -71,7 +113,7 @@ export class Operations {
 
   #links(response: Raw): readonly Link[] {
     return Object.values(recordOf(response['links'] ?? response['x-links'])).map((raw) => {
-      const link = this.references.follow(raw).value;
+      const link = this.#follow(raw).value;
       const parameters = Object.entries(recordOf(link['parameters']));
       return {
         operationId: textOf(link['operationId']),

@@ -1,10 +1,8 @@
 /** Follows `$ref` within one document. Nothing here can open a file or a connection. */
 import { get, type Json, pointerSegments } from '@hyperjump/json-pointer';
 import { isRecord } from '../../../../src/history/is-record.js';
+import { MAX_CHAIN } from './limits.js';
 import { BadDocument, EMPTY, excerptOf, type Raw, recordOf, textOf } from './raw.js';
-
-/** The most references that may lead from one to the next. */
-export const MAX_CHAIN = 100;
 
 export interface Target {
   readonly value: Raw;

@@ -1,9 +1,7 @@
 /** Collects the objects whose keywords together make one schema. */
+import { MAX_PARTS } from './limits.js';
 import { listOf, type Raw, recordOf, textOf } from './raw.js';
 import type { References, Target } from './references.js';
-
-/** The most objects that are merged into one schema. */
-export const MAX_PARTS = 100;
 
 export interface Parts {
   /** The outermost comes first, and its keywords win. */

@@ -1,5 +1,6 @@
 /** Gives the schemas of every version one form. Work is done on first use, because most schemas are never needed. */
 import { isRecord } from '../../../../src/history/is-record.js';
+import type { Budget } from './limits.js';
 import { listOf, numberOf, type Raw, recordOf, textOf, textsOf } from './raw.js';
 import type { References } from './references.js';
 import { choicesOf, type Parts, partsOf } from './schema-parts.js';
@@ -12,17 +13,25 @@ const ANNOTATION = /^(\$ref|\$comment|description|summary|title|x-(?!nullable).*
 export class Schemas {
   readonly #known = new Map<Raw, Schema>();
 
-  constructor(private readonly references: References) {}
+  constructor(
+    private readonly references: References,
+    private readonly budget: Budget,
+  ) {}
 
   of(raw: unknown): Schema {
-    const target = this.references.follow(raw, (value) => !Object.keys(value).every((key) => ANNOTATION.test(key)));
+    const target = this.references.follow(raw, (value) => this.#addsToReference(value));
     const key = target.problem === undefined ? target.value : recordOf(raw);
     const schema = this.#known.get(key) ?? this.#merged(partsOf(target, this.references));
     this.#known.set(key, schema);
     return schema;
   }
 
+  #addsToReference(value: Raw): boolean {
+    return this.budget.spendOn(Object.keys(value)).some((key) => !ANNOTATION.test(key));
+  }
+
   #merged({ parts, name, problem }: Parts): Schema {
+    this.budget.spendOn(parts);
     const first = (keyword: string): unknown => parts.find((part) => part[keyword] !== undefined)?.[keyword];
     const inner = (keyword: string): Schema | undefined =>
       isRecord(first(keyword)) ? this.of(first(keyword)) : undefined;
@@ -30,7 +39,9 @@ export class Schemas {
     const values = once(() => valuesOf(first, options));
     const variants = once(() => options.map((option) => this.of(option)));
     const properties = once(() => this.#propertiesOf(parts));
-    const required = once(() => new Set(parts.flatMap((part) => textsOf(part['required']))));
+    const required = once(
+      () => new Set(textsOf(this.budget.spendOn(parts.flatMap((part) => listOf(part['required']))))),
+    );
     return {
       name,
       problem,
@@ -79,7 +90,8 @@ export class Schemas {
 
   #propertiesOf(parts: readonly Raw[]): ReadonlyMap<string, Schema> {
     const properties = new Map<string, Schema>();
-    for (const [name, raw] of parts.flatMap((part) => Object.entries(recordOf(part['properties'])))) {
+    const entries = parts.flatMap((part) => Object.entries(recordOf(part['properties'])));
+    for (const [name, raw] of this.budget.spendOn(entries)) {
       // A part may only mention a property that another one defines.
       if (properties.get(name)?.type === undefined) properties.set(name, this.of(raw));
     }
