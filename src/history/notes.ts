@@ -137,6 +137,9 @@ export const WRONG_IN_TRIAL = 'wrong-in-trial';
 /** The runner's note of a line that a workload has for the user. */
 export const NEWS = 'news';
 
+/** The runner's note of how far a workload has got, in a few words for the progress line. */
+export const PROGRESS = 'progress';
+
 /** The name of a `CompactionNote`. */
 export const COMPACTION = 'compaction';
 

@@ -455,6 +455,8 @@ export interface Run<Options = unknown> {
   log(message: string): void;
   /** Prints a line during the load, and notes it in the history. Only a workload that `steersItself` gets it. */
   readonly announce?: (line: string) => void;
+  /** Adds a few words to the progress line, in place of the previous ones. It is there in the same cases. */
+  readonly showProgress?: (words: string) => void;
   /** For the generator of a workload with `parts`: those that a finding has ended. It grows during the load. */
   readonly endedParts?: ReadonlySet<string>;
   /**

@@ -33,6 +33,11 @@ export interface Workload {
    */
   final(run: Run, keys: readonly Key[], round?: number): Generator;
   /**
+   * Returns a generator that runs last, for a checker that needs further calls before it can decide. `events` is the
+   * history, which grows as they are recorded. The generator must limit its own time.
+   */
+  readonly confirm?: (run: Run, events: readonly Op[]) => Generator;
+  /**
    * Set if the load may pause for `final` and then go on, with a new process for each client. Such an audit finds a
    * loss soon after the fault that caused it. Every checker of the workload must define `stands`.
    */
@@ -83,6 +88,8 @@ export interface Workload {
   readonly preferred?: boolean;
   /** The operations per second on real nodes unless `--rate` is given. Long runs lower it. Defaults to 100. */
   readonly rate?: number;
+  /** The least length in milliseconds of a load without faults, unless `--time` is given. */
+  readonly timeMs?: number;
   /** The call timeout in milliseconds unless `--call-timeout` is given. The client's `limits` may raise it. */
   readonly callTimeoutMs?: number;
   /** The least number of clients on real nodes unless `--concurrency` is given. Each node gets equally many. */

@@ -169,7 +169,7 @@ export class Progress {
 
   /** Formats the progress as a single line for logs. */
   #line(phase: Phase): string {
-    const { leader, ledGroups, faults, names } = this.#tally;
+    const { leader, ledGroups, faults, names, progress } = this.#tally;
     const time =
       phase === 'load'
         ? ` ${seconds(Math.min(this.#elapsedMs(), this.#load().ms))} of ${this.#load().words}`
@@ -178,7 +178,11 @@ export class Progress {
     const leads = ledGroups === undefined ? ofSystem : `${ofSystem} · ${ledGroups}`;
     const inForce = [...faults.values()].map(({ words }) => words).join('; ') || 'none';
     const counts = phase === 'provision' ? '' : ` · calls: ${this.#outcomes()}${leads} · faults: ${inForce}`;
-    return [printableLines(`${LABELS[phase]}${time}${counts}`).join(' '), ...(this.#wait?.lines ?? [])].join(' · ');
+    const ofWorkload = progress === undefined ? '' : ` · ${progress}`;
+    return [
+      printableLines(`${LABELS[phase]}${time}${ofWorkload}${counts}`).join(' '),
+      ...(this.#wait?.lines ?? []),
+    ].join(' · ');
   }
 
   /** If the line is too long for the log, the parts that do not fit go on a second line. */
@@ -199,7 +203,7 @@ export class Progress {
       ({ time, words }) => `${words}, for ${seconds((tally.time - time) / NS_PER_MS)}`,
     );
     return [
-      ...this.#rows('phase', [this.#bar(phase)]),
+      ...this.#rows('phase', [this.#bar(phase), ...(tally.progress === undefined ? [] : [tally.progress])]),
       ...this.#rows('calls', [`${this.#outcomes()} · ${showCount(this.#rate)} per second`]),
       ...this.#leaderRows(),
       ...this.#rows('faults', faults.length === 0 ? ['none active'] : faults),

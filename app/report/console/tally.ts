@@ -1,5 +1,13 @@
 import { adminWords, isAdminEvent } from '../../../src/history/admin.js';
-import { groupsNote, leaderNote, leadingNote, roundStartNote, type LeaderNote } from '../../../src/history/notes.js';
+import {
+  groupsNote,
+  isRunnerNote,
+  leaderNote,
+  leadingNote,
+  PROGRESS,
+  roundStartNote,
+  type LeaderNote,
+} from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { faultWords, termWords } from '../../analysis/notes.js';
 import { faultNote, nemesisIn, type FaultNote } from '../../../src/history/faults.js';
@@ -36,6 +44,8 @@ export class Tally {
   readonly faults = new Map<string, Happening>();
   /** The expected length of a load without --time, once a round has begun. */
   loadMs: number | undefined;
+  /** How far the workload has got in this phase, if it says so. */
+  progress: string | undefined;
   readonly #recent: Happening[] = [];
 
   constructor(
@@ -67,6 +77,8 @@ export class Tally {
 
   #note(op: Op): void {
     this.loadMs = roundStartNote(op)?.loadMs ?? this.loadMs;
+    if (isRunnerNote(op, PROGRESS)) this.progress = String(op.value);
+    if (isRunnerNote(op, 'phase')) this.progress = undefined;
     const groups = groupsNote(op);
     if (groups !== undefined) this.#keepGroups(Object.keys(groups));
     const leader = leaderNote(op);

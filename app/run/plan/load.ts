@@ -77,8 +77,9 @@ function concurrencyOf({ concurrency: asked }: TargetOptions, served: number, pr
 }
 
 function lengthsOf(options: TargetOptions, setting: LoadSetting): Pick<Load, 'timeMs' | 'faultLengthMs'> {
-  const { system, isSimulated, nodes, nemesisCount } = setting;
-  if (nemesisCount === 0) return { timeMs: options.time ?? LEAST_LOAD_MS, faultLengthMs: undefined };
+  const { system, isSimulated, nodes, nemesisCount, workload } = setting;
+  const calmMs = Math.max(LEAST_LOAD_MS, workload.timeMs ?? 0);
+  if (nemesisCount === 0) return { timeMs: options.time ?? calmMs, faultLengthMs: undefined };
   const leastMs = options.deployed === undefined ? LEAST_LOAD_MS : LEAST_DEPLOYED_LOAD_MS;
   const timeFor = (faultsMs: number): number => options.time ?? Math.max(leastMs, faultsMs);
   if (options.faultLength !== undefined)

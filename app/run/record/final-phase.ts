@@ -48,6 +48,11 @@ export async function finalPhase(recording: Recording): Promise<void> {
     await recording.interpret(clients(progress.follow(paced(recording, reads))), { final: true });
   }
   if (recording.goesOn && !progress.isCutShort) await ruleOutLag(recording);
+  if (recording.goesOn && parts.workload.confirm !== undefined) {
+    const showProgress = (words: string): void => recording.showProgress(words);
+    const calls = parts.workload.confirm({ ...run, showProgress }, events);
+    await recording.interpret(clients(progress.follow(paced(recording, calls))));
+  }
   // The checkers of a queue or a log know for themselves how far it was read.
   if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress, keys);
 }

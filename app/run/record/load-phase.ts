@@ -73,7 +73,8 @@ function unscripted(recording: Recording, startNs: number): Generator {
   if (parts.workload.parts !== undefined) return clientSchedule(plan, parts, { ...run, endedParts }, startNs);
   if (parts.workload.steersItself !== true) return clientSchedule(plan, parts, run, startNs);
   const announce = (line: string): void => void recorder.note('runner', NEWS, line);
-  return gated(clientSchedule(plan, parts, { ...run, announce }, startNs), (rest, context) => {
+  const showProgress = (words: string): void => recording.showProgress(words);
+  return gated(clientSchedule(plan, parts, { ...run, announce, showProgress }, startNs), (rest, context) => {
     const next = rest.next(context);
     if (next.kind !== 'done' || recording.hasProof) return next;
     recorder.note('runner', VIOLATED, 'the workload has nothing more to look for');

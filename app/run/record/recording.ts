@@ -2,13 +2,14 @@ import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
-import { isRunnerNote, LIMITS, type LimitsNote, type Phase } from '../../../src/history/notes.js';
+import { isRunnerNote, LIMITS, PROGRESS, type LimitsNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
 import { slowStartMs } from '../../../src/plugin/limits.js';
 import type { FaultEnd, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -28,6 +29,8 @@ import { thrownError } from './worker.js';
 /** Timeout for a nemesis call, in milliseconds. Extended if nodes start slowly. */
 export const CALL_MS = 60_000;
 
+const PROGRESS_MS = 1000;
+
 /** The state shared by the phases of a run in progress. */
 export class Recording {
   readonly recorder: Recorder;
@@ -41,7 +44,7 @@ export class Recording {
   readonly endedParts = new Set<string>();
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** The history so far, if the run may wait for nodes that lag. */
+  /** The history so far, if the run may wait for nodes that lag, or confirm a suspicion. */
   readonly events: Op[] = [];
   /** Aborts when the run is interrupted or halted, or the cluster is lost. */
   readonly halted: AbortSignal;
@@ -59,6 +62,7 @@ export class Recording {
   readonly #proven = new AbortController();
   readonly #shardNotes: ShardNotes;
   readonly #disruptions: DisruptionWatch | undefined;
+  #progress = { words: '', atNs: -Infinity };
   #latestRound: RoundEnd | undefined;
   #processes: readonly number[] | undefined;
   /** The number of calls to each nemesis. */
@@ -135,8 +139,17 @@ export class Recording {
   }
 
   begin(phase: Phase, limitMs?: number): void {
+    this.#progress = { words: '', atNs: -Infinity };
     this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
+  }
+
+  /** Notes how far the workload has got, but not so often that the history fills up. */
+  showProgress(words: string): void {
+    const nowNs = this.run.clock.now();
+    if (words === this.#progress.words || nowNs < this.#progress.atNs + PROGRESS_MS * NS_PER_MS) return;
+    this.#progress = { words, atNs: nowNs };
+    this.recorder.note('runner', PROGRESS, words);
   }
 
   /** Ends the run early, without its final phase. */
@@ -235,7 +248,8 @@ export class Recording {
     this.activity.observe(op);
     this.#disruptions?.observe(op);
     if (isFaultEvent(op)) this.parts.workload.observeFault?.(op, this.run);
-    if ((this.parts.awaiting ?? this.parts.suspectedLag) !== undefined) this.events.push(op);
+    if ((this.parts.awaiting ?? this.parts.suspectedLag ?? this.parts.workload.confirm) !== undefined)
+      this.events.push(op);
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
     this.observer?.(op);
