@@ -212,7 +212,7 @@ describe('a mistake ends with exit code 254 and its cause', () => {
     ['a typo in a field', stockWith('allways: () => true'), 'no field allways. Did you mean always?'],
     ['no actions', stockWith('actions: {}'), 'stock: actions cannot be'],
     ['read among the actions', stockWith('actions: { read() {} }'), 'an action cannot be called read'],
-    ['nothing to check', stockWith('always: undefined'), 'stock: it checks nothing'],
+    ['nothing to check', stockWith('always: undefined, read: undefined'), 'stock: it checks nothing'],
     ['a rule without a read', stockWith('read: undefined'), 'its rules have no read to judge'],
     ['retry with connect', `${ALL} export const connect = () => ({});`, 'which connect replaces'],
     ['private fields', chargesWith('model: class { #n = 0; read() { return this.#n; } }'), 'private fields'],

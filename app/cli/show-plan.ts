@@ -5,6 +5,7 @@ import { any, clients, simulate, sleep, timeLimit } from '../../src/generator/in
 import { isAdminEvent } from '../../src/history/admin.js';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { isCompared } from '../deployed/application/file.js';
 import { applicationOf } from '../deployed/applications.js';
 import { replacedParts } from '../registry/registered.js';
 import { deploymentLines, faultLengthText, probeLines, shortLoadText } from '../run/report.js';
@@ -98,8 +99,9 @@ function callsLines(plan: StoredPlan, ops: readonly Op[], width: number): readon
 
 function testsLines(plan: StoredPlan): readonly string[] {
   const tests = applicationOf(plan)?.file.tests ?? [];
-  const lines = tests.map(({ name, actions, calls }) => {
-    return `  ${name}: rounds of about ${calls} calls (${Object.keys(actions).join(', ')})`;
+  const lines = tests.map((test) => {
+    const rounds = isCompared(test) ? 'pairs of calls and their serial orders' : `rounds of about ${test.calls} calls`;
+    return `  ${test.name}: ${rounds} (${Object.keys(test.actions).join(', ')})`;
   });
   return ['Tests (the answers of the application decide what is called next):', ...lines.map(printable)];
 }

@@ -29,21 +29,51 @@ const stepSchema = z.object({
   isWrong: z.literal(true).exactOptional(),
 });
 
-/** The result of one test of an application. */
+/** The state of a round, and below it what the serial orders leave. A column has a cell for each row. */
+const stateTableSchema = z.object({
+  rows: z.array(z.string()).readonly(),
+  columns: z.array(z.object({ name: z.string(), cells: z.array(z.string()).readonly() })).readonly(),
+});
+
+/** What is wrong with a round. */
+const proofSchema = z.object({
+  text: z.string(),
+  /** What the round has broken, and its requests. */
+  broken: z.enum(['always', 'eventually', 'model', 'noErrors', 'read', 'serial']).exactOptional(),
+  steps: z.array(stepSchema).readonly().exactOptional(),
+  /** In a test without rules: the states side by side, and how many rounds and scenarios are wrong in these fields. */
+  states: stateTableSchema.exactOptional(),
+  alike: z.object({ rounds: z.int(), scenarios: z.int() }).exactOptional(),
+  /** What was special about that round, in sentences that use the names of the services. */
+  cause: z.string().exactOptional(),
+});
+
+/** How far a test without rules was compared with serial orders. */
+const comparedSchema = z.object({
+  /** The number of its scenarios. */
+  played: z.int(),
+  planned: z.int(),
+  /** The fields that were left out, because they vary or because the test names them. */
+  varying: z.array(z.string()).readonly(),
+  ignored: z.array(z.string()).readonly().exactOptional(),
+  /** The rounds for whose serial orders there was no time. */
+  openRounds: z.int().exactOptional(),
+});
+
+/** The result of one test of an application. If it has failed, the proof is that of its smallest round. */
 export const testResultSchema = z.object({
   name: z.string(),
   verdict: z.enum(['valid', 'invalid', 'unknown']),
+  ...proofSchema.shape,
   /** What was checked, what is wrong, or why the test proved too little. It follows the name, and has no period. */
   text: z.string(),
   /** All its rounds, those that passed before the first fault, and those that failed. */
   rounds: z.int(),
   calmRounds: z.int(),
   failedRounds: z.int(),
-  /** What the smallest round that failed has broken, and its requests. */
-  broken: z.enum(['always', 'eventually', 'model', 'noErrors', 'read']).exactOptional(),
-  steps: z.array(stepSchema).readonly().exactOptional(),
-  /** What was special about that round, in sentences that use the names of the services. */
-  cause: z.string().exactOptional(),
+  /** The proofs for further fields that fit no serial order. */
+  others: z.array(proofSchema).readonly().exactOptional(),
+  compared: comparedSchema.exactOptional(),
   advice: z.string().exactOptional(),
   /** Something that deserves a look, although it does not change the verdict. */
   warning: z.string().exactOptional(),
@@ -52,6 +82,8 @@ export const testResultSchema = z.object({
 });
 
 export type TestResult = z.infer<typeof testResultSchema>;
+export type TestProof = z.infer<typeof proofSchema>;
+export type StateTable = z.infer<typeof stateTableSchema>;
 export type TestStep = z.infer<typeof stepSchema>;
 
 /** Such as `buy: POST /products/7/buy → 200 [n = 3]`. */

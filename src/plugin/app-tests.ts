@@ -85,7 +85,7 @@ export interface AppTest<Api = AppApi> {
   readonly setup?: (api: Api, id: string) => unknown;
   /** What the clients do at the same time. `n` numbers the calls of a round from 1. */
   readonly actions: Readonly<Record<string, (api: Api, id: AppValue, n: number) => unknown>>;
-  /** Returns the state that the rules judge. It must change nothing. */
+  /** Returns the state to judge. Without rules, it must fit a serial order of the calls. It must change nothing. */
   readonly read?: (api: Api, id: AppValue) => unknown;
   /** Must hold for every read. */
   readonly always?: AppRule;
@@ -98,6 +98,11 @@ export interface AppTest<Api = AppApi> {
    * a round must fit some order of its calls. Only the fields that a method returns are compared.
    */
   readonly model?: new () => object;
+  /**
+   * For a test without rules, which is compared with the serial orders of its calls: the fields of `read` to leave out,
+   * such as `items[].position`. `buy()` leaves out the answers of the action `buy`.
+   */
+  readonly ignore?: string | readonly string[];
   /** Repeats each request of an action until it is answered, with the same `Idempotency-Key`. */
   readonly retry?: boolean;
   /** Fails the test on a 5xx before the first fault. The export `noErrors` is the default for all tests. */

@@ -22,7 +22,7 @@ import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './requests/http.js';
 import { Identity } from './requests/identity.js';
 import { outcomeOf } from './requests/outcome.js';
-import { LOGIN, SESSION_LOST, testOf } from './round.js';
+import { isSerialKey, LOGIN, SESSION_LOST, testOf } from './round.js';
 import { Routes } from './requests/routes.js';
 import { withCalls } from './proof/steps.js';
 import { LONGEST_REQUEST_MS, Survey } from './play/survey.js';
@@ -214,7 +214,7 @@ export class Session {
     const identity = f === SETUP ? subject.identity : new Identity(subject.identity);
     const purpose = f === SETUP || f === READ ? f : 'action';
     const retries = purpose === 'action' && test.retry === true && !this.isOnTrial;
-    const givesUpMs = retries ? this.#givesUpMs(test, key, value) : undefined;
+    const givesUpMs = retries && !isSerialKey(key) ? this.#givesUpMs(test, key, value) : undefined;
     const name = `${test.name}: ${f}`;
     using watchdog = this.#newWatchdog(signal);
     const patientMs = PATIENCE.multiple * this.survey.usualMs(test, f);

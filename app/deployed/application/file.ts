@@ -18,12 +18,26 @@ const LATER_SETTINGS = ['outcome', 'outside', 'noErrors', 'startEnv', 'startMs']
 
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
+/** The scenarios of a test without rules grow with the cube of this number. */
+const MAX_COMPARED_ACTIONS = 60;
 const MAX_TESTS = 100;
 const MAX_LEASE_MS = 3_600_000;
 
 export interface Test extends AppTest<unknown> {
   readonly name: string;
   readonly calls: number;
+  readonly ignore?: readonly string[];
+}
+
+type Rules = Pick<AppTest<unknown>, 'always' | 'eventually' | 'model'>;
+
+export function hasRules({ always, eventually, model }: Rules): boolean {
+  return (always ?? eventually ?? model) !== undefined;
+}
+
+/** Whether its rounds are compared with their serial orders. */
+export function isCompared(test: Test): boolean {
+  return !hasRules(test) && isLasting(test);
 }
 
 /** Whether a round of this test can still be read and judged long after it began. */
@@ -39,13 +53,13 @@ export function functionsOf({ actions, read }: Pick<Test, 'actions'> & { readonl
 
 const callable = <F>() => z.custom<F>((value) => typeof value === 'function');
 const name = z.string().min(1);
-const services = z.union([z.array(name), name.transform((one) => [one])]);
+const names = z.union([z.array(name), name.transform((one) => [one])]);
 const number = z.union([z.number(), name.transform(Number)]);
 const port = number.pipe(z.int().min(1).max(65535));
 
 const SETTINGS = z
   .object({
-    service: services,
+    service: names,
     port,
     headers: z.record(name, z.unknown()),
     login: callable<(api: AppApi) => unknown>(),
@@ -56,9 +70,9 @@ const SETTINGS = z
     // A smaller number is probably meant as seconds.
     settleMs: number.pipe(z.number().min(500)),
     leaseMs: number.pipe(z.literal(0).or(z.number().min(500).max(MAX_LEASE_MS))),
-    neverKill: services,
-    leaveOut: services,
-    alsoStart: services,
+    neverKill: names,
+    leaveOut: names,
+    alsoStart: names,
     internet: z.boolean(),
     startEnv: z.record(name, z.union([z.string(), z.number().transform(String)])),
     startMs: number.pipe(z.number().min(500)),
@@ -95,6 +109,7 @@ const TEST = z.object({
   model: callable<NonNullable<Test['model']>>()
     .refine((model) => isRecord(model.prototype))
     .optional(),
+  ignore: names.optional(),
   noErrors: z.boolean().optional(),
   retry: z.boolean().optional(),
   calls: z.int().min(2).max(MAX_CALLS).default(USUAL_CALLS),
@@ -109,6 +124,7 @@ const FIELD_EXAMPLES: Readonly<Record<string, string>> = {
   eventually: '(orders) => orders.every((order) => order.shipped)',
   sometimes: '(product) => product.stock === 0',
   model: 'class { total = 0; charge(n) { this.total += n; } read() { return this.total; } }',
+  ignore: "['version', 'items[].position']",
   noErrors: 'true',
   retry: 'true',
   calls: `32, which may be at most ${MAX_CALLS}`,
@@ -196,8 +212,15 @@ function testOf(testName: string, draft: unknown, noErrorsByDefault = false): Te
   const reserved = [SETUP, READ].find((f) => f in actions);
   if (reserved !== undefined)
     throw wrong(`an action cannot be called ${reserved}`, `Move it out of actions. ${example(reserved)}`);
-  if ((always ?? eventually ?? model) === undefined && !noErrors)
-    throw wrong('it checks nothing', `Add always, eventually, model or noErrors. ${example('always')}`);
+  const test = { ...defined(parsed.data), name: testName, actions, calls, noErrors };
+  if (!hasRules(test) && read === undefined && !noErrors)
+    throw wrong('it checks nothing', `Add read, or else model or noErrors. ${example('read')}`);
+  if (!hasRules(test) && !isCompared(test) && !noErrors)
+    throw wrong('data that expires cannot be compared with serial orders', `Add a rule. ${example('always')}`);
+  if (test.ignore !== undefined && !isCompared(test))
+    throw wrong('only a test without rules has fields to ignore', 'Remove ignore, or remove the rules.');
+  if (isCompared(test) && Object.keys(actions).length > MAX_COMPARED_ACTIONS)
+    throw wrong(`without rules, it may have at most ${MAX_COMPARED_ACTIONS} actions`, 'Split it into several tests.');
   if (read === undefined && (always ?? eventually ?? sometimes) !== undefined)
     throw wrong('its rules have no read to judge', example('read'));
   if (model !== undefined && /\bthis\.#/.test(String(model)))
@@ -209,5 +232,5 @@ function testOf(testName: string, draft: unknown, noErrorsByDefault = false): Te
     const typo = nearestName(f, strays);
     if (typo !== undefined) throw wrong(`the model has a method ${typo}, but none called ${f}`, 'Use the same names.');
   }
-  return { ...defined(parsed.data), name: testName, actions, calls, noErrors };
+  return test;
 }

@@ -11,9 +11,26 @@ export const SESSION_LOST = 'session-lost';
 /** The name of a call of the export `login`. */
 export const LOGIN = 'login';
 
+const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+
+export interface PlannedCall {
+  readonly f: string;
+  /** The `n` of an action. */
+  readonly value: number | null;
+}
+
 /** The key of a round, such as `stock-12`. */
 export function keyOf(test: Test, serial: number | string): string {
   return `${test.name}-${serial}`;
+}
+
+/** The key of a round whose calls are made one at a time, to show what they should leave. */
+export function serialKeyOf(test: Test, serial: number | string): string {
+  return keyOf(test, `s${serial}`);
+}
+
+export function isSerialKey(key: Key | undefined): boolean {
+  return /-s[^-]*$/.test(String(key));
 }
 
 export function testNameOf(key: Key | undefined): string {
@@ -41,6 +58,10 @@ export function readsOf(calls: readonly Operation[]): readonly Operation[] {
 
 export function requestsOf({ completion }: Operation): readonly RecordedRequest[] {
   return completion?.requests ?? [];
+}
+
+export function isWrite({ method, isReadOnly }: RecordedRequest): boolean {
+  return !SAFE_METHODS.includes(method) && isReadOnly !== true;
 }
 
 /** The status with which a call ended. A client of `connect` has none. */
@@ -113,6 +134,11 @@ export function overlapping(calls: readonly Operation[]): readonly (readonly Ope
     end = Math.max(end, endOf(call));
   }
   return groups;
+}
+
+/** The groups of calls that overlap, and that are not all reads. */
+export function racesIn(round: readonly Operation[]): readonly (readonly Operation[])[] {
+  return overlapping(round).filter((group) => group.length > 1 && group.some(isAction));
 }
 
 /** A call that overlaps another is as hard to follow as this many that do not. */

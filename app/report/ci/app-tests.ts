@@ -9,7 +9,8 @@ import type { ReportedTest } from '../../store/batch-record.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { StoredResults } from '../../store/schema.js';
 import { outcomeOf, type ReportedRun } from '../batch.js';
-import { roundLines } from '../console/app-tests.js';
+import { comparisonNote } from '../app-comparison.js';
+import { proofLines } from '../console/app-tests.js';
 import { namedResults } from '../named-results.js';
 
 /** What a batch keeps of a run's tests. A failed test takes the headline, so other checks that failed are added. */
@@ -41,7 +42,8 @@ export function reportedTests(results: StoredResults): readonly ReportedTest[] |
 }
 
 function roundText(test: TestResult, results: StoredResults): string {
-  return roundLines(test, new NodeNames(results), { columns: Infinity, color: false }).join('\n').trimStart();
+  const lines = proofLines(test, new NodeNames(results), { columns: Infinity, color: false });
+  return [lines.join('\n').trimStart(), comparisonNote(test)].filter(Boolean).join('\n');
 }
 
 /**

@@ -1,16 +1,20 @@
 /** The tests of an application on the console: a line for each, and the smallest round of those that failed. */
 import { textWidth, VERDICT_LOOKS, type Layout } from '../../shared/answer.js';
 import { painter } from '../../shared/style.js';
-import { clip, hang, plural, printable, showCount } from '../../shared/text.js';
-import type { TestResult, TestStep } from '../../store/app-tests.js';
+import { clip, hang, plural, printable } from '../../shared/text.js';
+import type { StateTable, TestProof, TestResult, TestStep } from '../../store/app-tests.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { StoredResults } from '../../store/schema.js';
+import { comparisonNote, proofsOf, stepsToShow, tallyOf } from '../app-comparison.js';
 import { stepRows, withoutLongSetup, type StepRow } from '../app-steps.js';
+import { table } from './table.js';
 
 const INDENT = '    ';
 const MAX_NAME = 24;
 const MAX_CALL = 16;
 const MAX_STEPS = 12;
+/** The report names all fields that vary. */
+const MAX_VARYING = 6;
 
 /** The tests that failed come last, next to the verdict. */
 export function testLines(results: StoredResults, layout: Layout): readonly string[] {
@@ -24,7 +28,7 @@ export function testLines(results: StoredResults, layout: Layout): readonly stri
     ...failed.flatMap((test) => [
       '',
       ...headLines(test, 0, layout),
-      ...roundLines(test, names, layout),
+      ...proofLines(test, names, layout),
       ...noteLines(test, layout),
     ]),
   ];
@@ -38,14 +42,21 @@ function headLines({ name, verdict, text }: TestResult, nameWidth: number, { col
   return [first.replace(head, () => painter(color)(style, head)), ...rest];
 }
 
-/** The smallest round of a test that has failed. */
-export function roundLines(
-  { steps = [], failedRounds, rounds }: TestResult,
-  names: NodeNames,
-  layout: Layout,
-): string[] {
+/** The smallest round of a test that has failed. If several fields are wrong, each has its own round and cause. */
+export function proofLines(test: TestResult, names: NodeNames, layout: Layout): readonly string[] {
+  if (test.others === undefined) return roundLines(test, test, names, layout);
+  return proofsOf(test).flatMap((proof) => [
+    ...(proof === test ? [] : headLines({ ...test, text: proof.text }, 0, layout)),
+    ...roundLines(proof, test, names, layout),
+    ...paragraph(proof.cause, layout),
+  ]);
+}
+
+function roundLines(proof: TestProof, test: TestResult, names: NodeNames, layout: Layout): string[] {
   const paint = painter(layout.color);
-  const { setup, rest } = steps.length > MAX_STEPS ? withoutLongSetup(steps) : { setup: [], rest: steps };
+  const steps = stepsToShow(proof);
+  const isLong = steps.length > MAX_STEPS || proof.states !== undefined;
+  const { setup, rest } = isLong ? withoutLongSetup(steps) : { setup: [], rest: steps };
   const rows = stepRows(rest, names, MAX_STEPS);
   const callWidth = Math.min(MAX_CALL, Math.max(...steps.map(({ call }) => call.length)));
   const lines = rows.flatMap((row, i) => {
@@ -63,8 +74,27 @@ export function roundLines(
     return step.effect === 'none' ? hung.map((line) => paint('dim', line)) : hung;
   });
   if (setup.length > 0) lines.unshift(`${INDENT}  ${'setup'.padEnd(callWidth)}  ${plural(setup.length, 'request')}`);
-  const tally = `${showCount(failedRounds)} of ${plural(rounds, 'round')} failed`;
-  return [paint('dim', `${INDENT}${tally}${failedRounds === 1 ? ':' : '. The smallest:'}`), ...lines];
+  const { text, count } = tallyOf(proof, test);
+  const states = proof.states === undefined ? [] : stateLines(proof.states, layout);
+  return [paint('dim', `${INDENT}${text}${count === 1 ? ':' : '. The smallest:'}`), ...lines, ...states];
+}
+
+/** Fields whose values do not fit beside each other get a table each. */
+function stateLines({ rows, columns }: StateTable, layout: Layout): readonly string[] {
+  const indent = `${INDENT}  `;
+  const linesOf = (some: StateTable['columns'], width: number): readonly string[] => {
+    const header = ['', ...some.map(({ name }) => name)];
+    const body = rows.map((row, i) => [row, ...some.map(({ cells }) => cells[i] ?? '')]);
+    const lines = table(
+      [header, ...body].map((cells) => cells.map(printable)),
+      { width },
+    );
+    return lines.map((line, i) => indent + (i === 1 ? painter(layout.color)('red', line) : line));
+  };
+  const room = textWidth(layout.columns) - indent.length;
+  const widthOf = (texts: readonly string[]): number => Math.max(...texts.map(({ length }) => length));
+  const needed = columns.reduce((sum, { name, cells }) => sum + 2 + widthOf([name, ...cells]), widthOf(rows));
+  return needed <= room ? linesOf(columns, room) : columns.flatMap((column) => linesOf([column], room));
 }
 
 function stepAt(rows: readonly StepRow[], position: number): TestStep | undefined {
@@ -84,7 +114,16 @@ function bracketOf(rows: readonly StepRow[], i: number): string {
   return row === shown.at(-1) ? '└' : '│';
 }
 
-function noteLines({ cause, advice, warning }: TestResult, { columns }: Layout): readonly string[] {
-  const notes = [[cause, advice].filter(Boolean).join(' '), warning === undefined ? '' : `Warning: ${warning}`];
-  return notes.flatMap((note) => (note === '' ? [] : hang(INDENT, printable(note), textWidth(columns))));
+function noteLines(test: TestResult, layout: Layout): readonly string[] {
+  const { cause, advice, warning, others } = test;
+  const notes = [
+    [others === undefined && cause, advice].filter(Boolean).join(' '),
+    comparisonNote(test, MAX_VARYING),
+    warning && `Warning: ${warning}`,
+  ];
+  return notes.flatMap((note) => paragraph(note, layout));
+}
+
+function paragraph(text: string | undefined, { columns }: Layout): readonly string[] {
+  return text === undefined || text === '' ? [] : hang(INDENT, printable(text), textWidth(columns));
 }

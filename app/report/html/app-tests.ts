@@ -1,8 +1,9 @@
 /** The tests of an application in the report: a line for each, and the smallest round of those that failed. */
 import type { Operation } from '../../../src/history/op.js';
 import { VERDICT_LOOKS } from '../../shared/answer.js';
-import { plural, showCount } from '../../shared/text.js';
-import type { TestResult } from '../../store/app-tests.js';
+import { plural } from '../../shared/text.js';
+import type { StateTable, TestProof, TestResult } from '../../store/app-tests.js';
+import { comparisonNote, stepsToShow, tallyOf } from '../app-comparison.js';
 import { stepRows, withoutLongSetup, type RequestRow, type StepRow } from '../app-steps.js';
 import { faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
@@ -11,12 +12,14 @@ import { foldTime, type FoldedTime } from './folded-time.js';
 import { bar, lane } from './lanes.js';
 import { faultsDuring, type Circumstances } from './meanwhile.js';
 import { outcomeOf } from './operations.js';
-import { folded, jumpButton, link } from './parts.js';
+import { folded, jumpButton, link, scrolling } from './parts.js';
 
 const WORST_FIRST: readonly TestResult['verdict'][] = ['invalid', 'unknown', 'valid'];
 /** Enough for a whole round of the usual size. */
 const MAX_REQUESTS = 20;
 const MAX_FAULTS = 3;
+/** A longer note about the comparison opens on a click. */
+const MAX_VARYING = 8;
 const LOOKS_OF_EFFECTS = { none: 'fail', partial: 'unknown' } as const;
 const MARKED_REMARKS = new Map([
   ['wrong', html`<b class="wrong-mark">✗ wrong answer</b>`],
@@ -32,33 +35,57 @@ export function testsBlock(
   const sorted = WORST_FIRST.flatMap((verdict) => tests.filter((test) => test.verdict === verdict));
   const items = sorted.map((test, position) => {
     const finding = findings.find(({ anomaly }) => anomaly.kind === test.name);
-    return testItem(test, position, finding && circumstances && smallestRound(test, finding, circumstances));
+    const proofPart = (proof: TestProof): Markup =>
+      html`${proof.cause !== undefined && html`<p>${proof.cause}</p>`}${proof.states && statesTable(proof.states)}
+        ${finding && circumstances && smallestRound(proof, test, finding, circumstances)}`;
+    return testItem(test, position, proofPart);
   });
   const links = sorted.map(({ name, verdict }, i) => link(`#test-${i}`, `${VERDICT_LOOKS[verdict].mark} ${name}`));
   return html`${findings.length > 1 && html`<nav aria-label="Go to a test">${links}</nav>`}
     <ul id="tests" aria-label="Tests">${items}</ul>`;
 }
 
-function testItem({ name, verdict, text, cause, advice, warning }: TestResult, position: number, round: Part): Markup {
+function testItem(test: TestResult, position: number, proofPart: (proof: TestProof) => Markup): Markup {
+  const { name, verdict, advice, warning, others = [] } = test;
   const { mark, word } = VERDICT_LOOKS[verdict];
-  const note = (label: string, words?: string): Part => words !== undefined && html`<p><b>${label}:</b> ${words}</p>`;
+  const note = (title: string, words?: string): Part => words !== undefined && html`<p><b>${title}:</b> ${words}</p>`;
+  const label = html`<b><span role="img" aria-label="${word}">${mark}</span> ${name}</b>`;
+  const outcome = (proof: TestProof): Markup =>
+    html`<p class="outcome">${label} <span>${proof.text}</span></p>${proofPart(proof)}`;
   return html`<li class="test ${verdict}" id="test-${position}">
-    <p class="outcome"><b><span role="img" aria-label="${word}">${mark}</span> ${name}</b> <span>${text}</span></p>
-    ${cause !== undefined && html`<p>${cause}</p>`}${round}${note('Next', advice)}${note('Warning', warning)}</li>`;
+    ${[test, ...others].map(outcome)}${note('Next', advice)}${note('Warning', warning)}${comparisonPart(test)}</li>`;
 }
 
-function smallestRound(test: TestResult, finding: ReportFinding, circumstances: Circumstances): Markup {
-  const { steps = [], failedRounds, rounds } = test;
+function comparisonPart(test: TestResult): Part {
+  const note = comparisonNote(test, MAX_VARYING);
+  const { varying = [] } = test.compared ?? {};
+  const all = varying.length > MAX_VARYING && folded('All fields that vary', html`<p>${varying.join(', ')}</p>`);
+  return note !== undefined && html`<p class="meta">${note}</p>${all}`;
+}
+
+function statesTable({ rows, columns }: StateTable): Markup {
+  const header = columns.map(({ name }) => html`<th scope="col">${name}</th>`);
+  const body = rows.map((row, i) => {
+    const cells = columns.map((column) => html`<td><code>${column.cells[i]}</code></td>`);
+    return html`<tr><th scope="row">${row}</th>${cells}</tr>`;
+  });
+  const states = html`<table class="states"><thead><tr><th scope="col">order</th>${header}</tr></thead>
+    <tbody>${body}</tbody></table>`;
+  return scrolling(`The values of ${columns.map(({ name }) => name).join(', ')}`, states);
+}
+
+function smallestRound(proof: TestProof, test: TestResult, finding: ReportFinding, circumstances: Circumstances) {
+  const steps = stepsToShow(proof);
   const { names } = circumstances.spans;
   const { setup, rest } = withoutLongSetup(steps);
   const rowsOf = (limit: number) => [...stepRows(setup, names, Infinity), ...stepRows(rest, names, limit)];
   const draw = (rows: readonly StepRow[]): Markup => roundFigure(rows, finding.operations, circumstances);
   const rows = rowsOf(MAX_REQUESTS);
   const isAbridged = rows.some((row) => 'omitted' in row);
+  const { text, count } = tallyOf(proof, test);
   return html`${draw(rows)}
     ${isAbridged && folded(`All ${steps.length} requests of this round`, draw(rowsOf(Infinity)))}
-    <p class="meta">${jumpButton(finding)} ${showCount(failedRounds)} of ${plural(rounds, 'round')} of this test
-      failed.${failedRounds > 1 && ' This is the smallest.'}</p>`;
+    <p class="meta">${proof === test && jumpButton(finding)} ${text}.${count > 1 && ' This is the smallest.'}</p>`;
 }
 
 /** A lane for each call, with all its requests, and below them the faults that were in force during a call. */

@@ -8,7 +8,7 @@ import { fateWords, hitSpans, messageWords, type HitSpan } from '../../analysis/
 import { READ, SETUP } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { defined } from '../../shared/defined.js';
-import { andList, capitalized, plural, shellWord } from '../../shared/text.js';
+import { andList, capitalized, plural, shellWord, showCount } from '../../shared/text.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
 import { isInUse } from '../../store/deployed.js';
 import { NodeNames } from '../../store/node-names.js';
@@ -39,24 +39,44 @@ export function applicationAnswer(
   const faults = history.faults
     .filter(({ effect }) => effect?.observed !== false)
     .map((fault) => ({ ...fault, from: history.ops[fault.startIndex]?.time ?? fault.from }));
-  const tests = (checked as readonly TestResult[]).map((test) => ({ ...test, ...diagnosis(test, faults, names) }));
+  const tests = (checked as readonly TestResult[]).map((test) => diagnosed(test, faults, names));
   const decisive = new Set(decisiveFindings(results).map(({ kind }) => kind));
   const failed = tests.filter(({ name, verdict }) => verdict === 'invalid' && decisive.has(name));
   const [first, second] = failed;
   if (first !== undefined) {
     const headline =
       second === undefined ? usual.headline : `${failed.length} tests failed: ${andList(namesOf(failed), 8)}.`;
-    const advice = tests.length === 1 ? undefined : `To run only one test, add --tests ${shellWord(first.name)}.`;
+    const narrowing = tests.length > 1 && `To run only one test, add --tests ${shellWord(first.name)}.`;
+    const advice = [narrowing, scenarioAdvice(tests)].filter(Boolean).join(' ') || undefined;
     return { headline, ...defined({ advice, stuck: usual.stuck }), tests };
   }
   if (results.verdict !== 'valid') return { ...usual, tests };
   const counted = results.faults.filter(counts).length;
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
-  return { headline, advice: isInUse(plan.deployed) ? AFTER_PASS_AT : AFTER_PASS, tests };
+  const advice = [scenarioAdvice(tests), isInUse(plan.deployed) ? AFTER_PASS_AT : AFTER_PASS].filter(Boolean).join(' ');
+  return { headline, advice, tests };
 }
 
 const namesOf = (tests: readonly TestResult[]): readonly string[] => tests.map(({ name }) => name);
+
+function diagnosed(test: TestResult, faults: readonly RecordedFault[], names: NodeNames): TestResult {
+  const others = test.others?.map((proof) => {
+    const { cause } = diagnosis({ ...test, ...proof }, faults, names);
+    return { ...proof, ...defined({ cause }) };
+  });
+  return { ...test, ...diagnosis(test, faults, names), ...defined({ others }) };
+}
+
+/** Says how many scenarios the tests without rules have left. */
+function scenarioAdvice(tests: readonly TestResult[]): string | undefined {
+  const sumOf = (name: 'played' | 'planned'): number =>
+    tests.reduce((sum, { compared }) => sum + (compared?.[name] ?? 0), 0);
+  const [played, planned] = [sumOf('played'), sumOf('planned')];
+  if (played === planned) return undefined;
+  const count = `${showCount(played)} of ${plural(planned, 'scenario')}`;
+  return `The run played ${count}, the likeliest first. A longer --time plays more.`;
+}
 
 /** States what the history shows. Whether a fault was the cause, it cannot show. */
 function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: NodeNames): Partial<TestResult> {
@@ -73,7 +93,8 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const afterward = isLate ? faults.filter(({ from }) => from > toNs) : [];
   const wasCalm = !faults.some(({ from }) => from <= lastEndOf(steps));
 
-  const sentences = [...collisions(steps, wrong), ...repeats(steps)];
+  // The text about a wrong state already says which calls ran at once.
+  const sentences = [...(test.states === undefined ? collisions(steps, wrong) : []), ...repeats(steps)];
   if (wasCalm) sentences.push('No fault had been injected.');
   else if (during.length === 0) sentences.push('No fault was in force during the round.');
   else sentences.push(`During the round, ${faultClauses(during, steps, names).join(', and ')}.`);

@@ -4,6 +4,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { isLasting } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
+import { scenariosMs } from '../../deployed/application/play/workload.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { formatDuration } from '../../shared/text.js';
 import { PRIORITY } from '../../store/families.js';
@@ -36,6 +37,8 @@ const MOST_LOAD_MS = 300_000;
  * with --start take only seconds, which would leave too little time for races.
  */
 const CALM = { ms: 6000, atMs: 20_000, share: 0.2 };
+/** The same if a test has no rules. */
+const COMPARING = { leastMs: 15_000, share: 0.4 };
 /** The time for `eventually`. Job queues commonly need a minute to notice that a worker has died. */
 const SETTLE_MS = { afterFaults: 75_000, otherwise: 20_000 };
 
@@ -121,10 +124,21 @@ export function applicationSchedule(
   const run = { isDefault, isComplete: false, fixedTimeMs: time ?? Infinity, roles, pauses, pausesMs, isPlayable };
   const { rounds, families } = drawFamilies(APPLICATION_FAMILIES, run, new RoundDrawer({ faults }, random), 0);
   if (rounds.length === 0) return undefined;
-  const timeMs = time ?? MOST_LOAD_MS + pausesMs;
-  const calmMs = Math.min(plan.cluster === 'at' ? CALM.atMs : CALM.ms, Math.round(CALM.share * timeMs));
+  const comparingMs = comparingMsOf(options);
+  const timeMs = time ?? MOST_LOAD_MS + pausesMs + comparingMs;
+  const usualCalmMs = Math.min(plan.cluster === 'at' ? CALM.atMs : CALM.ms, Math.round(CALM.share * timeMs));
+  const calmMs = isDefault ? Math.max(usualCalmMs, comparingMs) : usualCalmMs;
   const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };
   return { schedule: [...schedule], rounds, families, ...nemesesOf(rounds, plan, false), ...length };
+}
+
+/** Only the time before the first fault can begin new scenarios, because their serial orders must be undisturbed. */
+function comparingMsOf(options: Partial<TestOptions>): number {
+  const likeliestMs = scenariosMs(applicationOf(options)?.file.tests ?? []);
+  if (likeliestMs === 0) return 0;
+  return options.time === undefined
+    ? Math.max(COMPARING.leastMs, likeliestMs)
+    : Math.round(COMPARING.share * options.time);
 }
 
 /** The lease that a pause must outlast. It is 0 if there is none, or if no test could show its loss. */

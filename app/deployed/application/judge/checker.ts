@@ -1,22 +1,21 @@
 /** The final check of an application's tests. Each test gets its own verdict. */
-import { isFaultEvent } from '../../../../src/history/faults.js';
 import type { History } from '../../../../src/history/history.js';
-import { phaseStart } from '../../../../src/history/notes.js';
 import type { Key, Operation } from '../../../../src/history/op.js';
 import type { Anomaly, CheckContext, Checker, CheckResult } from '../../../../src/plugin/checker.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { defined } from '../../../shared/defined.js';
 import { MAX_SENTENCE } from '../../../shared/findings.js';
 import { andList, clip, formatDuration, plural, showCount } from '../../../shared/text.js';
-import { APP_WORKLOAD, lineOf, type TestResult } from '../../../store/app-tests.js';
+import { APP_WORKLOAD, lineOf, type TestProof, type TestResult } from '../../../store/app-tests.js';
 import { failureIn, serverErrorIn, sizeOfFailure, unreadable, unsettledIn, type Failure } from './failure.js';
-import { READ, type AppFile, type Test } from '../file.js';
-import { adviceAbout, gapIn, warningAbout } from './gaps.js';
+import { isCompared, READ, type AppFile, type Test } from '../file.js';
+import { adviceAbout, gapIn, warningsAbout } from './gaps.js';
 import { SecretNeeded } from './originals.js';
-import { endOf, isAction, isAnswered, isLost, readsOf, testOf } from '../round.js';
+import { endOf, isAction, isAnswered, isLost, isSerialKey, readsOf, testOf } from '../round.js';
+import { serialVerdict, wordsOfPass, type WrongState } from './serial.js';
 import { holds } from './rules.js';
 import { stepsOf } from '../proof/steps.js';
-import { haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
+import { courseOf, haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
 
 const ROUND_CHECK_MS = 2000;
 const FEW_ROUNDS = 40;
@@ -25,15 +24,18 @@ const BUSY_SHARE = 1 / 3;
 
 type Round = readonly Operation[];
 
+/** Only a test without rules has more than one. */
+type Failures = readonly [Failure, ...Failure[]];
+
 interface Judged {
   readonly result: TestResult;
-  readonly failure?: Failure;
+  readonly failures?: Failures;
 }
 
 export function checkerOf(file: AppFile): Checker {
   return {
     name: APP_WORKLOAD,
-    description: 'Every round keeps the rules of its test, and fits its model.',
+    description: 'Every round keeps the rules of its test and fits its model, or else fits a serial order.',
     judges: 'safety',
     awaits: (history) => unsettledKeys(file, history).map((key) => ({ f: READ, key, value: null })),
     check: async (history, context) => check(file, history, context),
@@ -60,13 +62,18 @@ function roundsOf(test: Test, file: AppFile, history: History): readonly Round[]
   return [...history.byKey()].flatMap(([key, calls]) => (testOf(key, file) === test ? [calls] : []));
 }
 
-/** The rounds whose session is gone, and those of each test that fails for a round that cannot be read. */
+/**
+ * The rounds whose session is gone, and those of each test that fails for a round that cannot be read. Serial rounds
+ * after the load count too, because their calls are not repeated until they succeed.
+ */
 export function brokenKeysOf(file: AppFile, history: History, context: CheckContext): ReadonlySet<Key> {
-  const course = courseOf(history, context);
+  const course = courseOf(history.ops, context.livenessBoundMs);
   const broken = file.tests.flatMap((test) => {
     const rounds = roundsOf(test, file, history);
     const hasFailed = unreadableIn(rounds, course).length > 0;
-    return rounds.filter((round) => isLost(round) || (hasFailed && !endsAnswered(round)));
+    const isLateSerial = ([first]: Round): boolean =>
+      first !== undefined && isSerialKey(first.invoke.key) && first.invoke.time >= course.finalNs;
+    return rounds.filter((round) => isLost(round) || isLateSerial(round) || (hasFailed && !endsAnswered(round)));
   });
   return new Set(broken.flatMap(([first]) => first?.invoke.key ?? []));
 }
@@ -88,19 +95,11 @@ function unreadableIn(rounds: readonly Round[], course: Course): readonly Failur
   });
 }
 
-function courseOf(history: History, { livenessBoundMs }: CheckContext): Course {
-  return {
-    firstFault: history.ops.find(isFaultEvent)?.index ?? Infinity,
-    finalNs: phaseStart(history.ops, 'final')?.time ?? Infinity,
-    settleNs: livenessBoundMs * NS_PER_MS,
-  };
-}
-
 function check(file: AppFile, history: History, context: CheckContext): CheckResult {
-  const course = courseOf(history, context);
+  const course = courseOf(history.ops, context.livenessBoundMs);
   const judged = file.tests.map((test) => judgeIfPossible(test, roundsOf(test, file, history), course));
   const tests = judged.map(({ result }) => result);
-  const anomalies = judged.flatMap(({ result, failure }, rank) => (failure ? anomalyOf(result, failure, rank) : []));
+  const anomalies = judged.flatMap(({ result, failures }, rank) => (failures ? anomalyOf(result, failures, rank) : []));
   const facts = { anomalies, details: { tests } };
   if (anomalies.length > 0) {
     const summary = `${andList(anomalies.map(({ kind }) => kind))} failed`;
@@ -135,31 +134,45 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
     unreadableIn(rounds, course),
     overdue(unsettled, test, rounds, course),
   ];
+  const serial = isCompared(test) ? serialVerdict(test, rounds, course) : undefined;
+  const [wrongState, ...otherStates] = serial?.failures ?? [];
   const failures = kinds.find(({ length }) => length > 0) ?? [];
-  const failure = simplestOf(failures, course);
-  const failedKeys = new Set(failures.map(({ wrong }) => wrong.invoke.key));
+  const failure = wrongState ?? simplestOf(failures, course);
+  const failed =
+    wrongState === undefined ? failures.map(({ calls }) => calls) : serial?.failures.flatMap((one) => one.rounds);
+  const failedKeys = new Set(failed?.map(([first]) => first?.invoke.key));
   const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
   const played = rounds.filter((round) => wasPlayed(round) || hasFailed(round));
+  const warnings = [...warningsAbout(rounds, course, failure), ...(serial?.warnings ?? [])];
   const common = {
     name: test.name,
     rounds: played.length,
     calmRounds: played.filter((round) => !hasFailed(round) && lastActionOf(round) < course.firstFault).length,
-    failedRounds: failures.length,
-    ...defined({ warning: warningAbout(rounds, course, failure) }),
+    failedRounds: failedKeys.size,
+    ...defined({ warning: warnings.join('; ') || undefined, compared: serial?.compared }),
   };
   if (failure !== undefined) {
-    const { broken, text, calls, wrong, contrasts } = failure;
-    const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts) };
-    const advice = defined({ advice: adviceAbout(failure) });
-    return { failure, result: { ...common, verdict: 'invalid', ...proof, ...advice } };
+    const advice = [adviceAbout(failure), serial?.advice].filter(Boolean).join(' ') || undefined;
+    const others = otherStates.length === 0 ? undefined : otherStates.map(proofOf);
+    const result: TestResult = { ...common, verdict: 'invalid', ...proofOf(failure), ...defined({ advice, others }) };
+    return { result, failures: [failure, ...otherStates] };
   }
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
-  const gap = gapIn(test, rounds, { undecided, unsettled: unsettled.length, firstFault: course.firstFault });
-  const passed = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
+  const doubts = { undecided, unsettled: unsettled.length, firstFault: course.firstFault };
+  const gap = gapIn(test, rounds, doubts) ?? serial?.gap;
+  if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
+  const answers = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
+  const text = serial === undefined ? answers : wordsOfPass(serial.compared, played.length);
   const thin = played.length < FEW_ROUNDS && { advice: 'So few rounds easily miss a race: raise --time.' };
-  return {
-    result: { ...common, ...(gap ? { verdict: 'unknown', ...gap } : { verdict: 'valid', text: passed, ...thin }) },
-  };
+  return { result: { ...common, verdict: 'valid', text, ...thin } };
+}
+
+function proofOf(failure: Failure | WrongState): TestProof {
+  const { broken, text, calls, wrong, contrasts } = failure;
+  const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts) };
+  if (!('states' in failure)) return proof;
+  const { states, rounds, scenarios } = failure;
+  return { ...proof, states, alike: { rounds: rounds.length, scenarios } };
 }
 
 /** The event that ended the last action of a round. */
@@ -198,11 +211,12 @@ function simplestOf(failures: readonly Failure[], { firstFault }: Course): Failu
 
 function anomalyOf(
   { name, text, steps = [], rounds, failedRounds }: TestResult,
-  failure: Failure,
+  [failure, ...others]: Failures,
   rank: number,
 ): Anomaly {
   const { calls, wrong } = failure;
-  const events = calls.flatMap(({ invoke, completion = invoke }) => [invoke.index, completion.index]);
+  const shown = [...calls, ...others.flatMap((other) => other.calls)];
+  const events = shown.flatMap(({ invoke, completion = invoke }) => [invoke.index, completion.index]);
   return {
     kind: name,
     title: name,

@@ -32,8 +32,8 @@ const MAX_SHOWN_ANSWERS = 4;
 
 /** A wrong answer. */
 export interface Failure {
-  /** `read` stands for a round that can no longer be read. */
-  readonly broken: Exclude<RuleName, 'sometimes'> | 'model' | 'noErrors' | 'read';
+  /** `read` stands for a round that can no longer be read, and `serial` for one that fits no serial order. */
+  readonly broken: Exclude<RuleName, 'sometimes'> | 'model' | 'noErrors' | 'read' | 'serial';
   readonly wrong: Operation;
   /** The calls that can have led to the wrong answer, including its own. */
   readonly calls: readonly Operation[];

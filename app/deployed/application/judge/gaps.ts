@@ -2,7 +2,7 @@
 import type { Operation } from '../../../../src/history/op.js';
 import { plural, showCount } from '../../../shared/text.js';
 import type { Failure } from './failure.js';
-import { functionsOf, SETUP, type Test } from '../file.js';
+import { functionsOf, hasRules, isCompared, SETUP, type Test } from '../file.js';
 import {
   endOf,
   hasLostSession,
@@ -72,8 +72,8 @@ function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): G
   const made = rounds.map((round) => round.filter((call) => !wasSkipped(call)));
   if (!made.some(hasRace))
     return { text: 'no two calls ran at the same time', advice: 'Raise --time, and remove any --concurrency.' };
-  const hasRules = (test.always ?? test.eventually ?? test.model) !== undefined;
-  if (hasRules || made.some((round) => hasRace(round.filter((call) => endOf(call) < firstFault)))) return undefined;
+  if (hasRules(test) || isCompared(test)) return undefined;
+  if (made.some((round) => hasRace(round.filter((call) => endOf(call) < firstFault)))) return undefined;
   return {
     text: 'no two calls ran at the same time before the first fault, after which noErrors checks nothing',
     advice: 'Raise --time, or add --nemesis none.',
@@ -132,7 +132,7 @@ export function adviceAbout({ calls }: Failure): string | undefined {
 }
 
 /** `failure` is the one that the test's result shows, if any. */
-export function warningAbout(rounds: readonly Round[], course: Course, failure?: Failure): string | undefined {
+export function warningsAbout(rounds: readonly Round[], course: Course, failure?: Failure): readonly string[] {
   const isShown = failure?.broken === 'noErrors' || failure?.broken === 'read';
   const unanswered = rounds.flat().filter((call) => endOf(call) < course.firstFault && !isAnswered(call));
   const setups = unanswered.filter(({ invoke }) => invoke.f === SETUP);
@@ -146,7 +146,7 @@ export function warningAbout(rounds: readonly Round[], course: Course, failure?:
     withoutFault(late, 'call', 'timed out'),
     lostSessions(rounds.filter(isLost).length),
   ];
-  return warnings.filter((warning) => warning !== undefined).join('; ') || undefined;
+  return warnings.filter((warning) => warning !== undefined);
 }
 
 function withoutFault(calls: Round, noun: string, what: string): string | undefined {

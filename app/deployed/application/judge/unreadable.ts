@@ -1,5 +1,8 @@
 /** Tells a round that can no longer be read from an application that is down or still recovering. */
-import type { Operation } from '../../../../src/history/op.js';
+import { isFaultEvent } from '../../../../src/history/faults.js';
+import { phaseStart } from '../../../../src/history/notes.js';
+import type { Op, Operation } from '../../../../src/history/op.js';
+import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { READ } from '../file.js';
 import { endOf, hasLostSession, isAnswered, isServerError, requestsOf } from '../round.js';
 
@@ -17,6 +20,14 @@ export interface Course {
   /** When the faults were over. */
   readonly finalNs: number;
   readonly settleNs: number;
+}
+
+export function courseOf(events: readonly Op[], settleMs: number): Course {
+  return {
+    firstFault: events.find(isFaultEvent)?.index ?? Infinity,
+    finalNs: phaseStart(events, 'final')?.time ?? Infinity,
+    settleNs: settleMs * NS_PER_MS,
+  };
 }
 
 /** Whether a call ended with an error of the application, or threw. A timeout or a broken connection is neither. */

@@ -12,7 +12,7 @@ import * as gen from '../../../../src/generator/index.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { formatDuration } from '../../../shared/text.js';
-import { isLasting, READ } from '../file.js';
+import { isCompared, isLasting, READ } from '../file.js';
 import { endAll, isSetUp, setUp } from './held-rounds.js';
 import { AFTER_LEASE_MS, type Pause } from './pause-watch.js';
 import type { Turn } from './play.js';
@@ -134,7 +134,9 @@ function inPasses(turns: readonly Turn[]): gen.Generator {
 }
 
 function laterActions(turn: Turn) {
-  const length = Math.max(LATER_ACTIONS.least, Math.round(LATER_ACTIONS.share * turn.test.calls));
+  // Without rules, each order of these actions must be played again.
+  const share = isCompared(turn.test) ? 0 : LATER_ACTIONS.share;
+  const length = Math.max(LATER_ACTIONS.least, Math.round(share * turn.test.calls));
   return Array.from({ length }, (_, i) => actionOf(turn, i + 2));
 }
 

@@ -83,7 +83,7 @@ class Rereads {
     const tests = steering.passing.filter(isLasting);
     this.#fresh = keys.flatMap((key) => {
       const test = testOf(key, { tests });
-      return test === undefined || !steering.wasPrepared(key) ? [] : { test, key, attempts: 0, dueNs: 0 };
+      return test === undefined || !steering.needsRereading(key) ? [] : { test, key, attempts: 0, dueNs: 0 };
     });
     const settleNs = (run.livenessBoundMs ?? Infinity) * NS_PER_MS;
     this.#course = { firstFault: steering.firstFault, finalNs: run.clock.now(), settleNs };

@@ -4,8 +4,9 @@ import type { Op } from '../../../../src/history/op.js';
 import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { NO_RESPONSE } from '../requests/exchange.js';
-import { READ, SETUP, type Test } from '../file.js';
-import { CLIENTS, type PlannedCall, type Script } from './script.js';
+import { isCompared, READ, SETUP, type Test } from '../file.js';
+import type { PlannedCall } from '../round.js';
+import { CLIENTS, type Script } from './script.js';
 
 /** Some races need a head start, so the calls of a volley may leave apart, by up to this share of a call's length. */
 const SPREADS = [0, 0, 0.3, 1];
@@ -60,9 +61,11 @@ const START: Progress = { open: [], ended: 0, unknown: 0, lastLeftNs: 0, restsUn
 export function play(turn: Turn, callGapNs: number): gen.Generator {
   const { test, key, quickestNs, random } = turn;
   const planned = plannedSteps(turn, callGapNs);
-  const steps = [...planned, ...spareSteps(turn, callGapNs)];
+  // Each further call that overlaps would multiply the serial orders of the round.
+  const keepsToScript = isCompared(test);
+  const steps = keepsToScript ? planned : [...planned, ...spareSteps(turn, callGapNs)];
   const patience = {
-    hangingNs: Math.max(HANGING.ms * NS_PER_MS, HANGING.multiple * quickestNs),
+    hangingNs: keepsToScript ? Infinity : Math.max(HANGING.ms * NS_PER_MS, HANGING.multiple * quickestNs),
     lastClientNs: random.pick(LAST_CLIENT_MS) * NS_PER_MS,
   };
   const calls = gen.withState(START, advanced, (progress, _context, begun) => {
@@ -106,7 +109,7 @@ function dueNs(step: Step, progress: Progress, isIdle: boolean, patience: Patien
   if (step.joins && ageNs < patience.hangingNs) return lastLeftNs + step.gapNs;
   const pacedNs = Math.max(lastLeftNs + step.gapNs, restsUntilNs);
   if (isIdle) return pacedNs;
-  if (oldest === undefined || oldest.f === SETUP) return undefined;
+  if (oldest === undefined || oldest.f === SETUP || patience.hangingNs === Infinity) return undefined;
   const leastNs = open.length === CLIENTS - 1 ? patience.lastClientNs : 0;
   const waitNs = Math.max(patience.hangingNs, leastNs, MEANWHILE.growth * ageNs);
   return Math.max(pacedNs, oldest.time + Math.round(waitNs));

@@ -2,7 +2,7 @@
 import type { Random } from '../../../../src/random/random.js';
 import type { Failure } from '../judge/failure.js';
 import { READ, SETUP, type Test } from '../file.js';
-import { overlapping, sizeOf } from '../round.js';
+import { overlapping, sizeOf, type PlannedCall } from '../round.js';
 
 /** The number of clients in a round. */
 export const CLIENTS = 4;
@@ -14,12 +14,6 @@ const SHORT_SHARE = 0.2;
 /** The shares of its calls that a smaller round may keep. */
 const KEPT_SHARES = [0.2, 0.5, 0.8, 1];
 const MAX_DRAWS = 50;
-
-export interface PlannedCall {
-  readonly f: string;
-  /** The `n` of an action. */
-  readonly value: number | null;
-}
 
 /** The calls between the setup and the last read. Those of one volley leave together. */
 export type Script = readonly (readonly PlannedCall[])[];

@@ -3,11 +3,14 @@ import { History } from '../../../../src/history/history.js';
 import type { Key, Op, Operation } from '../../../../src/history/op.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
+import { plural, showCount } from '../../../shared/text.js';
+import { isSerial, lateReadsOf } from '../serial/references.js';
 import { Capacity } from './capacity.js';
+import { Explorer, type Plan } from './explorer.js';
 import { failureIn, serverErrorIn } from '../judge/failure.js';
-import { READ, SETUP, type Test } from '../file.js';
+import { isCompared, READ, SETUP, type Test } from '../file.js';
 import type { Turn } from './play.js';
-import { endOf, hasSucceeded, isAction, isAnswered, keyOf, sizeOf, testOf } from '../round.js';
+import { endOf, hasSucceeded, isAction, isAnswered, keyOf, serialKeyOf, sizeOf, testOf } from '../round.js';
 import { drawScript, drawSmaller, scriptOf, type Script } from './script.js';
 import type { Survey } from './survey.js';
 import { errorsAfter } from '../judge/unreadable.js';
@@ -24,6 +27,8 @@ const MAX_PATH = 4;
 
 interface Standing {
   readonly test: Test;
+  /** Chooses the rounds of a test without rules. Those of other tests are drawn at random. */
+  readonly explorer: Explorer | undefined;
   playing: number;
   played: number;
   /** The smallest script that has failed, and how many smaller ones have passed since. */
@@ -35,6 +40,8 @@ interface Standing {
   /** For each action that has succeeded, the fewest actions that had succeeded before it in its round. */
   readonly paths: Map<string, readonly string[]>;
 }
+
+type Load = Pick<Standing, 'playing' | 'played'>;
 
 export class Steering {
   readonly capacity: Capacity;
@@ -52,15 +59,20 @@ export class Steering {
   readonly #readErrors = new Map<Key, readonly Operation[]>();
   /** The nemeses whose fault is in force, and when the latest one ended. */
   readonly #faults = new Set<Op['process']>();
+  /** The scenarios that were played and read before any fault. */
+  readonly #readScenarios = new Set<Key>();
   #calmSinceNs = -Infinity;
   #serial = 0;
 
   constructor(
     private readonly tests: readonly Test[],
     readonly survey: Survey,
-    private readonly run: Pick<Run, 'random' | 'announce' | 'concurrency' | 'callTimeoutMs'>,
+    private readonly run: Pick<Run, 'random' | 'announce' | 'showProgress' | 'concurrency' | 'callTimeoutMs'>,
   ) {
-    this.#standings = tests.map((test) => ({ test, playing: 0, played: 0, passed: 0, recentNs: 0, paths: new Map() }));
+    this.#standings = tests.map((test) => {
+      const explorer = isCompared(test) ? new Explorer(test, run.random.fork(`scenarios ${test.name}`)) : undefined;
+      return { test, explorer, playing: 0, played: 0, passed: 0, recentNs: 0, paths: new Map() };
+    });
     this.capacity = new Capacity(survey, run);
   }
 
@@ -76,6 +88,7 @@ export class Steering {
   }
 
   get hasTriedLittle(): boolean {
+    if (this.#standings.some(({ explorer }) => explorer?.hasTriedLittle)) return true;
     return this.#standings.some(({ smallest, played }) => smallest === undefined && played < USEFUL_ROUNDS);
   }
 
@@ -96,8 +109,10 @@ export class Steering {
     return this.#lastCalls.get(client) as Operation;
   }
 
-  wasPrepared(key: Key): boolean {
-    return !this.#unprepared.has(key);
+  /** Without faults, a scenario needs a second read only if it fits none of its orders, which are read again. */
+  needsRereading(key: Key): boolean {
+    if (this.#unprepared.has(key)) return false;
+    return this.firstFault < Infinity || !this.#readScenarios.has(key);
   }
 
   hasFailedSetup({ key }: Turn): boolean {
@@ -132,12 +147,13 @@ export class Steering {
     else this.#faults.add(process);
   }
 
-  /** Begins a round of the test that has the fewest going on. Returns undefined once all tests have ended. */
+  /** Begins the next round. Returns undefined once all tests have ended. */
   begin(): Turn | undefined {
     const open = this.#standings.filter(({ passed }) => passed < PATIENCE);
-    const [standing] = open.sort((a, b) => a.playing - b.playing || a.played - b.played);
+    const standing = nextOf(open, this.firstFault === Infinity);
     if (standing === undefined) return undefined;
-    return this.#begin(standing) ?? this.begin();
+    const plan = this.firstFault === Infinity ? standing.explorer?.next() : standing.explorer?.nextUnderFaults();
+    return this.#begin(standing, plan) ?? this.begin();
   }
 
   /** Begins a round of a test that is passing. */
@@ -163,13 +179,13 @@ export class Steering {
   }
 
   /** Ends the test instead if its failure cannot be made smaller. */
-  #begin(standing: Standing): Turn | undefined {
+  #begin(standing: Standing, plan?: Plan): Turn | undefined {
     const { test, smallest, recentNs } = standing;
     const guessMs = Math.max(FIRST_GUESS_MS, this.survey.usualMs(test, this.survey.openerOf(test)));
     const { quickestNs = Math.round(guessMs * NS_PER_MS) } = standing;
-    const key = keyOf(test, ++this.#serial);
+    const key = (plan?.isSerial === true ? serialKeyOf : keyOf)(test, ++this.#serial);
     const random = this.run.random.fork(`round ${key}`);
-    const script = smallest === undefined ? drawScript(test, random) : drawSmaller(smallest, random);
+    const script = plan?.script ?? (smallest === undefined ? drawScript(test, random) : drawSmaller(smallest, random));
     if (script === undefined) {
       standing.passed = PATIENCE;
       return undefined;
@@ -189,12 +205,22 @@ export class Steering {
     this.#events.delete(key);
     this.#settingUp.delete(key);
     standing.playing--;
-    this.#judge(standing, round);
+    if (standing.explorer === undefined) this.#judge(standing, round);
+    else this.#explore(standing.explorer, key, round);
     if (!round.some(isAnswered)) return false;
     standing.recentNs = medianNs(round.filter(isAnswered));
     standing.quickestNs = Math.min(standing.recentNs, standing.quickestNs ?? Infinity);
     notePaths(standing.paths, round);
     return true;
+  }
+
+  /** Such a round is judged only after the load, when its jobs and those of its serial orders are done. */
+  #explore(explorer: Explorer, key: Key, round: readonly Operation[]): void {
+    explorer.learn(round, this.firstFault === Infinity);
+    if (!isSerial(round) && lateReadsOf(round).length > 0) this.#readScenarios.add(key);
+    const counts = this.#standings.flatMap((standing) => standing.explorer?.progress ?? []);
+    const sumOf = (name: 'played' | 'planned'): number => counts.reduce((sum, count) => sum + count[name], 0);
+    this.run.showProgress?.(`${showCount(sumOf('played'))} of ${plural(sumOf('planned'), 'scenario')} played`);
   }
 
   #judge(standing: Standing, round: readonly Operation[]): void {
@@ -207,6 +233,18 @@ export class Steering {
       Object.assign(standing, { smallest: script, passed: 0 });
     else if (smallest !== undefined && round.some(isAnswered)) standing.passed++;
   }
+}
+
+/** The test with the fewest rounds going on. Those without rules pool their turns for the likeliest scenario. */
+function nextOf(standings: readonly Standing[], isCalm: boolean): Standing | undefined {
+  const byLoad = (a: Load, b: Load): number => a.playing - b.playing || a.played - b.played;
+  const rankOf = ({ explorer }: Standing): number => (isCalm ? (explorer?.rank ?? 0) : 0);
+  const [ruled] = standings.filter(({ explorer }) => explorer === undefined).sort(byLoad);
+  const compared = standings.filter(({ explorer }) => explorer !== undefined);
+  const [likeliest] = compared.sort((a, b) => rankOf(a) - rankOf(b) || byLoad(a, b));
+  if (ruled === undefined || likeliest === undefined) return ruled ?? likeliest;
+  const meanOf = (name: keyof Load): number => compared.reduce((sum, one) => sum + one[name], 0) / compared.length;
+  return byLoad(ruled, { playing: meanOf('playing'), played: meanOf('played') }) <= 0 ? ruled : likeliest;
 }
 
 /** An action whose outcome is unknown may have paved the way for a later one, so its round shows nothing. */

@@ -5,7 +5,8 @@ import type { Workload } from '../../../../src/plugin/workload.js';
 import { NS_PER_S } from '../../../../src/time/clock.js';
 import { APP_WORKLOAD } from '../../../store/app-tests.js';
 import { brokenKeysOf, checkerOf } from '../judge/checker.js';
-import { READ, SETUP, type AppFile } from '../file.js';
+import { isCompared, READ, SETUP, type AppFile, type Test } from '../file.js';
+import { confirmingCalls } from './confirm.js';
 import { finalCalls } from './final.js';
 import { Interludes } from './interludes.js';
 import { play } from './play.js';
@@ -22,6 +23,8 @@ const UNSERVED_MS = 200;
 /** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
 const LANES = { perTest: 2, least: 4, most: 14 };
 
+const SCENARIOS = { msPerAction: 2000, mostMs: 120_000 };
+
 /** The state of a run's load. */
 interface Load {
   readonly steering: Steering;
@@ -34,6 +37,9 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
   const loads = new WeakMap<Run['cluster'], Load>();
   const newSteering = (run: Run): Steering => new Steering(tests, surveyOf(run), run);
   const operations = [SETUP, READ, ...tests.flatMap(({ actions }) => Object.keys(actions))];
+  const compared = tests.filter(isCompared);
+  // A load that follows a script has no steering.
+  const steeringOf = (run: Run): Steering => loads.get(run.cluster)?.steering ?? newSteering(run);
   return {
     name: APP_WORKLOAD,
     description: `Plays the tests of ${path}.`,
@@ -56,14 +62,23 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
     beforeFault: async (call, { cluster }, signal) => await loads.get(cluster)?.interludes.before(call, signal),
     hasTriedLittle: ({ cluster }) => loads.get(cluster)?.steering.hasTriedLittle === true,
     final: (run, keys) => {
-      // A load that follows a script has no steering.
-      const steering = loads.get(run.cluster)?.steering ?? newSteering(run);
+      const steering = steeringOf(run);
       return observedBy(steering, finalCalls(steering, keys, run));
     },
+    ...(compared.length > 0 && {
+      timeMs: scenariosMs(tests),
+      confirm: (run, events) => confirmingCalls(compared, events, steeringOf(run).capacity, run),
+    }),
     brokenKeys: (history, context) => brokenKeysOf(file, history, context),
     checkers: [checkerOf(file)],
     choosesExamples: true,
   };
+}
+
+/** The time that the likeliest scenarios take in a usual application. It is 0 if all tests have rules. */
+export function scenariosMs(tests: readonly Test[]): number {
+  const actions = tests.filter(isCompared).flatMap((test) => Object.keys(test.actions));
+  return Math.min(SCENARIOS.mostMs, SCENARIOS.msPerAction * actions.length);
 }
 
 /** The usual rounds, which give way to those that a fault is aimed at. */

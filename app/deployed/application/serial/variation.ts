@@ -26,6 +26,11 @@ export function pathTo(name: string, parent: string): string {
   return parent === '' ? name : `${parent}.${name}`;
 }
 
+export function isInside(path: string, outer: string): boolean {
+  if (outer === '') return path !== '';
+  return path.startsWith(`${outer}.`) || path.startsWith(`${outer}[`);
+}
+
 export function fieldOf(object: Fields, name: string): unknown {
   return Object.hasOwn(object, name) ? object[name] : undefined;
 }
@@ -49,8 +54,6 @@ export class Variation {
   /** The paths that are not compared, or only in part, the outer ones first. */
   get varying(): readonly string[] {
     const wholes = [...this.#wholes];
-    const isInside = (path: string, whole: string): boolean =>
-      path !== whole && (whole === '' || path.startsWith(`${whole}.`) || path.startsWith(`${whole}[`));
     const paths = [...new Set([...wholes, ...this.#values, ...this.#timesAndUuids])];
     const depthOf = (path: string): number => path.split('.').length;
     return paths

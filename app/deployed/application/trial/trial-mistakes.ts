@@ -3,7 +3,7 @@ import type { Operation } from '../../../../src/history/op.js';
 import { isRefusal, isSuccess, type RecordedRequest } from '../../../../src/history/requests.js';
 import { mistake } from '../../client-file/mistake.js';
 import type { Failure } from '../judge/failure.js';
-import { READ, SETUP, type Test } from '../file.js';
+import { hasRules, isCompared, READ, SETUP, type Test } from '../file.js';
 import { expectsAnswer } from '../judge/model.js';
 import { hasSucceeded, hasWorked, isAction, isAnswered, readsOf, requestsOf, statusOf, wasSkipped } from '../round.js';
 import { withCalls } from '../proof/steps.js';
@@ -91,8 +91,8 @@ export function refuseBlindTest(test: Test, rounds: Rounds, hasOwnClient: boolea
     mistake(withCalls(`${test.name}: ${message}`, shown), hint);
   if (!hasOwnClient && !calls.some((call) => isAction(call) && (requestsOf(call).length > 0 || wasSkipped(call))))
     throw refusal('its actions send no request', 'Call api in them, or export connect for a client of your own.', []);
-  // A test with only noErrors does not look at any answer.
-  if ((test.always ?? test.eventually ?? test.model) === undefined) return;
+  // With noErrors, a test checks something even if it cannot use any answer.
+  if (!hasRules(test) && test.noErrors === true) return;
   const mayFillLater = test.eventually !== undefined;
   if (reads.length > 0 && !mayFillLater && reads.every(({ completion }) => completion?.value === null))
     throw refusal('read never returns anything', 'Check that it has a return, and an await before it picks a field.');
@@ -101,7 +101,7 @@ export function refuseBlindTest(test: Test, rounds: Rounds, hasOwnClient: boolea
       'read returns an HTML page',
       'Check the path and the port. If that is meant, add { answeredBy: 200 }.',
     );
-  if ((test.always ?? test.eventually) !== undefined) return;
+  if ((test.always ?? test.eventually) !== undefined || isCompared(test)) return;
   if (rounds.some((round) => round.some((call) => expectsAnswer(test, call, round)))) return;
   throw refusal(
     'the model accepts every answer',
@@ -123,7 +123,7 @@ export function hintAbout(test: Test, { broken, wrong, calls, isSilent }: Failur
     const noAnswer = ` If that status is no answer, add { refusedBy: ${statusOf(wrong)} } to the request.`;
     return broken === 'model' ? ` ${ONLY_BODIES}${noAnswer}` : noAnswer;
   }
-  if (isSilent !== true || broken === 'model') return '';
+  if (isSilent !== true || broken !== 'always') return '';
   const source = String(test[broken]);
   const lacksReturn = /(=>|\)) \{/.test(source) && !source.includes('return');
   const what = lacksReturn ? 'The rule has braces, so it needs a return.' : 'The rule returned undefined.';

@@ -13,9 +13,10 @@ import type { Session } from '../client.js';
 import { Entrances } from './entrances.js';
 import { NO_RESPONSE } from '../requests/exchange.js';
 import { failureIn, unsettledIn } from '../judge/failure.js';
-import { functionsOf, READ, SETUP, type Test } from '../file.js';
-import { hasWorked, isAnswered, keyOf, statusOf } from '../round.js';
+import { functionsOf, isCompared, READ, SETUP, type Test } from '../file.js';
+import { hasWorked, isAction, isAnswered, keyOf, statusOf } from '../round.js';
 import { drawScript } from '../play/script.js';
+import { numbered } from '../serial/scenarios.js';
 import { ServerLogs } from './server-logs.js';
 import { withCalls } from '../proof/steps.js';
 import { hintAbout, hintFor, LOG_IN, refuseBlindTest, refuseUnsuccessful } from './trial-mistakes.js';
@@ -92,6 +93,14 @@ function refuseShortTimeout({ survey, run }: Session): void {
   );
 }
 
+interface RoundSetting {
+  /** The actions to make once each, instead of random calls. */
+  readonly actions?: readonly string[];
+  /** With this hint for its failure, the round is also judged. */
+  readonly hint?: string;
+  readonly halfway?: () => Promise<void>;
+}
+
 class Trial {
   /** All that it has sent so far. */
   readonly requests: RecordedRequest[] = [];
@@ -116,7 +125,7 @@ class Trial {
     for (const test of file.tests.filter((test) => test.expires)) await this.#playNested(client, [test, test]);
     for (const node of others) {
       await using other = await this.#open(node);
-      await this.#round(other, file.tests[0] as Test, ORDINARY);
+      await this.#round(other, file.tests[0] as Test, { hint: ORDINARY });
     }
   }
 
@@ -142,7 +151,12 @@ class Trial {
     const rounds: (readonly Operation[])[] = [];
     const lacking = (): readonly string[] =>
       needed.filter((f) => !rounds.flat().some((call) => call.invoke.f === f && hasWorked(call)));
-    while (lacking().length > 0 && rounds.length < MAX_ROUNDS) rounds.push(await this.#round(client, test));
+    // An action may spoil the round for all others, as a deletion does.
+    const maxRounds = isCompared(test) ? 2 * (MAX_ROUNDS + needed.length) : MAX_ROUNDS;
+    while (lacking().length > 0 && rounds.length < maxRounds) {
+      const isAimed = isCompared(test) && rounds.length % 2 === 0;
+      rounds.push(await this.#round(client, test, isAimed ? { actions: lacking() } : {}));
+    }
     // A wrong path also breaks the rules, and is the better explanation.
     for (const f of lacking()) refuseUnsuccessful(test, f, rounds);
     refuseBlindTest(test, rounds, this.session.hasOwnClient);
@@ -151,13 +165,17 @@ class Trial {
 
   /** Plays each round in the middle of the one before. In the load, rounds that share data would be false alarms. */
   async #playNested(client: Client, [test, ...inner]: readonly Test[]): Promise<void> {
-    if (test !== undefined) await this.#round(client, test, SHARED, () => this.#playNested(client, inner));
+    if (test === undefined) return;
+    // A test without rules may only disturb the others here, and one action is enough for that.
+    const actions = isCompared(test) && { actions: [this.session.survey.openerOf(test) ?? READ] };
+    await this.#round(client, test, { ...actions, hint: SHARED, halfway: () => this.#playNested(client, inner) });
   }
 
-  /** Plays a round. With a `hint` for its failure, it is also judged. */
-  async #round(client: Client, test: Test, hint?: string, halfway?: () => Promise<void>): Promise<Operation[]> {
+  async #round(client: Client, test: Test, { actions, hint, halfway }: RoundSetting): Promise<Operation[]> {
     const key = keyOf(test, `t${this.attempt}r${++this.#rounds}`);
-    const calls = drawScript(test, this.session.run.random.fork(`trial ${this.#rounds}`)).flat();
+    const random = this.session.run.random.fork(`trial ${this.#rounds}`);
+    const chosen = actions?.filter((f) => f !== SETUP && f !== READ);
+    const calls = chosen === undefined ? drawScript(test, random).flat() : numbered(random.shuffle(chosen));
     const round: Operation[] = [];
     const perform = async (call: Call): Promise<void> => void round.push(await this.#call(client, test, call, round));
     if (test.setup !== undefined) await perform({ f: SETUP, key, value: null });
@@ -177,6 +195,9 @@ class Trial {
     const { type, error } = made.completion ?? {};
     const wasRefused = type === 'fail' && call.f !== SETUP && error?.code !== NO_RESPONSE && (status ?? 0) < 500;
     if (isAnswered(made) || (wasRefused && status !== 401)) return made;
+    // Without rules, a 500 for an action that comes out of turn is only a warning, as it is in the load.
+    const isOutOfTurn = status === 500 && isAction(made) && earlier.some(isAction);
+    if (isOutOfTurn && isCompared(test) && test.noErrors !== true) return made;
     const hint = hintFor(made) ?? (status === undefined && error?.code !== 'exception' ? this.#silence : ORDINARY);
     throw unanswered(`${test.name}: ${call.f} failed`, [...earlier, made], hint);
   }

@@ -1,0 +1,79 @@
+/** Looks for an answer that no serial order gives. It is mostly harmless while the state is right, so it only warns. */
+import { jsonOf } from '../../../../src/history/json.js';
+import type { Operation } from '../../../../src/history/op.js';
+import { andList, plural } from '../../../shared/text.js';
+import { READ } from '../file.js';
+import { hasSucceeded, racesIn, requestsOf } from '../round.js';
+import type { Comparison } from './comparison.js';
+import { differingFields } from './fields.js';
+import { answersOf, type Fit } from './fit.js';
+import { actionsOf, isInDoubt, sequenceOf } from './orders.js';
+import { lateReadsOf, repeatsIn, stateOf, type References } from './references.js';
+import { Variation } from './variation.js';
+
+const MAX_FIELDS = 3;
+
+interface Oddity {
+  readonly call: Operation;
+  readonly fields: readonly string[];
+}
+
+export function warningAboutAnswers({ test, fits, references }: Comparison): string | undefined {
+  const variations = variationsOf(references);
+  const calm = fits.filter(({ verdict, round }) => verdict === 'fits' && !actionsOf(round).some(isInDoubt));
+  const hasJobs = references.all.some((reference) => references.hasChanged(reference));
+  // A read may rightly come between an action and its job.
+  const isHeeded = (call: Operation): boolean =>
+    call.invoke.f === READ ? !hasJobs : test.ignore?.includes(answersOf(call)) !== true;
+  const oddities = calm.flatMap((fit) => {
+    const calls = racesIn(fit.round).flat().filter(isHeeded);
+    return calls.flatMap((call) => oddityOf(call, fit, references, variations.get(call.invoke.f)) ?? []);
+  });
+  const [first] = oddities;
+  if (first === undefined) return undefined;
+  const { f } = first.call.invoke;
+  const count = plural(oddities.filter(({ call }) => call.invoke.f === f).length, 'call');
+  const where = first.fields.includes('') ? '' : ` (${andList(first.fields, MAX_FIELDS)})`;
+  return `${count} of ${f} got an answer that no serial order gives${where}, but the state was right`;
+}
+
+/** By function. The first read of a round is as young as one that meets an action. */
+function variationsOf({ all, test }: References): ReadonlyMap<string, Variation> {
+  const variations = new Map<string, Variation>();
+  for (const pair of repeatsIn(all)) {
+    const [left = [], right = []] = pair.map(({ actions, round }) => [...actions, ...lateReadsOf(round).slice(0, 1)]);
+    for (const [i, call] of left.entries()) {
+      const { f } = call.invoke;
+      const variation = variations.get(f) ?? new Variation(test.ignore);
+      variations.set(f, variation);
+      if (hasSucceeded(call)) variation.learn(stateOf(call), stateOf(right[i] as Operation));
+    }
+  }
+  return variations;
+}
+
+function oddityOf(call: Operation, fit: Fit, references: References, variation?: Variation): Oddity | undefined {
+  // A call of several requests does not see one instant.
+  if (variation === undefined || !hasSucceeded(call) || requestsOf(call).length > 1) return undefined;
+  const twins = call.invoke.f === READ ? readsAround(fit, references) : twinsOf(call, fit, references);
+  if (twins === undefined || twins.length === 0) return undefined;
+  const answer = variation.mask(stateOf(call));
+  const masks = twins.map((twin) => variation.mask(stateOf(twin)));
+  if (masks.some((mask) => jsonOf(mask) === jsonOf(answer))) return undefined;
+  return { call, fields: differingFields(answer, masks[0]) };
+}
+
+/** The same call in each order. Undefined if an order was not played, or gives it another kind of answer. */
+function twinsOf(call: Operation, { candidates, sequences }: Fit, references: References) {
+  if (sequences.some((sequence) => references.of(sequence).length === 0)) return undefined;
+  const twins = candidates.flatMap(({ order, reference }) => reference.actions[order.indexOf(call)] ?? []);
+  return twins.every(hasSucceeded) ? twins : undefined;
+}
+
+/** The reads before and after a round's last action. Undefined unless both were played. */
+function readsAround({ round }: Fit, references: References): readonly Operation[] | undefined {
+  const sequence = sequenceOf(actionsOf(round));
+  const both = [references.of(sequence.slice(0, -1)), references.of(sequence)];
+  if (both.some(({ length }) => length === 0)) return undefined;
+  return both.flat().flatMap((reference) => lateReadsOf(reference.round));
+}

@@ -1,0 +1,142 @@
+/** Compares all rounds of a test with its references, and says which misfits are beyond doubt. */
+import type { Operation } from '../../../../src/history/op.js';
+import type { Test } from '../file.js';
+import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
+import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
+import { fitOf, type Fit, type Misfit } from './fit.js';
+import { laggardsIn } from './lag.js';
+import { actionsOf, isInDoubt, nameOf, type Sequence } from './orders.js';
+import { changedNsOf, isAfterLoad, lateReadsOf, referenceIn, References, type Reference } from './references.js';
+
+/** A field that is drawn at random may agree a few times, so a misfit's orders are played this often in all. */
+const REPEATS = { inAll: 8, ofEach: 2 };
+
+type Round = readonly Operation[];
+
+/** The misfits that differ in the same fields. */
+export interface Finding {
+  /** The simplest one that is confirmed. */
+  readonly shown: Misfit;
+  readonly misfits: readonly Misfit[];
+  /** Whether its calls should each be one step. Otherwise the finding is only a warning. */
+  readonly isAtomic: boolean;
+}
+
+export class Comparison {
+  readonly references: References;
+  /** The references that wait for a job, and may be read again. */
+  readonly lagging: readonly Reference[];
+  /** The rounds that could be compared, or that only lack an order. */
+  readonly fits: readonly Fit[];
+  /** The simplest come first. */
+  readonly findings: readonly Finding[];
+  /** The misfits that are neither confirmed nor like one that is, the simplest first. */
+  readonly suspects: readonly Misfit[];
+
+  constructor(
+    readonly test: Test,
+    readonly rounds: readonly Round[],
+    readonly course: Course,
+  ) {
+    const serial = rounds.flatMap((round) => referenceIn(round, course) ?? []);
+    const laggards = laggardsIn(serial, course);
+    const settled = serial.filter((reference) => !laggards.has(reference));
+    this.references = new References(test, settled);
+    this.lagging = [...laggards].filter(({ isUntouched }) => isUntouched);
+    // A fault may have damaged a reference after its read, so that is judged like any other round.
+    const models = new Set(serial.filter(({ isUntouched }) => isUntouched).map(({ round }) => round));
+    this.fits = rounds.flatMap((round) => (models.has(round) ? [] : (fitOf(round, this.references) ?? [])));
+    const misfits = this.#simplestFirst(this.fits.filter((fit) => fit.verdict === 'misfit'));
+    this.findings = [true, false].flatMap((atomic) => {
+      const ofKind = misfits.filter(({ round }) => isAtomic(round) === atomic);
+      return this.#findingsIn(ofKind, atomic);
+    });
+    const explained = new Set(this.findings.flatMap((finding) => finding.misfits));
+    this.suspects = misfits.filter((misfit) => !explained.has(misfit));
+  }
+
+  /** The sequences that must still be played to confirm a misfit, each as often as that. */
+  repeatsFor({ sequences }: Misfit): readonly Sequence[] {
+    return this.#lackingRepeats(sequences, this.lagging);
+  }
+
+  /** The orders of an open round that have not been played. */
+  unplayedOf({ sequences }: Fit): readonly Sequence[] {
+    const isLagging = (sequence: Sequence): boolean => this.lagging.some(({ name }) => name === nameOf(sequence));
+    return sequences.filter((sequence) => this.references.of(sequence).length === 0 && !isLagging(sequence));
+  }
+
+  /** Whether a round's last two reads agree. */
+  isSteady({ round, read }: Misfit): boolean {
+    const previous = lateReadsOf(round).at(-2);
+    return previous !== undefined && this.references.areAlike(previous, read);
+  }
+
+  /** The time from which a misfit can no longer be waiting for a job. A fault may have held that up. */
+  dueNsOf({ round }: Misfit): number {
+    const { firstFault, finalNs, settleNs } = this.course;
+    const sinceNs = firstFault === Infinity ? changedNsOf(round) : Math.max(finalNs, changedNsOf(round));
+    return sinceNs + WAITED_SHARE * settleNs;
+  }
+
+  /** One repeat comes after the load, so that a field which only follows the clock has had time to vary. */
+  #lackingRepeats(sequences: readonly Sequence[], alsoCounted: readonly Reference[]): readonly Sequence[] {
+    const needed = Math.max(REPEATS.ofEach, Math.ceil(REPEATS.inAll / sequences.length));
+    return sequences.flatMap((sequence) => {
+      const played = [...this.references.of(sequence), ...alsoCounted.filter(({ name }) => name === nameOf(sequence))];
+      const hasLate = played.some(({ round }) => isAfterLoad(round, this.course));
+      return Array.from({ length: Math.max(needed - played.length, hasLate ? 0 : 1) }, () => sequence);
+    });
+  }
+
+  #isConfirmed(misfit: Misfit): boolean {
+    const { read, candidates, sequences } = misfit;
+    if (read.invoke.time < this.dueNsOf(misfit) || !this.isSteady(misfit)) return false;
+    // Data that the rounds share may have changed between the reads.
+    if (candidates.some(({ reference }) => reference.read.invoke.index > read.invoke.index)) return false;
+    return this.#lackingRepeats(sequences, []).length === 0;
+  }
+
+  /** Each field is reported once. */
+  #findingsIn(misfits: readonly Misfit[], isAtomic: boolean): readonly Finding[] {
+    const shown: Misfit[] = [];
+    const reported = new Set<string>();
+    const isReported = ({ fields }: Misfit): boolean => fields.every((field) => reported.has(field));
+    for (const misfit of misfits) {
+      if (isReported(misfit) || !this.#isConfirmed(misfit)) continue;
+      shown.push(misfit);
+      for (const field of misfit.fields) reported.add(field);
+    }
+    const leaderOf = (misfit: Misfit): Misfit | undefined =>
+      shown.includes(misfit) ? misfit : shown.find(({ fields }) => fields.some((one) => misfit.fields.includes(one)));
+    const alike = misfits.filter(isReported);
+    return shown.map((one) => ({ shown: one, isAtomic, misfits: alike.filter((misfit) => leaderOf(misfit) === one) }));
+  }
+
+  /** A misfit without faults says more, even if it has more calls. */
+  #simplestFirst(misfits: readonly Misfit[]): readonly Misfit[] {
+    const needsFault = ({ round }: Misfit): number =>
+      Number(actionsOf(round).some((call) => endOf(call) > this.course.firstFault));
+    const sizeOfMisfit = ({ round }: Misfit): number =>
+      sizeOf(overlapping(round.filter((call) => !lateReadsOf(round).includes(call))));
+    return misfits.toSorted(
+      (a, b) => needsFault(a) - needsFault(b) || a.fields.length - b.fields.length || sizeOfMisfit(a) - sizeOfMisfit(b),
+    );
+  }
+}
+
+/** The calls that overlapped another, or that did not run to their end. */
+export function disturbedIn(round: Round): readonly Operation[] {
+  const together = racesIn(round).flat();
+  const isDisturbed = (call: Operation): boolean => isInDoubt(call) || isPartlyDone(call) || together.includes(call);
+  return actionsOf(round).filter(isDisturbed);
+}
+
+/** No application promises that nothing comes between the writes of an action that has several. */
+export function hasSeveralWrites(call: Operation): boolean {
+  return requestsOf(call).filter((request) => isWrite(request) && request.isRepeat !== true).length > 1;
+}
+
+export function isAtomic(round: Round): boolean {
+  return !disturbedIn(round).some(hasSeveralWrites);
+}

@@ -1,0 +1,117 @@
+/** Decides whether one of a round's serial orders explains it. */
+import { jsonOf } from '../../../../src/history/json.js';
+import type { Operation } from '../../../../src/history/op.js';
+import { isRefusal } from '../../../../src/history/requests.js';
+import { hasSucceeded, isAnswered, requestsOf } from '../round.js';
+import { differingFields } from './fields.js';
+import { actionsOf, distinct, ordersOf, sequenceOf, type Order, type Sequence } from './orders.js';
+import { lateReadsOf, type Reference, type References } from './references.js';
+import { fieldOf, isObject } from './variation.js';
+
+type Round = readonly Operation[];
+
+/** An order, and a round in which it was played. */
+export interface Candidate {
+  readonly order: Order;
+  readonly reference: Reference;
+}
+
+/** Why an order that leaves the right state is still no explanation. */
+export interface Objection {
+  /** The order refuses a call that has succeeded, or gives one id where the round has got two. */
+  readonly kind: 'refusal' | 'identity';
+  readonly call: Operation;
+}
+
+interface Judged {
+  readonly round: Round;
+  /** The round's latest read. */
+  readonly read: Operation;
+  readonly sequences: readonly Sequence[];
+  readonly candidates: readonly Candidate[];
+}
+
+/** A round that fits none of its orders. */
+export interface Misfit extends Judged {
+  readonly verdict: 'misfit';
+  /** Where it differs from the nearest order. After an objection, that is the action, as in `buy()`. */
+  readonly fields: readonly string[];
+  readonly objection?: Objection;
+}
+
+/** An `open` round fits none of the orders that were played, but has others. */
+export type Fit = Misfit | (Judged & { readonly verdict: 'fits' | 'open' });
+
+/** Undefined if the round was never read, or has too many orders. */
+export function fitOf(round: Round, references: References): Fit | undefined {
+  const read = lateReadsOf(round).at(-1);
+  if (read === undefined) return undefined;
+  const { orders, isComplete } = ordersOf(actionsOf(round));
+  const sequences = distinct(orders.map(sequenceOf));
+  const candidates = orders.flatMap((order) =>
+    references.of(sequenceOf(order)).map((reference) => ({ order, reference })),
+  );
+  const judged = { round, read, sequences, candidates };
+  const alike = candidates.filter(({ reference }) => references.areAlike(read, reference.read));
+  const objections = alike.map((candidate) => objectionTo(candidate, references.test.ignore));
+  if (objections.includes(undefined)) return { ...judged, verdict: 'fits' };
+  if (!isComplete) return undefined;
+  if (sequences.some((sequence) => references.of(sequence).length === 0)) return { ...judged, verdict: 'open' };
+  const [objection] = objections;
+  if (objection !== undefined) return { ...judged, verdict: 'misfit', fields: [answersOf(objection.call)], objection };
+  return { ...judged, verdict: 'misfit', fields: fewestDifferences(read, candidates, references) };
+}
+
+/** The name by which `ignore` leaves out the answers of an action. */
+export function answersOf({ invoke }: Operation): string {
+  return `${invoke.f}()`;
+}
+
+function fewestDifferences(read: Operation, candidates: readonly Candidate[], references: References) {
+  const state = references.maskOf(read);
+  const unlike = candidates.filter(({ reference }, i) => {
+    const previous = candidates[i - 1]?.reference;
+    return previous === undefined || !references.areAlike(previous.read, reference.read);
+  });
+  const differences = unlike.map(({ reference }) => differingFields(state, references.maskOf(reference.read)));
+  return differences.reduce((fewest, fields) => (fields.length < fewest.length ? fields : fewest));
+}
+
+function objectionTo({ order, reference }: Candidate, ignored: readonly string[] = []): Objection | undefined {
+  const pairs = order.map((call, i) => ({ call, twin: reference.actions[i] as Operation }));
+  const successes = pairs.filter(({ call }) => hasSucceeded(call) && !ignored.includes(answersOf(call)));
+  const refused = successes.find(({ twin }) => isFirmRefusal(twin));
+  if (refused !== undefined) return { kind: 'refusal', call: refused.call };
+  const doubled = successes.find(({ call, twin }, i) => {
+    const earlier = successes[i - 1];
+    if (earlier === undefined || !isSameCall(earlier.call, call)) return false;
+    return haveOneId(earlier.twin, twin) === true && haveOneId(earlier.call, call) === false;
+  });
+  return doubled && { kind: 'identity', call: doubled.call };
+}
+
+/**
+ * Deleting what is already gone may well succeed. In an action with several requests, the refusal may be of a request
+ * that only prepares the write.
+ */
+function isFirmRefusal(call: Operation): boolean {
+  const [request, ...others] = requestsOf(call);
+  if (request === undefined || others.length > 0 || !isAnswered(call)) return false;
+  return isRefusal(request) && request.method !== 'DELETE';
+}
+
+export function isSameCall({ invoke: a }: Operation, { invoke: b }: Operation): boolean {
+  return a.f === b.f && a.value === b.value;
+}
+
+/** Undefined unless both have returned an id. */
+function haveOneId(a: Operation, b: Operation): boolean | undefined {
+  const [first, second] = [idOf(a), idOf(b)];
+  return first === undefined || second === undefined ? undefined : first === second;
+}
+
+/** As JSON. */
+export function idOf({ completion }: Operation): string | undefined {
+  const id = isObject(completion?.value) ? fieldOf(completion.value, 'id') : undefined;
+  return id === undefined || id === null ? undefined : jsonOf(id);
+}

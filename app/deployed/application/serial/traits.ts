@@ -1,0 +1,78 @@
+/** What serial rounds show about each action. It decides which scenarios are worth playing. */
+import { jsonOf } from '../../../../src/history/json.js';
+import type { Operation } from '../../../../src/history/op.js';
+import { hasSucceeded, isWrite, requestsOf } from '../round.js';
+import { isInDoubt, type Order } from './orders.js';
+import { Variation } from './variation.js';
+
+/** An action that needs more actions than this before it is played without them. */
+const MAX_BEFORE = 4;
+
+export interface Trait {
+  /** The fewest actions after which it succeeds. */
+  readonly before?: readonly string[];
+  /** How often it can be repeated before its answer changes, if that is more than once. */
+  readonly limit?: number;
+  /** Whether its requests depend on `n`. */
+  readonly usesN?: true;
+  /** Its path without any ids. */
+  readonly route?: string;
+}
+
+export class Traits {
+  readonly #byAction = new Map<string, Trait>();
+
+  of(f: string): Trait {
+    return this.#byAction.get(f) ?? {};
+  }
+
+  /** Takes the actions of a serial round, and returns whether they have shown anything new. */
+  learn(actions: Order): boolean {
+    const known = jsonOf([...this.#byAction]);
+    const firstFailure = actions.findIndex((call) => !hasSucceeded(call));
+    const successes = firstFailure < 0 ? actions : actions.slice(0, firstFailure);
+    for (const [i, call] of successes.slice(0, MAX_BEFORE + 1).entries()) this.#learnSuccess(call, actions.slice(0, i));
+    const last = actions.at(-1)?.invoke.f;
+    if (last !== undefined) this.#learnRepeats(last, actions);
+    return jsonOf([...this.#byAction]) !== known;
+  }
+
+  #learnSuccess(call: Operation, earlier: Order): void {
+    const { f } = call.invoke;
+    const before = earlier.map(({ invoke }) => invoke.f);
+    if (before.length < (this.of(f).before?.length ?? Infinity)) this.#note(f, { before, route: routeOf(call) });
+  }
+
+  #learnRepeats(f: string, actions: Order): void {
+    const start = this.of(f).before?.length ?? 0;
+    const repeats = actions.slice(start);
+    const [first, second] = repeats;
+    if (first === undefined || second === undefined || repeats.some(({ invoke }) => invoke.f !== f)) return;
+    if (first.invoke.value === second.invoke.value || !hasSucceeded(first)) return;
+    if (sentBy(first) !== sentBy(second)) this.#note(f, { usesN: true });
+    // The first answer may differ because it creates something, and others because they count.
+    const variation = new Variation();
+    variation.learn(first.completion?.value, second.completion?.value);
+    const answerOf = (call: Operation): string => jsonOf([hasSucceeded(call), variation.mask(call.completion?.value)]);
+    const limit = repeats.findIndex((call) => answerOf(call) !== answerOf(first));
+    const isFirm = limit > 1 && !isInDoubt(repeats[limit] as Operation);
+    if (isFirm && this.of(f).limit === undefined) this.#note(f, { limit });
+  }
+
+  #note(f: string, trait: Trait): void {
+    this.#byAction.set(f, { ...this.of(f), ...trait });
+  }
+}
+
+/** A client of `connect` sends its requests unseen, so any `n` may matter. */
+function sentBy(call: Operation): string {
+  const requests = requestsOf(call);
+  return jsonOf(requests.length === 0 ? call.invoke.value : requests.map(({ path, body, user }) => [path, body, user]));
+}
+
+/** `/issues/7/labels` and `/issues/8/labels/3` have the same route. */
+function routeOf(call: Operation): string {
+  const [path = ''] = requestsOf(call).findLast(isWrite)?.path.split('?') ?? [];
+  const words = path.split('/').filter((segment) => !/\d/.test(segment));
+  return words.join('/');
+}
