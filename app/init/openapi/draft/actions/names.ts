@@ -1,0 +1,19 @@
+/** Names an action after what its request does. */
+import type { Field } from '../guess/scope.js';
+import { endsInParameter, hasMethod, literalsOf, type Route, type Segment } from '../routes.js';
+import { camelCase, isPlural, singularWords } from '../words.js';
+
+/** `rest` is what the route adds to the path of the entity under test. */
+export function actionName(route: Route, rest: readonly Segment[], field?: Field): string {
+  const words = literalsOf(rest);
+  const last = words.at(-1);
+  const single = [...words.slice(0, -1), ...singularWords(last ?? '')];
+  const isDelete = hasMethod(route, 'DELETE');
+  if (field !== undefined) return camelCase('set', ...single, field.name);
+  if (last === undefined) return isDelete ? 'delete' : 'update';
+  if (hasMethod(route, 'PATCH')) return camelCase('update', ...single);
+  if (endsInParameter(route)) return camelCase(isDelete ? 'remove' : 'add', ...single);
+  if (isDelete) return camelCase(isPlural(last) ? 'clear' : 'remove', ...words);
+  if (!isPlural(last)) return camelCase(last, ...words.slice(0, -1));
+  return hasMethod(route, 'PUT') ? camelCase('replace', ...words) : camelCase('add', ...single);
+}

@@ -1,0 +1,113 @@
+/** Counts the writing operations that the tests send, and says why the others are left out. */
+import { groupBy } from '../../../../src/history/group-by.js';
+import { isSecretLeaf, looksRandom } from '../../../../src/secrets/fields.js';
+import { leavesOf } from '../../../../src/secrets/map-data.js';
+import { andList, clip, plural, printable, showCount } from '../../../shared/text.js';
+import type { Operation } from '../document/types.js';
+import { everythingIn, type Test, valuesOf } from './plan/plan.js';
+import { NO_ANSWER } from './plan/server.js';
+import { type Reason, REASONS, Setback } from './plan/setback.js';
+import { comment, WIDTH } from './print/code.js';
+import type { Route } from './routes.js';
+
+const MAX_LINES_OF_A_REASON = 25;
+const MAX_REMARK_LENGTH = 100;
+const MAX_READ_LENGTH = 2000;
+/** These parts of a refusal repeat its status or the request, or differ from one time to the next. */
+const NOISE = /^(input|url|instance|timestamp|path|stack|trace|status|statusCode|type|(request|trace)_?id)$/i;
+
+export interface LeftOut {
+  readonly operation: Operation;
+  readonly setback: Setback;
+}
+
+export type Hide = (text: string) => string;
+
+export class Coverage {
+  readonly total: number;
+  readonly leftOut: readonly LeftOut[];
+
+  constructor(
+    routes: readonly Route[],
+    private readonly tests: readonly Test[],
+    setbacks: ReadonlyMap<Operation, Setback>,
+    private readonly hide: Hide,
+  ) {
+    const values = tests.flatMap((test) => everythingIn(valuesOf(test)));
+    const sent = new Set(values.flatMap((value) => (value.kind === 'request' ? [value.operation] : [])));
+    const writes = routes.filter(({ operation }) => operation.method !== 'GET');
+    this.total = writes.length;
+    this.leftOut = writes
+      .filter(({ operation }) => !sent.has(operation))
+      .map(({ operation }) => ({ operation, setback: setbacks.get(operation) ?? new Setback('foreign') }));
+  }
+
+  get summary(): readonly string[] {
+    const actions = this.tests.flatMap((test) => test.actions).length;
+    const tests = `${plural(this.tests.length, 'test')} with ${plural(actions, 'action')}`;
+    const covered = `${showCount(this.total - this.leftOut.length)} of ${plural(this.total, 'writing operation')}`;
+    const rest = this.leftOut.length === 0 ? '' : ' Left out, as the end of the file shows:';
+    return [`The draft has ${tests}, and covers ${covered}.${rest}`, ...this.counts];
+  }
+
+  /** A line for each reason. */
+  get counts(): readonly string[] {
+    return this.#byReason().map(([reason, { length }]) => `${showCount(length).padStart(5)}  ${REASONS[reason]}`);
+  }
+
+  /** The comment at the end of the file. */
+  get comment(): readonly string[] {
+    if (this.leftOut.length === 0) return [];
+    const sections = this.#byReason().flatMap(([reason, group]) => [
+      '//',
+      ...comment(`${showCount(group.length)} that ${REASONS[reason]}:`),
+      ...(reason === 'risky' ? this.#wordsOf(group) : this.#linesOf(group)),
+    ]);
+    return [
+      `// Left out: ${showCount(this.leftOut.length)} of ${plural(this.total, 'writing operation')}.`,
+      ...sections,
+    ];
+  }
+
+  /** An operation and its remark, such as `POST /labels → 422 name is missing`. */
+  lineOf({ operation, setback }: LeftOut): string {
+    const request = clip(printable(this.hide(`${operation.method} ${operation.path}`)), WIDTH - 10);
+    const { response, detail } = setback;
+    if (response === undefined) return detail === '' ? request : `${request}: ${this.#remark(detail)}`;
+    const status = response.status === NO_ANSWER ? 'no answer:' : response.status;
+    return `${request} → ${status} ${this.#remark(response.body)}`.trimEnd();
+  }
+
+  #byReason(): readonly (readonly [Reason, readonly LeftOut[]])[] {
+    const order = Object.keys(REASONS);
+    const groups = [...groupBy(this.leftOut, ({ setback }) => setback.reason)];
+    return groups.sort(([a], [b]) => order.indexOf(a) - order.indexOf(b));
+  }
+
+  #wordsOf(group: readonly LeftOut[]): readonly string[] {
+    const words = new Set(group.map(({ setback }) => this.#remark(setback.detail)));
+    return comment(`those with ${andList([...words].sort(), 50)} in a path or a required field`, '  ');
+  }
+
+  #linesOf(group: readonly LeftOut[]): readonly string[] {
+    const lines = group.slice(0, MAX_LINES_OF_A_REASON).map((each) => this.lineOf(each));
+    const more = group.length > lines.length ? [`and ${showCount(group.length - lines.length)} more`] : [];
+    return [...lines, ...more].flatMap((line) => comment(line, '  ', '  '));
+  }
+
+  /** The gist of a refusal, without anything that could be a secret. */
+  #remark(body: unknown): string {
+    if (typeof body === 'string' && body.trimStart().startsWith('<')) return 'a page';
+    const leaves = leavesOf(body).filter(
+      ([name, text, parent]) => !NOISE.test(name) && !isSecretLeaf(text, name, parent),
+    );
+    const texts = leaves.map(([name, text]) =>
+      /^(|message|msg|detail|errors?|title|loc)$/.test(name) ? text : `${name}: ${text}`,
+    );
+    const hidden = this.hide([...new Set(texts)].join(' ')).slice(0, MAX_READ_LENGTH);
+    const plain = hidden.replace(/\w+:\/\/\S+|[\w+/=.~-]{12,}/g, (word) =>
+      word.includes('://') || /\d/.test(word) || looksRandom(word) ? '…' : word,
+    );
+    return clip(printable(plain.replace(/\s+/g, ' ').trim()), MAX_REMARK_LENGTH);
+  }
+}

@@ -1,0 +1,168 @@
+/** Lists the fields of a request's body and query, each with the values that are worth a try. */
+import type { Operation, Schema } from '../../document/types.js';
+import { constant, type Place, type Value } from '../plan/plan.js';
+import { Setback } from '../plan/setback.js';
+import { isEmailField, isRiskyField } from '../risks.js';
+import { anyOf, keyOf, singularWords, wordsOf } from '../words.js';
+import {
+  isIdWord,
+  mayRefer,
+  namesUser,
+  referenceGuesses,
+  type Surroundings,
+  targetOf,
+  userGuesses,
+} from './references.js';
+import { emails, isNameWord, isNumeric, isStateWord, scalarGuesses, unusedIds, usable } from './scalars.js';
+import { type Field, type Guess, uniqueText } from './scope.js';
+
+const MAX_DEPTH = 3;
+const MAX_FIELDS = 60;
+const MAX_ITEMS = 3;
+const isEnvelope = anyOf('data attribute');
+const isProseWord = anyOf('content body text message comment note description');
+const isVersionWord = anyOf('version revision rev etag sha');
+
+/** A field as the document describes it. */
+export interface Slot extends Pick<Field, 'in' | 'at' | 'name' | 'isRequired'> {
+  readonly schema: Schema;
+}
+
+type Filling = Pick<Field, 'kind' | 'guesses'>;
+
+export function slotsOf({ body, parameters }: Operation, nameOfBody: string): readonly Slot[] {
+  const query = parameters.filter((parameter) => parameter.in === 'query' && parameter.required);
+  const inQuery = query.map(({ name, schema }): Slot => ({ in: 'query', at: [name], name, isRequired: true, schema }));
+  const inBody = body === undefined ? [] : slotsIn(body.schema, [], nameOfBody);
+  // The required ones survive the cut.
+  const all = [...inQuery, ...inBody];
+  const optional = all.filter(({ isRequired }) => !isRequired);
+  const dropped = new Set(optional.slice(MAX_FIELDS));
+  return all.filter((slot) => !dropped.has(slot)).slice(0, 2 * MAX_FIELDS);
+}
+
+/** Looks into envelopes such as `{ data: {…} }`, so that each field in them can be set by itself. */
+function slotsIn(given: Schema, at: Place, nameOfBody: string): readonly Slot[] {
+  const schema = simplest(given);
+  if (schema.type !== 'object' && schema.type !== undefined)
+    return [{ in: 'body', at, name: nameOfBody, isRequired: true, schema }];
+  const properties = writable(schema);
+  if (properties.length === 0) return [{ in: 'body', at: [...at, 'name'], name: 'name', isRequired: false, schema }];
+  return properties.flatMap(([name, property]): readonly Slot[] => {
+    const wraps = properties.length === 1 || isEnvelope(keyOf(name));
+    const isOpened = wraps && property.properties.size > 0 && at.length < MAX_DEPTH && !isRiskyField(name, property);
+    if (isOpened) return slotsIn(property, [...at, name], nameOfBody);
+    return [{ in: 'body', at: [...at, name], name, isRequired: schema.required.has(name), schema: property }];
+  });
+}
+
+function simplest(schema: Schema): Schema {
+  return schema.enum === undefined && schema.properties.size === 0 ? (schema.variants[0] ?? schema) : schema;
+}
+
+function writable(schema: Schema): readonly (readonly [string, Schema])[] {
+  const properties = [...schema.properties].filter(([, { readOnly }]) => !readOnly);
+  return properties.map(([name, property]) => [name, simplest(property)]);
+}
+
+/** Throws if a required field must not or cannot be filled. */
+export function fieldsFor(slots: readonly Slot[], around: Surroundings): readonly Field[] {
+  return slots.flatMap((slot) => {
+    const filling = fillingOf(slot, around, 0);
+    if (filling.guesses.length > 0) return [{ ...slot, ...filling }];
+    if (!slot.isRequired) return [];
+    const isRisky = isRiskyField(slot.name, slot.schema);
+    throw new Setback(isRisky ? 'risky' : 'unsupported', isRisky ? slot.name : `no value for ${slot.name}`);
+  });
+}
+
+type Described = Pick<Slot, 'name' | 'schema' | 'isRequired'>;
+
+function fillingOf(slot: Described, around: Surroundings, depth: number): Filling {
+  const { name, schema, isRequired } = slot;
+  if (isEmailField(name, schema)) return { kind: 'plain', guesses: isRequired ? emails() : [] };
+  if (isRiskyField(name, schema) || depth > MAX_DEPTH) return { kind: 'plain', guesses: [] };
+  if (schema.type === 'array') return { kind: 'list', guesses: lists(slot, around, depth) };
+  if (schema.properties.size > 0) return { kind: 'plain', guesses: objects(slot, around, depth) };
+  if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot) };
+  if (schema.enum !== undefined) return { kind: 'choice', guesses: scalarGuesses(name, schema) };
+  if (schema.type === 'boolean') return { kind: 'switch', guesses: scalarGuesses(name, schema) };
+  const reference = isPlainText(name, schema) ? undefined : referenceFilling(slot, around);
+  return reference ?? { kind: kindOf(name), guesses: scalarGuesses(name, schema) };
+}
+
+/** `comment` is a text and `dates.author` is a date, even if the API has comments and authors. */
+function isPlainText(name: string, { type, format }: Schema): boolean {
+  if (type !== 'string' || format === 'uuid') return false;
+  return /^(date|time|byte|decimal)/.test(format ?? '') || isProseWord(wordsOf(name).at(-1));
+}
+
+function kindOf(name: string): Field['kind'] {
+  const last = wordsOf(name).at(-1);
+  if (isVersionWord(last)) return 'version';
+  if (isStateWord(last)) return 'choice';
+  return isNameWord(last) ? 'name' : 'plain';
+}
+
+/** Such a field never gets a small number or an example, which could be the id of existing data. */
+function referenceFilling({ name, schema, isRequired }: Described, around: Surroundings): Filling | undefined {
+  const target = targetOf(name, around, isRequired);
+  const own = target === undefined ? [] : referenceGuesses(name, schema, target);
+  const users = namesUser(name) ? userGuesses(name, schema, around.knowledge.user) : [];
+  if (own.length === 0 && !mayRefer(name, around.knowledge)) return undefined;
+  // A text such as `author` or `username` may be just a text.
+  const isText = !isNumeric(schema) && schema.format !== 'uuid' && !isIdWord(singularWords(name).at(-1));
+  const unused = isText || isRequired ? unusedIds(schema).slice(0, 1) : [];
+  if (isText && isNameWord(keyOf(name))) return { kind: 'name', guesses: [...unused, ...own, ...users] };
+  if (own.length > 0) return { kind: 'reference', guesses: [...own, ...users, ...unused] };
+  return { kind: users.length > 0 ? 'user' : 'plain', guesses: [...users, ...unused] };
+}
+
+function lists({ name, schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
+  const item = simplest(schema.items ?? { ...schema, type: undefined });
+  const { guesses } = fillingOf({ name, schema: item, isRequired }, around, depth + 1);
+  const length = Math.min(Math.max(schema.minItems ?? 1, 1), MAX_ITEMS);
+  const filled = guesses.map((guess): Guess => {
+    return (scope) => {
+      const items = Array.from({ length }, (_, i) => guess({ ...scope, slot: scope.slot + i }));
+      return { kind: 'list', items };
+    };
+  });
+  const given = mayRefer(name, around.knowledge) ? [] : exampleLists(schema);
+  return [...given, ...filled, ...(isRequired ? [(): Value => ({ kind: 'list', items: [] })] : [])];
+}
+
+/** A list of texts often takes only certain words, which its example shows. */
+function exampleLists({ examples }: Schema): readonly Guess[] {
+  const words = usable(examples.flat()).filter((example) => typeof example === 'string' && !/\d/.test(example));
+  const items = words.map(constant);
+  return items.length === 0
+    ? []
+    : [({ stage }) => ({ kind: 'list', items: stage === 'action' ? items : items.slice(0, 1) })];
+}
+
+/** An object is either a reference, as in `category: { id }`, or has its required fields and its name. */
+function objects({ name, schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
+  const properties = writable(schema);
+  const id = [...schema.properties].find(([key]) => isIdWord(keyOf(key)));
+  if (id !== undefined && mayRefer(name, around.knowledge)) {
+    const reference = fillingOf({ name: `${name} id`, schema: id[1], isRequired }, around, depth + 1);
+    return reference.guesses.map((guess) => (scope) => ({ kind: 'object', entries: [[id[0], guess(scope)]] }));
+  }
+  const required = properties.filter(([key]) => schema.required.has(key));
+  const wanted = required.length > 0 ? required : properties.filter(([key]) => !isIdWord(keyOf(key))).slice(0, 2);
+  const parts = wanted.slice(0, MAX_FIELDS / 6).map(([key, property]) => {
+    const part = { name: key, schema: property, isRequired: isRequired && schema.required.has(key) };
+    return [key, fillingOf(part, around, depth + 1).guesses[0]] as const;
+  });
+  const known = parts.flatMap(([key, guess]) => (guess === undefined ? [] : [[key, guess] as const]));
+  if (known.length < Math.max(1, required.length)) return [];
+  return [(scope) => ({ kind: 'object', entries: known.map(([key, guess]) => [key, guess(scope)]) })];
+}
+
+function maps({ isRequired }: Described): readonly Guess[] {
+  const empty: Value = { kind: 'object', entries: [] };
+  const filled: Guess = (scope) => ({ kind: 'object', entries: [['note', uniqueText(scope)]] });
+  // Nothing is known about its keys, so it is better left out.
+  return isRequired ? [() => empty, filled] : [];
+}

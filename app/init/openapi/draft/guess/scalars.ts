@@ -1,0 +1,118 @@
+/** Guesses the values of texts, numbers and booleans. In an action they depend on `n`. */
+import type { Schema } from '../../document/types.js';
+import { isScalar } from '../data.js';
+import { shaped } from '../plan/helpers.js';
+import { call, constant, type Scalar, text, type Value } from '../plan/plan.js';
+import { isRiskyValue } from '../risks.js';
+import { anyOf, wordsOf } from '../words.js';
+import { type Guess, uniqueText } from './scope.js';
+import { fits, LARGE_NUMBER_SHAPE, shapesFor, UUID_SHAPE } from './shapes.js';
+
+const LARGEST_N = 16;
+const MAX_OPTIONS = 4;
+const MAX_CONSTANT_LENGTH = 60;
+/** A stock or a balance of this size lasts for a few calls. */
+const AMOUNT_IN_SETUP = 5;
+const LONGEST_TEXT = 'abcdefghij-0a1b2c3-000001-16';
+
+export const isNameWord = anyOf('name title slug key code label subject username handle sku identifier');
+const isTimeWord = anyOf('at date time deadline timestamp');
+const isEndWord = anyOf('end ends due until to expires expiry deadline');
+const isColor = anyOf('color colour');
+export const isStateWord = anyOf('state status');
+
+export function always(value: Scalar): Guess {
+  return () => constant(value);
+}
+
+function ofShape(shape: string): Guess {
+  return (scope) => call('shaped', constant(shape), uniqueText(scope));
+}
+
+/** Values that no existing entity has as its id. */
+export function unusedIds(schema: Schema): readonly Guess[] {
+  if (isNumeric(schema)) return [(scope) => call('number', ofShape(LARGE_NUMBER_SHAPE)(scope))];
+  if (schema.format === 'uuid') return [ofShape(UUID_SHAPE)];
+  const long = shapesFor(schema).filter((shape) => shape.replace(/[^aA0]/g, '').length >= 6);
+  return [...(fits(LONGEST_TEXT, schema) ? [uniqueText] : fitting(long, schema)), ofShape(UUID_SHAPE)];
+}
+
+export function isNumeric({ type }: Schema): boolean {
+  return type === 'integer' || type === 'number';
+}
+
+export function emails(): readonly Guess[] {
+  return [(scope) => text(uniqueText(scope), '@example.invalid')];
+}
+
+export function scalarGuesses(name: string, schema: Schema): readonly Guess[] {
+  if (schema.enum !== undefined) return choices(usable(schema.enum));
+  if (schema.type === 'boolean') return [always(schema.default !== true), always(schema.default === true)];
+  return isNumeric(schema) ? numbers(schema) : texts(wordsOf(name), schema);
+}
+
+/** Some of the values that the document offers. */
+export function usable(values: readonly unknown[]): readonly Scalar[] {
+  const short = values.filter(isScalar).filter((value) => String(value).length <= MAX_CONSTANT_LENGTH);
+  return short.filter((value) => value !== '' && !isRiskyValue(value)).slice(0, MAX_OPTIONS);
+}
+
+/** Setup takes the first option, so an action with an `n` of 1 takes the second. */
+function choices(options: readonly Scalar[]): readonly Guess[] {
+  const [first, second] = options;
+  if (first === undefined || second === undefined) return options.map(always);
+  return options.map((option, i) => {
+    const rotated = [...options.slice(i), ...options.slice(0, i)];
+    return ({ stage }) => (stage === 'action' ? { kind: 'cycle', options: rotated } : constant(option));
+  });
+}
+
+function numbers({ minimum = 1, maximum = Infinity, multipleOf, examples }: Schema): readonly Guess[] {
+  const step = multipleOf !== undefined && multipleOf > 1 ? multipleOf : 1;
+  const least = Math.ceil(Math.max(minimum, Math.min(1, maximum - 1)) / step) * step;
+  const given = usable(examples).map(always);
+  if (step > 1 || least + LARGEST_N > maximum) {
+    const options = [0, 1, 2].map((i) => least + i * step).filter((option) => option <= maximum);
+    return [...choices(options.length > 0 ? options : [minimum]), ...given];
+  }
+  const counting: Guess = ({ stage }) =>
+    stage === 'action' ? { kind: 'n', plus: least - 1 } : constant(least - 1 + AMOUNT_IN_SETUP);
+  return [counting, ...given, always(least)];
+}
+
+function texts(words: readonly string[], schema: Schema): readonly Guess[] {
+  const { format, description = '' } = schema;
+  const last = words.at(-1);
+  const given = usable([...schema.examples, schema.default]).map(always);
+  if (format === 'date') return [day(words, '')];
+  if (format === 'date-time') return [day(words, 'T12:00:00Z'), day(words, 'T12:00:00')];
+  if (format === 'time') return [(scope) => text('12:', twoDigits(scope), ':00')];
+  if (format === 'uuid') return [ofShape(UUID_SHAPE)];
+  if (format === 'decimal') return [(scope) => text(twoDigits(scope), '.00')];
+  if (format === 'byte' || /base ?64/i.test(`${words.join('')} ${description}`))
+    return [(scope) => call('base64', uniqueText(scope)), uniqueText];
+  if (isColor(last)) return [(scope) => text('#3366', twoDigits(scope)), (scope) => text('3366', twoDigits(scope))];
+  if (isTimeWord(last)) return [day(words, 'T12:00:00Z'), day(words, ''), uniqueText];
+  if (isStateWord(last)) return [...given, ...choices(['open', 'closed']).slice(0, 1), uniqueText];
+  const ofShapes = fitting(shapesFor(schema), schema).slice(0, 2);
+  // The name in an example may be that of an existing entity.
+  if (isNameWord(last)) return fits(LONGEST_TEXT, schema) ? [uniqueText, ...ofShapes] : ofShapes;
+  if (fits(LONGEST_TEXT, schema)) return [uniqueText, ...given, ...ofShapes.slice(0, 1)];
+  // A value that is the same in every round can be compared, which a shaped one cannot.
+  const short: readonly Guess[] = fits('v10', schema) ? [(scope) => text('v', twoDigits(scope))] : [];
+  return [...short, ...ofShapes, ...given];
+}
+
+function fitting(shapes: readonly string[], schema: Schema): readonly Guess[] {
+  return shapes.filter((shape) => ['1', '2'].every((seed) => fits(shaped(shape, seed), schema))).map(ofShape);
+}
+
+function twoDigits({ stage }: Parameters<Guess>[0]): Value | string {
+  return stage === 'action' ? { kind: 'n', plus: 10 } : '10';
+}
+
+/** A day in the future. An end comes after a start. */
+function day(words: readonly string[], time: string): Guess {
+  const month = words.some(isEndWord) ? '2036-06-' : '2036-05-';
+  return (scope) => text(month, twoDigits(scope), time);
+}

@@ -1,0 +1,42 @@
+/** Why an operation is left out. */
+import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
+
+/** Each text follows a count of operations. They are in the order of the summary. */
+export const REASONS = {
+  risky: 'could reach other systems, run something, or change accounts and settings',
+  foreign: 'belong to nothing that the draft creates, and might change existing data',
+  orphan: 'need something that the draft could not create',
+  refused: 'were refused by the server',
+  unseen: 'changed nothing that a read shows',
+  lost: 'gave no new entity that a read can find',
+  unsupported: 'take a request that the draft cannot write',
+  unsteady: 'worked once, but not when the file was played',
+  cut: 'were not reached within the bounds on time, requests and tests',
+} as const;
+
+export type Reason = keyof typeof REASONS;
+
+/** Ends a probe. */
+export class Setback extends Error {
+  constructor(
+    readonly reason: Reason,
+    /** A remark, or the response that caused it. Both may hold text of the document or the server. */
+    readonly detail: string | AppResponse = '',
+  ) {
+    super(REASONS[reason]);
+  }
+
+  get response(): AppResponse | undefined {
+    return typeof this.detail === 'string' ? undefined : this.detail;
+  }
+}
+
+/** Returns a setback instead of throwing it. */
+export async function orSetback<T>(work: () => Promise<T>): Promise<T | Setback> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof Setback) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,30 @@
+/** Puts the test file together. */
+import { printable } from '../../../../shared/text.js';
+import type { Test } from '../plan/plan.js';
+import { comment } from './code.js';
+import { helpersCode, loginCode, testsCode } from './tests.js';
+
+const ABOUT =
+  'These tests need no rules: two actions at once must leave a state that one of their serial orders leaves. ' +
+  'Every request has worked on the server. Edit them as you like.';
+
+export interface Frame {
+  /** The command that runs the file. */
+  readonly command: string;
+  /** Code that follows the head comment, such as the export of `headers`. */
+  readonly preamble: string;
+  /** The name under which the preamble imports the user's own login. It returns headers, or nothing. */
+  readonly signIn?: string | undefined;
+}
+
+export function fileText(tests: readonly Test[], { command, preamble, signIn }: Frame, end: readonly string[]): string {
+  const { imports, definitions } = helpersCode(tests);
+  const head = [
+    '// Tests for faultline, drafted from an OpenAPI document. Run them with:',
+    ...command.split('\n').map((line) => `//   ${printable(line)}`),
+    ...comment(ABOUT),
+    ...imports,
+  ];
+  const blocks = [head.join('\n'), preamble.trim(), loginCode(tests, signIn), testsCode(tests), ...definitions];
+  return `${[...blocks, end.join('\n')].filter((block) => block !== '').join('\n\n')}\n`;
+}

@@ -1,0 +1,71 @@
+/** Splits the paths of operations, so that it is plain which of them lie below which. */
+import type { ApiDocument, Operation } from '../document/types.js';
+import { singularWords } from './words.js';
+
+/** A literal has the slash or colon before it. A parameter fills a whole segment. */
+export type Segment = { readonly literal: string } | { readonly parameter: string };
+
+export interface Route {
+  readonly operation: Operation;
+  /** The document's base path. */
+  readonly base: string;
+  readonly segments: readonly Segment[];
+  /** A trailing slash or `.json`, which only the end of a path has. */
+  readonly tail: string;
+  /** The path without its tail and the names of its parameters, such as `/repos/{}/{}/labels`. */
+  readonly shape: string;
+}
+
+export function routesOf({ operations, basePath }: ApiDocument): readonly Route[] {
+  return operations.map((operation) => {
+    const tail = /(\/|\.json)$/.exec(operation.path)?.[0] ?? '';
+    const pieces = operation.path.slice(0, operation.path.length - tail.length).split(/(?=\/|(?<=\}):)/);
+    const segments = pieces.filter((piece) => piece !== '').map(segmentOf);
+    return { operation, base: basePath, segments, tail, shape: shapeOf(segments) };
+  });
+}
+
+function segmentOf(piece: string): Segment {
+  const parameter = /^\/\{([^{}]+)\}$/.exec(piece)?.[1];
+  return parameter === undefined ? { literal: piece } : { parameter };
+}
+
+export function shapeOf(segments: readonly Segment[]): string {
+  return segments.map((segment) => ('literal' in segment ? segment.literal : '/{}')).join('');
+}
+
+export function literalsOf(segments: readonly Segment[]): readonly string[] {
+  return segments.flatMap((segment) => ('literal' in segment ? [segment.literal.slice(1)] : []));
+}
+
+export function parametersOf(segments: readonly Segment[]): readonly string[] {
+  return segments.flatMap((segment) => ('parameter' in segment ? [segment.parameter] : []));
+}
+
+/** Whether the route has the path of `outer`, or one below it. */
+export function isWithin(route: Route, outer: Route): boolean {
+  return shapeOf(route.segments.slice(0, outer.segments.length)) === outer.shape;
+}
+
+export function endsInParameter({ shape }: Route): boolean {
+  return shape.endsWith('/{}');
+}
+
+/** The segments before the parameters at the end of the path. */
+export function collectionOf({ segments }: Route): readonly Segment[] {
+  return segments.slice(0, segments.findLastIndex((segment) => 'literal' in segment) + 1);
+}
+
+/** The last literal of the path, such as `labels`. */
+export function wordOf({ segments }: Route): string {
+  return literalsOf(segments).at(-1) ?? 'items';
+}
+
+/** What the path is about, as one word in the singular, such as `pullrequest`. */
+export function nounOf(route: Route): string {
+  return singularWords(wordOf(route)).join('');
+}
+
+export function hasMethod({ operation }: Route, ...methods: readonly Operation['method'][]): boolean {
+  return methods.includes(operation.method);
+}
