@@ -70,7 +70,7 @@ function cutShort({ requests, ms }: Bounds): string {
 
 const HINTS: Readonly<Record<number, string>> = {
   0: 'Check that the server is running.',
-  401: 'The server wants credentials. Pass them with --header.',
+  401: 'The server wants credentials. Pass them with --header or --login.',
   403: 'Pass the credentials of a user who may create things with --header.',
   404: 'Check that the address of the server and the base path of the document add up to its paths.',
   429: 'Turn the rate limit off.',

@@ -93,9 +93,8 @@ async function fieldActions(bench: Bench, move: Move, fields: readonly Field[]):
   for (const field of worthSetting(fields)) {
     if (found.length === MAX_FIELDS.kept || setbacks.length === MAX_FIELDS.failed) break;
     if (found.filter((action) => action.field.kind === field.kind).length === MAX_FIELDS.keptOfOneKind) continue;
-    const usable = fields.map((other) =>
-      other === field ? { ...field, isRequired: true } : (others.get(other) ?? other),
-    );
+    const focus = { ...field, isRequired: true };
+    const usable = fields.map((other) => (other === field ? focus : (others.get(other) ?? other)));
     const start = choiceOf(usable.filter(isNeeded));
     const attempt = attemptOf(bench, move, field);
     const result = await orSetback(() => search({ fields: usable, start, attempts: ATTEMPTS.field, focus, attempt }));

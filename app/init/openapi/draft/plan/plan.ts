@@ -63,7 +63,8 @@ export function constant(value: Scalar): Value {
 }
 
 export function text(...parts: readonly (string | Value)[]): Value {
-  return { kind: 'text', parts: parts.flatMap((part) => (isText(part) ? part.parts : [part])) };
+  const flattened = parts.flatMap((part) => (isText(part) ? part.parts : [part]));
+  return { kind: 'text', parts: flattened.filter((part) => part !== '') };
 }
 
 function isText(part: string | Value): part is Value & { kind: 'text' } {
