@@ -2,7 +2,7 @@
 import { groupBy } from '../../../../src/history/group-by.js';
 import { isSecretLeaf, looksRandom } from '../../../../src/secrets/fields.js';
 import { leavesOf } from '../../../../src/secrets/map-data.js';
-import { andList, clip, plural, printable, showCount } from '../../../shared/text.js';
+import { capitalized, clip, orList, plural, printable, showCount } from '../../../shared/text.js';
 import type { Operation } from '../document/types.js';
 import { everythingIn, type Test, valuesOf } from './plan/plan.js';
 import { NO_ANSWER } from './plan/server.js';
@@ -11,6 +11,7 @@ import { comment, WIDTH } from './print/code.js';
 import type { Route } from './routes.js';
 
 const MAX_LINES_OF_A_REASON = 25;
+const MAX_WORDS = 50;
 const MAX_REMARK_LENGTH = 100;
 const MAX_READ_LENGTH = 2000;
 /** These parts of a refusal repeat its status or the request, or differ from one time to the next. */
@@ -60,7 +61,7 @@ export class Coverage {
     if (this.leftOut.length === 0) return [];
     const sections = this.#byReason().flatMap(([reason, group]) => [
       '//',
-      ...comment(`${showCount(group.length)} that ${REASONS[reason]}:`),
+      ...comment(`${capitalized(REASONS[reason])} (${showCount(group.length)})`),
       ...(reason === 'risky' ? this.#wordsOf(group) : this.#linesOf(group)),
     ]);
     return [
@@ -86,7 +87,10 @@ export class Coverage {
 
   #wordsOf(group: readonly LeftOut[]): readonly string[] {
     const words = new Set(group.map(({ setback }) => this.#remark(setback.detail)));
-    return comment(`those with ${andList([...words].sort(), 50)} in a path or a required field`, '  ');
+    return comment(
+      `Those with ${orList([...words].sort().slice(0, MAX_WORDS))} in a path, a tag or a required field`,
+      '  ',
+    );
   }
 
   #linesOf(group: readonly LeftOut[]): readonly string[] {

@@ -1,54 +1,12 @@
 /** Plays the printed file from the start, and drops the actions that do not work as they are written. */
 import { isDeepStrictEqual } from 'node:util';
-import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { Variation } from '../../../deployed/application/serial/variation.js';
 import { valueAt } from './data.js';
 import { type Drafting, mapSideBySide } from './drafting.js';
 import type { Test } from './plan/plan.js';
-import { endsCall, isOk, type Server } from './plan/server.js';
 import { orSetback, Setback } from './plan/setback.js';
 import { fileText } from './print/file.js';
-
-type Api = ReturnType<typeof strictApi>;
-type Call = (api: Api, id: unknown, n?: number) => Promise<unknown>;
-
-interface Written {
-  readonly setup?: Call;
-  readonly actions: Readonly<Record<string, Call>>;
-  readonly read: Call;
-}
-
-export interface WrittenFile {
-  readonly login?: (api: Api) => Promise<unknown>;
-  readonly tests: Readonly<Record<string, Written>>;
-}
-
-export async function importText(text: string): Promise<WrittenFile> {
-  return (await import(
-    /* @vite-ignore */ `data:text/javascript;base64,${Buffer.from(text).toString('base64')}`
-  )) as WrittenFile;
-}
-
-/** Like the `api` of a run, but a refused write throws too. */
-export function strictApi(server: Pick<Server, 'send'>) {
-  const send = async (method: string, path: string, body?: unknown): Promise<AppResponse> => {
-    const response = await server.send(method, path, body);
-    if (method === 'GET' ? endsCall(response) : !isOk(response)) throw new Setback('unsteady', response);
-    return response;
-  };
-  const sender =
-    (method: string) =>
-    async (path: string, body?: unknown): Promise<unknown> =>
-      (await send(method, path, body)).body;
-  return {
-    send,
-    get: sender('GET'),
-    post: sender('POST'),
-    put: sender('PUT'),
-    patch: sender('PATCH'),
-    delete: sender('DELETE'),
-  };
-}
+import { type Api, importText, strictApi, type WrittenTest } from './written-file.js';
 
 export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Promise<readonly Test[]> {
   const { server } = drafting.run;
@@ -80,7 +38,12 @@ export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Pro
   return kept.filter(({ actions }) => actions.length > 0);
 }
 
-async function playAction({ setup, actions, read }: Written, action: string, api: Api, roundId: string): Promise<void> {
+async function playAction(
+  { setup, actions, read }: WrittenTest,
+  action: string,
+  api: Api,
+  roundId: string,
+): Promise<void> {
   const id = valueAt(await setup?.(api, roundId), ['id']) ?? roundId;
   const before = await read(api, id);
   await actions[action]?.(api, id, 1);

@@ -13,6 +13,7 @@ const PAYMENTS = 'payment pay payout charge refund billing checkout purchase';
 const RUNNING = 'job run runner exec execute trigger dispatch deploy deployment script command cron automation';
 
 const isRiskyWord = anyOf([REACHING_OUT, CREDENTIALS, ADMINISTRATION, PAYMENTS, RUNNING].join(' '));
+const isAdministration = anyOf('admin administration');
 /** As names of fields, these are harmless. */
 const isRiskyInPath = anyOf('key action workflow pipeline build flow');
 /** Below an entity of the draft, these concern only that entity. */
@@ -29,7 +30,7 @@ const ADDRESS = /:\/\/|^www\.|@|^\d+\.\d+\.\d+\.\d+/;
 
 /** Why the operation must never be sent, if there is a reason. */
 export function objectionTo({ operation, segments }: Route): Setback | undefined {
-  const word = riskyWordOf(segments);
+  const word = riskyWordOf(segments) ?? operation.tags.flatMap(wordsOf).find(isAdministration);
   if (word !== undefined) return new Setback('risky', word);
   if (operation.problem !== undefined) return new Setback('unsupported', operation.problem);
   if (literalsOf(segments).some((literal) => /[{}]/.test(literal)))
@@ -57,6 +58,7 @@ export function isRiskyField(name: string, schema: Schema): boolean {
   if (words.some((word) => isRiskyWord(word) && !isHarmlessInField(word))) return true;
   if (words.some((word) => isAddressWord(word) || isPrivilege(word))) return true;
   if (words.some((word, i) => /^keys?$/.test(word) && isKindOfKey(words[i - 1]))) return true;
+  if (words.at(-1) === 'address' && /\b(url|host|ip|server|e-?mail)\b/i.test(schema.description ?? '')) return true;
   return [schema, schema.items].some((part) => part !== undefined && takesAddress(part));
 }
 

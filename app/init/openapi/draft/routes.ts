@@ -1,5 +1,5 @@
 /** Splits the paths of operations, so that it is plain which of them lie below which. */
-import type { ApiDocument, Operation } from '../document/types.js';
+import type { ApiDocument, Operation, Schema } from '../document/types.js';
 import { singularWords } from './words.js';
 
 /** A literal has the slash or colon before it. A parameter fills a whole segment. */
@@ -42,9 +42,28 @@ export function parametersOf(segments: readonly Segment[]): readonly string[] {
   return segments.flatMap((segment) => ('parameter' in segment ? [segment.parameter] : []));
 }
 
+export interface OpenParameter {
+  readonly name: string;
+  readonly schema: Schema;
+  /** The literal before it, such as `labels`. */
+  readonly collection: string;
+  /** Whether the path ends with it. */
+  readonly isLast: boolean;
+}
+
+/** The parameters in `rest`, which is the end of the route. */
+export function openParameters({ operation }: Route, rest: readonly Segment[]): readonly OpenParameter[] {
+  return rest.flatMap((segment, i) => {
+    const name = 'parameter' in segment ? segment.parameter : undefined;
+    const parameter = operation.parameters.find((each) => each.in === 'path' && each.name === name);
+    const collection = literalsOf(rest.slice(0, i)).at(-1) ?? '';
+    return parameter === undefined ? [] : [{ ...parameter, collection, isLast: i === rest.length - 1 }];
+  });
+}
+
 /** Whether the route has the path of `outer`, or one below it. */
 export function isWithin(route: Route, outer: Route): boolean {
-  return shapeOf(route.segments.slice(0, outer.segments.length)) === outer.shape;
+  return route.shape.startsWith(outer.shape) && /^([/:]|$)/.test(route.shape.slice(outer.shape.length));
 }
 
 export function endsInParameter({ shape }: Route): boolean {

@@ -22,6 +22,9 @@ export function keyOf(name: string): string {
 
 export function singular(word: string): string {
   if (/(ss|us|is|news|series)$/.test(word)) return word;
+  if (word === 'people') return 'person';
+  if (word === 'children') return 'child';
+  if (/(shel|hal|lea)ves$/.test(word)) return word.replace(/ves$/, 'f');
   if (/(mov|cook)ies$/.test(word)) return word.slice(0, -1);
   if (/(ss|x|[^a]ch|[eo]ach|sh|tatus|lias)es$/.test(word)) return word.slice(0, -2);
   return word.replace(/ies$/, 'y').replace(/(?<=.)s$/, '');

@@ -1,10 +1,10 @@
 /** Drafts the test that creates an entity of the same name twice. */
 import type { Drafting } from '../drafting.js';
 import { pathOf, requestOf, requestTo } from '../guess/requests.js';
-import type { Resource, Scope } from '../guess/scope.js';
+import { type Resource, SUBJECT } from '../guess/scope.js';
 import { ID, type Request, stepsOf, type Test, type Value } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
-import { scopeOfCreation, SUBJECT } from '../resources/entities.js';
+import { scopeOfCreation } from '../resources/entities.js';
 import { camelCase } from '../words.js';
 import { Bench } from './bench.js';
 
@@ -13,7 +13,7 @@ type Reads = readonly (readonly [name: string, read: Value])[];
 /** A child that its parent lists is created in a test of that parent instead. */
 export async function creationTest(drafting: Drafting, resource: Resource): Promise<readonly Test[]> {
   const { producer, choice, parent, get, ownRows, isKeyedByName, name } = resource;
-  const scope: Scope = scopeOfCreation(parent, SUBJECT);
+  const scope = scopeOfCreation(parent, SUBJECT);
   const request = requestOf(producer, choice, scope);
   const byName =
     isKeyedByName && get

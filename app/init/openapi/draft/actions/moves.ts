@@ -1,14 +1,16 @@
 /** Finds the actions that one operation offers for an entity. */
 import { isScalar, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
-import { fieldsFor, slotsOf } from '../guess/fields.js';
+import { fieldsFor, type Slot, slotsOf } from '../guess/fields.js';
+import { isIdWord } from '../guess/references.js';
 import { requestOf, requestTo, restOf } from '../guess/requests.js';
 import { type Choice, type Entity, type Field, FIELD_KINDS, type Guess, type Scope } from '../guess/scope.js';
-import { choiceOf, search } from '../guess/search.js';
+import { choiceOf, firstChoice, search } from '../guess/search.js';
 import { pick, type Request } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
-import { firstChoice } from '../resources/discovery.js';
-import { hasMethod, type Route, wordOf } from '../routes.js';
+
+import { hasMethod, nounOf, type Route, wordOf } from '../routes.js';
+import { keyOf } from '../words.js';
 import type { Bench } from './bench.js';
 import { actionName } from './names.js';
 import { parameterFields } from './parameters.js';
@@ -49,8 +51,12 @@ export async function actionsFor(drafting: Drafting, bench: Bench, move: Move): 
 
   const around = { knowledge: drafting.knowledge, within: target.resource };
   const child = drafting.knowledge.resources.find(({ producer }) => producer === route);
-  const fields = child?.fields ?? [...inPath, ...fieldsFor(slotsOf(route.operation, wordOf(route)), around)];
   const isOfItem = route.shape === target.resource.item?.shape;
+  // In a request to `/issues/{id}/labels`, a field `id` or `ids` refers to labels.
+  const qualified = (slot: Slot): Slot =>
+    !isOfItem && isIdWord(keyOf(slot.name)) ? { ...slot, name: `${nounOf(route)} ${slot.name}` } : slot;
+  const slots = slotsOf(route.operation, wordOf(route)).map(qualified);
+  const fields = child?.fields ?? [...inPath, ...fieldsFor(slots, around)];
   const updates = !hasMethod(route, 'DELETE') && (isOfItem || hasMethod(route, 'PATCH'));
   if (updates && fields.some((field) => field.in === 'body')) return await fieldActions(bench, move, fields);
 
@@ -87,7 +93,7 @@ async function fieldActions(bench: Bench, move: Move, fields: readonly Field[]):
   const isNeeded = (field: Field): boolean =>
     field.isRequired ||
     (replaces && created.has(field.name)) ||
-    (field.kind === 'version' && isStored(field, move.target));
+    (field.kind === 'kept' && isStored(field, move.target));
   const found: (Found & { readonly field: Field })[] = [];
   const setbacks: Setback[] = [];
   for (const field of worthSetting(fields)) {
@@ -105,17 +111,13 @@ async function fieldActions(bench: Bench, move: Move, fields: readonly Field[]):
   return found;
 }
 
-/** The best of each kind come first. An id is never set, because the server might update that entity instead. */
+/** The best of each kind come first. */
 function worthSetting(fields: readonly Field[]): readonly Field[] {
-  const settable = fields.filter((field) => field.in !== 'path' && field.kind !== 'version' && !isOwnId(field));
+  const settable = fields.filter((field) => field.in !== 'path' && field.kind !== 'kept');
   const rankOf = ({ kind }: Field): number => FIELD_KINDS.indexOf(kind);
   const byKind = settable.toSorted((a, b) => rankOf(a) - rankOf(b));
   const turnOf = (field: Field): number => byKind.filter(({ kind }) => kind === field.kind).indexOf(field);
   return byKind.toSorted((a, b) => turnOf(a) - turnOf(b));
-}
-
-function isOwnId({ name }: Field): boolean {
-  return /^_?(id|uu?id|pk)$/i.test(name);
 }
 
 function isStored({ name }: Field, { resource }: Entity): boolean {
@@ -129,5 +131,5 @@ function kept(field: Field, entity: Entity): Field {
   const asInSetup = field.guesses.map((guess): Guess => {
     return (scope) => guess({ ...scope, stage: 'setup', slot: 0 });
   });
-  return { ...field, guesses: isOwnId(field) && stored.length > 0 ? stored : [...stored, ...asInSetup] };
+  return { ...field, guesses: field.kind === 'kept' && stored.length > 0 ? stored : [...stored, ...asInSetup] };
 }

@@ -5,33 +5,25 @@ import { namesUser, referenceGuesses, targetOf, userGuesses } from '../guess/ref
 import { restOf } from '../guess/requests.js';
 import { isNameWord, isNumeric, unusedIds } from '../guess/scalars.js';
 import type { Field, Resource } from '../guess/scope.js';
-import { Setback } from '../plan/setback.js';
 import { isEmailField } from '../risks.js';
-import { hasMethod, literalsOf, parametersOf, type Route, wordOf } from '../routes.js';
+import { hasMethod, openParameters, type Route, wordOf } from '../routes.js';
 import { singularWords, wordsOf } from '../words.js';
 
 /** Each is an entity of the draft, the current user, or a name that nothing has yet. */
 export function parameterFields({ knowledge, routes }: Drafting, route: Route, within: Resource): readonly Field[] {
-  const rest = restOf(route, within);
-  return rest.flatMap((segment, i): readonly Field[] => {
-    if ('literal' in segment) return [];
-    const name = segment.parameter;
-    const schema = route.operation.parameters.find((each) => each.in === 'path' && each.name === name)?.schema;
-    if (schema === undefined) throw new Setback('orphan');
+  const parameters = openParameters(route, restOf(route, within));
+  return parameters.map(({ name, schema, collection, isLast }): Field => {
     const field = { in: 'path', at: [name], name, isRequired: true } as const;
-    const collection = literalsOf(rest.slice(0, i)).at(-1) ?? '';
-    const isLast = i === rest.length - 1;
-
     // `other` keeps a route such as `/tasks/{id}/tasks/{child}` from naming the same task twice.
     const names = [name, collection].map((word) => `other ${word}`);
     const [target] = names.flatMap((word) => targetOf(word, { knowledge, within }, false) ?? []);
-    if (target !== undefined && parametersOf(rest).length === 1)
-      return [{ ...field, kind: 'reference', guesses: referenceGuesses(`other ${target.noun}`, schema, target) }];
+    if (target !== undefined && parameters.length === 1)
+      return { ...field, kind: 'reference', guesses: referenceGuesses(`other ${target.noun}`, schema, target) };
     if (isLast && (namesUser(name) || namesUser(collection)) && !editsAccount(route))
-      return [{ ...field, kind: 'user', guesses: userGuesses(name, schema, knowledge.user) }];
+      return { ...field, kind: 'user', guesses: userGuesses(name, schema, knowledge.user) };
     const isCreatable = routes.some((other) => other.shape === route.shape && hasMethod(other, 'PUT', 'POST'));
     const guesses = isLast && isCreatable && !isNumeric(schema) ? unusedIds(schema).slice(0, 1) : [];
-    return [{ ...field, kind: 'name', guesses }];
+    return { ...field, kind: 'name', guesses };
   });
 }
 

@@ -2,11 +2,10 @@
 import { groupBy } from '../../../../../src/history/group-by.js';
 import type { Drafting } from '../drafting.js';
 import { pathOf, requestTo, restOf } from '../guess/requests.js';
-import type { Entity, Resource } from '../guess/scope.js';
+import { type Entity, type Resource, SUBJECT } from '../guess/scope.js';
 import type { Value } from '../plan/plan.js';
 import { getOf } from '../resources/candidates.js';
-import { ownerOf } from '../resources/discovery.js';
-import { SUBJECT } from '../resources/entities.js';
+import { ownerOf } from '../resources/owners.js';
 import { hasMethod, parametersOf, type Route, shapeOf, wordOf } from '../routes.js';
 import { camelCase } from '../words.js';
 import type { Move } from './moves.js';
@@ -29,13 +28,14 @@ export function topicsOf({ routes, knowledge: { resources } }: Drafting, resourc
   const own = isReadable(resource) ? ownRead(subject) : undefined;
   if (own === undefined) return [];
   const partOf = (route: Route): Route | undefined => partAbove(route, resource, routes);
-  const writes = routes.filter((route) => !hasMethod(route, 'GET'));
+  const family = resources.filter((other) => other === resource || other.parent === resource);
+  const writes = routes.filter((route) => !hasMethod(route, 'GET') && ownerOf(route, family) !== undefined);
   const moves = writes.flatMap((route) => {
     const owner = ownerOf(route, resources);
-    const isChildsProducer = resources.some(({ producer, parent }) => producer === route && parent === resource);
+
     if (owner === resource && isSecondProducer(route, resource, routes)) return [];
     if (owner === resource) return [{ route, subject, target: subject, part: partOf(route) }];
-    if (owner?.parent !== resource || isChildsProducer) return [];
+    if (owner?.parent !== resource) return [];
     // A child with a GET has a test of its own. Its removal matters to the parent too.
     const isRemoval = hasMethod(route, 'DELETE') && route.shape === owner.item?.shape;
     if (isReadable(owner) && !isRemoval) return [];

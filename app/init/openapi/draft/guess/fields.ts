@@ -3,7 +3,7 @@ import type { Operation, Schema } from '../../document/types.js';
 import { constant, type Place, type Value } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
 import { isEmailField, isRiskyField } from '../risks.js';
-import { anyOf, keyOf, singularWords, wordsOf } from '../words.js';
+import { anyOf, isPlural, keyOf, singularWords, wordsOf } from '../words.js';
 import {
   isIdWord,
   mayRefer,
@@ -86,6 +86,7 @@ function fillingOf(slot: Described, around: Surroundings, depth: number): Fillin
   if (schema.properties.size > 0) return { kind: 'plain', guesses: objects(slot, around, depth) };
   if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot) };
   if (schema.enum !== undefined) return { kind: 'choice', guesses: scalarGuesses(name, schema) };
+  if (isOwnId(name)) return { kind: 'kept', guesses: unusedIds(schema) };
   if (schema.type === 'boolean') return { kind: 'switch', guesses: scalarGuesses(name, schema) };
   const reference = isPlainText(name, schema) ? undefined : referenceFilling(slot, around);
   return reference ?? { kind: kindOf(name), guesses: scalarGuesses(name, schema) };
@@ -97,9 +98,13 @@ function isPlainText(name: string, { type, format }: Schema): boolean {
   return /^(date|time|byte|decimal)/.test(format ?? '') || isProseWord(wordsOf(name).at(-1));
 }
 
+function isOwnId(name: string): boolean {
+  return isIdWord(keyOf(name)) && !isPlural(name);
+}
+
 function kindOf(name: string): Field['kind'] {
   const last = wordsOf(name).at(-1);
-  if (isVersionWord(last)) return 'version';
+  if (isVersionWord(last)) return 'kept';
   if (isStateWord(last)) return 'choice';
   return isNameWord(last) ? 'name' : 'plain';
 }
@@ -145,8 +150,9 @@ function exampleLists({ examples }: Schema): readonly Guess[] {
 function objects({ name, schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
   const properties = writable(schema);
   const id = [...schema.properties].find(([key]) => isIdWord(keyOf(key)));
-  if (id !== undefined && mayRefer(name, around.knowledge)) {
-    const reference = fillingOf({ name: `${name} id`, schema: id[1], isRequired }, around, depth + 1);
+  const noun = [name, schema.name ?? ''].find((word) => mayRefer(word, around.knowledge));
+  if (id !== undefined && noun !== undefined) {
+    const reference = fillingOf({ name: `${noun} id`, schema: id[1], isRequired }, around, depth + 1);
     return reference.guesses.map((guess) => (scope) => ({ kind: 'object', entries: [[id[0], guess(scope)]] }));
   }
   const required = properties.filter(([key]) => schema.required.has(key));

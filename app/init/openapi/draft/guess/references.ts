@@ -37,7 +37,8 @@ function stemOf(name: string): readonly string[] {
 /** The nouns that a field may refer to, the most specific first. */
 export function nounsIn(name: string): readonly string[] {
   const stem = stemOf(name);
-  return stem.map((_, i) => singular(stem.slice(i).join('')));
+  const nouns = stem.map((_, i) => singular(stem.slice(i).join('')));
+  return namesUser(name) ? [...nouns, 'user'] : nouns;
 }
 
 export function namesUser(name: string): boolean {

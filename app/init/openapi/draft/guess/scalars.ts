@@ -29,9 +29,11 @@ function ofShape(shape: string): Guess {
   return (scope) => call('shaped', constant(shape), uniqueText(scope));
 }
 
+const largeNumber: Guess = (scope) => call('number', ofShape(LARGE_NUMBER_SHAPE)(scope));
+
 /** Values that no existing entity has as its id. */
 export function unusedIds(schema: Schema): readonly Guess[] {
-  if (isNumeric(schema)) return [(scope) => call('number', ofShape(LARGE_NUMBER_SHAPE)(scope))];
+  if (isNumeric(schema)) return [largeNumber];
   if (schema.format === 'uuid') return [ofShape(UUID_SHAPE)];
   const long = shapesFor(schema).filter((shape) => shape.replace(/[^aA0]/g, '').length >= 6);
   return [...(fits(LONGEST_TEXT, schema) ? [uniqueText] : fitting(long, schema)), ofShape(UUID_SHAPE)];
@@ -48,7 +50,9 @@ export function emails(): readonly Guess[] {
 export function scalarGuesses(name: string, schema: Schema): readonly Guess[] {
   if (schema.enum !== undefined) return choices(usable(schema.enum));
   if (schema.type === 'boolean') return [always(schema.default !== true), always(schema.default === true)];
-  return isNumeric(schema) ? numbers(schema) : texts(wordsOf(name), schema);
+  const guesses = isNumeric(schema) ? numbers(schema) : texts(wordsOf(name), schema);
+  // The server may be less strict than its document. If it is not, its refusal says what it wants.
+  return guesses.length > 0 ? guesses : [uniqueText];
 }
 
 /** Some of the values that the document offers. */
@@ -77,7 +81,9 @@ function numbers({ minimum = 1, maximum = Infinity, multipleOf, examples }: Sche
   }
   const counting: Guess = ({ stage }) =>
     stage === 'action' ? { kind: 'n', plus: least - 1 } : constant(least - 1 + AMOUNT_IN_SETUP);
-  return [counting, ...given, always(least)];
+  // The server may want a number that no other entity has.
+  const unique = maximum === Infinity ? [largeNumber] : [];
+  return [counting, ...given, always(least), ...unique];
 }
 
 function texts(words: readonly string[], schema: Schema): readonly Guess[] {

@@ -11,6 +11,10 @@ export interface Scope {
   readonly within: Entity | undefined;
 }
 
+/** The scope of a parent that all rounds share, and that of the entity under test. */
+export const SHARED: Scope = { stage: 'login', slot: 0, within: undefined };
+export const SUBJECT: Scope = { stage: 'setup', slot: 0, within: undefined };
+
 /** One way to fill a field, wherever its request is used. */
 export type Guess = (scope: Scope) => Value;
 
@@ -78,7 +82,8 @@ export interface Field {
   readonly guesses: readonly Guess[];
 }
 
-export const FIELD_KINDS = ['list', 'user', 'reference', 'name', 'choice', 'plain', 'switch', 'version'] as const;
+/** An update repeats a field of the kind `kept`, such as an id or a version, and never changes it. */
+export const FIELD_KINDS = ['list', 'user', 'reference', 'name', 'choice', 'plain', 'switch', 'kept'] as const;
 
 /** The fields that a request has, each with the index of its guess. */
 export type Choice = ReadonlyMap<Field, number>;

@@ -2,7 +2,7 @@
 import { isList, isObject } from '../../../../deployed/application/serial/variation.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { anyOf, wordsOf } from '../words.js';
-import type { Choice, Field } from './scope.js';
+import { type Choice, type Field, SUBJECT } from './scope.js';
 
 /** No other body helps against these. */
 const FINAL_STATUSES = [0, 401, 405, 415, 429, 501];
@@ -24,6 +24,15 @@ export interface Search<T> {
 
 export function choiceOf(fields: readonly Field[]): Choice {
   return new Map(fields.map((field) => [field, 0]));
+}
+
+/** The required fields. One of the fields should have the round's id, which proves that an entity is new. */
+export function firstChoice(fields: readonly Field[]): Choice {
+  const required = fields.filter(({ isRequired }) => isRequired);
+  const isText = ({ kind, guesses }: Field): boolean => kind !== 'kept' && guesses[0]?.(SUBJECT).kind === 'id';
+  if (required.some(isText)) return choiceOf(required);
+  const names = fields.filter((field) => field.kind === 'name' && field.in !== 'path');
+  return choiceOf([...required, ...[...names, ...fields.filter(isText)].slice(0, 1)]);
 }
 
 /** Returns the result of the first choice that works. Otherwise it throws the most telling setback. */
@@ -92,7 +101,7 @@ function variations(choice: Choice, fields: readonly Field[]): readonly Choice[]
 
 /** All the other fields at once, and then each by itself. */
 function additions(choice: Choice, fields: readonly Field[]): readonly Choice[] {
-  const missing = fields.filter((field) => !choice.has(field) && field.kind !== 'switch');
+  const missing = fields.filter((field) => !choice.has(field) && field.kind !== 'switch' && field.kind !== 'kept');
   return [missing, ...missing.map((field) => [field])].map((added) => new Map([...choice, ...choiceOf(added)]));
 }
 

@@ -3,15 +3,15 @@ import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 
 /** Each text follows a count of operations. They are in the order of the summary. */
 export const REASONS = {
-  risky: 'could reach other systems, run something, or change accounts and settings',
-  foreign: 'belong to nothing that the draft creates, and might change existing data',
-  orphan: 'need something that the draft could not create',
-  refused: 'were refused by the server',
-  unseen: 'changed nothing that a read shows',
-  lost: 'gave no new entity that a read can find',
-  unsupported: 'take a request that the draft cannot write',
-  unsteady: 'worked once, but not when the file was played',
-  cut: 'were not reached within the bounds on time, requests and tests',
+  risky: 'risky: hooks, mail, credentials, administration, payments, jobs and the like',
+  foreign: 'not confined to what the draft creates',
+  orphan: 'in need of something that the draft could not create',
+  refused: 'refused by the server',
+  unseen: 'without an effect that a read shows',
+  lost: 'without an entity that is new and can be found again',
+  unsupported: 'with a request that the draft cannot write',
+  unsteady: 'successful once, but not when the file was played',
+  cut: 'beyond the bounds on time, requests and tests',
 } as const;
 
 export type Reason = keyof typeof REASONS;

@@ -2,14 +2,14 @@
 import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 import { fieldsKeyed, fieldsOf, HANDLES, ownIdsOf, recordPlace, valueAt } from '../data.js';
 import { pathOf, requestOf, requestTo, restOf, valuesIn } from '../guess/requests.js';
-import type { Choice, Resource } from '../guess/scope.js';
+import { type Choice, type Resource, SUBJECT } from '../guess/scope.js';
 import { constant } from '../plan/plan.js';
 import { Round, type Run } from '../plan/round.js';
 import { isOk } from '../plan/server.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { endsInParameter, parametersOf, type Route } from '../routes.js';
 import { linkBetween } from './candidates.js';
-import { type Key, type Recipe, scopeOfCreation, stepsFor, SUBJECT } from './entities.js';
+import { type Key, type Recipe, scopeOfCreation, stepsFor } from './entities.js';
 import { keysFor } from './keys.js';
 import { listingOf, rowsIn, rowsOf } from './listing.js';
 
@@ -66,7 +66,8 @@ async function create(run: Run, { producer, get, parent }: Outline, choice: Choi
     if (status !== 404) throw new Setback('lost', `a name that nothing has gets the status ${status}, and not 404`);
   }
   const response = await round.send(request);
-  if (!isOk(response)) throw new Setback('refused', response);
+  const saysNo = ['success', 'ok'].some((name) => valueAt(response.body, [name]) === false);
+  if (!isOk(response) || saysNo) throw new Setback('refused', response);
   const markedFields = [];
   for (const [{ name }, value] of valuesIn('body', choice, scope))
     if (round.isMarked(await round.evaluate(value))) markedFields.push(name);

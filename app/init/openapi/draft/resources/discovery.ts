@@ -1,28 +1,23 @@
 /** Tries the candidates for resources, each after those that it needs. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Drafting } from '../drafting.js';
 import { fieldsFor, slotsOf } from '../guess/fields.js';
-import { namesUser, nounsIn, userGuesses } from '../guess/references.js';
+import { namesUser, userGuesses } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
 import { unusedIds } from '../guess/scalars.js';
-import { type Entity, type Field, type Resource, type Scope } from '../guess/scope.js';
-import { choiceOf, search } from '../guess/search.js';
+import { type Entity, type Field, type Resource, type Scope, SHARED, SUBJECT } from '../guess/scope.js';
+import { firstChoice, search } from '../guess/search.js';
+import { constant } from '../plan/plan.js';
 import { Round, Run } from '../plan/round.js';
 import { orSetback, Setback } from '../plan/setback.js';
-import {
-  collectionOf,
-  endsInParameter,
-  isWithin,
-  nounOf,
-  parametersOf,
-  type Route,
-  shapeOf,
-  wordOf,
-} from '../routes.js';
+import { collectionOf, isWithin, nounOf, openParameters, type Route, shapeOf, wordOf } from '../routes.js';
 import { anyOf, camelCase, Names, singularWords, wordsOf } from '../words.js';
 import { type Candidate, candidatesIn, getOf } from './candidates.js';
 import { type Learned, learnCreation, type Outline } from './creation.js';
-import { type Recipe, scopeOfCreation, SHARED, stepsFor, SUBJECT, variablesOf } from './entities.js';
+import { type Recipe, scopeOfCreation, stepsFor, variablesOf } from './entities.js';
 import { rowsOf } from './listing.js';
+import { inOrderOfNeed } from './order.js';
+import { ownerOf } from './owners.js';
 import { ownerIn } from './user.js';
 
 const ATTEMPTS = 10;
@@ -58,42 +53,6 @@ function noteOrphans(drafting: Drafting, { item }: Candidate, { reason }: Setbac
   for (const { operation } of below) drafting.note(operation, new Setback(reason === 'cut' ? 'cut' : 'orphan'));
 }
 
-/** Parents come first. So do the targets of references, as far as they form no circle. */
-function inOrderOfNeed(candidates: readonly Candidate[]): readonly Candidate[] {
-  const waiting = new Map(candidates.map((candidate) => [candidate, needsOf(candidate, candidates)]));
-  const order = [];
-  while (waiting.size > 0) {
-    const isReady = (needed: readonly Candidate[] = []): boolean => !needed.some((other) => waiting.has(other));
-    const entries = [...waiting];
-    const ready = [0, 1, 2].map((level) => entries.find(([, needs]) => isReady(needs[level])));
-    const [next] = ready.find((entry) => entry !== undefined) ?? entries[0] ?? [];
-    if (next === undefined) break;
-    waiting.delete(next);
-    order.push(next);
-  }
-  return order;
-}
-
-/** All that a candidate could use, then what it requires, and then only its parents. */
-function needsOf(candidate: Candidate, all: readonly Candidate[]): readonly (readonly Candidate[])[] {
-  const [producer] = candidate.producers;
-  const others = all.filter((other) => other !== candidate);
-  const parents = others.filter(({ item }) => item !== undefined && isWithin(producer, item));
-  const slots = slotsOf(producer.operation, '');
-  const namedBy = (fields: typeof slots): readonly Candidate[] => {
-    const nouns = new Set(fields.flatMap(({ name }) => nounsIn(name)));
-    return others.filter(({ item, producers }) => nouns.has(nounOf(item ?? producers[0])));
-  };
-  const required = slots.filter(({ isRequired }) => isRequired);
-  return [[...parents, ...namedBy(slots)], [...parents, ...namedBy(required)], parents];
-}
-
-/** The innermost of the resources that the route lies below. */
-export function ownerOf(route: Route, resources: readonly Resource[]): Resource | undefined {
-  const outer = resources.filter(({ item }) => item !== undefined && isWithin(route, item));
-  return outer.toSorted((a, b) => (b.item?.segments.length ?? 0) - (a.item?.segments.length ?? 0))[0];
-}
-
 async function tryProducer(drafting: Drafting, candidate: Candidate, producer: Route, names: Names): Promise<Resource> {
   drafting.checkBounds();
   const { knowledge, routes, run } = drafting;
@@ -127,37 +86,20 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
   return resourceOf(outline, { ...learned, recipe }, fields);
 }
 
-/** A parameter that no parent fills is the current user, or the name of the new entity. */
+/** A parameter that no parent fills is the name of the new entity, or the current user. */
 function pathFields({ knowledge }: Drafting, producer: Route, parent: Resource | undefined): readonly Field[] {
   const rest = restOf(producer, parent);
-  const ofEntity = endsInParameter(producer) ? parametersOf(rest).at(-1) : undefined;
-  return parametersOf(rest).map((name) => {
-    const schema = producer.operation.parameters.find((each) => each.in === 'path' && each.name === name)?.schema;
-    if (schema === undefined) throw new Setback('orphan');
-    const ofUser = namesUser(name) || rest.some((segment, i) => isUserBefore(segment, rest[i + 1], name));
-    const guesses = name === ofEntity ? unusedIds(schema) : ofUser ? userGuesses(name, schema, knowledge.user) : [];
+  return openParameters(producer, rest).map(({ name, schema, collection, isLast }) => {
+    const ofUser = namesUser(name) || collection === 'users' ? userGuesses(name, schema, knowledge.user) : [];
+    const guesses = isLast ? unusedIds(schema) : ofUser;
     if (guesses.length === 0) throw new Setback('orphan');
     return { in: 'path', at: [name], name, isRequired: true, kind: 'name', guesses };
   });
 }
 
-function isUserBefore(segment: Route['segments'][number], next: typeof segment | undefined, name: string): boolean {
-  return 'literal' in segment && segment.literal === '/users' && next !== undefined && parametersOf([next])[0] === name;
-}
-
-/** The required fields. One of the fields should have the round's id, which proves that the entity is new. */
-export function firstChoice(fields: readonly Field[]) {
-  const required = fields.filter(({ isRequired }) => isRequired);
-  const isText = ({ kind, guesses }: Field): boolean =>
-    /^(name|plain)$/.test(kind) && guesses[0]?.(SUBJECT).kind === 'id';
-  if (required.some(isText)) return choiceOf(required);
-  const names = fields.filter(({ kind }) => kind === 'name');
-  return choiceOf([...required, ...[...names, ...fields.filter(isText)].slice(0, 1)]);
-}
-
 async function withFeatures({ server }: Run, recipe: Recipe, fields: readonly Field[]): Promise<Recipe> {
   const isOn = (field: Field): number =>
-    field.guesses.findIndex((guess) => JSON.stringify(guess(SHARED)).includes('true'));
+    field.guesses.findIndex((guess) => isDeepStrictEqual(guess(SHARED), constant(true)));
   const switches = fields.filter(({ kind, name }) => kind === 'switch' && wordsOf(name).some(switchesOn));
   if (switches.length === 0) return recipe;
   const sharedChoice = new Map([...recipe.choice, ...switches.map((field) => [field, isOn(field)] as const)]);
@@ -168,7 +110,15 @@ async function withFeatures({ server }: Run, recipe: Recipe, fields: readonly Fi
 
 function resourceOf(outline: Outline, { recipe, ...samples }: Learned, fields: readonly Field[]): Resource {
   const ownRows = recipe.listing && rowsOf(recipe.listing, scopeOfCreation(outline.parent, SUBJECT));
-  const entityIn = (scope: Scope): Entity => ({ resource, ...stepsFor(recipe, scope) });
+  // Without this, a chain of references would take exponential time.
+  const known = new Map<Entity | undefined, Map<string, Entity>>();
+  const entityIn = (scope: Scope): Entity => {
+    const ofParent = known.get(scope.within) ?? new Map<string, Entity>();
+    const role = `${scope.stage} ${scope.slot}`;
+    const entity = ofParent.get(role) ?? { resource, ...stepsFor(recipe, scope) };
+    known.set(scope.within, ofParent.set(role, entity));
+    return entity;
+  };
   const resource: Resource = { ...outline, ...samples, choice: recipe.choice, fields, ownRows, entityIn };
   return resource;
 }

@@ -1,13 +1,11 @@
 /** Turns the recipe of a resource into the steps that create one of its entities. */
 import { capitalized } from '../../../../../src/text.js';
 import { encoded, pathOf, requestOf, requestTo, valuesIn } from '../guess/requests.js';
-import { type Choice, type Entity, type Field, lineOf, type Resource, type Scope } from '../guess/scope.js';
+import { type Choice, type Entity, type Field, lineOf, type Resource, type Scope, SHARED } from '../guess/scope.js';
 import { call, pick, type Place, type Step, type Value } from '../plan/plan.js';
 import { type Listing, rowsOf } from './listing.js';
 
 const SLOT_PREFIXES = ['', 'other', 'third', 'fourth', 'fifth'];
-export const SHARED: Scope = { stage: 'login', slot: 0, within: undefined };
-export const SUBJECT: Scope = { stage: 'setup', slot: 0, within: undefined };
 
 /** Where a parameter of an entity's path comes from. */
 export type Key = (

@@ -2,13 +2,12 @@
 import { fieldsKeyed, fieldsOf, HANDLES, ownIdsOf, recordPlace, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
 import { pathOf, requestTo } from '../guess/requests.js';
-import type { CurrentUser, Resource } from '../guess/scope.js';
+import { type CurrentUser, type Resource, SHARED } from '../guess/scope.js';
 import { pick, type Step } from '../plan/plan.js';
 import { Round } from '../plan/round.js';
 import { isOk } from '../plan/server.js';
 import { hasMethod, parametersOf, type Route, wordOf } from '../routes.js';
 import { keyOf } from '../words.js';
-import { SHARED } from './entities.js';
 
 export const ME = 'me';
 const USER_PATHS = ['me', 'user', 'whoami', 'myself', 'self', 'currentuser', 'current', 'profile', 'account'];
