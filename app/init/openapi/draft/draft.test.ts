@@ -368,6 +368,17 @@ describe('a draft that cannot be finished', () => {
     expect(summary[0]).toMatch(/covers \d+ of 90/);
   });
 
+  it('drops an action that breaks the read after another one', async () => {
+    const api = new FakeApi();
+    const notes = new Table();
+    const show = (row: Row): Reply => (row['pin'] === true && row['hide'] === true ? [500] : [200, row]);
+    api.on('GET /notes/{id}', ({ keys }) => notes.with(keys[0], show));
+    addCollection(api, '/notes', object({ title: STRING }), notes);
+    for (const verb of ['pin', 'hide'])
+      api.on(`POST /notes/{id}/${verb}`, ({ keys }) => notes.with(keys[0], (row) => [200, (row[verb] = true)]));
+    expect(await play((await api.draft()).text, api)).toMatchObject({ notes: ['setTitle', 'pin', 'delete'] });
+  });
+
   it('drops an action that works only once', async () => {
     const api = new FakeApi();
     const notes = addCollection(api, '/notes', object({ title: STRING }));

@@ -15,7 +15,8 @@ import { rehearsed } from './rehearsal.js';
 import { discoverResources } from './resources/discovery.js';
 import { currentUser } from './resources/user.js';
 import { objectionTo } from './risks.js';
-import { endsInParameter, hasMethod, nounOf, routesOf } from './routes.js';
+import { endsInParameter, nounOf, routesOf, wordOf } from './routes.js';
+import { isPlural } from './words.js';
 
 /** Each of the three stages may take this much: finding resources, finding actions, and playing the file. */
 const BOUNDS: Bounds = { requests: 5000, ms: 180_000 };
@@ -43,7 +44,7 @@ export async function draftTests(document: ApiDocument, send: Send, options: Dra
   const routes = routesOf(document);
   const objections = new Map(routes.map((route) => [route, objectionTo(route)]));
   const allowed = routes.filter((route) => objections.get(route) === undefined);
-  const listed = routes.filter((route) => endsInParameter(route) || hasMethod(route, 'GET'));
+  const listed = routes.filter((route) => endsInParameter(route) || isPlural(wordOf(route)));
   const knowledge = { resources: [], nouns: new Set(listed.map(nounOf)) };
   const drafting = new Drafting(allowed, new Run(server), knowledge, (text) => options.progress(printable(text)));
   for (const [{ operation }, objection] of objections) if (objection !== undefined) drafting.note(operation, objection);

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { Variation } from '../../../deployed/application/serial/variation.js';
 import { valueAt } from './data.js';
 import { type Drafting, mapSideBySide } from './drafting.js';
-import type { Test } from './plan/plan.js';
+import type { Action, Test } from './plan/plan.js';
+import type { Server } from './plan/server.js';
 import { orSetback, Setback } from './plan/setback.js';
 import { fileText } from './print/file.js';
 import { type Api, importText, strictApi, type WrittenTest } from './written-file.js';
@@ -13,43 +14,74 @@ export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Pro
   const file = await importText(fileText(tests, { command: '', preamble: '' }, []));
   const api = strictApi(server);
   const loginFailure = await failureOf(async () => void (await file.login?.(api)));
-
-  const play = async (test: Test, action: string): Promise<Setback | undefined> => {
-    const written = file.tests[test.name];
-    if (written === undefined || loginFailure !== undefined) return loginFailure;
-    return server.isSpent
-      ? new Setback('cut')
-      : await failureOf(() => playAction(written, action, api, server.newId()));
+  const failuresIn = async ({ name, actions }: Test): Promise<ReadonlyMap<Action, Setback>> => {
+    drafting.progress(`playing ${name}`);
+    const written = file.tests[name];
+    if (written !== undefined && loginFailure === undefined)
+      return await new Rehearsal(written, api, server).play(actions);
+    return new Map(actions.map((action) => [action, loginFailure ?? new Setback('unsteady')]));
   };
-  const pairs = tests.flatMap((test) => test.actions.map((action) => ({ test, action })));
-  const failures = await mapSideBySide(pairs, async ({ test, action }) => {
-    if (action === test.actions[0]) drafting.progress(`playing ${test.name}`);
-    return await play(test, action.name);
-  });
-  const dropped = new Set();
-  for (const [i, { test, action }] of pairs.entries()) {
-    // The probes may have got in each other's way, so a failure counts only if it also occurs alone.
-    const failure = failures[i] && (await play(test, action.name));
-    if (failure === undefined) continue;
-    dropped.add(action);
-    drafting.note(action.request.operation, failure);
+
+  const suspects = await mapSideBySide(tests, failuresIn);
+  const kept: Test[] = [];
+  for (const [i, test] of tests.entries()) {
+    // The tests may have got in each other's way, so a failure counts only if it also occurs alone.
+    const failures = suspects[i]?.size === 0 ? new Map<Action, Setback>() : await failuresIn(test);
+    const confirmed = [...failures].filter(([action]) => suspects[i]?.has(action));
+    for (const [{ request }, setback] of confirmed) drafting.note(request.operation, setback);
+    const actions = test.actions.filter((action) => !confirmed.some(([failed]) => failed === action));
+    if (actions.length > 0) kept.push({ ...test, actions });
   }
-  const kept = tests.map((test) => ({ ...test, actions: test.actions.filter((action) => !dropped.has(action)) }));
-  return kept.filter(({ actions }) => actions.length > 0);
+  return kept;
 }
 
-async function playAction(
-  { setup, actions, read }: WrittenTest,
-  action: string,
-  api: Api,
-  roundId: string,
-): Promise<void> {
-  const id = valueAt(await setup?.(api, roundId), ['id']) ?? roundId;
-  const before = await read(api, id);
-  await actions[action]?.(api, id, 1);
-  const variation = new Variation();
-  if (isDeepStrictEqual(variation.mask(before), variation.mask(await read(api, id))))
-    throw new Setback('unsteady', 'it changed nothing');
+class Rehearsal {
+  constructor(
+    private readonly test: WrittenTest,
+    private readonly api: Api,
+    private readonly server: Server,
+  ) {}
+
+  /** Returns the actions that have failed. */
+  async play(actions: readonly Action[]): Promise<ReadonlyMap<Action, Setback>> {
+    const failures = new Map<Action, Setback>();
+    const working: Action[] = [];
+    for (const action of actions) {
+      const failure = this.server.isSpent ? new Setback('cut') : await failureOf(() => this.#alone(action));
+      if (failure === undefined) working.push(action);
+      else failures.set(action, failure);
+    }
+    let last = working[0];
+    const failure = await failureOf(() => this.#inSequence(working, (action) => (last = action)));
+    if (failure !== undefined && last !== undefined) failures.set(last, failure);
+    return failures;
+  }
+
+  /** An action must succeed on a fresh setup, and change the read. */
+  async #alone({ name }: Action): Promise<void> {
+    const id = await this.#setUp();
+    const variation = new Variation();
+    const before = variation.mask(await this.test.read(this.api, id));
+    await this.test.actions[name]?.(this.api, id, 1);
+    const after = variation.mask(await this.test.read(this.api, id));
+    if (isDeepStrictEqual(before, after)) throw new Setback('unsteady', 'it changed nothing');
+  }
+
+  /** After other actions, an action may be refused, but the read must still be answered. */
+  async #inSequence(actions: readonly Action[], begin: (action: Action) => void): Promise<void> {
+    if (actions.length < 2 || this.server.isSpent) return;
+    const id = await this.#setUp();
+    for (const [i, action] of actions.entries()) {
+      begin(action);
+      await failureOf(async () => void (await this.test.actions[action.name]?.(this.api, id, i + 1)));
+      await this.test.read(this.api, id);
+    }
+  }
+
+  async #setUp(): Promise<unknown> {
+    const id = this.server.newId();
+    return valueAt(await this.test.setup?.(this.api, id), ['id']) ?? id;
+  }
 }
 
 /** The file throws a TypeError if an answer lacks what an earlier one had. */

@@ -9,7 +9,7 @@ import { choiceOf, firstChoice, search } from '../guess/search.js';
 import { pick, type Request } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
 
-import { hasMethod, nounOf, type Route, wordOf } from '../routes.js';
+import { collectionOf, hasMethod, nounOf, type Route, wordOf } from '../routes.js';
 import { keyOf } from '../words.js';
 import type { Bench } from './bench.js';
 import { actionName } from './names.js';
@@ -73,11 +73,13 @@ function startOf(fields: readonly Field[]): Choice {
 }
 
 function attemptOf(bench: Bench, move: Move, field?: Field): (choice: Choice) => Promise<Found> {
-  const { route, subject } = move;
+  const { route, subject, target } = move;
   const { get } = subject.resource;
   const isDelete = hasMethod(route, 'DELETE');
   const survivor = isDelete || get === undefined ? undefined : subject.path && requestTo(get, subject.path);
-  const rest = route.shape === subject.resource.item?.shape ? [] : restOf(route, subject.resource);
+  // The path of a child is named from its collection on.
+  const ofChild = route.segments.slice(collectionOf(target.resource.item ?? route).length - 1);
+  const rest = target === subject ? restOf(route, subject.resource) : ofChild;
   return async (choice) => {
     // A removal names what setup has added.
     const request = requestOf(route, choice, scopeOf(move, isDelete ? 'setup' : 'action'));

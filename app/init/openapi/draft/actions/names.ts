@@ -3,7 +3,7 @@ import type { Field } from '../guess/scope.js';
 import { endsInParameter, hasMethod, literalsOf, type Route, type Segment } from '../routes.js';
 import { camelCase, isPlural, singularWords } from '../words.js';
 
-/** `rest` is what the route adds to the path of the entity under test. */
+/** `rest` is the part of the route that says which part of the entity under test it changes. */
 export function actionName(route: Route, rest: readonly Segment[], field?: Field): string {
   const words = literalsOf(rest);
   const last = words.at(-1);
@@ -12,7 +12,8 @@ export function actionName(route: Route, rest: readonly Segment[], field?: Field
   if (field !== undefined) return camelCase('set', ...single, field.name);
   if (last === undefined) return isDelete ? 'delete' : 'update';
   if (hasMethod(route, 'PATCH')) return camelCase('update', ...single);
-  if (endsInParameter(route)) return camelCase(isDelete ? 'remove' : 'add', ...single);
+  const isOfOne = endsInParameter(route) || (isDelete && route.operation.body !== undefined);
+  if (isOfOne) return camelCase(isDelete ? 'remove' : 'add', ...single);
   if (isDelete) return camelCase(isPlural(last) ? 'clear' : 'remove', ...words);
   if (!isPlural(last)) return camelCase(last, ...words.slice(0, -1));
   return hasMethod(route, 'PUT') ? camelCase('replace', ...words) : camelCase('add', ...single);

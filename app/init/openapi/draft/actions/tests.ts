@@ -1,17 +1,16 @@
 /** Drafts the tests of the resources that the draft can create. */
 import { type Drafting, mapSideBySide } from '../drafting.js';
-import { requestOf, restOf } from '../guess/requests.js';
-import type { Request, Step, Test } from '../plan/plan.js';
+import type { Test } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
-import { hasMethod, literalsOf, wordOf } from '../routes.js';
-import { camelCase, Names } from '../words.js';
+import { hasMethod, wordOf } from '../routes.js';
+import { camelCase, Names, wordsOf } from '../words.js';
 import { Bench } from './bench.js';
 import { creationTest } from './creation-test.js';
-import { actionsFor, type Found, type Move, scopeOf } from './moves.js';
+import { actionsFor, type Found, type Move } from './moves.js';
+import { type Sequel, sequelsOf } from './sequels.js';
 import { type Topic, topicsOf } from './topics.js';
 
 const MAX_ACTIONS = 60;
-const MAX_ENABLERS = 2;
 /** An action cannot have the name of another function of its test. */
 const NO_ACTIONS = ['read', 'setup', 'login', 'then', 'constructor', 'toString', 'valueOf'];
 
@@ -51,63 +50,8 @@ async function testsOf(drafting: Drafting, topic: Topic): Promise<readonly Test[
   const others = sequels.filter((sequel) => sequel !== whole);
   return [
     testOf(name, whole?.bench ?? bench, whole?.actions ?? found),
-    ...others.map((sequel) => testOf(camelCase(name, 'after', sequel.enabler.name), sequel.bench, sequel.actions)),
+    ...others.map((sequel) => testOf(nameOfSequel(topic, sequel), sequel.bench, sequel.actions)),
   ].filter(({ actions }) => actions.length > 0);
-}
-
-/** A test whose setup ends with an action, so that there is something to remove or to reopen. */
-interface Sequel {
-  readonly enabler: Found;
-  readonly bench: Bench;
-  readonly actions: Found[];
-}
-
-async function sequelsOf(drafting: Drafting, first: Bench, found: readonly Found[], failed: readonly Move[]) {
-  const sequels = new Map<Found, Sequel>();
-  for (const move of failed) {
-    for (const enabler of enablersOf(move, found)) {
-      const sequel = sequels.get(enabler) ?? { enabler, bench: first.after(stepOf(enabler)), actions: [] };
-      sequels.set(enabler, sequel);
-      const actions = await orSetback(() => actionsFor(drafting, sequel.bench, move));
-      if (actions instanceof Setback) continue;
-      sequel.actions.push(...actions);
-      break;
-    }
-  }
-  const useful = [...sequels.values()].filter(({ actions }) => actions.length > 0);
-  for (const { enabler, bench, actions } of useful) {
-    const companions = found.filter(({ move }) => areSiblings(move, enabler.move));
-    for (const companion of companions.toReversed())
-      if (await works(bench, companion.request)) actions.unshift(companion);
-  }
-  return useful;
-}
-
-async function works(bench: Bench, request: Request): Promise<boolean> {
-  return !((await orSetback(() => bench.probe(request))) instanceof Setback);
-}
-
-/** The actions after which a move may work: those on the same part, or else others such as `close` for `reopen`. */
-function enablersOf(move: Move, found: readonly Found[]): readonly Found[] {
-  if (partOf(move) === undefined) return [];
-  const adding = found.filter((other) => partOf(other.move) !== undefined && !hasMethod(other.move.route, 'DELETE'));
-  const siblings = adding.filter((other) => areSiblings(other.move, move));
-  const isLikely = ({ move: other }: Found): boolean => partOf(move)?.endsWith(partOf(other) ?? '') === true;
-  const others = hasMethod(move.route, 'DELETE') ? [] : [...adding.filter(isLikely), ...adding];
-  return [...new Set(siblings.length > 0 ? siblings : others)].slice(0, MAX_ENABLERS);
-}
-
-function partOf({ route, subject }: Move): string | undefined {
-  return literalsOf(restOf(route, subject.resource))[0];
-}
-
-function areSiblings(a: Move, b: Move): boolean {
-  return partOf(a) === partOf(b);
-}
-
-function stepOf({ move, choice }: Found): Step {
-  const value = requestOf(move.route, choice, scopeOf(move, 'setup'));
-  return { kind: 'step', name: 'the prelude', isShared: false, value };
 }
 
 function nameOf({ subject: { resource }, part }: Topic): string {
@@ -115,6 +59,12 @@ function nameOf({ subject: { resource }, part }: Topic): string {
   const word = wordOf(resource.item ?? resource.producer);
   const isQualified = resource.name.length > camelCase(word).length + 1;
   return isQualified ? camelCase(resource.parent?.name ?? '', word) : camelCase(word);
+}
+
+/** Such as `issuesAfterLock` or `membersOfTeamAfterAdd`. */
+function nameOfSequel(topic: Topic, { enabler }: Sequel): string {
+  const words = wordsOf(enabler.name);
+  return camelCase(nameOf(topic), 'after', ...(topic.part === undefined ? words : words.slice(0, 1)));
 }
 
 function testOf(name: string, { read, prelude }: Bench, found: readonly Found[]): Test {

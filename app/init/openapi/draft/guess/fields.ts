@@ -21,6 +21,7 @@ const MAX_FIELDS = 60;
 const MAX_ITEMS = 3;
 const isEnvelope = anyOf('data attribute');
 const isProseWord = anyOf('content body text message comment note description');
+const isAmountWord = anyOf('amount quantity count price stock balance credit point score rating vote time duration');
 const isVersionWord = anyOf('version revision rev etag sha');
 
 /** A field as the document describes it. */
@@ -88,12 +89,14 @@ function fillingOf(slot: Described, around: Surroundings, depth: number): Fillin
   if (schema.enum !== undefined) return { kind: 'choice', guesses: scalarGuesses(name, schema) };
   if (isOwnId(name)) return { kind: 'kept', guesses: unusedIds(schema) };
   if (schema.type === 'boolean') return { kind: 'switch', guesses: scalarGuesses(name, schema) };
-  const reference = isPlainText(name, schema) ? undefined : referenceFilling(slot, around);
+  const reference = isPlain(name, schema) ? undefined : referenceFilling(slot, around);
   return reference ?? { kind: kindOf(name), guesses: scalarGuesses(name, schema) };
 }
 
-/** `comment` is a text and `dates.author` is a date, even if the API has comments and authors. */
-function isPlainText(name: string, { type, format }: Schema): boolean {
+/** `comment` is a text and `rating` is an amount, even if the API has comments and ratings. */
+function isPlain(name: string, schema: Schema): boolean {
+  const { type, format } = schema;
+  if (isNumeric(schema)) return isAmountWord(wordsOf(name).at(-1));
   if (type !== 'string' || format === 'uuid') return false;
   return /^(date|time|byte|decimal)/.test(format ?? '') || isProseWord(wordsOf(name).at(-1));
 }

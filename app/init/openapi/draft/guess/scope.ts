@@ -64,7 +64,7 @@ export interface CurrentUser {
 /** What the draft has learned so far. */
 export interface Knowledge {
   readonly resources: Resource[];
-  /** The nouns of all paths that end in a parameter. A field of such a name may refer to existing data. */
+  /** The nouns of all collections. A field of such a name may refer to existing data. */
   readonly nouns: ReadonlySet<string>;
   user?: CurrentUser | undefined;
 }
