@@ -29,10 +29,18 @@ const BEFORE_COMMENT = /^(?:[^"'#]|"[^"]*"|'[^']*')*(?=(?<!\S)#)/;
  * Throws a usage error that names the file, the line if there is one, and the remedy.
  */
 export function readTextFile(path: string, options: TextFileOptions = {}): string {
-  const { label = '', code = 'bad-file', maxBytes = MEBIBYTE, lenient } = options;
-  const refuse: Refuse = (what, hint = options.hint) =>
-    new FaultlineError(code, `${label}${path}${what}`, { kind: 'usage', hint });
-  const bytes = bytesOf(path, maxBytes, refuse);
+  const bytes = bytesOf(path, options.maxBytes ?? MEBIBYTE, refuserFor(path, options));
+  return decodeTextFile(bytes, path, options);
+}
+
+function refuserFor(name: string, { label = '', code = 'bad-file', hint: usualHint }: TextFileOptions): Refuse {
+  return (what, hint = usualHint) => new FaultlineError(code, `${label}${name}${what}`, { kind: 'usage', hint });
+}
+
+/** Like `readTextFile`, for a file that has been downloaded. */
+export function decodeTextFile(bytes: Buffer, name: string, options: TextFileOptions = {}): string {
+  const { maxBytes = MEBIBYTE, lenient } = options;
+  const refuse = refuserFor(name, options);
   const kind = nonTextKind(bytes);
   if (kind !== undefined) throw refuse(`: this is ${kind}, not plain text`);
   if (bytes.length > maxBytes) throw refuse(`: the file is larger than the limit of ${maxBytes / MEBIBYTE} MiB`);

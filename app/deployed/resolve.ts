@@ -230,7 +230,8 @@ function once<T>(cache: Map<string, T>, input: object, compute: () => T): T {
   return value;
 }
 
-async function showLayout(
+/** Chooses the nodes of a deployment, and prints the choice. */
+export async function showLayout(
   cluster: string,
   deployment: Deployment,
   context: CliContext,

@@ -72,7 +72,7 @@ export function tryFileAtTiers(
 }
 
 /** Provisions the nodes without faults for a question. A copy is then kept for the first run, or removed. */
-async function startAndAsk<T>(
+export async function startAndAsk<T>(
   target: Target,
   question: Question<T>,
   purpose: Purpose,

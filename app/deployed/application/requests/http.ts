@@ -26,7 +26,7 @@ export class Connections implements Disposable {
   constructor(private readonly isUsersAddress: boolean) {}
 
   async send(endpoint: Endpoint, message: Message, signal: AbortSignal): Promise<AppResponse> {
-    const response = await this.#request(endpoint, message, signal);
+    const response = await this.open(endpoint, message, signal);
     return {
       status: response.statusCode ?? 0,
       headers: response.headers,
@@ -34,7 +34,8 @@ export class Connections implements Disposable {
     };
   }
 
-  #request(endpoint: Endpoint, message: Message, signal: AbortSignal): Promise<IncomingMessage> {
+  /** Resolves with the head of the response. The caller must read its body. */
+  open(endpoint: Endpoint, message: Message, signal: AbortSignal): Promise<IncomingMessage> {
     const { host, port, usesTls } = endpoint;
     const { method, path, content } = message;
     const length = content === undefined ? {} : { 'content-length': String(content.length) };
