@@ -1,22 +1,28 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
-import { usageError } from '../../src/options/option-spec.js';
-import { EXIT, messageOf } from '../../src/errors.js';
+import { longFlag, optionKey, usageError } from '../../src/options/option-spec.js';
+import { EXIT } from '../../src/errors.js';
 import { lookUp } from '../shared/suggest.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
+import { orList } from '../shared/text.js';
 import { createFile } from '../store/replace-file.js';
 import { commandWith } from './options.js';
 import { adapterProject } from '../init/adapter.js';
 import { applicationDraft } from '../init/app.js';
 import { composeClient } from '../init/compose.js';
+import { alreadyExists, unwritable } from '../init/file.js';
 import { nightlyJob, SERVICES } from '../init/job.js';
+import { OPENAPI_OPTIONS, refuseOpenApiFlags } from '../init/openapi/options.js';
 import { ignoreResults, projectWarnings } from '../init/project.js';
 import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
+
+const FROM_DOCUMENT = 'app --openapi';
 
 /** The options that apply to something other than a suite. */
 const OWN_FLAGS = new Map([
   ['app', ['compose', 'at']],
+  [FROM_DOCUMENT, ['compose', 'at', 'service', ...Object.keys(OPENAPI_OPTIONS)]],
   ['compose', ['plugin']],
 ]);
 
@@ -36,10 +42,15 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
         'name of your database (for init adapter)',
     )
     .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
-      if (what !== 'suite') refuseSuiteFlags(what, Object.keys(flags));
+      const isFromDocument = what === 'app' && flags['openapi'] !== undefined;
+      if (!isFromDocument) refuseOpenApiFlags(flags);
+      if (what !== 'suite') refuseSuiteFlags(isFromDocument ? FROM_DOCUMENT : what, Object.keys(flags));
+      const draftApplication = isFromDocument
+        ? (await import('../init/openapi/command.js')).draftFromDocument
+        : applicationDraft;
       if (what === 'app' || what === 'adapter' || what === 'compose') {
         const { files, next } = await {
-          app: () => applicationDraft(name, flags, context),
+          app: () => draftApplication(name, flags, context),
           adapter: async () => adapterProject(name, messageWidth(context)),
           compose: () => composeClient(name, flags, context),
         }[what]();
@@ -64,7 +75,8 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
 function refuseSuiteFlags(what: string, flags: readonly string[]): void {
   const allowed = OWN_FLAGS.get(what) ?? [];
   if (flags.every((flag) => allowed.includes(flag))) return;
-  const except = allowed.length === 0 ? '' : ` except ${allowed.map((flag) => `--${flag}`).join(' or ')}`;
+  const names = Object.values(INIT_OPTIONS).filter((spec) => allowed.includes(optionKey(spec)));
+  const except = names.length === 0 ? '' : ` except ${orList(names.map(longFlag))}`;
   throw usageError(`init ${what} takes no options${except}`, 'They describe the suite: pass them to faultline init.');
 }
 
@@ -73,11 +85,6 @@ function writeNew(path: string, text: string): void {
     mkdirSync(dirname(path), { recursive: true });
     createFile(path, text);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST')
-      throw usageError(
-        `${path} already exists and was not changed`,
-        'To generate a new file, move or delete it first.',
-      );
-    throw usageError(`${path} cannot be written: ${messageOf(error)}`, 'Run this command in a writable folder.');
+    throw (error as NodeJS.ErrnoException).code === 'EEXIST' ? alreadyExists(path) : unwritable(path, error);
   }
 }

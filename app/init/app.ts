@@ -49,21 +49,26 @@ export const tests = {
 `;
 
 /** The test file goes beside the compose file, or into the working directory if there is none. */
-export async function applicationDraft(
-  named: string | undefined,
-  flags: Readonly<Record<string, unknown>>,
-  context: CliContext,
-) {
+export function projectOf(named: string | undefined, flags: Readonly<Record<string, unknown>>) {
   const asked = parseFlags({ compose: TEST_OPTIONS.compose, at: TEST_OPTIONS.at }, flags);
   if ([named, asked.compose, asked.at].filter(Boolean).length > 1)
     throw usageError('init app drafts a file for one project', 'Name its compose file once, or use only --at.');
   const file = asked.at === undefined ? (named ?? defaultComposeFile('.')) : undefined;
   const compose = (asked.compose ?? (file === undefined ? undefined : [file]))?.map((path) => portablePath(path));
   const folder = compose === undefined ? '.' : dirname(composeFiles(compose)[0] ?? '.');
+  return { at: asked.at, compose, folder };
+}
+
+export async function applicationDraft(
+  named: string | undefined,
+  flags: Readonly<Record<string, unknown>>,
+  context: CliContext,
+) {
+  const { at, compose, folder } = projectOf(named, flags);
   const app = relative('.', join(folder, `${nameOf(folder)}.faultline.mjs`));
 
   const survey = compose && (await surveyOf(compose, context));
-  const command = runCommand(compose === undefined ? { at: asked.at ?? [USUAL_ADDRESS], app } : { compose, app });
+  const command = runCommand(compose === undefined ? { at: at ?? [USUAL_ADDRESS], app } : { compose, app });
   const head = `// Tests for faultline. Run them with:\n//   ${command}\n`;
   const start = compose === undefined ? 'start your development server, and run this with its address' : 'run';
   return {

@@ -1,4 +1,6 @@
 import { stringify } from 'yaml';
+import { messageOf } from '../../src/errors.js';
+import { usageError } from '../../src/options/option-spec.js';
 
 export const SUITE_FILE = 'faultline.suite.yaml';
 
@@ -9,6 +11,14 @@ export interface NewFile {
   /** What it does, and what the user should do next. */
   readonly about: string;
   readonly next: string;
+}
+
+export function alreadyExists(path: string): Error {
+  return usageError(`${path} already exists and was not changed`, 'To generate a new file, move or delete it first.');
+}
+
+export function unwritable(path: string, cause: unknown): Error {
+  return usageError(`${path} cannot be written: ${messageOf(cause)}`, 'Run this command in a writable folder.');
 }
 
 export const MAKE_NIGHTLY = 'Make it a nightly job on github or gitlab:\n    faultline init github';

@@ -17,6 +17,7 @@ import { shellWord } from '../shared/text.js';
 import { applicationSuite } from './app-suite.js';
 import { composeSuite } from './compose-suite.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
+import { OPENAPI_OPTIONS } from './openapi/options.js';
 import { examiner } from '../doctor/examiner.js';
 
 const ADAPTER_OPTIONS = {
@@ -32,6 +33,7 @@ export const INIT_OPTIONS = {
   service: TEST_OPTIONS.service,
   app: { ...TEST_OPTIONS.app, defaultText: 'the files *.faultline.* beside the compose file, if there are any' },
   at: { ...TEST_OPTIONS.at, help: 'the address of a development server (only for init app)' },
+  ...OPENAPI_OPTIONS,
   client: { ...TEST_OPTIONS.client, defaultText: 'client.mjs, if there is one' },
   ...ADAPTER_OPTIONS,
 };

@@ -18,8 +18,8 @@ export function isPlainPath(path: string): boolean {
 }
 
 /**
- * The path in a list of `servers`, without its host and its last slash. A relative one starts from `documentPath`, where
- * the server offers the document.
+ * The path in a list of `servers`, without its host and its last slash. A relative one starts from `documentPath`,
+ * where the server offers the document.
  */
 export function serverPathOf(servers: unknown, documentPath: string): string | undefined {
   const urls = listOf(servers).flatMap((server) => urlOf(recordOf(server)) ?? []);

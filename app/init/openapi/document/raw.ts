@@ -1,4 +1,4 @@
-/** Reads the parts of a parsed document. Real documents bend the rules, so a part of the wrong type counts as absent. */
+/** Reads the parts of a parsed document. Real ones bend the rules, so a part of the wrong type counts as absent. */
 import { isRecord } from '../../../../src/history/is-record.js';
 
 export type Raw = Readonly<Record<string, unknown>>;
