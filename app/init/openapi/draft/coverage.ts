@@ -47,7 +47,7 @@ export class Coverage {
     const actions = this.tests.flatMap((test) => test.actions).length;
     const tests = `${plural(this.tests.length, 'test')} with ${plural(actions, 'action')}`;
     const covered = `${showCount(this.total - this.leftOut.length)} of ${plural(this.total, 'writing operation')}`;
-    const rest = this.leftOut.length === 0 ? '' : ' Left out, as the end of the file shows:';
+    const rest = this.leftOut.length === 0 ? '' : ' Left out:';
     return [`The draft has ${tests}, and covers ${covered}.${rest}`, ...this.counts];
   }
 

@@ -78,7 +78,7 @@ describe('a drafted file', () => {
     `);
     expect(summary).toMatchInlineSnapshot(`
       [
-        "The draft has 2 tests with 4 actions, and covers 3 of 5 writing operations. Left out, as the end of the file shows:",
+        "The draft has 2 tests with 4 actions, and covers 3 of 5 writing operations. Left out:",
         "    1  risky: hooks, mail, credentials, administration, payments, jobs and the like",
         "    1  refused by the server",
       ]
@@ -377,6 +377,20 @@ describe('a draft that cannot be finished', () => {
     for (const verb of ['pin', 'hide'])
       api.on(`POST /notes/{id}/${verb}`, ({ keys }) => notes.with(keys[0], (row) => [200, (row[verb] = true)]));
     expect(await play((await api.draft()).text, api)).toMatchObject({ notes: ['setTitle', 'pin', 'delete'] });
+  });
+
+  it('drops the actions by which rounds would disturb each other', async () => {
+    const api = new FakeApi();
+    const notes = addCollection(api, '/notes', object({ title: STRING, done: BOOLEAN }));
+    const feature = (row: Row): Reply => [200, notes.rows.map((other) => (other['featured'] = other === row))];
+    const pin = (row: Row): Reply =>
+      notes.rows.filter(({ pinned }) => pinned).length < 5 ? [200, (row['pinned'] = true)] : [409];
+    api.on('POST /notes/{id}/feature', ({ keys }) => notes.with(keys[0], feature));
+    api.on('POST /notes/{id}/pin', ({ keys }) => notes.with(keys[0], pin));
+    api.on('DELETE /notes/{id}/pin', ({ keys }) => notes.with(keys[0], (row) => [200, delete row['pinned']]));
+    const { text } = await api.draft();
+    expect(await play(text, api)).toEqual({ notes: ['setTitle', 'setDone', 'delete'], newNote: ['create'] });
+    expect(text).toContain('feature: it changes other entities too');
   });
 
   it('drops an action that works only once', async () => {

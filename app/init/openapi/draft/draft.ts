@@ -66,7 +66,8 @@ export async function draftTests(document: ApiDocument, send: Send, options: Dra
 }
 
 function cutShort({ requests, ms }: Bounds): string {
-  return `The draft was cut short, because a stage reached its bound of ${formatDuration(ms)} or ${plural(requests, 'request')}.`;
+  const bound = `${formatDuration(ms)} or ${plural(requests, 'request')}`;
+  return `The draft was cut short, because one of its stages reached the bound of ${bound}.`;
 }
 
 const HINTS: Readonly<Record<number, string>> = {

@@ -3,11 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { Variation } from '../../../deployed/application/serial/variation.js';
 import { valueAt } from './data.js';
 import { type Drafting, mapSideBySide } from './drafting.js';
-import type { Action, Test } from './plan/plan.js';
+import { type Action, partsOf, type Step, type Test, type Value } from './plan/plan.js';
 import type { Server } from './plan/server.js';
 import { orSetback, Setback } from './plan/setback.js';
 import { fileText } from './print/file.js';
 import { type Api, importText, strictApi, type WrittenTest } from './written-file.js';
+
+const NEIGHBORS = 3;
 
 export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Promise<readonly Test[]> {
   const { server } = drafting.run;
@@ -32,7 +34,17 @@ export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Pro
     const actions = test.actions.filter((action) => !confirmed.some(([failed]) => failed === action));
     if (actions.length > 0) kept.push({ ...test, actions });
   }
-  return kept;
+  return withoutUnsteadyPreludes(kept, drafting);
+}
+
+/** A setup that pins would soon fail like the action that pins. */
+function withoutUnsteadyPreludes(tests: readonly Test[], drafting: Drafting): readonly Test[] {
+  const isUnsteady = ({ value }: Step): boolean =>
+    value.kind === 'request' && drafting.setbacks.get(value.operation)?.reason === 'unsteady';
+  const dropped = tests.filter(({ prelude }) => prelude.some(isUnsteady));
+  for (const { request } of dropped.flatMap(({ actions }) => actions))
+    drafting.note(request.operation, new Setback('unsteady', 'its setup does not always work'));
+  return tests.filter((test) => !dropped.includes(test));
 }
 
 class Rehearsal {
@@ -58,13 +70,25 @@ class Rehearsal {
   }
 
   /** An action must succeed on a fresh setup, and change the read. */
-  async #alone({ name }: Action): Promise<void> {
+  async #alone(action: Action): Promise<void> {
     const id = await this.#setUp();
+    const before = await this.test.read(this.api, id);
+    await this.test.actions[action.name]?.(this.api, id, 1);
+    const after = await this.test.read(this.api, id);
+    if (areAlike(before, after, new Variation())) throw new Setback('unsteady', 'it changed nothing');
+    if (isSwitch(action)) await this.#besideOthers(action, id);
+  }
+
+  /** Only a few entities may be pinned, or only one may be the favorite. Rounds would then disturb each other. */
+  async #besideOthers({ name }: Action, id: unknown): Promise<void> {
     const variation = new Variation();
-    const before = variation.mask(await this.test.read(this.api, id));
-    await this.test.actions[name]?.(this.api, id, 1);
-    const after = variation.mask(await this.test.read(this.api, id));
-    if (isDeepStrictEqual(before, after)) throw new Setback('unsteady', 'it changed nothing');
+    const first = await this.test.read(this.api, id);
+    const others = [];
+    for (let i = 0; i < NEIGHBORS; i++) others.push(await this.#setUp());
+    variation.learn(first, await this.test.read(this.api, id));
+    for (const other of others) await this.test.actions[name]?.(this.api, other, 1);
+    if (!areAlike(first, await this.test.read(this.api, id), variation))
+      throw new Setback('unsteady', 'it changes other entities too');
   }
 
   /** After other actions, an action may be refused, but the read must still be answered. */
@@ -82,6 +106,17 @@ class Rehearsal {
     const id = this.server.newId();
     return valueAt(await this.test.setup?.(this.api, id), ['id']) ?? id;
   }
+}
+
+function areAlike(a: unknown, b: unknown, variation: Variation): boolean {
+  return isDeepStrictEqual(variation.mask(a), variation.mask(b));
+}
+
+/** Whether the action does the same to every entity, as `pin` or `{ featured: true }` does. */
+function isSwitch({ request: { operation, path, body } }: Action): boolean {
+  const isFixed = ({ kind }: Value): boolean => kind === 'object' || kind === 'constant';
+  const hasOneInput = partsOf(path).filter(({ kind }) => kind !== 'text').length === 1;
+  return operation.method !== 'DELETE' && hasOneInput && (body === undefined || partsOf(body).every(isFixed));
 }
 
 /** The file throws a TypeError if an answer lacks what an earlier one had. */

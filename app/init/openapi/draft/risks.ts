@@ -23,6 +23,8 @@ const isHarmlessInField = anyOf('job run session login purchase charge payment p
 const isAddressWord = anyOf(
   'url uri href link host hostname domain endpoint website homepage ip addr dsn server phone',
 );
+/** To make an entity the default is to take that from an existing one. */
+const isExclusive = anyOf('default primary current');
 const isPrivilege = anyOf('staff root');
 const isKindOfKey = anyOf('api access private public ssh gpg signing');
 const ADDRESS_FORMAT = /^(ur[il]|iri|(idn-)?hostname|ipv[46]|password|binary)/;
@@ -32,6 +34,8 @@ const ADDRESS = /:\/\/|^www\.|@|^\d+\.\d+\.\d+\.\d+/;
 export function objectionTo({ operation, segments }: Route): Setback | undefined {
   const word = riskyWordOf(segments) ?? operation.tags.flatMap(wordsOf).find(isAdministration);
   if (word !== undefined) return new Setback('risky', word);
+  const end = segments.at(-1);
+  if (end !== undefined && 'literal' in end && isExclusive(wordsOf(end.literal).at(-1))) return new Setback('foreign');
   if (operation.problem !== undefined) return new Setback('unsupported', operation.problem);
   if (literalsOf(segments).some((literal) => /[{}]/.test(literal)))
     return new Setback('unsupported', 'a parameter is only a part of a segment');
@@ -58,6 +62,7 @@ export function isRiskyField(name: string, schema: Schema): boolean {
   if (words.some((word) => isRiskyWord(word) && !isHarmlessInField(word))) return true;
   if (words.some((word) => isAddressWord(word) || isPrivilege(word))) return true;
   if (words.some((word, i) => /^keys?$/.test(word) && isKindOfKey(words[i - 1]))) return true;
+  if (schema.type === 'boolean' && isExclusive(words.at(-1))) return true;
   if (words.at(-1) === 'address' && /\b(url|host|ip|server|e-?mail)\b/i.test(schema.description ?? '')) return true;
   return [schema, schema.items].some((part) => part !== undefined && takesAddress(part));
 }

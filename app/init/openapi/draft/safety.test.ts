@@ -121,6 +121,7 @@ describe('the draft', () => {
       email: STRING,
       apiKey: STRING,
       is_admin: BOOLEAN,
+      is_default: BOOLEAN,
       options: object({ callback: STRING }),
     };
     addCollection(

@@ -43,7 +43,7 @@ export class FakeApi {
   readonly #paths: Record<string, Row> = {};
   readonly #routes: { method: string; segments: readonly string[]; handler: Handler }[] = [];
 
-  /** `route` is like `POST /notes/{id}/close`. If it is added twice, the first handler and the last description count. */
+  /** `route` is like `POST /notes/{id}/close`. Of two, the first handler and the last description count. */
   on(
     route: string,
     handler: Handler,
