@@ -52,6 +52,11 @@ describe('the document', () => {
     expect(draft()).toContain("'/notes'");
   });
 
+  it('may be at the root of the server, although that is also a folder', async () => {
+    const { url } = await startNotes(({ path }, response) => path === '/' && response.end(stringify(NOTES_DOCUMENT)));
+    expect(await init('/', url)).toMatchObject({ code: 0 });
+  });
+
   it('may be compressed, behind a redirect, and below the path of the address', async () => {
     const { url } = await startNotes(({ path }, response) => {
       if (path === '/api/docs') return response.writeHead(302, { location: 'docs/v1' }).end();
@@ -207,6 +212,11 @@ describe('no request is sent', () => {
     expect((await run(['init', ...words])).err).toContain(message);
     expect(readdirSync('.')).toEqual([]);
   });
+});
+
+it('says that a server does not speak TLS', async () => {
+  const { port } = await startNotes();
+  expect((await init(saved(), `https://127.0.0.1:${port}`)).err).toContain('it does not speak TLS');
 });
 
 describe('in the middle of a draft', () => {

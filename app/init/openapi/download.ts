@@ -67,9 +67,12 @@ function decompressed(bytes: Buffer, headers: IncomingHttpHeaders): Buffer {
   }
 }
 
-/** The error of a name with several addresses has only a code. */
+/** Says why a request got no response. */
 export function reasonOf(error: unknown): string {
-  return messageOf(error) || String((error as NodeJS.ErrnoException).code);
+  const message = messageOf(error);
+  if (message.includes('wrong version number')) return 'it does not speak TLS';
+  // The error of a name with several addresses has only a code.
+  return message || String((error as NodeJS.ErrnoException).code);
 }
 
 function redirected({ endpoint, headersFor }: Site, path: string, location: string): string {

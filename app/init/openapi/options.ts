@@ -22,7 +22,7 @@ export const OPENAPI_OPTIONS = {
   },
   yesHarmIt: {
     flag: '--yes-harm-it',
-    help: 'with --openapi: allow the draft to write data to a server that is not on this machine',
+    help: 'with --openapi: allow the draft to write data to an address other than loopback',
     parse: flag,
   },
 } as const;

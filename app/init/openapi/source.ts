@@ -1,5 +1,5 @@
 /** Gets the document that `--openapi` names: a file, a URL, or a path on the server. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { usageError } from '../../../src/options/option-spec.js';
 import { decodeTextFile, readTextFile } from '../../../src/text-file.js';
 import { learnFromPath } from '../../deployed/application/requests/credentials.js';
@@ -32,8 +32,13 @@ export interface OnServer {
 /** Reads at once whatever does not need the server, whose `origin` is known with `--at`. */
 export async function sourceOf(name: string, origin: string | undefined, signal: AbortSignal): Promise<Source> {
   if (/^https?:\/\//i.test(name)) return await sourceAt(name, origin, signal);
-  if (/^\/(?!\/)/.test(name) && !existsSync(name)) return onServer(new URL(`http://localhost${name}`), name);
+  if (/^\/(?!\/)/.test(name) && !isFile(name)) return onServer(new URL(`http://localhost${name}`), name);
   return { document: await naming(name, async () => readDocument(readTextFile(name, FILE))) };
+}
+
+/** A folder does not count, because a server may offer its document at `/` or `/api`. */
+function isFile(path: string): boolean {
+  return existsSync(path) && !statSync(path).isDirectory();
 }
 
 async function sourceAt(name: string, origin: string | undefined, signal: AbortSignal): Promise<Source> {

@@ -22,6 +22,7 @@ describe('a document is refused', () => {
     ['if it is of Swagger 1', '{"swaggerVersion": "1.2"}', 'its version 1.2 is unknown'],
     ['without operations', 'openapi: 3.1.0\nwebhooks: {}', 'it describes no operations'],
     ['with the line where its JSON ends', '{"openapi": "3.0.0",\n"paths": {', 'line 2 is not JSON'],
+    ['for a comment before its JSON', '// Shop\n{\n"openapi": "3.0.0"\n}', 'line 1 is not JSON'],
     ['with the line of a mistake in YAML', `${HEAD}info:\n\ttitle: Shop`, 'line 4 is not YAML'],
     ['if it is several', `${HEAD}---\n${HEAD}`, 'several YAML documents'],
     ['for a reference to itself', withParts({ a: { $ref: '#/a' } }), 'the reference #/a is circular'],

@@ -8,7 +8,8 @@ import { parseYaml } from './yaml.js';
 
 export const USUAL_PATHS = 'Servers often offer it at /openapi.json, /swagger.json, /v3/api-docs or /api-docs.';
 
-const JSON_START = /^\s*(\[|\{\s*("|\}|$))/;
+/** It includes a comment of JavaScript, for which the message about JSON is the clearer one. */
+const JSON_START = /^\s*(\/[/*]|\[|\{\s*("|\}|$))/;
 /** How a page of Swagger UI, Redoc or the like names its document. */
 const NAMED_DOCUMENT = /\b(?:url|spec-url|data-url|data-source)["']?\s{0,9}[:=]\s{0,9}["']([\w:/.?=&%-]{1,200})["']/i;
 

@@ -55,7 +55,7 @@ async function ask(server: Server, path: string, start: Start): Promise<{ status
 function silence({ node }: Server, obstacle: string, { cluster }: Start): Error {
   const hint =
     cluster.provider === 'at'
-      ? 'Check that the server is running, and that the address has https:// if it speaks TLS.'
+      ? 'Check that the server is running, and whether its address needs http:// or https://.'
       : 'If another service or port answers HTTP, export service and port from a module, and name that in --login.';
   return usageError(`${labelOf(node)} is not ready: ${obstacle}`, hint);
 }
