@@ -1,28 +1,21 @@
 /** Counts the writing operations that the tests send, and says why the others are left out. */
 import { groupBy } from '../../../../src/history/group-by.js';
-import { isSecretLeaf, looksRandom } from '../../../../src/secrets/fields.js';
-import { leavesOf } from '../../../../src/secrets/map-data.js';
 import { capitalized, clip, orList, plural, printable, showCount } from '../../../shared/text.js';
 import type { Operation } from '../document/types.js';
 import { everythingIn, type Test, valuesOf } from './plan/plan.js';
 import { NO_ANSWER } from './plan/server.js';
 import { type Reason, REASONS, Setback } from './plan/setback.js';
 import { comment, WIDTH } from './print/code.js';
+import { type Hide, remarkOn } from './remarks.js';
 import type { Route } from './routes.js';
 
 const MAX_LINES_OF_A_REASON = 25;
 const MAX_WORDS = 50;
-const MAX_REMARK_LENGTH = 100;
-const MAX_READ_LENGTH = 2000;
-/** These parts of a refusal repeat its status or the request, or differ from one time to the next. */
-const NOISE = /^(input|url|instance|timestamp|path|stack|trace|status|statusCode|type|(request|trace)_?id)$/i;
 
 export interface LeftOut {
   readonly operation: Operation;
   readonly setback: Setback;
 }
-
-export type Hide = (text: string) => string;
 
 export class Coverage {
   readonly total: number;
@@ -74,9 +67,9 @@ export class Coverage {
   lineOf({ operation, setback }: LeftOut): string {
     const request = clip(printable(this.hide(`${operation.method} ${operation.path}`)), WIDTH - 10);
     const { response, detail } = setback;
-    if (response === undefined) return detail === '' ? request : `${request}: ${this.#remark(detail)}`;
+    if (response === undefined) return detail === '' ? request : `${request}: ${remarkOn(detail, this.hide)}`;
     const status = response.status === NO_ANSWER ? 'no answer:' : response.status;
-    return `${request} → ${status} ${this.#remark(response.body)}`.trimEnd();
+    return `${request} → ${status} ${remarkOn(response.body, this.hide)}`.trimEnd();
   }
 
   #byReason(): readonly (readonly [Reason, readonly LeftOut[]])[] {
@@ -86,32 +79,14 @@ export class Coverage {
   }
 
   #wordsOf(group: readonly LeftOut[]): readonly string[] {
-    const words = new Set(group.map(({ setback }) => this.#remark(setback.detail)));
-    return comment(
-      `Those with ${orList([...words].sort().slice(0, MAX_WORDS))} in a path, a tag or a required field`,
-      '  ',
-    );
+    const words = new Set(group.map(({ setback }) => remarkOn(setback.detail, this.hide)));
+    const some = [...words].sort().slice(0, MAX_WORDS);
+    return comment(`Those with ${orList(some)} in a path, a tag or a required field`, '  ');
   }
 
   #linesOf(group: readonly LeftOut[]): readonly string[] {
     const lines = group.slice(0, MAX_LINES_OF_A_REASON).map((each) => this.lineOf(each));
     const more = group.length > lines.length ? [`and ${showCount(group.length - lines.length)} more`] : [];
     return [...lines, ...more].flatMap((line) => comment(line, '  ', '  '));
-  }
-
-  /** The gist of a refusal, without anything that could be a secret. */
-  #remark(body: unknown): string {
-    if (typeof body === 'string' && body.trimStart().startsWith('<')) return 'a page';
-    const leaves = leavesOf(body).filter(
-      ([name, text, parent]) => !NOISE.test(name) && !isSecretLeaf(text, name, parent),
-    );
-    const texts = leaves.map(([name, text]) =>
-      /^(|message|msg|detail|errors?|title|loc)$/.test(name) ? text : `${name}: ${text}`,
-    );
-    const hidden = this.hide([...new Set(texts)].join(' ')).slice(0, MAX_READ_LENGTH);
-    const plain = hidden.replace(/\w+:\/\/\S+|[\w+/=.~-]{12,}/g, (word) =>
-      word.includes('://') || /\d/.test(word) || looksRandom(word) ? '…' : word,
-    );
-    return clip(printable(plain.replace(/\s+/g, ' ').trim()), MAX_REMARK_LENGTH);
   }
 }

@@ -1,17 +1,19 @@
 /** Drafts a test file from an OpenAPI document. Every guess is tried on the server, and kept only if it works. */
 import { FaultlineError } from '../../../../src/errors.js';
-import { type Clock, realClock } from '../../../../src/time/clock.js';
+import { groupBy } from '../../../../src/history/group-by.js';
+import { realClock } from '../../../../src/time/clock.js';
 import { formatDuration, plural, printable } from '../../../shared/text.js';
 import type { ApiDocument } from '../document/types.js';
 import type { Send } from '../transport.js';
 import { draftAll } from './actions/tests.js';
-import { Coverage, type Hide } from './coverage.js';
+import { Coverage } from './coverage.js';
 import { Drafting } from './drafting.js';
 import { Run } from './plan/round.js';
 import { type Bounds, Server } from './plan/server.js';
 import { Setback } from './plan/setback.js';
 import { fileText, type Frame } from './print/file.js';
 import { rehearsed } from './rehearsal.js';
+import type { Hide } from './remarks.js';
 import { discoverResources } from './resources/discovery.js';
 import { currentUser } from './resources/user.js';
 import { objectionTo } from './risks.js';
@@ -27,7 +29,6 @@ export interface DraftOptions extends Frame {
   readonly hide: Hide;
   readonly progress: (text: string) => void;
   readonly bounds?: Bounds;
-  readonly clock?: Clock;
 }
 
 export interface Draft {
@@ -39,8 +40,8 @@ export interface Draft {
 
 /** Throws a usage error if no test could be drafted. */
 export async function draftTests(document: ApiDocument, send: Send, options: DraftOptions): Promise<Draft> {
-  const { bounds = BOUNDS, clock = realClock(), hide } = options;
-  const server = new Server(send, clock);
+  const { bounds = BOUNDS, hide } = options;
+  const server = new Server(send, realClock());
   const routes = routesOf(document);
   const objections = new Map(routes.map((route) => [route, objectionTo(route)]));
   const allowed = routes.filter((route) => objections.get(route) === undefined);
@@ -80,12 +81,8 @@ const HINTS: Readonly<Record<number, string>> = {
 
 function nothingDrafted(coverage: Coverage): FaultlineError {
   const answered = coverage.leftOut.filter(({ setback }) => setback.response !== undefined);
-  const statuses = answered.map(({ setback }) => setback.response?.status ?? 0);
-  const countOf = (status: number): number => statuses.filter((other) => other === status).length;
-  const [commonest = -1] = [...new Set(statuses)].sort((a, b) => countOf(b) - countOf(a));
-  const examples = answered.toSorted(
-    (a, b) => Number(b.setback.response?.status === commonest) - Number(a.setback.response?.status === commonest),
-  );
+  const byStatus = [...groupBy(answered, ({ setback }) => setback.response?.status ?? 0)];
+  const [commonest = -1, examples = coverage.leftOut] = byStatus.sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
   const lines = [
     coverage.total === 0
       ? 'no test could be drafted, because the document has no writing operation'

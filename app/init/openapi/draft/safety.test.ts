@@ -55,9 +55,12 @@ describe('the draft', () => {
       parent_id: { type: 'integer', example: 2 },
       merge_ids: { ...listOf(INTEGER), example: [3] },
       seat: { type: 'integer', example: 4 },
+      absorb: listOf(INTEGER),
+      beside: { type: 'integer', description: 'The ID of a folder.' },
     });
     api.on('PATCH /folders/{id}', ({ keys, body }) => {
-      for (const id of [body['parent_id'], body['merge_ids']].flat()) touch(folders, id);
+      for (const id of [body['parent_id'], body['merge_ids'], body['absorb'], body['beside']].flat())
+        touch(folders, id);
       touch(seats, body['seat']);
       return folders.with(keys[0], (row) => [200, Object.assign(row, body)]);
     });

@@ -12,21 +12,10 @@ type Reads = readonly (readonly [name: string, read: Value])[];
 
 /** A child that its parent lists is created in a test of that parent instead. */
 export async function creationTest(drafting: Drafting, resource: Resource): Promise<readonly Test[]> {
-  const { producer, choice, parent, get, ownRows, isKeyedByName, name } = resource;
+  const { producer, choice, parent, ownRows, name } = resource;
   const scope = scopeOfCreation(parent, SUBJECT);
   const request = requestOf(producer, choice, scope);
-  const byName =
-    isKeyedByName && get
-      ? requestTo(
-          get,
-          pathOf(
-            get,
-            scope.within,
-            resource.sampleKeys.map(() => ID),
-          ),
-        )
-      : undefined;
-  const own = parent === undefined ? (ownRows ?? byName) : undefined;
+  const own = parent === undefined ? (ownRows ?? readByName(resource)) : undefined;
   const reads: Reads = [...(own === undefined ? [] : [[name, own] as const]), ...readsOfReferences(drafting, request)];
   const [first] = reads;
   if (first === undefined) {
@@ -38,6 +27,12 @@ export async function creationTest(drafting: Drafting, resource: Resource): Prom
   if (result instanceof Setback) drafting.note(producer.operation, result);
   const test = { name: camelCase('new', name), prelude: [], read, actions: [{ name: 'create', request }] };
   return result instanceof Setback ? [] : [test];
+}
+
+function readByName({ get, isKeyedByName, sampleKeys }: Resource): Request | undefined {
+  if (get === undefined || !isKeyedByName) return undefined;
+  const keys = sampleKeys.map(() => ID);
+  return requestTo(get, pathOf(get, undefined, keys));
 }
 
 /** A creation may change what it refers to, as an order changes the stock of a product. */

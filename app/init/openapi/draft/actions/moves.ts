@@ -8,7 +8,6 @@ import { type Choice, type Entity, type Field, FIELD_KINDS, type Guess, type Sco
 import { choiceOf, firstChoice, search } from '../guess/search.js';
 import { pick, type Request } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
-
 import { collectionOf, hasMethod, nounOf, type Route, wordOf } from '../routes.js';
 import { keyOf } from '../words.js';
 import type { Bench } from './bench.js';

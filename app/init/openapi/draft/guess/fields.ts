@@ -117,7 +117,9 @@ function referenceFilling({ name, schema, isRequired }: Described, around: Surro
   const target = targetOf(name, around, isRequired);
   const own = target === undefined ? [] : referenceGuesses(name, schema, target);
   const users = namesUser(name) ? userGuesses(name, schema, around.knowledge.user) : [];
-  if (own.length === 0 && !mayRefer(name, around.knowledge)) return undefined;
+  const isSaidToRefer =
+    isNumeric(schema) && /\b(ids?|identifiers?|(primary|foreign) key)\b/i.test(schema.description ?? '');
+  if (own.length === 0 && !isSaidToRefer && !mayRefer(name, around.knowledge)) return undefined;
   // A text such as `author` or `username` may be just a text.
   const isText = !isNumeric(schema) && schema.format !== 'uuid' && !isIdWord(singularWords(name).at(-1));
   const unused = isText || isRequired ? unusedIds(schema).slice(0, 1) : [];
@@ -128,7 +130,10 @@ function referenceFilling({ name, schema, isRequired }: Described, around: Surro
 
 function lists({ name, schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
   const item = simplest(schema.items ?? { ...schema, type: undefined });
-  const { guesses } = fillingOf({ name, schema: item, isRequired }, around, depth + 1);
+  // A list of whole numbers is nearly always a list of ids.
+  const itemName =
+    item.type === 'integer' && !isIdWord(wordsOf(name).at(-1)) ? `${singularWords(name).join(' ')} id` : name;
+  const { guesses } = fillingOf({ name: itemName, schema: item, isRequired }, around, depth + 1);
   const length = Math.min(Math.max(schema.minItems ?? 1, 1), MAX_ITEMS);
   const filled = guesses.map((guess): Guess => {
     return (scope) => {

@@ -75,7 +75,6 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
     fields,
     start: firstChoice(fields),
     attempts: ATTEMPTS,
-
     attempt: (choice) => {
       drafting.checkBounds();
       return learnCreation(run, outline, choice);
