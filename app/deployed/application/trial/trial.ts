@@ -36,6 +36,9 @@ const STARTING = [502, 503, 504];
 
 const ORDINARY = 'There was one client and no fault, so this is a mistake in the test or an ordinary bug.';
 const LOGIN_FAILED = 'Check its path and its credentials. If that status is harmless, name it in answeredBy.';
+const AFTER_ALL =
+  'read must work after every action. If one has removed the data, let read return that response, with answeredBy ' +
+  'for a 401. Otherwise:';
 const SHARED =
   'The test passes alone, but not between the calls of other rounds. Each round needs data of its own: use its id ' +
   'in every path, and reset nothing that other rounds use.';
@@ -120,7 +123,7 @@ class Trial {
     await using client = await this.#open(first);
     for (const test of file.tests) await this.#playAlone(client, test);
     const lasting = file.tests.filter((test) => test.expires !== true);
-    await this.#playNested(client, [...lasting, ...lasting]);
+    if (!file.tests.every(isCompared)) await this.#playNested(client, [...lasting, ...lasting]);
     // Data that expires may not last through the rounds of all other tests.
     for (const test of file.tests.filter((test) => test.expires)) await this.#playNested(client, [test, test]);
     for (const node of others) {
@@ -153,8 +156,11 @@ class Trial {
       needed.filter((f) => !rounds.flat().some((call) => call.invoke.f === f && hasWorked(call)));
     // An action may spoil the round for all others, as a deletion does.
     const maxRounds = isCompared(test) ? 2 * (MAX_ROUNDS + needed.length) : MAX_ROUNDS;
+    let lackedBefore = Infinity;
     while (lacking().length > 0 && rounds.length < maxRounds) {
-      const isAimed = isCompared(test) && rounds.length % 2 === 0;
+      // Random calls are needed only for an action that needs others before it.
+      const isAimed = isCompared(test) && (lacking().length < lackedBefore || rounds.length % 2 === 0);
+      lackedBefore = lacking().length;
       rounds.push(await this.#round(client, test, isAimed ? { actions: lacking() } : {}));
     }
     // A wrong path also breaks the rules, and is the better explanation.
@@ -199,7 +205,12 @@ class Trial {
     const isOutOfTurn = status === 500 && isAction(made) && earlier.some(isAction);
     if (isOutOfTurn && isCompared(test) && test.noErrors !== true) return made;
     const hint = hintFor(made) ?? (status === undefined && error?.code !== 'exception' ? this.#silence : ORDINARY);
-    throw unanswered(`${test.name}: ${call.f} failed`, [...earlier, made], hint);
+    const mayBeSpoiled = isCompared(test) && call.f === READ && earlier.some(isAction) && status !== undefined;
+    throw unanswered(
+      `${test.name}: ${call.f} failed`,
+      [...earlier, made],
+      mayBeSpoiled ? `${AFTER_ALL} ${hint}` : hint,
+    );
   }
 
   get #silence(): string {
