@@ -12,6 +12,7 @@ const keys = new Set();
 /** How long a race stays open. Even on a busy machine, calls that leave together arrive within this time. */
 const RACE_MS = 25;
 let arrivingOrders = 0;
+const labels = new Map();
 
 const routes = {
   'POST login': () => [200, { token: TOKEN }],
@@ -31,6 +32,19 @@ const routes = {
     product.sold++;
     return [200, { ok: true }];
   },
+  'POST labels': () => {
+    const label = { id: labels.size + 1, name: 'new', color: 'white', created: Math.floor(Date.now() / 1000) };
+    return [201, labels.set(String(label.id), label).get(String(label.id))];
+  },
+  'GET labels': (id) => (labels.get(id) ? [200, { ...labels.get(id), total: labels.size }] : [404, { error: id }]),
+  'PATCH labels': async (id, changes) => {
+    const label = labels.get(id);
+    if (!label) return [404, { error: id }];
+    if (bugs.includes('lose-update')) await sleep(RACE_MS);
+    if (labels.get(id)) labels.set(id, { ...label, ...changes, updated: new Date().toISOString() });
+    return [204];
+  },
+  'DELETE labels': (id) => (labels.get(id) ? [204, void labels.set(id, undefined)] : [404, { error: id }]),
   'GET charges': (id) => [200, totals.get(id) ?? 0],
   'POST charges': (id, { amount }, headers) => {
     const isRepeat = keys.has(headers['idempotency-key']) && !bugs.includes('charge-twice');

@@ -10,16 +10,22 @@ import { PYTHON_SHOP_COMPOSE, pythonShopImages, SHOP_COMPOSE, SHOP_TESTS, shopIm
 
 const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
-const { folder } = scratchFolder();
+const { folder, file } = scratchFolder();
 
 const NODE_SHOP = { compose: SHOP_COMPOSE, images: shopImages };
 const PYTHON_SHOP = { compose: PYTHON_SHOP_COMPOSE, images: pythonShopImages };
 const BUGS = ['stock', 'cart', 'transfers', 'invoices', 'orders', 'charges', 'prices'];
+const WITHOUT_RULES = file(
+  'without-rules.faultline.mjs',
+  `import { tests as ruled } from ${JSON.stringify(SHOP_TESTS)};
+  const bare = ({ always, eventually, sometimes, model, ...test }) => test;
+  export const tests = Object.fromEntries(Object.entries(ruled).map(([name, test]) => [name, bare(test)]));`,
+);
 let runs = 0;
 
-async function test({ compose, images }: typeof NODE_SHOP, fixed: string, options: string) {
+async function test({ compose, images }: typeof NODE_SHOP, fixed: string, options: string, app = SHOP_TESTS) {
   const results = join(folder, `${++runs}`);
-  const argv = ['test', '--compose', compose, '--app', SHOP_TESTS, '--results', results, ...options.split(' ')];
+  const argv = ['test', '--compose', compose, '--app', app, '--results', results, ...options.split(' ')];
   const env = { ...(await images()), FIXED: fixed, FAULTLINE_PULL: 'never' };
   const { exitCode, all } = await execa({ env, reject: false, all: true })`node ${BIN} ${argv}`;
   expect([EXIT.valid, EXIT.invalid], all).toContain(exitCode);
@@ -50,6 +56,20 @@ describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout:
       expect(orders?.cause).toMatch(/During the round, .*(was|were) cut/);
     },
   );
+
+  it('passes under faults without its rules too, once it is fixed', async () => {
+    const options = '--tests stock,transfers,orders,charges --time 20s --seed 1';
+    const { exitCode, all, faults } = await test(NODE_SHOP, 'all', options, WITHOUT_RULES);
+    expect(exitCode, all).toBe(EXIT.valid);
+    expect(all).not.toContain('Not compared');
+    expect(faults.map(({ nemesis }) => nemesis)).toContain('request');
+  });
+
+  it('shows races and a half-done transfer without its rules', { tags: 'long' }, async () => {
+    const { failed, all } = await test(NODE_SHOP, '', '--seed 1', WITHOUT_RULES);
+    const names = failed.map(({ name }) => name);
+    expect(names, all).toEqual(expect.arrayContaining(['stock', 'cart', 'transfers', 'charges']));
+  });
 
   describe.each([
     ['Node.js', NODE_SHOP],

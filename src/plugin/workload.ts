@@ -34,7 +34,7 @@ export interface Workload {
   final(run: Run, keys: readonly Key[], round?: number): Generator;
   /**
    * Returns a generator that runs last, for a checker that needs further calls before it can decide. `events` is the
-   * history, which grows as they are recorded. The generator must limit its own time.
+   * history, which grows as they are recorded. The generator must limit its own time and rate.
    */
   readonly confirm?: (run: Run, events: readonly Op[]) => Generator;
   /**

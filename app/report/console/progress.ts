@@ -41,6 +41,8 @@ const MIN_PAUSE_NS = 10 * NS_PER_S;
 const MAX_PAUSE_NS = 540 * NS_PER_S;
 /** The window over which the displayed rate is measured. */
 const RATE_NS = NS_PER_S;
+/** The last calls of a load end a little after its time. */
+const OVERRUN_MS = 2000;
 const LABELS: Readonly<Record<Phase, string>> = {
   provision: 'starting the cluster',
   load: 'testing',
@@ -157,6 +159,9 @@ export class Progress {
   /** The expected length of the load. Each round corrects it. */
   #load(): { readonly ms: number; readonly words: string } {
     const { totalMs, isOpenEnded = false, playsOnce } = this.#options;
+    // A workload that reports its progress may get more time for it.
+    const isStretched = this.#tally.progress !== undefined && this.#elapsedMs() > totalMs + OVERRUN_MS;
+    if (isStretched) return { ms: this.#elapsedMs(), words: `at least ${seconds(totalMs)}` };
     if (!isOpenEnded) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${seconds(totalMs)}` };
     const ms = Math.max(this.#tally.loadMs ?? totalMs, this.#elapsedMs());
     return { ms, words: `about ${seconds(ms)}` };

@@ -98,7 +98,9 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   if (wasCalm) sentences.push('No fault had been injected.');
   else if (during.length === 0) sentences.push('No fault was in force during the round.');
   else sentences.push(`During the round, ${faultClauses(during, steps, names).join(', and ')}.`);
-  if (isLate && test.broken !== 'eventually') {
+  // A wrong state may have been there all along, unless an earlier read has shown another.
+  const mayBeOld = test.states !== undefined && before.at(-1)?.call !== READ;
+  if (isLate && !mayBeOld && test.broken !== 'eventually') {
     const later = `The wrong answer came ${showSpan((wrong.startNs - toNs) / NS_PER_MS)} later`;
     sentences.push(afterward.length === 0 ? `${later}.` : `${later}, after ${plural(afterward.length, 'fault')}.`);
   }
@@ -232,6 +234,7 @@ function hitWords({ hit }: HitSpan, { call }: TestStep, names: NodeNames): strin
 function adviceFor({ broken }: TestResult, wrong: TestStep, isLate: boolean, afterward: readonly RecordedFault[]) {
   const [status] = /^4\d\d/.exec(wrong.answer) ?? [];
   if (broken === 'eventually') return 'If the application only needs more time, export settleMs.';
+  if (broken === 'serial') return undefined;
   if (broken === 'noErrors') return 'If that status is a correct answer here, name it in answeredBy or refusedBy.';
   if (broken === 'read')
     return "The application's log may name the error. If it only needs more time, export settleMs.";

@@ -4,7 +4,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { isLasting } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
-import { scenariosMs } from '../../deployed/application/play/workload.js';
+import { scenariosMs } from '../../deployed/application/play/scenario-time.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { formatDuration } from '../../shared/text.js';
 import { PRIORITY } from '../../store/families.js';

@@ -51,7 +51,7 @@ export async function finalPhase(recording: Recording): Promise<void> {
   if (recording.goesOn && parts.workload.confirm !== undefined) {
     const showProgress = (words: string): void => recording.showProgress(words);
     const calls = parts.workload.confirm({ ...run, showProgress }, events);
-    await recording.interpret(clients(progress.follow(paced(recording, calls))));
+    await recording.interpret(clients(progress.follow(calls)));
   }
   // The checkers of a queue or a log know for themselves how far it was read.
   if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress, keys);

@@ -6,14 +6,14 @@ import { andList, formatDuration, plural, showCount } from '../../../shared/text
 import type { StateTable, TestResult } from '../../../store/app-tests.js';
 import { READ, SETUP, type Test } from '../file.js';
 import { tableOf, wordsOfMisfit } from '../proof/states.js';
-import { endOf, isWrite, requestsOf } from '../round.js';
+import { endOf, isAction, isAnswered, isWrite, requestsOf, statusOf } from '../round.js';
 import { warningAboutAnswers } from '../serial/answers.js';
 import { Comparison, disturbedIn, hasSeveralWrites, isAtomic, type Finding } from '../serial/comparison.js';
-import { labelOf } from '../serial/fields.js';
 import { idOf, type Fit, type Misfit } from '../serial/fit.js';
-import { actionsOf, sequenceOf } from '../serial/orders.js';
-import { changedNsOf, lateReadsOf, stateOf } from '../serial/references.js';
+import { orderedCallsOf, sequenceOf } from '../serial/orders.js';
+import { changedNsOf, earlierReadsOf, lateReadsOf, stateOf, type Reference } from '../serial/references.js';
 import { nameOfScenario, scenarioIn, scenariosOf } from '../serial/scenarios.js';
+import { warningAboutWavering } from '../serial/wavering.js';
 import { Traits } from '../serial/traits.js';
 import type { Failure } from './failure.js';
 import type { Gap } from './gaps.js';
@@ -21,6 +21,10 @@ import type { Course } from './unreadable.js';
 
 const MAX_NAMES = 6;
 const READS_FIRST = 'An action reads before it writes. If it sends back what it has read, the race is in the client.';
+
+const UNSEEN = 'faultline does not see the requests of your client, and takes each action for a single write.';
+const ABOUT_429 =
+  'If status 429 enforces a quota of the data, add { answeredBy: 429 }. Otherwise turn the rate limit off.';
 
 type Round = readonly Operation[];
 
@@ -44,6 +48,7 @@ export function serialVerdict(test: Test, rounds: readonly Round[], course: Cour
   const comparison = new Comparison(test, rounds, course);
   const { findings, references, fits } = comparison;
   const firm = findings.filter((finding) => finding.isAtomic);
+  const throttled = throttledIn(comparison).length;
   const idle = idleActionsOf(comparison);
   const strays = references.all.length === 0 ? [] : references.variation.strays;
   const blindness = blindnessOf(comparison, idle);
@@ -52,6 +57,9 @@ export function serialVerdict(test: Test, rounds: readonly Round[], course: Cour
     hasCheckedOtherwise && blindness.text,
     ...findings.filter((finding) => !finding.isAtomic).map(warningAboutSteps),
     idle.length > 0 && idle.length < Object.keys(test.actions).length && warningAboutIdle(idle),
+    throttled > 0 &&
+      `${plural(throttled, 'action')} got status 429, which counts as no answer unless answeredBy names it`,
+    warningAboutWavering(references),
     strays.length > 0 && `no read has the field ${andList(strays)}, which ignore names`,
     firm.length === 0 && warningAboutAnswers(comparison),
   ];
@@ -63,7 +71,7 @@ export function serialVerdict(test: Test, rounds: readonly Round[], course: Cour
     warnings: warnings.filter((warning) => typeof warning === 'string'),
     compared: {
       ...scenarioCountsOf(comparison),
-      varying: references.variation.varying.map(labelOf),
+      varying: references.variation.varying,
       ...defined({ ignored: test.ignore, openRounds: open || undefined }),
     },
   };
@@ -72,21 +80,21 @@ export function serialVerdict(test: Test, rounds: readonly Round[], course: Cour
 function wrongStateOf({ shown, misfits }: Finding, comparison: Comparison): WrongState {
   const { references, course } = comparison;
   const { round, read, candidates } = shown;
-  const passesThrough = (other: Round): boolean => lateReadsOf(other).some((one) => references.areAlike(one, read));
+  const passesThrough = (reference: Reference): boolean =>
+    earlierReadsOf(reference).some((one) => references.areAlike(one, read));
   // The serial rounds were in this state too, until a job moved them on.
-  const isStalled = shown.objection === undefined && candidates.some(({ reference }) => passesThrough(reference.round));
+  const isStalled = shown.objection === undefined && candidates.some(({ reference }) => passesThrough(reference));
   const reads = lateReadsOf(round);
-  const firstWrong = reads[reads.findLastIndex((one) => !references.areAlike(one, read)) + 1] as Operation;
-  const wrong = isStalled ? read : firstWrong;
+  const lastOther = reads.findLastIndex((one) => !references.areAlike(one, read));
+  const wrong = isStalled ? read : (reads[lastOther + 1] as Operation);
   const waitedNs = read.invoke.time - Math.max(changedNsOf(round), course.firstFault === Infinity ? 0 : course.finalNs);
   const waited = formatDuration(1000 * Math.floor(waitedNs / NS_PER_MS / 1000));
   const brief = wordsOfMisfit(shown);
-  const lastEvent = Math.max(...actionsOf(round).map(({ invoke, completion = invoke }) => completion.index));
-  const isTelling = (call: Operation): boolean => call.invoke.f !== READ || call.invoke.index < lastEvent;
+  const telling = [...orderedCallsOf(round), reads[lastOther], wrong];
   return {
     broken: isStalled ? 'eventually' : 'serial',
     wrong,
-    calls: round.filter((call) => call === wrong || isTelling(call)),
+    calls: round.filter((call) => call.invoke.f !== READ || telling.includes(call)),
     text: isStalled ? `${brief}, and no job had changed that after ${waited}` : brief,
     brief,
     contrasts: candidates.slice(0, 1).map(({ reference }) => stateOf(reference.read)),
@@ -103,7 +111,7 @@ function scenarioNamesOf(fits: readonly Fit[]): ReadonlySet<string> {
 /** A scenario counts as played if its calls have overlapped, and the round could be compared. */
 function scenarioCountsOf({ test, references, fits }: Comparison): Record<'played' | 'planned', number> {
   const traits = new Traits();
-  for (const { actions } of references.all) traits.learn(actions);
+  for (const { round } of references.all) traits.learn(round);
   const planned = Object.values(scenariosOf(test, traits)).flat();
   const names = scenarioNamesOf(fits.filter(({ verdict }) => verdict !== 'open'));
   return { played: planned.filter((scenario) => names.has(nameOfScenario(scenario))).length, planned: planned.length };
@@ -111,11 +119,15 @@ function scenarioCountsOf({ test, references, fits }: Comparison): Record<'playe
 
 /** The actions that have never been seen to change anything that is compared. */
 function idleActionsOf({ test, references }: Comparison): readonly string[] {
-  const effective = references.all.flatMap(({ actions, read }) => {
-    const [before] = references.of(sequenceOf(actions.slice(0, -1)));
-    return before === undefined || references.areAlike(before.read, read) ? [] : (actions.at(-1)?.invoke.f ?? []);
+  const effective = references.all.flatMap(({ calls, read }) => {
+    const [before] = references.of(sequenceOf(calls.slice(0, -1)));
+    return before === undefined || references.areAlike(before.read, read) ? [] : (calls.at(-1)?.invoke.f ?? []);
   });
   return Object.keys(test.actions).filter((f) => !effective.includes(f));
+}
+
+function throttledIn({ rounds }: Comparison): readonly Operation[] {
+  return rounds.flat().filter((call) => isAction(call) && !isAnswered(call) && statusOf(call) === 429);
 }
 
 function warningAboutIdle(actions: readonly string[]): string {
@@ -130,9 +142,10 @@ function warningAboutSteps({ shown }: Finding): string {
 function adviceAbout(misfits: readonly Misfit[]): string | undefined {
   const fields = [...new Set(misfits.flatMap((misfit) => misfit.fields))].filter((field) => field !== '');
   const names = fields.slice(0, MAX_NAMES).map((field) => JSON.stringify(field));
-  const readsFirst = (call: Operation): boolean => requestsOf(call).some((request) => !isWrite(request));
+  const readsFirst = (call: Operation): boolean => isAction(call) && !requestsOf(call).every(isWrite);
   const sentences = [
     misfits.some(({ round }) => disturbedIn(round).some(readsFirst)) && READS_FIRST,
+    misfits.some(({ round }) => disturbedIn(round).some((call) => requestsOf(call).length === 0)) && UNSEEN,
     fields.length > 0 && `If this is intended, add ignore: [${names.join(', ')}] to the test.`,
   ];
   return sentences.filter(Boolean).join(' ') || undefined;
@@ -154,7 +167,9 @@ function blindnessOf(comparison: Comparison, idle: readonly string[]): Gap | und
   if (idle.length === Object.keys(test.actions).length)
     return {
       text: 'no action changed anything that could be compared',
-      advice: "Let read return the fields that the actions change, and only those of the round's own data.",
+      advice:
+        "Let read return the fields that the actions change, and only those of the round's own data. If they vary " +
+        'even then, write a rule.',
     };
   return undefined;
 }
@@ -165,19 +180,32 @@ function comparedRacesOf({ fits }: Comparison): readonly Fit[] {
 
 /** Why a test without a failure has not passed either. */
 function doubtAbout(comparison: Comparison): Gap | undefined {
-  const { fits, findings, course } = comparison;
+  const { test, fits, findings, course } = comparison;
+  const isCalm = ({ round }: Fit): boolean =>
+    course.firstFault === Infinity || orderedCallsOf(round).every((call) => endOf(call) < course.firstFault);
   const suspects = comparison.suspects.filter(({ round }) => isAtomic(round));
   if (suspects[0] !== undefined)
     return {
       text: `${wordsOfMisfit(suspects[0])}, but the run ended before it could confirm that`,
-      advice: 'Let the run finish. If the application is still working off its jobs, lower --rate.',
+      advice: 'Start a new run, and let it finish. If the application is slow to work off its jobs, lower --rate.',
     };
+  const hasMetFault = ({ read }: Fit): boolean => endOf(read) > course.firstFault;
+  const unexplained = fits.filter((fit) => fit.verdict === 'open' && isCalm(fit) && disturbedIn(fit.round).length > 0);
+  if (unexplained.length > 0)
+    return {
+      text: `the serial orders of ${plural(unexplained.length, 'round')} could not be played`,
+      advice:
+        throttledIn(comparison).length > 0 ? ABOUT_429 : 'Look at the errors in the report, and let the run finish.',
+    };
+  const raced = comparedRacesOf(comparison).flatMap(({ round }) => disturbedIn(round).map(({ invoke }) => invoke.f));
+  const unraced = Object.keys(test.actions).filter((f) => !raced.includes(f));
+  if (unraced.length > 0)
+    return { text: `${andList(unraced, MAX_NAMES)} never met another call`, advice: 'Raise --time.' };
   if (findings.length > 0 && !comparedRacesOf(comparison).some(({ round }) => isAtomic(round)))
     return {
       text: 'its actions make several writes, so they need not fit a serial order, and did not',
       advice: 'Give each write an action of its own, or add a rule.',
     };
-  const hasMetFault = ({ read }: Fit): boolean => endOf(read) > course.firstFault;
   if (course.firstFault === Infinity || fits.some((fit) => fit.verdict !== 'open' && hasMetFault(fit)))
     return undefined;
   return { text: 'no round could be compared after the first fault', advice: 'Let the run finish.' };

@@ -4,7 +4,7 @@ import { groupBy } from '../../../../src/history/group-by.js';
 import { History } from '../../../../src/history/history.js';
 import { isClientOp, type Key, type Op, type Operation } from '../../../../src/history/op.js';
 import type { Run } from '../../../../src/plugin/system.js';
-import { NS_PER_MS } from '../../../../src/time/clock.js';
+import { NS_PER_MS, NS_PER_S } from '../../../../src/time/clock.js';
 import { andList } from '../../../shared/text.js';
 import { READ, SETUP, type Test } from '../file.js';
 import { courseOf, type Course } from '../judge/unreadable.js';
@@ -12,9 +12,7 @@ import { isAnswered, isLost, serialKeyOf, testOf } from '../round.js';
 import { Comparison, disturbedIn } from '../serial/comparison.js';
 import type { Fit, Misfit } from '../serial/fit.js';
 import { distinct, nameOf, type Sequence } from '../serial/orders.js';
-import { lateReadsOf } from '../serial/references.js';
 import type { Capacity } from './capacity.js';
-import { CLIENTS } from './script.js';
 import { ALL_ENDED } from './waiting.js';
 
 /** The limit of this stage: a multiple of the time for jobs, and a share of the load. */
@@ -23,8 +21,10 @@ const LIMIT = { settles: 4, shareOfLoad: 0.5 };
 const FOR_UNPLAYED = { ms: 15_000, shareOfLoad: 0.15 };
 /** The pause between two passes grows while a suspect has its time. */
 const PAUSE_MS = { least: 500, most: 5000 };
-/** A sequence that keeps failing is given up after this many rounds. */
-const MAX_ROUNDS_OF_SEQUENCE = 16;
+/** Under a light load, serial calls follow each other so closely that they also meet the quick jobs that a race does. */
+const MOST_PLAYERS = 4;
+/** A sequence is given up once this many of its rounds have gone wrong, and a round after as many reads. */
+const MAX_SPOILED = 12;
 
 type Round = readonly Operation[];
 
@@ -38,7 +38,7 @@ interface Needs {
   readonly unplayed: readonly Sequence[];
   readonly references: readonly Round[];
   readonly suspects: readonly Round[];
-  /** From this time on, a read can confirm a suspect. */
+  /** Until this time, it only waits for a suspect's jobs. */
   readonly dueNs: number;
 }
 
@@ -54,9 +54,9 @@ class Confirmation {
   readonly #events = new Map<Key, Op[]>();
   readonly #rounds = new Map<Key, Round>();
   readonly #attempts = new Map<string, number>();
-  /** The keys of the rounds that this stage has begun. */
-  readonly #played: Key[] = [];
+  #serial = 0;
   #seen = 0;
+  #freeNs = 0;
 
   constructor(
     private readonly tests: readonly Test[],
@@ -77,15 +77,11 @@ class Confirmation {
     while (needs.length > 0 && clock.now() < this.#endNs) {
       const names = needs.map(({ test }) => test.name);
       showProgress?.(`comparing ${andList(names, 3)} with serial orders`);
-      const playedBefore = this.#played.length;
       yield* this.#play(needs, 'repeats', this.#endNs);
       yield* this.#play(needs, 'unplayed', this.#unplayedEndNs);
       const dueMs = (Math.min(...needs.map(({ dueNs }) => dueNs)) - clock.now()) / NS_PER_MS;
-      const fresh = this.#played.slice(playedBefore);
-      const pauseMs = fresh.length > 0 ? 0 : Math.min(PAUSE_MS.most, Math.ceil(dueMs));
-      yield gen.sleep(Math.max(PAUSE_MS.least, pauseMs));
-      // A second read shows whether a job is still changing a new reference.
-      yield* this.#read([...this.#readable(fresh), ...needs.flatMap((one) => one.references)]);
+      yield gen.sleep(Math.max(PAUSE_MS.least, Math.min(PAUSE_MS.most, dueMs)));
+      yield* this.#read(needs.flatMap(({ references }) => references));
       yield* this.#read(needs.flatMap(({ suspects }) => suspects));
       needs = this.#needsOf(needs.map(({ test }) => test));
     }
@@ -103,25 +99,29 @@ class Confirmation {
   /** Undefined if nothing more can be learned. */
   #needsIn(comparison: Comparison): Needs | undefined {
     const { test, findings, lagging, fits } = comparison;
-    const isPlayable = (sequence: Sequence): boolean =>
-      (this.#attempts.get(test.name + nameOf(sequence)) ?? 0) < MAX_ROUNDS_OF_SEQUENCE;
+    const isPlayable = (sequence: Sequence): boolean => {
+      const attempts = this.#attempts.get(test.name + nameOf(sequence)) ?? 0;
+      return attempts - comparison.playedOf(sequence).length < MAX_SPOILED;
+    };
     const suspects = comparison.suspects.filter(
-      (suspect) => !isLost(suspect.round) && comparison.repeatsFor(suspect).every(isPlayable),
+      (suspect) => isReadable(suspect.round) && comparison.repeatsFor(suspect).every(isPlayable),
     );
     const leaders = leadersOf(suspects.filter((suspect) => comparison.isSteady(suspect)));
     const open = this.run.clock.now() < this.#unplayedEndNs ? fits.filter(({ verdict }) => verdict === 'open') : [];
     const unplayed = distinct(likeliestFirst(open).flatMap((fit) => comparison.unplayedOf(fit))).filter(isPlayable);
-    const waiting = lagging.map(({ round }) => round).filter((round) => !isLost(round));
+    const waiting = lagging.map(({ round }) => round).filter(isReadable);
     if (suspects.length + unplayed.length + waiting.length === 0) return undefined;
     const shown = findings.map((finding) => finding.shown);
     const models = [...leaders, ...shown].flatMap(({ candidates }) => candidates.map(({ reference }) => reference));
+    const repeats = withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader)));
+    const onlyWaits = leaders.length > 0 && repeats.length + unplayed.length === 0;
     return {
       test,
-      repeats: withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader))),
+      repeats,
       unplayed,
       references: [...waiting, ...models.filter(({ isUntouched }) => isUntouched).map(({ round }) => round)],
       suspects: [...suspects, ...shown].map(({ round }) => round),
-      dueNs: leaders.length === 0 ? 0 : Math.min(...leaders.map((leader) => comparison.dueNsOf(leader))),
+      dueNs: onlyWaits ? Math.min(...leaders.map((leader) => comparison.dueNsOf(leader))) : 0,
     };
   }
 
@@ -129,14 +129,15 @@ class Confirmation {
   *#play(needs: readonly Needs[], kind: 'repeats' | 'unplayed', endNs: number): Iterable<gen.Generator> {
     const rounds = needs.flatMap((one) => one[kind].map((sequence, turn) => ({ test: one.test, sequence, turn })));
     const jobs = rounds.sort((a, b) => a.turn - b.turn).map(({ test, sequence }) => this.#round(test, sequence));
-    yield* this.#share(jobs, Math.min(this.capacity.setups, this.capacity.rounds * CLIENTS), endNs);
+    yield* this.#share(jobs, Math.min(MOST_PLAYERS, this.capacity.setups, this.capacity.calls), endNs);
   }
 
   *#round(test: Test, sequence: Sequence): Job {
     const name = test.name + nameOf(sequence);
     this.#attempts.set(name, (this.#attempts.get(name) ?? 0) + 1);
-    const key = serialKeyOf(test, `c${this.#played.length + 1}`);
-    this.#played.push(key);
+    // Its calls follow each other at once, as in a race, so it must wait for its share of the rate beforehand.
+    yield this.#turnFor(sequence.length + 2);
+    const key = serialKeyOf(test, `c${++this.#serial}`);
     if (test.setup !== undefined) {
       yield gen.concat({ f: SETUP, key }, ALL_ENDED);
       this.#catchUp();
@@ -145,15 +146,23 @@ class Confirmation {
     for (const call of [...sequence, { f: READ }]) yield gen.concat({ ...call, key }, ALL_ENDED);
   }
 
-  #readable(keys: readonly Key[]): readonly Round[] {
-    this.#catchUp();
-    return keys.map((key) => this.#rounds.get(key) ?? []).filter((round) => lateReadsOf(round).length > 0);
-  }
-
   *#read(rounds: readonly Round[]): Iterable<gen.Generator> {
     const keys = new Set(rounds.flatMap(([first]) => first?.invoke.key ?? []));
-    const jobs = [...keys].map((key) => [gen.concat({ f: READ, key }, ALL_ENDED)]);
+    const jobs = [...keys].map((key) => this.#reread(key));
     yield* this.#share(jobs, this.capacity.calls, this.#endNs);
+  }
+
+  *#reread(key: Key): Job {
+    yield this.#turnFor(1);
+    yield gen.concat({ f: READ, key }, ALL_ENDED);
+  }
+
+  /** Waits until the rate allows so many further calls. */
+  #turnFor(calls: number): gen.Generator {
+    const { clock, rate } = this.run;
+    const startNs = Math.max(clock.now(), this.#freeNs);
+    this.#freeNs = startNs + (rate === 0 ? 0 : (calls * NS_PER_S) / rate);
+    return gen.sleep(Math.max(0, startNs - clock.now()) / NS_PER_MS);
   }
 
   /** Each of so many clients takes the next job once it is free. */
@@ -182,6 +191,10 @@ class Confirmation {
       this.#rounds.set(key, History.from(events).operations);
     }
   }
+}
+
+function isReadable(round: Round): boolean {
+  return !isLost(round) && round.slice(-MAX_SPOILED).some(isAnswered);
 }
 
 /** The first suspect for each set of fields. If it is confirmed, the others need not be. */

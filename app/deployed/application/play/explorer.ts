@@ -2,8 +2,8 @@
 import type { Operation } from '../../../../src/history/op.js';
 import type { Random } from '../../../../src/random/random.js';
 import type { Test } from '../file.js';
-import { actionsOf, nameOf, type Sequence } from '../serial/orders.js';
-import { isSerial } from '../serial/references.js';
+import { distinct, nameOf, type Sequence } from '../serial/orders.js';
+import { isSerial, lateReadsOf } from '../serial/references.js';
 import {
   nameOfScenario,
   numbered,
@@ -16,18 +16,20 @@ import {
 import { Traits } from '../serial/traits.js';
 import type { Script } from './script.js';
 
-/** A scenario is tried this often in a row, with different gaps between its two calls. */
-const TRIES = 3;
+/** The rounds of one visit to a scenario. */
+const TRIES = ['together', 'any', 'any'] as const;
+/** So many rounds of a scenario are read again even without faults, in case a job spoils them later. */
+const REREAD = 2;
 /** A tier is gone through again once all tiers with a lower rank have been. Each pass raises its rank by this much. */
 const PASS_COSTS: Readonly<Record<keyof Tiers, number>> = { repeats: 1, neighbors: 1.5, pairs: 2.5, sequels: 4.5 };
-const LIKELY: readonly (keyof Tiers)[] = ['repeats', 'neighbors'];
-/** An action is first repeated this often to find its last item. The test's `calls` follow before the other pairs. */
-const FIRST_REPEATS = 5;
+/** After a pass through a tier, each action is repeated this often in search of its last item. */
+const PROBES: Readonly<Record<keyof Tiers, number>> = { repeats: 5, neighbors: 5, pairs: 21, sequels: 101 };
 
 /** The calls of a round between its setup and its read. */
 export interface Plan {
   readonly script: Script;
-  readonly isSerial: boolean;
+  /** Its calls go one at a time, or the last two leave together, or one of those may get a head start. */
+  readonly timing: 'serial' | 'together' | 'any';
 }
 
 interface Tier {
@@ -39,7 +41,7 @@ interface Tier {
 }
 
 function serialPlan(sequence: Sequence): Plan {
-  return { script: sequence.map((call) => [call]), isSerial: true };
+  return { script: sequence.map((call) => [call]), timing: 'serial' };
 }
 
 export class Explorer {
@@ -48,30 +50,32 @@ export class Explorer {
   readonly #requested = new Set<string>();
   readonly #visited: Scenario[] = [];
   readonly #visits = new Map<string, number>();
-  /** The scenarios whose calls have really overlapped. */
-  readonly #played = new Set<string>();
+  /** For each scenario, the rounds in which its calls have really overlapped. */
+  readonly #played = new Map<string, number>();
   #tiers: readonly Tier[];
   /** Whether the traits have changed since the tiers were planned. */
   #isOutdated = false;
-  #hasProbedFar = false;
+  #probeLength = 0;
+  /** The rank of the tier that has filled the queue. */
+  #queuedRank = 0;
 
   constructor(
     private readonly test: Test,
     private readonly random: Random,
   ) {
-    const singles = [[], ...Object.keys(test.actions).map((f) => numbered([f]))];
     // A second round of the same calls shows what varies.
-    this.#queue = [...this.#unrequested(singles), ...this.#probes(FIRST_REPEATS), ...singles.map(serialPlan)];
+    this.#queue = [...this.#unrequested([[]]), serialPlan([])];
     this.#tiers = this.#plan();
   }
 
   /** Of several tests, the one with the lowest rank has the likeliest scenario. */
   get rank(): number {
-    return this.#queue.length > 0 ? 0 : rankOf(this.#nextTier);
+    return this.#queue.length > 0 ? this.#queuedRank : rankOf(this.#nextTier);
   }
 
+  /** Whether it has yet to play some of its likeliest scenarios for the first time. */
   get hasTriedLittle(): boolean {
-    return this.#tiers.some(({ name, passes }) => LIKELY.includes(name) && passes === 0);
+    return this.rank <= PASS_COSTS.neighbors;
   }
 
   get progress(): Readonly<Record<'played' | 'planned', number>> {
@@ -90,47 +94,57 @@ export class Explorer {
     return this.#tryOf(this.random.pick(scenarios));
   }
 
-  /** `isCalm` says that no fault has happened yet. */
-  learn(round: readonly Operation[], isCalm: boolean): void {
+  /** Takes a round that ended before any fault. Returns whether it needs another read even if no fault follows. */
+  learn(round: readonly Operation[]): boolean {
     const scenario = scenarioIn(round);
-    if (scenario !== undefined && this.#visits.has(nameOfScenario(scenario)))
-      this.#played.add(nameOfScenario(scenario));
-    if (!isCalm || !isSerial(round) || !this.#traits.learn(actionsOf(round))) return;
-    this.#isOutdated = true;
-    this.#queue.push(...this.#probes(FIRST_REPEATS));
+    if (scenario !== undefined) return this.#count(scenario) <= REREAD || lateReadsOf(round).length === 0;
+    if (isSerial(round) && this.#traits.learn(round)) {
+      this.#isOutdated = true;
+      this.#queue.push(...this.#probes());
+    }
+    return true;
+  }
+
+  #count(scenario: Scenario): number {
+    const rounds = (this.#played.get(nameOfScenario(scenario)) ?? 0) + 1;
+    this.#played.set(nameOfScenario(scenario), rounds);
+    return rounds;
   }
 
   #visit(tier: Tier): void {
-    if (!this.#hasProbedFar && !LIKELY.includes(tier.name)) {
-      this.#hasProbedFar = true;
-      this.#queue.push(...this.#probes(this.test.calls));
-    }
+    this.#queuedRank = rankOf(tier);
     const scenario = tier.left.pop() as Scenario;
     const name = nameOfScenario(scenario);
     if (!this.#visits.has(name)) this.#visited.push(scenario);
     this.#visits.set(name, (this.#visits.get(name) ?? 0) + 1);
-    this.#queue.push(...this.#unrequested(sequencesOf(scenario)));
-    this.#queue.push(...Array.from({ length: TRIES }, () => this.#tryOf(scenario)));
+    // The first call alone shows whether it has any effect, and is the order that is left if the second is refused.
+    const alone = tier.name === 'repeats' ? [scenario.prefix, [...scenario.prefix, scenario.pair[0]]] : [];
+    this.#queue.push(...this.#unrequested([...alone, ...sequencesOf(scenario)]));
+    this.#queue.push(...TRIES.map((timing) => this.#tryOf(scenario, timing)));
     if (tier.left.length > 0) return;
     tier.passes++;
     tier.left = this.random.shuffle(tier.scenarios);
+    this.#probeLength = Math.max(this.#probeLength, PROBES[tier.name]);
+    this.#queue.push(...this.#probes());
   }
 
-  #tryOf({ prefix, pair }: Scenario): Plan {
-    return { script: [...prefix.map((call) => [call]), this.random.shuffle(pair)], isSerial: false };
+  #tryOf({ prefix, pair }: Scenario, timing: Plan['timing'] = 'any'): Plan {
+    return { script: [...prefix.map((call) => [call]), this.random.shuffle(pair)], timing };
   }
 
   /** The rounds that repeat each action whose last item is not known. */
-  #probes(length: number): readonly Plan[] {
+  #probes(): readonly Plan[] {
+    const length = this.#probeLength;
+    if (length === 0) return [];
     const sequences = Object.keys(this.test.actions).flatMap((f) => {
-      const { before = [], limit } = this.#traits.of(f);
-      return limit === undefined ? [numbered([...before, ...Array.from({ length }, () => f)])] : [];
+      const { before = [], limit, isOnce } = this.#traits.of(f);
+      return limit === undefined && isOnce !== true ? [numbered([...before, ...Array.from({ length }, () => f)])] : [];
     });
     return this.#unrequested(sequences);
   }
 
   #unrequested(sequences: readonly Sequence[]): readonly Plan[] {
-    const fresh = sequences.filter((sequence) => !this.#requested.has(nameOf(sequence)));
+    const fresh = distinct(sequences).filter((sequence) => !this.#requested.has(nameOf(sequence)));
     for (const sequence of fresh) this.#requested.add(nameOf(sequence));
     return fresh.map(serialPlan);
   }

@@ -4,7 +4,6 @@ import type { Key, Op, Operation } from '../../../../src/history/op.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { plural, showCount } from '../../../shared/text.js';
-import { isSerial, lateReadsOf } from '../serial/references.js';
 import { Capacity } from './capacity.js';
 import { Explorer, type Plan } from './explorer.js';
 import { failureIn, serverErrorIn } from '../judge/failure.js';
@@ -31,6 +30,8 @@ interface Standing {
   readonly explorer: Explorer | undefined;
   playing: number;
   played: number;
+  /** How long its rounds would have taken a single client. */
+  spentMs: number;
   /** The smallest script that has failed, and how many smaller ones have passed since. */
   smallest?: Script;
   passed: number;
@@ -59,8 +60,8 @@ export class Steering {
   readonly #readErrors = new Map<Key, readonly Operation[]>();
   /** The nemeses whose fault is in force, and when the latest one ended. */
   readonly #faults = new Set<Op['process']>();
-  /** The scenarios that were played and read before any fault. */
-  readonly #readScenarios = new Set<Key>();
+  /** The rounds that need no further read, unless a fault follows. */
+  readonly #readEnough = new Set<Key>();
   #calmSinceNs = -Infinity;
   #serial = 0;
 
@@ -71,7 +72,7 @@ export class Steering {
   ) {
     this.#standings = tests.map((test) => {
       const explorer = isCompared(test) ? new Explorer(test, run.random.fork(`scenarios ${test.name}`)) : undefined;
-      return { test, explorer, playing: 0, played: 0, passed: 0, recentNs: 0, paths: new Map() };
+      return { test, explorer, playing: 0, played: 0, spentMs: 0, passed: 0, recentNs: 0, paths: new Map() };
     });
     this.capacity = new Capacity(survey, run);
   }
@@ -88,8 +89,10 @@ export class Steering {
   }
 
   get hasTriedLittle(): boolean {
-    if (this.#standings.some(({ explorer }) => explorer?.hasTriedLittle)) return true;
-    return this.#standings.some(({ smallest, played }) => smallest === undefined && played < USEFUL_ROUNDS);
+    return this.#standings.some(
+      ({ explorer, smallest, played }) =>
+        explorer?.hasTriedLittle ?? (smallest === undefined && played < USEFUL_ROUNDS),
+    );
   }
 
   /** The actions that have succeeded so far, each with the actions that it seems to need before it. */
@@ -109,10 +112,9 @@ export class Steering {
     return this.#lastCalls.get(client) as Operation;
   }
 
-  /** Without faults, a scenario needs a second read only if it fits none of its orders, which are read again. */
   needsRereading(key: Key): boolean {
     if (this.#unprepared.has(key)) return false;
-    return this.firstFault < Infinity || !this.#readScenarios.has(key);
+    return this.firstFault < Infinity || !this.#readEnough.has(key);
   }
 
   hasFailedSetup({ key }: Turn): boolean {
@@ -180,10 +182,12 @@ export class Steering {
 
   /** Ends the test instead if its failure cannot be made smaller. */
   #begin(standing: Standing, plan?: Plan): Turn | undefined {
-    const { test, smallest, recentNs } = standing;
+    const { test, smallest } = standing;
+    // A head start is a share of this length.
+    const recentNs = plan?.timing === 'together' ? 0 : standing.recentNs;
     const guessMs = Math.max(FIRST_GUESS_MS, this.survey.usualMs(test, this.survey.openerOf(test)));
     const { quickestNs = Math.round(guessMs * NS_PER_MS) } = standing;
-    const key = (plan?.isSerial === true ? serialKeyOf : keyOf)(test, ++this.#serial);
+    const key = (plan?.timing === 'serial' ? serialKeyOf : keyOf)(test, ++this.#serial);
     const random = this.run.random.fork(`round ${key}`);
     const script = plan?.script ?? (smallest === undefined ? drawScript(test, random) : drawSmaller(smallest, random));
     if (script === undefined) {
@@ -192,6 +196,10 @@ export class Steering {
     }
     standing.playing++;
     standing.played++;
+    standing.spentMs += this.survey.roundMs(
+      test,
+      script.flat().map(({ f }) => f),
+    );
     this.#events.set(key, []);
     if (test.setup !== undefined) this.#settingUp.add(key);
     return { test, key, script, recentNs, quickestNs, random };
@@ -216,8 +224,8 @@ export class Steering {
 
   /** Such a round is judged only after the load, when its jobs and those of its serial orders are done. */
   #explore(explorer: Explorer, key: Key, round: readonly Operation[]): void {
-    explorer.learn(round, this.firstFault === Infinity);
-    if (!isSerial(round) && lateReadsOf(round).length > 0) this.#readScenarios.add(key);
+    if (this.firstFault < Infinity) return;
+    if (!explorer.learn(round)) this.#readEnough.add(key);
     const counts = this.#standings.flatMap((standing) => standing.explorer?.progress ?? []);
     const sumOf = (name: 'played' | 'planned'): number => counts.reduce((sum, count) => sum + count[name], 0);
     this.run.showProgress?.(`${showCount(sumOf('played'))} of ${plural(sumOf('planned'), 'scenario')} played`);
@@ -235,16 +243,22 @@ export class Steering {
   }
 }
 
-/** The test with the fewest rounds going on. Those without rules pool their turns for the likeliest scenario. */
+/** The test with the fewest rounds going on. Those without rules pool their turns. */
 function nextOf(standings: readonly Standing[], isCalm: boolean): Standing | undefined {
   const byLoad = (a: Load, b: Load): number => a.playing - b.playing || a.played - b.played;
-  const rankOf = ({ explorer }: Standing): number => (isCalm ? (explorer?.rank ?? 0) : 0);
   const [ruled] = standings.filter(({ explorer }) => explorer === undefined).sort(byLoad);
   const compared = standings.filter(({ explorer }) => explorer !== undefined);
-  const [likeliest] = compared.sort((a, b) => rankOf(a) - rankOf(b) || byLoad(a, b));
+  const [likeliest] = compared.sort(isCalm ? byLikelihood : byLoad);
   if (ruled === undefined || likeliest === undefined) return ruled ?? likeliest;
   const meanOf = (name: keyof Load): number => compared.reduce((sum, one) => sum + one[name], 0) / compared.length;
   return byLoad(ruled, { playing: meanOf('playing'), played: meanOf('played') }) <= 0 ? ruled : likeliest;
+}
+
+/** Until their likeliest scenarios are played, the tests share the time, so that a slow one cannot hold up the rest. */
+function byLikelihood(a: Standing, b: Standing): number {
+  const rankOf = ({ explorer }: Standing): number => (explorer?.hasTriedLittle === false ? explorer.rank : 0);
+  const shareOf = ({ test, spentMs }: Standing): number => spentMs / Object.keys(test.actions).length;
+  return rankOf(a) - rankOf(b) || shareOf(a) - shareOf(b);
 }
 
 /** An action whose outcome is unknown may have paved the way for a later one, so its round shows nothing. */

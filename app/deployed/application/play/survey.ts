@@ -39,6 +39,11 @@ export class Survey {
     return usual(this.#samples.get(test)?.get(f ?? '') ?? [], 'callMs');
   }
 
+  /** How long a round of these calls takes, with its setup and its last read. */
+  roundMs(test: Test, calls: readonly (string | undefined)[]): number {
+    return [SETUP, ...calls, READ].reduce((sum, f) => sum + this.usualMs(test, f), 0);
+  }
+
   /** How long the slowest request of these functions usually takes. */
   slowestRequestMs(isMeant: (f: string) => boolean = () => true): number {
     const lengths = this.#functions.map(([f, samples]) => (isMeant(f) ? usual(samples, 'requestMs') : 0));
@@ -64,7 +69,7 @@ export class Survey {
   }
 
   #lastRoundMs(test: Test): number {
-    return this.usualMs(test, SETUP) + this.usualMs(test, this.openerOf(test)) + this.usualMs(test, READ);
+    return this.roundMs(test, [this.openerOf(test)]);
   }
 }
 

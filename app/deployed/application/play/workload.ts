@@ -5,11 +5,12 @@ import type { Workload } from '../../../../src/plugin/workload.js';
 import { NS_PER_S } from '../../../../src/time/clock.js';
 import { APP_WORKLOAD } from '../../../store/app-tests.js';
 import { brokenKeysOf, checkerOf } from '../judge/checker.js';
-import { isCompared, READ, SETUP, type AppFile, type Test } from '../file.js';
+import { isCompared, READ, SETUP, type AppFile } from '../file.js';
 import { confirmingCalls } from './confirm.js';
 import { finalCalls } from './final.js';
 import { Interludes } from './interludes.js';
 import { play } from './play.js';
+import { scenariosMs } from './scenario-time.js';
 import { CLIENTS } from './script.js';
 import { Steering } from './steering.js';
 import { Survey } from './survey.js';
@@ -22,8 +23,6 @@ const CALL_TIMEOUT_MS = 6000;
 const UNSERVED_MS = 200;
 /** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
 const LANES = { perTest: 2, least: 4, most: 14 };
-
-const SCENARIOS = { msPerAction: 2000, mostMs: 120_000 };
 
 /** The state of a run's load. */
 interface Load {
@@ -73,12 +72,6 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
     checkers: [checkerOf(file)],
     choosesExamples: true,
   };
-}
-
-/** The time that the likeliest scenarios take in a usual application. It is 0 if all tests have rules. */
-export function scenariosMs(tests: readonly Test[]): number {
-  const actions = tests.filter(isCompared).flatMap((test) => Object.keys(test.actions));
-  return Math.min(SCENARIOS.mostMs, SCENARIOS.msPerAction * actions.length);
 }
 
 /** The usual rounds, which give way to those that a fault is aimed at. */

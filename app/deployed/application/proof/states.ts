@@ -4,10 +4,11 @@ import { andList } from '../../../shared/text.js';
 import type { StateTable } from '../../../store/app-tests.js';
 import { racesIn, requestsOf, statusOf } from '../round.js';
 import { disturbedIn } from '../serial/comparison.js';
-import { cellsOf, differingFields, labelOf } from '../serial/fields.js';
+import { cellsOf, differingFields } from '../serial/fields.js';
 import { idOf, type Candidate, type Misfit, type Objection } from '../serial/fit.js';
-import { actionsOf, isInDoubt, nameOf, sequenceOf, type Order } from '../serial/orders.js';
+import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order } from '../serial/orders.js';
 import type { References } from '../serial/references.js';
+import { labelOf } from '../serial/variation.js';
 
 const MAX_FIELDS = 4;
 const MAX_ORDERS = 6;
@@ -24,14 +25,14 @@ export function wordsOfMisfit({ round, fields, objection }: Misfit): string {
 }
 
 /** Undefined if the calls were made one at a time, and all were answered. */
-export function subjectOf(round: readonly Operation[]): string | undefined {
+function subjectOf(round: readonly Operation[]): string | undefined {
   const group = racesIn(round).at(-1);
   const names = [...new Set(group?.map(({ invoke }) => invoke.f))];
   if (names.length > 1) return `${andList(names)} at once`;
   if (group !== undefined) return `${group.length === 2 ? 'two' : group.length} calls of ${andList(names)} at once`;
-  const cut = actionsOf(round).find(isInDoubt);
+  const cut = orderedCallsOf(round).find(isInDoubt);
   if (cut !== undefined) return `a call of ${cut.invoke.f} whose outcome is unknown`;
-  const repeated = actionsOf(round).find((call) => requestsOf(call).some(({ isRepeat }) => isRepeat));
+  const repeated = orderedCallsOf(round).find((call) => requestsOf(call).some(({ isRepeat }) => isRepeat));
   return repeated && `a repeated call of ${repeated.invoke.f}`;
 }
 
@@ -41,9 +42,9 @@ export function tableOf(misfit: Misfit, references: References): StateTable {
   const state = references.maskOf(read);
   const others = candidates.map(({ reference }) => references.maskOf(reference.read));
   const fields = fieldsToShow(objection === undefined ? misfit.fields : [], state, others);
-  const actions = actionsOf(round);
+  const calls = orderedCallsOf(round);
   const [firstDisturbed] = disturbedIn(round);
-  const shown = firstDisturbed === undefined ? actions : actions.slice(actions.indexOf(firstDisturbed));
+  const shown = firstDisturbed === undefined ? calls : calls.slice(calls.indexOf(firstDisturbed));
   const columns = fields.map((field) => ({ name: labelOf(field), cells: cellsOf([state, ...others], field) }));
   const hasOverlap = racesIn(round).length > 0;
   return {
@@ -67,7 +68,7 @@ function fieldsToShow(first: readonly string[], state: unknown, others: readonly
   return fields;
 }
 
-/** `shown` are the actions from the first one on whose place or effect is in question. */
+/** `shown` are the calls from the first one on whose place or effect is in question. */
 function labelOfOrder(order: Order, shown: readonly Operation[]): string {
   const nameOfCall = ({ invoke: { f, value } }: Operation): string => {
     const hasNamesake = shown.some(({ invoke }) => invoke.f === f && invoke.value !== value);
@@ -82,7 +83,7 @@ function labelOfOrder(order: Order, shown: readonly Operation[]): string {
 function answersColumn({ kind }: Objection, shown: readonly Operation[], candidates: readonly Candidate[]) {
   const answerOf = (call: Operation): string => String(kind === 'identity' ? idOf(call) : statusOf(call));
   const twinsIn = ({ order, reference }: Candidate): readonly Operation[] =>
-    reference.actions.filter((_, i) => shown.includes(order[i] as Operation));
+    reference.calls.filter((_, i) => shown.includes(order[i] as Operation));
   const cells = [shown, ...candidates.map(twinsIn)].map((calls) => calls.map(answerOf).join(', '));
   return { name: kind === 'identity' ? 'ids' : 'statuses', cells };
 }

@@ -1,5 +1,5 @@
 /** Looks for an answer that no serial order gives. It is mostly harmless while the state is right, so it only warns. */
-import { jsonOf } from '../../../../src/history/json.js';
+import { isDeepStrictEqual } from 'node:util';
 import type { Operation } from '../../../../src/history/op.js';
 import { andList, plural } from '../../../shared/text.js';
 import { READ } from '../file.js';
@@ -7,7 +7,7 @@ import { hasSucceeded, racesIn, requestsOf } from '../round.js';
 import type { Comparison } from './comparison.js';
 import { differingFields } from './fields.js';
 import { answersOf, type Fit } from './fit.js';
-import { actionsOf, isInDoubt, sequenceOf } from './orders.js';
+import { isInDoubt, orderedCallsOf } from './orders.js';
 import { lateReadsOf, repeatsIn, stateOf, type References } from './references.js';
 import { Variation } from './variation.js';
 
@@ -20,7 +20,7 @@ interface Oddity {
 
 export function warningAboutAnswers({ test, fits, references }: Comparison): string | undefined {
   const variations = variationsOf(references);
-  const calm = fits.filter(({ verdict, round }) => verdict === 'fits' && !actionsOf(round).some(isInDoubt));
+  const calm = fits.filter(({ verdict, round }) => verdict === 'fits' && !orderedCallsOf(round).some(isInDoubt));
   const hasJobs = references.all.some((reference) => references.hasChanged(reference));
   // A read may rightly come between an action and its job.
   const isHeeded = (call: Operation): boolean =>
@@ -41,39 +41,38 @@ export function warningAboutAnswers({ test, fits, references }: Comparison): str
 function variationsOf({ all, test }: References): ReadonlyMap<string, Variation> {
   const variations = new Map<string, Variation>();
   for (const pair of repeatsIn(all)) {
-    const [left = [], right = []] = pair.map(({ actions, round }) => [...actions, ...lateReadsOf(round).slice(0, 1)]);
+    const [left = [], right = []] = pair.map(({ calls, round }) => [...calls, ...lateReadsOf(round).slice(0, 1)]);
     for (const [i, call] of left.entries()) {
       const { f } = call.invoke;
       const variation = variations.get(f) ?? new Variation(test.ignore);
       variations.set(f, variation);
-      if (hasSucceeded(call)) variation.learn(stateOf(call), stateOf(right[i] as Operation));
+      if (isComparable(call)) variation.learn(stateOf(call), stateOf(right[i] as Operation));
     }
   }
   return variations;
 }
 
+/** A call of several requests does not see one instant. */
+function isComparable(call: Operation): boolean {
+  return hasSucceeded(call) && requestsOf(call).length <= 1;
+}
+
 function oddityOf(call: Operation, fit: Fit, references: References, variation?: Variation): Oddity | undefined {
-  // A call of several requests does not see one instant.
-  if (variation === undefined || !hasSucceeded(call) || requestsOf(call).length > 1) return undefined;
-  const twins = call.invoke.f === READ ? readsAround(fit, references) : twinsOf(call, fit, references);
+  if (variation === undefined || !isComparable(call)) return undefined;
+  const twins = twinsOf(call, fit, references);
   if (twins === undefined || twins.length === 0) return undefined;
   const answer = variation.mask(stateOf(call));
-  const masks = twins.map((twin) => variation.mask(stateOf(twin)));
-  if (masks.some((mask) => jsonOf(mask) === jsonOf(answer))) return undefined;
-  return { call, fields: differingFields(answer, masks[0]) };
+  const maskOf = (twin: Operation): unknown => variation.mask(stateOf(twin));
+  if (twins.some((twin) => isDeepStrictEqual(maskOf(twin), answer))) return undefined;
+  return { call, fields: differingFields(answer, maskOf(twins[0] as Operation)) };
 }
 
 /** The same call in each order. Undefined if an order was not played, or gives it another kind of answer. */
 function twinsOf(call: Operation, { candidates, sequences }: Fit, references: References) {
   if (sequences.some((sequence) => references.of(sequence).length === 0)) return undefined;
-  const twins = candidates.flatMap(({ order, reference }) => reference.actions[order.indexOf(call)] ?? []);
+  // Only a read that comes last is missing from an order.
+  const twins = candidates.flatMap(
+    ({ order, reference }) => reference.calls[order.indexOf(call)] ?? lateReadsOf(reference.round),
+  );
   return twins.every(hasSucceeded) ? twins : undefined;
-}
-
-/** The reads before and after a round's last action. Undefined unless both were played. */
-function readsAround({ round }: Fit, references: References): readonly Operation[] | undefined {
-  const sequence = sequenceOf(actionsOf(round));
-  const both = [references.of(sequence.slice(0, -1)), references.of(sequence)];
-  if (both.some(({ length }) => length === 0)) return undefined;
-  return both.flat().flatMap((reference) => lateReadsOf(reference.round));
 }

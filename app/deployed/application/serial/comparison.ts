@@ -5,11 +5,9 @@ import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
 import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
 import { fitOf, type Fit, type Misfit } from './fit.js';
 import { laggardsIn } from './lag.js';
-import { actionsOf, isInDoubt, nameOf, type Sequence } from './orders.js';
+import { isInDoubt, nameOf, orderedCallsOf, type Sequence } from './orders.js';
 import { changedNsOf, isAfterLoad, lateReadsOf, referenceIn, References, type Reference } from './references.js';
-
-/** A field that is drawn at random may agree a few times, so a misfit's orders are played this often in all. */
-const REPEATS = { inAll: 8, ofEach: 2 };
+import { Repeats } from './repeats.js';
 
 type Round = readonly Operation[];
 
@@ -32,6 +30,7 @@ export class Comparison {
   readonly findings: readonly Finding[];
   /** The misfits that are neither confirmed nor like one that is, the simplest first. */
   readonly suspects: readonly Misfit[];
+  readonly #repeats: Repeats;
 
   constructor(
     readonly test: Test,
@@ -46,6 +45,7 @@ export class Comparison {
     // A fault may have damaged a reference after its read, so that is judged like any other round.
     const models = new Set(serial.filter(({ isUntouched }) => isUntouched).map(({ round }) => round));
     this.fits = rounds.flatMap((round) => (models.has(round) ? [] : (fitOf(round, this.references) ?? [])));
+    this.#repeats = new Repeats(this.fits, this.references);
     const misfits = this.#simplestFirst(this.fits.filter((fit) => fit.verdict === 'misfit'));
     this.findings = [true, false].flatMap((atomic) => {
       const ofKind = misfits.filter(({ round }) => isAtomic(round) === atomic);
@@ -55,15 +55,20 @@ export class Comparison {
     this.suspects = misfits.filter((misfit) => !explained.has(misfit));
   }
 
-  /** The sequences that must still be played to confirm a misfit, each as often as that. */
-  repeatsFor({ sequences }: Misfit): readonly Sequence[] {
-    return this.#lackingRepeats(sequences, this.lagging);
+  /** The serial rounds to play next for a misfit. There are none once it has had enough. */
+  repeatsFor(misfit: Misfit): readonly Sequence[] {
+    return this.#lackingRepeats(misfit, (sequence) => this.playedOf(sequence));
   }
 
   /** The orders of an open round that have not been played. */
   unplayedOf({ sequences }: Fit): readonly Sequence[] {
-    const isLagging = (sequence: Sequence): boolean => this.lagging.some(({ name }) => name === nameOf(sequence));
-    return sequences.filter((sequence) => this.references.of(sequence).length === 0 && !isLagging(sequence));
+    return sequences.filter((sequence) => this.playedOf(sequence).length === 0);
+  }
+
+  /** The references of a sequence, including those that lag. */
+  playedOf(sequence: Sequence): readonly Reference[] {
+    const name = nameOf(sequence);
+    return [...this.references.of(sequence), ...this.lagging.filter((reference) => reference.name === name)];
   }
 
   /** Whether a round's last two reads agree. */
@@ -80,21 +85,23 @@ export class Comparison {
   }
 
   /** One repeat comes after the load, so that a field which only follows the clock has had time to vary. */
-  #lackingRepeats(sequences: readonly Sequence[], alsoCounted: readonly Reference[]): readonly Sequence[] {
-    const needed = Math.max(REPEATS.ofEach, Math.ceil(REPEATS.inAll / sequences.length));
-    return sequences.flatMap((sequence) => {
-      const played = [...this.references.of(sequence), ...alsoCounted.filter(({ name }) => name === nameOf(sequence))];
+  #lackingRepeats(misfit: Misfit, playedOf: (sequence: Sequence) => readonly Reference[]): readonly Sequence[] {
+    const needed = this.#repeats.neededFor(misfit);
+    return misfit.sequences.flatMap((sequence) => {
+      const played = playedOf(sequence);
       const hasLate = played.some(({ round }) => isAfterLoad(round, this.course));
-      return Array.from({ length: Math.max(needed - played.length, hasLate ? 0 : 1) }, () => sequence);
+      // Most fields that vary show it early, so the number grows in steps.
+      const lacking = Math.min(needed - played.length, Math.max(1, played.length) ** 2);
+      return Array.from({ length: Math.max(lacking, hasLate ? 0 : 1) }, () => sequence);
     });
   }
 
   #isConfirmed(misfit: Misfit): boolean {
-    const { read, candidates, sequences } = misfit;
+    const { read, candidates } = misfit;
     if (read.invoke.time < this.dueNsOf(misfit) || !this.isSteady(misfit)) return false;
     // Data that the rounds share may have changed between the reads.
     if (candidates.some(({ reference }) => reference.read.invoke.index > read.invoke.index)) return false;
-    return this.#lackingRepeats(sequences, []).length === 0;
+    return this.#lackingRepeats(misfit, (sequence) => this.references.of(sequence)).length === 0;
   }
 
   /** Each field is reported once. */
@@ -113,15 +120,20 @@ export class Comparison {
     return shown.map((one) => ({ shown: one, isAtomic, misfits: alike.filter((misfit) => leaderOf(misfit) === one) }));
   }
 
-  /** A misfit without faults says more, even if it has more calls. */
+  /** A misfit without faults says more, even if it has more calls. So does one that was wrong from its first read. */
   #simplestFirst(misfits: readonly Misfit[]): readonly Misfit[] {
-    const needsFault = ({ round }: Misfit): number =>
-      Number(actionsOf(round).some((call) => endOf(call) > this.course.firstFault));
-    const sizeOfMisfit = ({ round }: Misfit): number =>
-      sizeOf(overlapping(round.filter((call) => !lateReadsOf(round).includes(call))));
-    return misfits.toSorted(
-      (a, b) => needsFault(a) - needsFault(b) || a.fields.length - b.fields.length || sizeOfMisfit(a) - sizeOfMisfit(b),
+    const measured = misfits.map((misfit) => {
+      const { round, read, fields } = misfit;
+      const calls = orderedCallsOf(round);
+      const [firstRead = read] = lateReadsOf(round);
+      const needsFault = Number(endOf(firstRead) > this.course.firstFault);
+      const isLate = Number(!this.references.areAlike(firstRead, read));
+      return { misfit, needsFault, isLate, fields: fields.length, size: sizeOf(overlapping(calls)) };
+    });
+    measured.sort(
+      (a, b) => a.isLate - b.isLate || a.needsFault - b.needsFault || a.fields - b.fields || a.size - b.size,
     );
+    return measured.map(({ misfit }) => misfit);
   }
 }
 
@@ -129,7 +141,7 @@ export class Comparison {
 export function disturbedIn(round: Round): readonly Operation[] {
   const together = racesIn(round).flat();
   const isDisturbed = (call: Operation): boolean => isInDoubt(call) || isPartlyDone(call) || together.includes(call);
-  return actionsOf(round).filter(isDisturbed);
+  return orderedCallsOf(round).filter(isDisturbed);
 }
 
 /** No application promises that nothing comes between the writes of an action that has several. */

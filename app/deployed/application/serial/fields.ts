@@ -22,12 +22,14 @@ function columnsOf(state: unknown): ReadonlyMap<string, readonly unknown[]> {
   return columns;
 }
 
-/** By path, a text for what a state has there. Of a list, that is only its length, and of an object its presence. */
+/** Of a list, this tells only the length, and of an object only that it is there. */
+function textOf(value: unknown): string {
+  if (isList(value)) return `[${value.length}]`;
+  return isObject(value) ? '{}' : jsonOf(value);
+}
+
+/** By path, a text for what a state has there. */
 export function outlineOf(state: unknown): ReadonlyMap<string, string> {
-  const textOf = (value: unknown): string => {
-    if (isList(value)) return `[${value.length}]`;
-    return isObject(value) ? '{}' : jsonOf(value);
-  };
   return new Map([...columnsOf(state)].map(([path, values]) => [path, values.map(textOf).sort().join()]));
 }
 
@@ -41,10 +43,6 @@ export function differingFields(a: unknown, b: unknown): readonly string[] {
     if (left.get(path) !== right.get(path) && !fields.some((outer) => isInside(path, outer))) fields.push(path);
   }
   return fields.length === 0 ? [''] : fields;
-}
-
-export function labelOf(path: string): string {
-  return path === '' ? 'the result of read' : path;
 }
 
 /** What each of these states has at a path. A long value keeps what sets it apart. */

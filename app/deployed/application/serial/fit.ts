@@ -2,13 +2,15 @@
 import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
 import { isRefusal } from '../../../../src/history/requests.js';
-import { hasSucceeded, isAnswered, requestsOf } from '../round.js';
+import { hasSucceeded, isAction, isAnswered, requestsOf, statusOf } from '../round.js';
 import { differingFields } from './fields.js';
-import { actionsOf, distinct, ordersOf, sequenceOf, type Order, type Sequence } from './orders.js';
+import { distinct, orderedCallsOf, ordersOf, sequenceOf, type Order, type Sequence } from './orders.js';
 import { lateReadsOf, type Reference, type References } from './references.js';
 import { fieldOf, isObject } from './variation.js';
 
 type Round = readonly Operation[];
+
+const GONE = [404, 410];
 
 /** An order, and a round in which it was played. */
 export interface Candidate {
@@ -46,7 +48,7 @@ export type Fit = Misfit | (Judged & { readonly verdict: 'fits' | 'open' });
 export function fitOf(round: Round, references: References): Fit | undefined {
   const read = lateReadsOf(round).at(-1);
   if (read === undefined) return undefined;
-  const { orders, isComplete } = ordersOf(actionsOf(round));
+  const { orders, isComplete } = ordersOf(orderedCallsOf(round));
   const sequences = distinct(orders.map(sequenceOf));
   const candidates = orders.flatMap((order) =>
     references.of(sequenceOf(order)).map((reference) => ({ order, reference })),
@@ -69,18 +71,16 @@ export function answersOf({ invoke }: Operation): string {
 
 function fewestDifferences(read: Operation, candidates: readonly Candidate[], references: References) {
   const state = references.maskOf(read);
-  const unlike = candidates.filter(({ reference }, i) => {
-    const previous = candidates[i - 1]?.reference;
-    return previous === undefined || !references.areAlike(previous.read, reference.read);
-  });
-  const differences = unlike.map(({ reference }) => differingFields(state, references.maskOf(reference.read)));
+  const others = new Set(candidates.map(({ reference }) => references.maskOf(reference.read)));
+  const differences = [...others].map((other) => differingFields(state, other));
   return differences.reduce((fewest, fields) => (fields.length < fewest.length ? fields : fewest));
 }
 
 function objectionTo({ order, reference }: Candidate, ignored: readonly string[] = []): Objection | undefined {
-  const pairs = order.map((call, i) => ({ call, twin: reference.actions[i] as Operation }));
-  const successes = pairs.filter(({ call }) => hasSucceeded(call) && !ignored.includes(answersOf(call)));
-  const refused = successes.find(({ twin }) => isFirmRefusal(twin));
+  const pairs = order.map((call, i) => ({ call, twin: reference.calls[i] as Operation }));
+  const isHeeded = (call: Operation): boolean => isAction(call) && !ignored.includes(answersOf(call));
+  const successes = pairs.filter(({ call }) => isHeeded(call) && hasSucceeded(call));
+  const refused = successes.find(({ twin }) => isFirmRefusal(twin, reference));
   if (refused !== undefined) return { kind: 'refusal', call: refused.call };
   const doubled = successes.find(({ call, twin }, i) => {
     const earlier = successes[i - 1];
@@ -94,13 +94,14 @@ function objectionTo({ order, reference }: Candidate, ignored: readonly string[]
  * Deleting what is already gone may well succeed. In an action with several requests, the refusal may be of a request
  * that only prepares the write.
  */
-function isFirmRefusal(call: Operation): boolean {
+function isFirmRefusal(call: Operation, { read }: Reference): boolean {
   const [request, ...others] = requestsOf(call);
   if (request === undefined || others.length > 0 || !isAnswered(call)) return false;
-  return isRefusal(request) && request.method !== 'DELETE';
+  const isGone = [call, read].every((one) => GONE.includes(statusOf(one) ?? 0));
+  return isRefusal(request) && request.method !== 'DELETE' && !isGone;
 }
 
-export function isSameCall({ invoke: a }: Operation, { invoke: b }: Operation): boolean {
+function isSameCall({ invoke: a }: Operation, { invoke: b }: Operation): boolean {
   return a.f === b.f && a.value === b.value;
 }
 

@@ -4,14 +4,15 @@ import type { Operation } from '../../../../src/history/op.js';
 import { READ, type Test } from '../file.js';
 import type { Course } from '../judge/unreadable.js';
 import { endOf, hasSucceeded, racesIn, readsOf, requestsOf, statusOf } from '../round.js';
-import { actionsOf, isInDoubt, nameOf, sequenceOf, type Order, type Sequence } from './orders.js';
+import { outlineOf } from './fields.js';
+import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order, type Sequence } from './orders.js';
 import { Variation } from './variation.js';
 
 type Round = readonly Operation[];
 
 export interface Reference {
   readonly round: Round;
-  readonly actions: Order;
+  readonly calls: Order;
   /** The name of its sequence. */
   readonly name: string;
   /** Its latest read that no fault has preceded. That gives its state. */
@@ -25,6 +26,10 @@ export function lateReadsOf(round: Round): readonly Operation[] {
   const ended = round.filter(({ invoke, completion }) => invoke.f !== READ && completion !== undefined);
   const end = Math.max(-1, ...ended.map(endOf));
   return readsOf(round).filter(({ invoke }) => invoke.index > end);
+}
+
+export function earlierReadsOf({ round, read }: Reference): readonly Operation[] {
+  return lateReadsOf(round).filter(({ invoke }) => invoke.index < read.invoke.index);
 }
 
 /** When the last call ended that may have changed the round's data. */
@@ -45,7 +50,7 @@ export function isAfterLoad([first]: Round, { finalNs }: Course): boolean {
 export function isSerial(round: Round): boolean {
   const isPlain = (call: Operation): boolean =>
     !requestsOf(call).some(({ isRepeat }) => isRepeat) && (!isInDoubt(call) || statusOf(call) !== undefined);
-  return racesIn(round).length === 0 && actionsOf(round).every(isPlain);
+  return racesIn(round).length === 0 && orderedCallsOf(round).every(isPlain);
 }
 
 /** Undefined unless the round was serial, and was played and read before the first fault or after the last. */
@@ -53,17 +58,17 @@ export function referenceIn(round: Round, course: Course): Reference | undefined
   const isUntouched = course.firstFault === Infinity || isAfterLoad(round, course);
   const read = lateReadsOf(round).findLast((one) => isUntouched || endOf(one) < course.firstFault);
   if (read === undefined || !isSerial(round)) return undefined;
-  const actions = actionsOf(round);
-  return { round, actions, name: nameOf(sequenceOf(actions)), read, isUntouched };
+  const calls = orderedCallsOf(round);
+  return { round, calls, name: nameOf(sequenceOf(calls)), read, isUntouched };
 }
 
 /** Pairs each reference with the earliest one in which the same calls had the same outcomes. */
 export function repeatsIn(references: readonly Reference[]): readonly (readonly [Reference, Reference])[] {
   const firsts = new Map<string, Reference>();
   // A call that ended with an error may be half done, which must not make a field look as if it varied.
-  const whole = references.filter(({ actions }) => !actions.some(isInDoubt));
+  const whole = references.filter(({ calls }) => !calls.some(isInDoubt));
   return whole.flatMap((reference) => {
-    const course = reference.name + jsonOf(reference.actions.map(hasSucceeded));
+    const course = reference.name + jsonOf(reference.calls.map(hasSucceeded));
     const first = firsts.get(course);
     if (first !== undefined) return [[first, reference] as const];
     firsts.set(course, reference);
@@ -71,11 +76,17 @@ export function repeatsIn(references: readonly Reference[]): readonly (readonly 
   });
 }
 
+interface Masked {
+  readonly mask: unknown;
+  outline?: ReadonlyMap<string, string>;
+}
+
 /** What the references of a test say. */
 export class References {
   readonly variation: Variation;
   readonly #bySequence = new Map<string, Reference[]>();
-  readonly #texts = new Map<Operation, string>();
+  readonly #byRead = new Map<Operation, Masked>();
+  readonly #byText = new Map<string, Masked>();
 
   constructor(
     readonly test: Test,
@@ -95,22 +106,35 @@ export class References {
   }
 
   maskOf(read: Operation): unknown {
-    return this.variation.mask(stateOf(read));
+    return this.#maskedOf(read).mask;
+  }
+
+  /** A short text for what a read has at a path. Undefined if nothing is set there. */
+  valueAt(read: Operation, path: string): string | undefined {
+    const masked = this.#maskedOf(read);
+    masked.outline ??= outlineOf(masked.mask);
+    return masked.outline.get(path);
   }
 
   /** Whether two reads differ in nothing that is compared. */
   areAlike(a: Operation, b: Operation): boolean {
-    return this.#textOf(a) === this.#textOf(b);
+    return this.#maskedOf(a) === this.#maskedOf(b);
   }
 
   /** Whether its state was another at an earlier read. */
-  hasChanged({ round, read }: Reference): boolean {
-    return lateReadsOf(round).some((one) => one.invoke.index < read.invoke.index && !this.areAlike(one, read));
+  hasChanged(reference: Reference): boolean {
+    return earlierReadsOf(reference).some((one) => !this.areAlike(one, reference.read));
   }
 
-  #textOf(read: Operation): string {
-    const text = this.#texts.get(read) ?? jsonOf(this.maskOf(read));
-    this.#texts.set(read, text);
-    return text;
+  /** Reads that are alike get the same object. */
+  #maskedOf(read: Operation): Masked {
+    const known = this.#byRead.get(read);
+    if (known !== undefined) return known;
+    const mask = this.variation.mask(stateOf(read));
+    const text = jsonOf(mask);
+    const masked = this.#byText.get(text) ?? { mask };
+    this.#byText.set(text, masked);
+    this.#byRead.set(read, masked);
+    return masked;
   }
 }

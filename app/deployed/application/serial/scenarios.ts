@@ -33,13 +33,10 @@ export function scenarioIn(round: readonly Operation[]): Scenario | undefined {
   return { prefix: sequenceOf(groups.slice(0, position).flat()), pair: [first, second] };
 }
 
-/** Its serial orders. A read has no part in them, but may see the state before the action. */
+/** Its serial orders. Each round ends with a read anyway. */
 export function sequencesOf({ prefix, pair: [a, b] }: Scenario): readonly Sequence[] {
-  if (b.f === READ) return [prefix, [...prefix, a]];
-  return distinct([
-    [...prefix, a, b],
-    [...prefix, b, a],
-  ]);
+  const inOrder = b.f === READ ? [...prefix, a] : [...prefix, a, b];
+  return distinct([inOrder, [...prefix, b, a]]);
 }
 
 export function scenariosOf(test: Test, traits: Traits): Tiers {

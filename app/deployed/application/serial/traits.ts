@@ -1,8 +1,8 @@
 /** What serial rounds show about each action. It decides which scenarios are worth playing. */
 import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
-import { hasSucceeded, isWrite, requestsOf } from '../round.js';
-import { isInDoubt, type Order } from './orders.js';
+import { hasSucceeded, isAction, isAnswered, isWrite, requestsOf } from '../round.js';
+import type { Order } from './orders.js';
 import { Variation } from './variation.js';
 
 /** An action that needs more actions than this before it is played without them. */
@@ -13,6 +13,8 @@ export interface Trait {
   readonly before?: readonly string[];
   /** How often it can be repeated before its answer changes, if that is more than once. */
   readonly limit?: number;
+  /** Whether it fails when it is repeated. */
+  readonly isOnce?: true;
   /** Whether its requests depend on `n`. */
   readonly usesN?: true;
   /** Its path without any ids. */
@@ -26,8 +28,9 @@ export class Traits {
     return this.#byAction.get(f) ?? {};
   }
 
-  /** Takes the actions of a serial round, and returns whether they have shown anything new. */
-  learn(actions: Order): boolean {
+  /** Takes a serial round, and returns whether it has shown anything new. */
+  learn(round: readonly Operation[]): boolean {
+    const actions = round.filter(isAction);
     const known = jsonOf([...this.#byAction]);
     const firstFailure = actions.findIndex((call) => !hasSucceeded(call));
     const successes = firstFailure < 0 ? actions : actions.slice(0, firstFailure);
@@ -50,13 +53,16 @@ export class Traits {
     if (first === undefined || second === undefined || repeats.some(({ invoke }) => invoke.f !== f)) return;
     if (first.invoke.value === second.invoke.value || !hasSucceeded(first)) return;
     if (sentBy(first) !== sentBy(second)) this.#note(f, { usesN: true });
+    if (repeats.length > 2 && !repeats.slice(1).some(hasSucceeded)) return this.#note(f, { isOnce: true });
     // The first answer may differ because it creates something, and others because they count.
     const variation = new Variation();
     variation.learn(first.completion?.value, second.completion?.value);
     const answerOf = (call: Operation): string => jsonOf([hasSucceeded(call), variation.mask(call.completion?.value)]);
     const limit = repeats.findIndex((call) => answerOf(call) !== answerOf(first));
-    const isFirm = limit > 1 && !isInDoubt(repeats[limit] as Operation);
-    if (isFirm && this.of(f).limit === undefined) this.#note(f, { limit });
+    const beyond = repeats.slice(limit);
+    // A single error may be chance.
+    const isFirm = beyond.every(isAnswered) || (beyond.length > 1 && !beyond.some(hasSucceeded));
+    if (limit > 1 && isFirm && this.of(f).limit === undefined) this.#note(f, { limit });
   }
 
   #note(f: string, trait: Trait): void {

@@ -9,7 +9,7 @@ function after(a: unknown, b: unknown, ignored?: readonly string[]) {
 }
 
 describe('a mask', () => {
-  it('hides times, UUIDs, the id of the round and the order of lists', () => {
+  it('hides the time of day, UUIDs, the id of the round and the order of lists', () => {
     const state = {
       tags: ['b', 'a'],
       name: 'labels-1fwzwd-000052-2',
@@ -18,8 +18,13 @@ describe('a mask', () => {
       closed: null,
     };
     const variation = new Variation();
-    expect(variation.mask(state)).toEqual({ tags: ['a', 'b'], name: '<id>-2', at: '<time>', href: '/x/<uuid>' });
-    expect(variation.varying).toEqual(['at', 'href']);
+    expect(variation.mask(state)).toEqual({
+      tags: ['a', 'b'],
+      name: '<id>-2',
+      at: '2027-01-01T<time>',
+      href: '/x/<uuid>',
+    });
+    expect(variation.varying).toEqual(['href', 'the time in at']);
   });
 
   it('keeps whether a varying field is set, and how many items a list has', () => {

@@ -7,7 +7,8 @@ import { ROUND_ID } from '../requests/credentials.js';
 /** Stands for a value of which only its presence is compared. */
 export const VARIES = '<varies>';
 
-const TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d([.,]\d+)?)?( ?(Z|UTC|[+-]\d\d:?\d\d))?/g;
+/** The date before a time is still compared, because it is often an action that moves it. */
+const TIME = /(?<=\d{4}-\d\d-\d\d[T ])\d\d:\d\d(:\d\d([.,]\d+)?)?( ?(Z|UTC|[+-]\d\d:?\d\d))?/g;
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
 const ID_OF_ROUND = new RegExp(ROUND_ID, 'gi');
 
@@ -26,6 +27,10 @@ export function pathTo(name: string, parent: string): string {
   return parent === '' ? name : `${parent}.${name}`;
 }
 
+export function labelOf(path: string): string {
+  return path === '' ? 'the result of read' : path;
+}
+
 export function isInside(path: string, outer: string): boolean {
   if (outer === '') return path !== '';
   return path.startsWith(`${outer}.`) || path.startsWith(`${outer}[`);
@@ -42,7 +47,8 @@ export class Variation {
   readonly #wholes = new Set<string>();
   /** The paths of objects whose keys vary, as ids do. They count as lists. */
   readonly #dictionaries = new Set<string>();
-  readonly #timesAndUuids = new Set<string>();
+  readonly #times = new Set<string>();
+  readonly #uuids = new Set<string>();
   readonly #ignored: ReadonlySet<string>;
   readonly #ignoredSoFar = new Set<string>();
 
@@ -51,14 +57,17 @@ export class Variation {
     this.#ignored = new Set(ignored.map(withoutBrackets));
   }
 
-  /** The paths that are not compared, or only in part, the outer ones first. */
+  /** Words for the paths that are not compared, or only in part. The outer ones come first, and times last. */
   get varying(): readonly string[] {
     const wholes = [...this.#wholes];
-    const paths = [...new Set([...wholes, ...this.#values, ...this.#timesAndUuids])];
     const depthOf = (path: string): number => path.split('.').length;
-    return paths
-      .filter((path) => !wholes.some((whole) => isInside(path, whole)))
-      .sort((a, b) => depthOf(a) - depthOf(b) || (a < b ? -1 : 1));
+    const listed = (paths: Iterable<string>): readonly string[] =>
+      [...new Set(paths)]
+        .filter((path) => !wholes.some((whole) => isInside(path, whole)))
+        .sort((a, b) => depthOf(a) - depthOf(b) || (a < b ? -1 : 1));
+    const fields = listed([...wholes, ...this.#values, ...this.#uuids]);
+    const times = listed(this.#times).filter((path) => !fields.includes(path));
+    return [...fields.map(labelOf), ...times.map((path) => `the time in ${labelOf(path)}`)];
   }
 
   /** The ignored paths that no state has had. */
@@ -111,9 +120,9 @@ export class Variation {
     if (isObject(value)) return this.#maskFields(value, path);
     if (this.#values.has(path)) return VARIES;
     if (typeof value !== 'string') return value;
-    const text = withoutTimesAndUuids(value);
-    if (text !== value) this.#timesAndUuids.add(path);
-    return text.replace(ID_OF_ROUND, '<id>');
+    if (value.search(TIME) >= 0) this.#times.add(path);
+    if (value.search(UUID) >= 0) this.#uuids.add(path);
+    return value.replace(TIME, '<time>').replace(UUID, '<uuid>').replace(ID_OF_ROUND, '<id>');
   }
 
   #maskFields(object: Fields, path: string): Fields {
@@ -158,10 +167,6 @@ function hasOwnKey(columns: Columns, others: Columns): boolean {
 /** A key may be made of the round's id too. */
 function nameOf(key: string): string {
   return key.replace(ID_OF_ROUND, '<id>');
-}
-
-function withoutTimesAndUuids(text: string): string {
-  return text.replace(TIME, '<time>').replace(UUID, '<uuid>');
 }
 
 function isScalar(value: unknown): boolean {
