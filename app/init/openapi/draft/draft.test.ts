@@ -311,6 +311,44 @@ describe('the draft copes with', () => {
     expect(sent.map(({ body }) => body)).toContainEqual({ reviewer_id: 507 });
   });
 
+  it('a PATCH whose document calls fields required, beside a PUT', async () => {
+    const { actions, sent } = await drafted((api, firstId) => {
+      const body = object({ name: STRING, currency: { type: 'string', pattern: '^(CHF|SEK)$' } }, 'name', 'currency');
+      const shops = addCollection(api, '/shops', body, new Table(firstId));
+      for (const method of ['PATCH', 'PUT'])
+        api.on(
+          `${method} /shops/{id}`,
+          (request) => shops.with(request.keys[0], (row) => [200, Object.assign(row, request.body)]),
+          { body },
+        );
+    });
+    expect(actions['shops']).toEqual(['replace', 'setName', 'setCurrency', 'delete']);
+    expect(sent.filter(({ method }) => method === 'PATCH').at(-1)?.body).toEqual({ currency: 'CHF' });
+  });
+
+  it('a POST whose effect only the entities that it names show, or a list that they filter', async () => {
+    const { actions, text } = await drafted((api, firstId) => {
+      const accounts = addCollection(api, '/accounts', object({ name: STRING, balance: INTEGER }), new Table(firstId));
+      const add = (id: unknown, amount: number): Reply =>
+        accounts.with(id, (row) => [200, (row['balance'] = Number(row['balance']) + amount)]);
+      const transfer = (body: Row): Reply => {
+        add(body['from_account'], -Number(body['amount']));
+        return add(body['to_account'], Number(body['amount']));
+      };
+      const fields = { from_account: INTEGER, to_account: INTEGER, amount: INTEGER };
+      api.on('POST /transfers', ({ body }) => transfer(body), { body: object(fields, ...Object.keys(fields)) });
+      const audits = new Table(firstId);
+      api.on('POST /audits', ({ body }) => [201, audits.add(body)], {
+        body: object({ account_id: INTEGER }, 'account_id'),
+      });
+      const auditsOf = (id: string | null): Row[] => audits.rows.filter((row) => String(row['account_id']) === id);
+      api.on('GET /audits', ({ query }) => [200, auditsOf(query.get('account_id'))], { query: ['account_id', 'page'] });
+    });
+    expect(actions).toMatchObject({ newTransfer: ['create'], newAudit: ['create'] });
+    expect(text).toContain('{ from_account: account.id, to_account: otherAccount.id, amount: 5 }');
+    expect(text).toContain('/audits?account_id=');
+  });
+
   it('a creation that changes what it refers to', async () => {
     const { actions, text } = await drafted((api, firstId) => {
       const products = addCollection(

@@ -49,6 +49,9 @@ describe('the draft', () => {
     api.on('GET /me/flags/{name}', () => [404]);
     for (const route of ['DELETE /folders', 'PATCH /folders', 'PUT /folders', 'POST /folders/purge', 'PUT /theme'])
       api.on(route, touchAll, { body: NAMED });
+    api.on('GET /cart', () => [200, {}]);
+    api.on('POST /cart/items', () => touch(users, 1), { body: object({ folder_id: INTEGER }, 'folder_id') });
+    api.on('POST /cleanups', touchAll, { body: object({ folder_id: INTEGER }) });
     // Examples and small numbers in references.
     const folder = object({
       name: { type: 'string', example: 'old1' },

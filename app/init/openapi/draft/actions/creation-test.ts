@@ -1,32 +1,30 @@
-/** Drafts the test that creates an entity of the same name twice. */
+/** Drafts the tests whose only action creates something: the same name twice, or two orders for one product. */
 import type { Drafting } from '../drafting.js';
-import { pathOf, requestOf, requestTo } from '../guess/requests.js';
-import { type Resource, SUBJECT } from '../guess/scope.js';
-import { ID, type Request, stepsOf, type Test, type Value } from '../plan/plan.js';
+import { fieldsFor, slotsOf } from '../guess/fields.js';
+import { pathOf, requestOf, requestTo, valuesIn } from '../guess/requests.js';
+import { type Choice, type Resource, type Scope, SUBJECT } from '../guess/scope.js';
+import { firstChoice, search } from '../guess/search.js';
+import { ID, partsOf, type Request, type Test, type Value } from '../plan/plan.js';
+import { Round } from '../plan/round.js';
 import { orSetback, Setback } from '../plan/setback.js';
+import { getOf } from '../resources/candidates.js';
 import { scopeOfCreation } from '../resources/entities.js';
-import { camelCase } from '../words.js';
+import { rowsIn } from '../resources/listing.js';
+import { hasMethod, isWithin, parametersOf, type Route, wordOf } from '../routes.js';
+import { camelCase, isPlural, keyOf, singularWords } from '../words.js';
 import { Bench } from './bench.js';
+
+const ATTEMPTS = 5;
 
 type Reads = readonly (readonly [name: string, read: Value])[];
 
 /** A child that its parent lists is created in a test of that parent instead. */
 export async function creationTest(drafting: Drafting, resource: Resource): Promise<readonly Test[]> {
   const { producer, choice, parent, ownRows, name } = resource;
-  const scope = scopeOfCreation(parent, SUBJECT);
-  const request = requestOf(producer, choice, scope);
   const own = parent === undefined ? (ownRows ?? readByName(resource)) : undefined;
-  const reads: Reads = [...(own === undefined ? [] : [[name, own] as const]), ...readsOfReferences(drafting, request)];
-  const [first] = reads;
-  if (first === undefined) {
-    drafting.note(producer.operation, new Setback('unseen'));
-    return [];
-  }
-  const read: Value = reads.length === 1 ? first[1] : { kind: 'object', entries: reads };
-  const result = await orSetback(() => new Bench(drafting, read).probe(request));
-  if (result instanceof Setback) drafting.note(producer.operation, result);
-  const test = { name: camelCase('new', name), prelude: [], read, actions: [{ name: 'create', request }] };
-  return result instanceof Setback ? [] : [test];
+  const reads: Reads = own === undefined ? [] : [[name, own]];
+  const scope = scopeOfCreation(parent, SUBJECT);
+  return await noting(drafting, producer, () => testOf(drafting, { route: producer, name, reads, scope }, choice));
 }
 
 function readByName({ get, isKeyedByName, sampleKeys }: Resource): Request | undefined {
@@ -35,9 +33,77 @@ function readByName({ get, isKeyedByName, sampleKeys }: Resource): Request | und
   return requestTo(get, pathOf(get, undefined, keys));
 }
 
+/** The POSTs, such as `/transfers`, whose entities have no path. `/cart/items` would change the user's cart. */
+export function loosePosts({ routes, knowledge }: Drafting): readonly Route[] {
+  const singletons = routes.filter(
+    (route) => hasMethod(route, 'GET') && route.shape !== '' && !isPlural(wordOf(route)),
+  );
+  const posts = routes.filter((route) => hasMethod(route, 'POST') && parametersOf(route.segments).length === 0);
+  return posts.filter((post) => {
+    const isProducer = knowledge.resources.some(({ producer }) => producer === post);
+    return isPlural(wordOf(post)) && !isProducer && !singletons.some((singleton) => isWithin(post, singleton));
+  });
+}
+
+/** Such a POST is sent only if it must name an entity of the draft, in which a read can see its effect. */
+export async function loosePostTest(drafting: Drafting, route: Route): Promise<readonly Test[]> {
+  const creation = { route, name: camelCase(...singularWords(wordOf(route))), reads: [], scope: SUBJECT };
+  return await noting(drafting, route, () => {
+    const fields = fieldsFor(slotsOf(route.operation, wordOf(route)), {
+      knowledge: drafting.knowledge,
+      within: undefined,
+    });
+    if (!fields.some(({ kind, isRequired }) => kind === 'reference' && isRequired)) throw new Setback('foreign');
+    const attempt = (choice: Choice): Promise<Test> => testOf(drafting, creation, choice);
+    return search({ fields, starts: [firstChoice(fields)], attempts: ATTEMPTS, attempt });
+  });
+}
+
+async function noting(drafting: Drafting, { operation }: Route, draft: () => Promise<Test>): Promise<readonly Test[]> {
+  const result = await orSetback(draft);
+  if (!(result instanceof Setback)) return [result];
+  drafting.note(operation, result);
+  return [];
+}
+
+interface Creation {
+  readonly route: Route;
+  readonly name: string;
+  readonly scope: Scope;
+  /** Those that find the new entity itself. */
+  readonly reads: Reads;
+}
+
+async function testOf(drafting: Drafting, creation: Creation, choice: Choice): Promise<Test> {
+  drafting.checkBounds();
+  const request = requestOf(creation.route, choice, creation.scope);
+  const own = creation.reads.length > 0 ? creation.reads : await listByReference(drafting, creation, choice);
+  const reads = [...own, ...readsOfReferences(drafting, request)];
+  const [first] = reads;
+  if (first === undefined) throw new Setback('unseen');
+  const read: Value = reads.length === 1 ? first[1] : { kind: 'object', entries: reads };
+  await new Bench(drafting, read).probe(request);
+  return { name: camelCase('new', creation.name), prelude: [], read, actions: [{ name: 'create', request }] };
+}
+
+/** Such as `/bookings?room_id=7`. The filter works if it finds nothing for a new room. */
+async function listByReference({ routes, run }: Drafting, { route, scope }: Creation, choice: Choice): Promise<Reads> {
+  const list = getOf(route.shape, routes);
+  if (list === undefined || scope.within !== undefined || parametersOf(list.segments).length > 0) return [];
+  const query = list.operation.parameters.filter((parameter) => parameter.in === 'query');
+  for (const [{ kind, name }, value] of valuesIn('body', choice, scope)) {
+    const filter = query.find((parameter) => keyOf(parameter.name) === keyOf(name));
+    if (kind !== 'reference' || filter === undefined) continue;
+    const read = requestTo(list, pathOf(list, undefined), [[filter.name, value]]);
+    if (rowsIn(await new Round(run).evaluate(read))?.length === 0) return [['list', read]];
+  }
+  return [];
+}
+
 /** A creation may change what it refers to, as an order changes the stock of a product. */
 function readsOfReferences({ knowledge }: Drafting, request: Request): Reads {
-  const created = new Set(stepsOf([request]).flatMap(({ name, isShared }) => (isShared ? [] : [name])));
+  const named = partsOf(request).flatMap((part) => (part.kind === 'step' && !part.isShared ? [part] : []));
+  const created = new Set(named.map((step) => (step.after ?? step).name));
   const entities = knowledge.resources.flatMap((resource) =>
     [0, 1].map((slot) => resource.entityIn({ ...SUBJECT, slot })),
   );

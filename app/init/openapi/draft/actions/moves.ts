@@ -14,7 +14,7 @@ import type { Bench } from './bench.js';
 import { actionName } from './names.js';
 import { parameterFields } from './parameters.js';
 
-const ATTEMPTS = { request: 5, field: 3 };
+const ATTEMPTS = { request: 5, field: 4 };
 /** Pairs of actions grow quadratically, so an update gets only this many. */
 const MAX_FIELDS = { kept: 8, keptOfOneKind: 4, failed: 6 };
 
@@ -57,12 +57,12 @@ export async function actionsFor(drafting: Drafting, bench: Bench, move: Move): 
   const slots = slotsOf(route.operation, wordOf(route)).map(qualified);
   const fields = child?.fields ?? [...inPath, ...fieldsFor(slots, around)];
   const updates = !hasMethod(route, 'DELETE') && (isOfItem || hasMethod(route, 'PATCH'));
-  if (updates && fields.some((field) => field.in === 'body')) return await fieldActions(bench, move, fields);
+  if (updates && fields.some((field) => field.in === 'body')) return await updateActions(drafting, bench, move, fields);
 
   const usable = isOfItem ? fields.map((field) => kept(field, target)) : fields;
-  const start = child?.choice ?? startOf(usable);
+  const starts = [child?.choice ?? startOf(usable)];
   const attempts = child === undefined ? ATTEMPTS.request : 1;
-  return [await search({ fields: usable, start, attempts, attempt: attemptOf(bench, move) })];
+  return [await search({ fields: usable, starts, attempts, attempt: attemptOf(bench, move) })];
 }
 
 /** A body with only one field is there to have it set. */
@@ -86,8 +86,21 @@ function attemptOf(bench: Bench, move: Move, field?: Field): (choice: Choice) =>
   };
 }
 
+/** Beside a PATCH for each field, one PUT is enough. */
+async function updateActions({ routes }: Drafting, bench: Bench, move: Move, fields: readonly Field[]) {
+  const patch = routes.find((route) => route.shape === move.route.shape && hasMethod(route, 'PATCH'));
+  if (patch === undefined || patch === move.route) return await fieldActions(bench, move, fields, MAX_FIELDS.kept);
+  const found = await fieldActions(bench, move, fields, 1);
+  return found.map((action): Found => ({ ...action, name: 'replace' }));
+}
+
 /** Each field of an update is an action of its own, so that one of them can undo another. */
-async function fieldActions(bench: Bench, move: Move, fields: readonly Field[]): Promise<readonly Found[]> {
+async function fieldActions(
+  bench: Bench,
+  move: Move,
+  fields: readonly Field[],
+  most: number,
+): Promise<readonly Found[]> {
   const others = new Map(fields.map((field) => [field, kept(field, move.target)]));
   const replaces = hasMethod(move.route, 'PUT');
   const created = new Set([...move.target.resource.choice.keys()].map(({ name }) => name));
@@ -98,13 +111,16 @@ async function fieldActions(bench: Bench, move: Move, fields: readonly Field[]):
   const found: (Found & { readonly field: Field })[] = [];
   const setbacks: Setback[] = [];
   for (const field of worthSetting(fields)) {
-    if (found.length === MAX_FIELDS.kept || setbacks.length === MAX_FIELDS.failed) break;
+    if (found.length === most || setbacks.length === MAX_FIELDS.failed) break;
     if (found.filter((action) => action.field.kind === field.kind).length === MAX_FIELDS.keptOfOneKind) continue;
     const focus = { ...field, isRequired: true };
     const usable = fields.map((other) => (other === field ? focus : (others.get(other) ?? other)));
-    const start = choiceOf(usable.filter(isNeeded));
+    const needed = usable.filter(isNeeded);
+    // A document often calls fields required that a PATCH can do without. To send them would hide a lost update.
+    const least = needed.filter((other) => other === focus || other.in !== 'body' || other.kind === 'kept');
+    const starts = (hasMethod(move.route, 'PATCH') ? [least, needed] : [needed]).map(choiceOf);
     const attempt = attemptOf(bench, move, field);
-    const result = await orSetback(() => search({ fields: usable, start, attempts: ATTEMPTS.field, focus, attempt }));
+    const result = await orSetback(() => search({ fields: usable, starts, attempts: ATTEMPTS.field, focus, attempt }));
     if (result instanceof Setback) setbacks.push(result);
     else found.push({ ...result, field });
   }

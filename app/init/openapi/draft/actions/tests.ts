@@ -5,7 +5,7 @@ import { orSetback, Setback } from '../plan/setback.js';
 import { hasMethod, wordOf } from '../routes.js';
 import { camelCase, Names, wordsOf } from '../words.js';
 import { Bench } from './bench.js';
-import { creationTest } from './creation-test.js';
+import { creationTest, loosePosts, loosePostTest } from './creation-test.js';
 import { actionsFor, type Found, type Move } from './moves.js';
 import { type Sequel, sequelsOf } from './sequels.js';
 import { type Topic, topicsOf } from './topics.js';
@@ -23,8 +23,13 @@ export async function draftAll(drafting: Drafting): Promise<readonly Test[]> {
     })),
     { order, isOfPart: false, work: () => creationTest(drafting, resource) },
   ]);
+  const loose = loosePosts(drafting).map((route) => ({
+    order: drafting.knowledge.resources.length,
+    isOfPart: true,
+    work: () => loosePostTest(drafting, route),
+  }));
   // If the time runs out, each resource should at least have its own test.
-  const urgentFirst = jobs.toSorted((a, b) => Number(a.isOfPart) - Number(b.isOfPart));
+  const urgentFirst = [...jobs, ...loose].toSorted((a, b) => Number(a.isOfPart) - Number(b.isOfPart));
   const done = await mapSideBySide(urgentFirst, async ({ order, work }) => ({ order, tests: await work() }));
   const names = new Names(NO_ACTIONS);
   const tests = done.toSorted((a, b) => a.order - b.order).flatMap((job) => job.tests);

@@ -6,7 +6,7 @@ import { call, constant, type Scalar, text, type Value } from '../plan/plan.js';
 import { isRiskyValue } from '../risks.js';
 import { anyOf, wordsOf } from '../words.js';
 import { type Guess, uniqueText } from './scope.js';
-import { fits, LARGE_NUMBER_SHAPE, shapesFor, UUID_SHAPE } from './shapes.js';
+import { fits, LARGE_NUMBER_SHAPE, shapesFor, UUID_SHAPE, wordsInPattern } from './shapes.js';
 
 const LARGEST_N = 16;
 const MAX_OPTIONS = 4;
@@ -14,6 +14,14 @@ const MAX_CONSTANT_LENGTH = 60;
 /** A stock or a balance of this size lasts for a few calls. */
 const AMOUNT_IN_SETUP = 5;
 const LONGEST_TEXT = 'abcdefghij-0a1b2c3-000001-16';
+
+const CODES = new Map([
+  ['currency', ['USD', 'EUR']],
+  ['country', ['US', 'DE']],
+  ['language', ['en', 'de']],
+  ['locale', ['en', 'de']],
+  ['timezone', ['UTC', 'Europe/Berlin']],
+]);
 
 export const isNameWord = anyOf('name title slug key code label subject username handle sku identifier');
 const isTimeWord = anyOf('at date time deadline timestamp');
@@ -49,6 +57,8 @@ export function emails(): readonly Guess[] {
 
 export function scalarGuesses(name: string, schema: Schema): readonly Guess[] {
   if (schema.enum !== undefined) return choices(usable(schema.enum));
+  const words = wordsInPattern(schema);
+  if (words.length > 0) return choices(usable(words));
   if (schema.type === 'boolean') return [always(schema.default !== true), always(schema.default === true)];
   const guesses = isNumeric(schema) ? numbers(schema) : texts(wordsOf(name), schema);
   // The server may be less strict than its document. If it is not, its refusal says what it wants.
@@ -98,6 +108,8 @@ function texts(words: readonly string[], schema: Schema): readonly Guess[] {
   if (format === 'byte' || /base ?64/i.test(`${words.join('')} ${description}`))
     return [(scope) => call('base64', uniqueText(scope)), uniqueText];
   if (isColor(last)) return [(scope) => text('#3366', twoDigits(scope)), (scope) => text('3366', twoDigits(scope))];
+  const codes = CODES.get(words.filter((word) => word !== 'code').at(-1) ?? '');
+  if (codes !== undefined) return [...given.slice(0, 1), ...choices(codes), uniqueText];
   if (isTimeWord(last)) return [day(words, 'T12:00:00Z'), day(words, ''), uniqueText];
   if (isStateWord(last)) return [...given, ...choices(['open', 'closed']).slice(0, 1), uniqueText];
   const ofShapes = fitting(shapesFor(schema), schema).slice(0, 2);

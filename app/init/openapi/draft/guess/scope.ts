@@ -29,6 +29,8 @@ export interface Resource {
   readonly item: Route | undefined;
   /** The GET of an entity. */
   readonly get: Route | undefined;
+  /** The GET of the collection. */
+  readonly list: Route | undefined;
   /** The record of an entity that was created on trial. */
   readonly sample: unknown;
   /** The values of the parameters in that entity's path. */

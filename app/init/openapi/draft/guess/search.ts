@@ -10,11 +10,14 @@ const MAX_DEPTH = 5;
 const MAX_REFUSAL_LENGTH = 4000;
 /** These parts of a refusal repeat the request or lead to a manual. */
 const isEcho = anyOf('input url instance timestamp stack trace');
+/** Without these, there may be nothing to buy or to book. */
+const isSupply = anyOf('stock balance quantity capacity inventory');
 const isEnvelopeOfError = anyOf('message error detail title type status code name path');
 
 export interface Search<T> {
   readonly fields: readonly Field[];
-  readonly start: Choice;
+  /** The choices to begin with. */
+  readonly starts: readonly Choice[];
   readonly attempts: number;
   /** The field that the request is about. Others are then added or changed only if a refusal names them. */
   readonly focus?: Field | undefined;
@@ -26,9 +29,9 @@ export function choiceOf(fields: readonly Field[]): Choice {
   return new Map(fields.map((field) => [field, 0]));
 }
 
-/** The required fields. One of the fields should have the round's id, which proves that an entity is new. */
+/** The required fields and supplies. One of the fields should have the round's id, which proves that an entity is new. */
 export function firstChoice(fields: readonly Field[]): Choice {
-  const required = fields.filter(({ isRequired }) => isRequired);
+  const required = fields.filter(({ isRequired, name }) => isRequired || isSupply(wordsOf(name).at(-1)));
   const isText = ({ kind, guesses }: Field): boolean => kind !== 'kept' && guesses[0]?.(SUBJECT).kind === 'id';
   if (required.some(isText)) return choiceOf(required);
   const names = fields.filter((field) => field.kind === 'name' && field.in !== 'path');
@@ -37,11 +40,11 @@ export function firstChoice(fields: readonly Field[]): Choice {
 
 /** Returns the result of the first choice that works. Otherwise it throws the most telling setback. */
 export async function search<T>(options: Search<T>): Promise<T> {
-  const { fields, start, attempts, attempt } = options;
+  const { fields, starts, attempts, attempt } = options;
   const tried = new Set<string>();
   const idOf = (choice: Choice): string => fields.map((field) => choice.get(field)).join();
   const setbacks: Setback[] = [];
-  let queue = [start];
+  let queue = starts;
   for (let choice = queue[0]; choice !== undefined && tried.size < attempts; choice = queue[0]) {
     const current = choice;
     tried.add(idOf(current));

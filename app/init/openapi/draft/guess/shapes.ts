@@ -28,6 +28,11 @@ function matches(pattern: string, text: string): boolean {
   }
 }
 
+/** The alternatives of a pattern such as `^(USD|EUR)$`. */
+export function wordsInPattern({ pattern = '' }: Schema): readonly string[] {
+  return /^\^?\(?(?:\?:)?([\w|-]+)\)?\$?$/.exec(pattern)?.[1]?.split('|') ?? [];
+}
+
 /** The shapes that may fit the schema, the likeliest first. */
 export function shapesFor({ minLength = 0, maxLength = Infinity, pattern, examples }: Schema): readonly string[] {
   const length = Math.min(Math.max(USUAL_LENGTH, minLength), maxLength, MAX_LENGTH);

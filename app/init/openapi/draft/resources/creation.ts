@@ -7,7 +7,7 @@ import { constant } from '../plan/plan.js';
 import { Round, type Run } from '../plan/round.js';
 import { isOk } from '../plan/server.js';
 import { orSetback, Setback } from '../plan/setback.js';
-import { endsInParameter, parametersOf, type Route } from '../routes.js';
+import { endsInParameter, parametersOf } from '../routes.js';
 import { linkBetween } from './candidates.js';
 import { type Key, type Recipe, scopeOfCreation, stepsFor } from './entities.js';
 import { keysFor } from './keys.js';
@@ -15,10 +15,7 @@ import { listingOf, rowsIn, rowsOf } from './listing.js';
 
 const PLAIN_KEY = /^(\d+|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12})$/i;
 
-export interface Outline extends Pick<Resource, 'name' | 'noun' | 'parent' | 'producer' | 'item' | 'get'> {
-  /** The GET of the collection. */
-  readonly list: Route | undefined;
-}
+export type Outline = Pick<Resource, 'name' | 'noun' | 'parent' | 'producer' | 'item' | 'get' | 'list'>;
 
 /** An entity that was created on trial. */
 interface Specimen {

@@ -73,7 +73,7 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
   const outline: Outline = { name, noun: nounOf(route), parent, producer, item, get, list };
   const learned = await search({
     fields,
-    start: firstChoice(fields),
+    starts: [firstChoice(fields)],
     attempts: ATTEMPTS,
     attempt: (choice) => {
       drafting.checkBounds();
