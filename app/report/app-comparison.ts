@@ -1,15 +1,16 @@
 /** What the console and the report say about a test that was compared with the serial orders of its calls. */
 import { andList, plural, showCount } from '../shared/text.js';
-import type { TestProof, TestResult, TestStep } from '../store/app-tests.js';
+import { hasEarlierRead, type TestProof, type TestResult, type TestStep } from '../store/app-tests.js';
 
 /** The proof of a failed test, and those for its further fields. */
 export function proofsOf(test: TestResult): readonly TestProof[] {
   return [test, ...(test.others ?? [])];
 }
 
-/** The table stands for the read that found the state. */
+/** The table stands for the read that found the state, unless that is shown beside an earlier read. */
 export function stepsToShow({ steps = [], states }: TestProof): readonly TestStep[] {
-  return states === undefined ? steps : steps.filter(({ isWrong }) => isWrong !== true);
+  const others = steps.filter(({ isWrong }) => isWrong !== true);
+  return states === undefined || hasEarlierRead(steps) ? steps : others;
 }
 
 /** Such as "4 of 63 rounds failed". */

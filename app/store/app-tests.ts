@@ -86,6 +86,12 @@ export type TestProof = z.infer<typeof proofSchema>;
 export type StateTable = z.infer<typeof stateTableSchema>;
 export type TestStep = z.infer<typeof stepSchema>;
 
+/** Whether a read that overlapped no other call comes right before the wrong answer. */
+export function hasEarlierRead(steps: readonly TestStep[]): boolean {
+  const last = steps.findLast(({ isWrong }) => isWrong !== true);
+  return last?.call === 'read' && steps.every(({ group, event }) => group !== last.group || event === last.event);
+}
+
 /** Such as `buy: POST /products/7/buy → 200 [n = 3]`. */
 export function lineOf({ call, request, answer, n }: TestStep): string {
   return `${call}: ${request} → ${answer}${n === undefined ? '' : ` [n = ${n}]`}`;

@@ -9,7 +9,7 @@ import { READ, SETUP } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { defined } from '../../shared/defined.js';
 import { andList, capitalized, plural, shellWord, showCount } from '../../shared/text.js';
-import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
+import { APP_WORKLOAD, hasEarlierRead, type TestResult, type TestStep } from '../../store/app-tests.js';
 import { isInUse } from '../../store/deployed.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
@@ -99,7 +99,7 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   else if (during.length === 0) sentences.push('No fault was in force during the round.');
   else sentences.push(`During the round, ${faultClauses(during, steps, names).join(', and ')}.`);
   // A wrong state may have been there all along, unless an earlier read has shown another.
-  const mayBeOld = test.states !== undefined && before.at(-1)?.call !== READ;
+  const mayBeOld = test.states !== undefined && !hasEarlierRead(steps);
   if (isLate && !mayBeOld && test.broken !== 'eventually') {
     const later = `The wrong answer came ${showSpan((wrong.startNs - toNs) / NS_PER_MS)} later`;
     sentences.push(afterward.length === 0 ? `${later}.` : `${later}, after ${plural(afterward.length, 'fault')}.`);

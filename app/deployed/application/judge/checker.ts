@@ -12,7 +12,8 @@ import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { adviceAbout, gapIn, warningsAbout } from './gaps.js';
 import { SecretNeeded } from './originals.js';
 import { endOf, isAction, isAnswered, isLost, isSerialKey, readsOf, testOf } from '../round.js';
-import { serialVerdict, wordsOfPass, type WrongState } from './serial.js';
+import { serialVerdict, wordsOfPass } from './serial/verdict.js';
+import type { WrongState } from './serial/wrong-state.js';
 import { holds } from './rules.js';
 import { stepsOf } from '../proof/steps.js';
 import { courseOf, haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
@@ -135,12 +136,12 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
     overdue(unsettled, test, rounds, course),
   ];
   const serial = isCompared(test) ? serialVerdict(test, rounds, course) : undefined;
-  const [wrongState, ...otherStates] = serial?.failures ?? [];
+  const states = serial?.failures ?? [];
+  const [wrongState, ...otherStates] = states;
   const failures = kinds.find(({ length }) => length > 0) ?? [];
   const failure = wrongState ?? simplestOf(failures, course);
-  const failed =
-    wrongState === undefined ? failures.map(({ calls }) => calls) : serial?.failures.flatMap((one) => one.rounds);
-  const failedKeys = new Set(failed?.map(([first]) => first?.invoke.key));
+  const failed = states.length > 0 ? states.flatMap((one) => one.rounds) : failures.map(({ calls }) => calls);
+  const failedKeys = new Set(failed.map(([first]) => first?.invoke.key));
   const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
   const played = rounds.filter((round) => wasPlayed(round) || hasFailed(round));
   const warnings = [...warningsAbout(rounds, course, failure), ...(serial?.warnings ?? [])];

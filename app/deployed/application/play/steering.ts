@@ -10,7 +10,8 @@ import { failureIn, serverErrorIn } from '../judge/failure.js';
 import { isCompared, READ, SETUP, type Test } from '../file.js';
 import type { Turn } from './play.js';
 import { endOf, hasSucceeded, isAction, isAnswered, keyOf, serialKeyOf, sizeOf, testOf } from '../round.js';
-import { drawScript, drawSmaller, scriptOf, type Script } from './script.js';
+import { drawScript, drawSmaller, scriptOf } from './script.js';
+import { nextOf, type Standing } from './standings.js';
 import type { Survey } from './survey.js';
 import { errorsAfter } from '../judge/unreadable.js';
 
@@ -23,26 +24,6 @@ const FIRST_GUESS_MS = 200;
 const USEFUL_ROUNDS = 20;
 /** An action that has succeeded only after more actions than this is not aimed at. */
 const MAX_PATH = 4;
-
-interface Standing {
-  readonly test: Test;
-  /** Chooses the rounds of a test without rules. Those of other tests are drawn at random. */
-  readonly explorer: Explorer | undefined;
-  playing: number;
-  played: number;
-  /** How long its rounds would have taken a single client. */
-  spentMs: number;
-  /** The smallest script that has failed, and how many smaller ones have passed since. */
-  smallest?: Script;
-  passed: number;
-  /** The median length of a call in its latest round, and in its quickest. */
-  recentNs: number;
-  quickestNs?: number;
-  /** For each action that has succeeded, the fewest actions that had succeeded before it in its round. */
-  readonly paths: Map<string, readonly string[]>;
-}
-
-type Load = Pick<Standing, 'playing' | 'played'>;
 
 export class Steering {
   readonly capacity: Capacity;
@@ -241,24 +222,6 @@ export class Steering {
       Object.assign(standing, { smallest: script, passed: 0 });
     else if (smallest !== undefined && round.some(isAnswered)) standing.passed++;
   }
-}
-
-/** The test with the fewest rounds going on. Those without rules pool their turns. */
-function nextOf(standings: readonly Standing[], isCalm: boolean): Standing | undefined {
-  const byLoad = (a: Load, b: Load): number => a.playing - b.playing || a.played - b.played;
-  const [ruled] = standings.filter(({ explorer }) => explorer === undefined).sort(byLoad);
-  const compared = standings.filter(({ explorer }) => explorer !== undefined);
-  const [likeliest] = compared.sort(isCalm ? byLikelihood : byLoad);
-  if (ruled === undefined || likeliest === undefined) return ruled ?? likeliest;
-  const meanOf = (name: keyof Load): number => compared.reduce((sum, one) => sum + one[name], 0) / compared.length;
-  return byLoad(ruled, { playing: meanOf('playing'), played: meanOf('played') }) <= 0 ? ruled : likeliest;
-}
-
-/** Until their likeliest scenarios are played, the tests share the time, so that a slow one cannot hold up the rest. */
-function byLikelihood(a: Standing, b: Standing): number {
-  const rankOf = ({ explorer }: Standing): number => (explorer?.hasTriedLittle === false ? explorer.rank : 0);
-  const shareOf = ({ test, spentMs }: Standing): number => spentMs / Object.keys(test.actions).length;
-  return rankOf(a) - rankOf(b) || shareOf(a) - shareOf(b);
 }
 
 /** An action whose outcome is unknown may have paved the way for a later one, so its round shows nothing. */

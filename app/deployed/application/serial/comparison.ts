@@ -77,11 +77,15 @@ export class Comparison {
     return previous !== undefined && this.references.areAlike(previous, read);
   }
 
-  /** The time from which a misfit can no longer be waiting for a job. A fault may have held that up. */
-  dueNsOf({ round }: Misfit): number {
-    const { firstFault, finalNs, settleNs } = this.course;
-    const sinceNs = firstFault === Infinity ? changedNsOf(round) : Math.max(finalNs, changedNsOf(round));
-    return sinceNs + WAITED_SHARE * settleNs;
+  /** Since when nothing has kept the jobs of a round from being done. */
+  calmSinceNsOf({ round }: Misfit): number {
+    const { firstFault, finalNs } = this.course;
+    return firstFault === Infinity ? changedNsOf(round) : Math.max(finalNs, changedNsOf(round));
+  }
+
+  /** The time from which a misfit can no longer be waiting for a job. */
+  dueNsOf(misfit: Misfit): number {
+    return this.calmSinceNsOf(misfit) + WAITED_SHARE * this.course.settleNs;
   }
 
   /** One repeat comes after the load, so that a field which only follows the clock has had time to vary. */

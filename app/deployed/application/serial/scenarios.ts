@@ -33,6 +33,10 @@ export function scenarioIn(round: readonly Operation[]): Scenario | undefined {
   return { prefix: sequenceOf(groups.slice(0, position).flat()), pair: [first, second] };
 }
 
+export function scenarioNamesIn(rounds: readonly (readonly Operation[])[]): ReadonlySet<string> {
+  return new Set(rounds.flatMap((round) => scenarioIn(round) ?? []).map(nameOfScenario));
+}
+
 /** Its serial orders. Each round ends with a read anyway. */
 export function sequencesOf({ prefix, pair: [a, b] }: Scenario): readonly Sequence[] {
   const inOrder = b.f === READ ? [...prefix, a] : [...prefix, a, b];

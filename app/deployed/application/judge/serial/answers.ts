@@ -1,15 +1,15 @@
 /** Looks for an answer that no serial order gives. It is mostly harmless while the state is right, so it only warns. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Operation } from '../../../../src/history/op.js';
-import { andList, plural } from '../../../shared/text.js';
-import { READ } from '../file.js';
-import { hasSucceeded, racesIn, requestsOf } from '../round.js';
-import type { Comparison } from './comparison.js';
-import { differingFields } from './fields.js';
-import { answersOf, type Fit } from './fit.js';
-import { isInDoubt, orderedCallsOf } from './orders.js';
-import { lateReadsOf, repeatsIn, stateOf, type References } from './references.js';
-import { Variation } from './variation.js';
+import type { Operation } from '../../../../../src/history/op.js';
+import { andList, plural } from '../../../../shared/text.js';
+import { READ } from '../../file.js';
+import { hasSucceeded, racesIn, requestsOf } from '../../round.js';
+import type { Comparison } from '../../serial/comparison.js';
+import { differingFields } from '../../serial/fields.js';
+import { answersOf, type Fit } from '../../serial/fit.js';
+import { isInDoubt, orderedCallsOf } from '../../serial/orders.js';
+import { lateReadsOf, repeatsIn, stateOf, type References } from '../../serial/references.js';
+import { Variation } from '../../serial/variation.js';
 
 const MAX_FIELDS = 3;
 

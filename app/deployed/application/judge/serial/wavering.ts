@@ -1,9 +1,9 @@
 /** Warns of a field that is left out although it looks like neither an id nor a clock. A bug may make it vary. */
-import { groupBy } from '../../../../src/history/group-by.js';
-import { andList } from '../../../shared/text.js';
-import { outlineOf } from './fields.js';
-import { repeatsIn, stateOf, type Reference, type References } from './references.js';
-import { isInside, labelOf, Variation } from './variation.js';
+import { groupBy } from '../../../../../src/history/group-by.js';
+import { andList } from '../../../../shared/text.js';
+import { outlineOf } from '../../serial/fields.js';
+import { repeatsIn, stateOf, type Reference, type References } from '../../serial/references.js';
+import { isInside, labelOf, Variation } from '../../serial/variation.js';
 
 const LEAST_ROUNDS = 3;
 const MAX_FIELDS = 3;

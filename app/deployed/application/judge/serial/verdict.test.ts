@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { History } from '../../../../src/history/history.js';
-import type { Op } from '../../../../src/history/op.js';
-import type { AppTest } from '../../../../src/plugin/app-tests.js';
-import type { CheckContext } from '../../../../src/plugin/checker.js';
-import { NS_PER_S } from '../../../../src/time/clock.js';
-import type { TestResult } from '../../../store/app-tests.js';
-import { readAppFile } from '../file.js';
-import { checkerOf } from './checker.js';
+import { History } from '../../../../../src/history/history.js';
+import type { Op } from '../../../../../src/history/op.js';
+import type { AppTest } from '../../../../../src/plugin/app-tests.js';
+import type { CheckContext } from '../../../../../src/plugin/checker.js';
+import { NS_PER_S } from '../../../../../src/time/clock.js';
+import type { TestResult } from '../../../../store/app-tests.js';
+import { readAppFile } from '../../file.js';
+import { checkerOf } from '../checker.js';
 
 const FAULT_S = 500;
 const FINAL_S = 1000;

@@ -1,0 +1,116 @@
+/** Why a test without rules has proved too little, and what else deserves a look. */
+import type { Operation } from '../../../../../src/history/op.js';
+import { andList, plural } from '../../../../shared/text.js';
+import { SETUP } from '../../file.js';
+import { wordsOfMisfit } from '../../proof/states.js';
+import { endOf, isAction, isAnswered, statusOf } from '../../round.js';
+import { disturbedIn, hasSeveralWrites, isAtomic, type Comparison, type Finding } from '../../serial/comparison.js';
+import { idOf, type Fit } from '../../serial/fit.js';
+import { sequenceOf } from '../../serial/orders.js';
+import type { Gap } from '../gaps.js';
+import { warningAboutAnswers } from './answers.js';
+import { warningAboutWavering } from './wavering.js';
+
+const MAX_ACTIONS = 6;
+const ABOUT_429 =
+  'If status 429 enforces a quota of the data, add { answeredBy: 429 }. Otherwise turn the rate limit off.';
+
+/** Why the comparison would have passed whatever the application did. */
+export function blindnessOf(comparison: Comparison): Gap | undefined {
+  const { test, references } = comparison;
+  if (sharesOneEntity(comparison))
+    return {
+      text: 'its setups all returned the same id, so the rounds changed each other',
+      advice: 'Let setup create a new entity each time, for example by putting the id of the round into its name.',
+    };
+  if (references.all.length === 0 || comparedRacesOf(comparison).length === 0)
+    return {
+      text: 'no round could be compared with its serial orders',
+      advice: 'Start a new run with a longer --time, and let it finish.',
+    };
+  if (idleActionsOf(comparison).length === Object.keys(test.actions).length)
+    return {
+      text: 'no action changed anything that could be compared',
+      advice:
+        "Let read return the fields that the actions change, and only those of the round's own data. If they vary " +
+        'even then, write a rule.',
+    };
+  return undefined;
+}
+
+/** Why a test without a failure has not passed either. */
+export function doubtAbout(comparison: Comparison): Gap | undefined {
+  const { test, fits, findings, suspects, course } = comparison;
+  const suspect = suspects.find(({ round }) => isAtomic(round));
+  if (suspect !== undefined)
+    return {
+      text: `${wordsOfMisfit(suspect)}, but the run ended before it could confirm that`,
+      advice: 'Start a new run, and let it finish. If the application is slow to work off its jobs, lower --rate.',
+    };
+  const isCalmRace = ({ round }: Fit): boolean => disturbedIn(round).some((call) => endOf(call) < course.firstFault);
+  const unexplained = fits.filter(({ verdict }) => verdict === 'open').filter(isCalmRace);
+  if (unexplained.length > 0)
+    return {
+      text: `the serial orders of ${plural(unexplained.length, 'round')} could not be played`,
+      advice: throttledIn(comparison) > 0 ? ABOUT_429 : 'Look at the errors in the report, and let the run finish.',
+    };
+  const races = comparedRacesOf(comparison);
+  const raced = new Set(races.flatMap(({ round }) => disturbedIn(round).map(({ invoke }) => invoke.f)));
+  const unraced = Object.keys(test.actions).filter((f) => !raced.has(f));
+  if (unraced.length > 0)
+    return { text: `${andList(unraced, MAX_ACTIONS)} never met another call`, advice: 'Raise --time.' };
+  if (findings.length === 0 || races.some(({ round }) => isAtomic(round))) return undefined;
+  return {
+    text: 'its actions make several writes, so they need not fit a serial order, and did not',
+    advice: 'Give each write an action of its own, or add a rule.',
+  };
+}
+
+export function warningsAboutComparison(comparison: Comparison): readonly string[] {
+  const { test, findings, references } = comparison;
+  const idle = idleActionsOf(comparison);
+  const areSomeIdle = idle.length > 0 && idle.length < Object.keys(test.actions).length;
+  const throttled = throttledIn(comparison);
+  const strays = references.all.length === 0 ? [] : references.variation.strays;
+  const warnings = [
+    ...findings.filter((finding) => !finding.isAtomic).map(warningAboutSteps),
+    areSomeIdle && `${andList(idle, MAX_ACTIONS)} changed nothing that is compared`,
+    throttled > 0 && `${plural(throttled, 'action')} got status 429, which is no answer unless answeredBy names it`,
+    strays.length > 0 && `no read has the field ${andList(strays)}, which ignore names`,
+    warningAboutWavering(references),
+    // A wrong state explains wrong answers.
+    findings.length === 0 && warningAboutAnswers(comparison),
+  ];
+  return warnings.filter((warning) => typeof warning === 'string');
+}
+
+function warningAboutSteps({ shown }: Finding): string {
+  const name = disturbedIn(shown.round).find(hasSeveralWrites)?.invoke.f;
+  return `${wordsOfMisfit(shown)}, which is no failure, because ${name} makes several writes`;
+}
+
+function comparedRacesOf({ fits }: Comparison): readonly Fit[] {
+  return fits.filter(({ verdict, round }) => verdict !== 'open' && disturbedIn(round).length > 0);
+}
+
+/** The actions that have never been seen to change anything that is compared. */
+function idleActionsOf({ test, references }: Comparison): readonly string[] {
+  const effective = references.all.flatMap(({ calls, read }) => {
+    const [before] = references.of(sequenceOf(calls.slice(0, -1)));
+    return before === undefined || references.areAlike(before.read, read) ? [] : (calls.at(-1)?.invoke.f ?? []);
+  });
+  return Object.keys(test.actions).filter((f) => !effective.includes(f));
+}
+
+function throttledIn({ rounds }: Comparison): number {
+  const isThrottled = (call: Operation): boolean => isAction(call) && !isAnswered(call) && statusOf(call) === 429;
+  return rounds.flat().filter(isThrottled).length;
+}
+
+/** The same id alone proves nothing, because each round may have its own user. */
+function sharesOneEntity({ rounds, references }: Comparison): boolean {
+  const setups = rounds.flat().filter(({ invoke, completion }) => invoke.f === SETUP && completion?.type === 'ok');
+  const ids = new Set(setups.map(idOf));
+  if (setups.length < 2 || ids.size > 1 || ids.has(undefined)) return false;
+  return references.of([]).some((reference) => references.hasChanged(reference));
+}

@@ -1,0 +1,60 @@
+/** What the comparison with serial orders says about a test without rules. */
+import type { Operation } from '../../../../../src/history/op.js';
+import { defined } from '../../../../shared/defined.js';
+import { plural, showCount } from '../../../../shared/text.js';
+import type { TestResult } from '../../../../store/app-tests.js';
+import type { Test } from '../../file.js';
+import { Comparison } from '../../serial/comparison.js';
+import { nameOfScenario, scenarioNamesIn, scenariosOf } from '../../serial/scenarios.js';
+import { Traits } from '../../serial/traits.js';
+import type { Gap } from '../gaps.js';
+import type { Course } from '../unreadable.js';
+import { blindnessOf, doubtAbout, warningsAboutComparison } from './gaps.js';
+import { adviceAboutStates, wrongStateOf, type WrongState } from './wrong-state.js';
+
+type Compared = NonNullable<TestResult['compared']>;
+
+export interface SerialVerdict {
+  readonly failures: readonly WrongState[];
+  readonly gap: Gap | undefined;
+  readonly advice: string | undefined;
+  readonly warnings: readonly string[];
+  readonly compared: Compared;
+}
+
+export function serialVerdict(test: Test, rounds: readonly (readonly Operation[])[], course: Course): SerialVerdict {
+  const comparison = new Comparison(test, rounds, course);
+  const findings = comparison.findings.filter(({ isAtomic }) => isAtomic);
+  const verdict = {
+    failures: findings.map((finding) => wrongStateOf(finding, comparison)),
+    advice: adviceAboutStates(findings),
+    warnings: warningsAboutComparison(comparison),
+    compared: extentOf(comparison),
+  };
+  const blindness = blindnessOf(comparison);
+  if (blindness === undefined) return { ...verdict, gap: doubtAbout(comparison) };
+  if (test.noErrors !== true) return { ...verdict, gap: blindness };
+  // With noErrors, the test has checked something anyway.
+  return { ...verdict, gap: undefined, warnings: [blindness.text, ...verdict.warnings] };
+}
+
+/** A scenario counts as played if its calls have overlapped, and the round could be compared. */
+function extentOf({ test, references, fits }: Comparison): Compared {
+  const traits = new Traits();
+  for (const { round } of references.all) traits.learn(round);
+  const planned = Object.values(scenariosOf(test, traits)).flat();
+  const compared = fits.filter(({ verdict }) => verdict !== 'open');
+  const names = scenarioNamesIn(compared.map(({ round }) => round));
+  return {
+    played: planned.filter((scenario) => names.has(nameOfScenario(scenario))).length,
+    planned: planned.length,
+    varying: references.variation.varying,
+    ...defined({ ignored: test.ignore, openRounds: fits.length - compared.length || undefined }),
+  };
+}
+
+/** Completes "stock: ". */
+export function wordsOfPass({ played, planned }: Compared, rounds: number): string {
+  const share = played === planned ? '' : `${showCount(played)} of `;
+  return `${share}${plural(planned, 'scenario')} in ${plural(rounds, 'round')}`;
+}

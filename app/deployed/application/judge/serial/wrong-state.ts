@@ -1,0 +1,67 @@
+/** Makes a failure of a finding, and says what to do about it. */
+import type { Operation } from '../../../../../src/history/op.js';
+import { NS_PER_MS } from '../../../../../src/time/clock.js';
+import { formatDuration } from '../../../../shared/text.js';
+import type { StateTable } from '../../../../store/app-tests.js';
+import { READ } from '../../file.js';
+import { tableOf, wordsOfMisfit } from '../../proof/states.js';
+import { isAction, isWrite, requestsOf } from '../../round.js';
+import { disturbedIn, type Comparison, type Finding } from '../../serial/comparison.js';
+import { orderedCallsOf } from '../../serial/orders.js';
+import { earlierReadsOf, lateReadsOf, stateOf, type Reference } from '../../serial/references.js';
+import { scenarioNamesIn } from '../../serial/scenarios.js';
+import type { Failure } from '../failure.js';
+
+const MAX_FIELDS = 6;
+const READS_FIRST = 'An action reads before it writes. If it sends back what it has read, the race is in the client.';
+const UNSEEN = 'faultline does not see the requests of your client, and takes each action for a single write.';
+
+type Round = readonly Operation[];
+
+/** The simplest round that is wrong in some fields. */
+export interface WrongState extends Failure {
+  readonly states: StateTable;
+  /** All rounds that are wrong in those fields, and the number of their scenarios. */
+  readonly rounds: readonly Round[];
+  readonly scenarios: number;
+}
+
+export function wrongStateOf({ shown, misfits }: Finding, comparison: Comparison): WrongState {
+  const { references } = comparison;
+  const { round, read, candidates } = shown;
+  const passesThrough = (reference: Reference): boolean =>
+    earlierReadsOf(reference).some((one) => references.areAlike(one, read));
+  // The serial rounds were in this state too, until a job moved them on.
+  const isStalled = shown.objection === undefined && candidates.some(({ reference }) => passesThrough(reference));
+  const reads = lateReadsOf(round);
+  const lastOther = reads.findLastIndex((one) => !references.areAlike(one, read));
+  const wrong = isStalled ? read : (reads[lastOther + 1] as Operation);
+  const waitedNs = read.invoke.time - comparison.calmSinceNsOf(shown);
+  const waited = formatDuration(1000 * Math.floor(waitedNs / NS_PER_MS / 1000));
+  const brief = wordsOfMisfit(shown);
+  const telling = [...orderedCallsOf(round), reads[lastOther], wrong];
+  const rounds = misfits.map((misfit) => misfit.round);
+  return {
+    broken: isStalled ? 'eventually' : 'serial',
+    wrong,
+    calls: round.filter((call) => call.invoke.f !== READ || telling.includes(call)),
+    text: isStalled ? `${brief}, and no job had changed that after ${waited}` : brief,
+    brief,
+    contrasts: candidates.slice(0, 1).map(({ reference }) => stateOf(reference.read)),
+    states: tableOf(shown, references),
+    rounds,
+    scenarios: scenarioNamesIn(rounds).size,
+  };
+}
+
+export function adviceAboutStates(findings: readonly Finding[]): string | undefined {
+  const fields = [...new Set(findings.flatMap(({ shown }) => shown.fields))].filter((field) => field !== '');
+  const names = fields.slice(0, MAX_FIELDS).map((field) => JSON.stringify(field));
+  const requests = findings.flatMap(({ shown }) => disturbedIn(shown.round).filter(isAction).map(requestsOf));
+  const sentences = [
+    requests.some((ofCall) => !ofCall.every(isWrite)) && READS_FIRST,
+    requests.some((ofCall) => ofCall.length === 0) && UNSEEN,
+    fields.length > 0 && `If this is intended, add ignore: [${names.join(', ')}] to the test.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || undefined;
+}
