@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { NS_PER_S, realClock } from '../../../../src/time/clock.js';
 import {
   addCollection,
   BOOLEAN,
@@ -21,7 +22,7 @@ async function drafted(build: (api: FakeApi, firstId: number) => void) {
   build(second, 500);
   const draft = await first.draft();
   expect(draft.text.split('\n').filter((line) => line.length > 120)).toEqual([]);
-  return { ...draft, actions: await play(draft.text, second, 2), sent: second.requests };
+  return { ...draft, actions: await play(draft.text, second, 104), sent: second.requests };
 }
 
 describe('a drafted file', () => {
@@ -429,6 +430,17 @@ describe('a draft that cannot be finished', () => {
     const { text } = await api.draft();
     expect(await play(text, api)).toEqual({ notes: ['setTitle', 'setDone', 'delete'], newNote: ['create'] });
     expect(text).toContain('feature: it changes other entities too');
+  });
+
+  it.each([
+    ['quick', 0, 4],
+    ['slow', NS_PER_S, 2],
+  ])('gives a %s update its share of actions', async (_, patchNs, count) => {
+    const api = new FakeApi();
+    addCollection(api, '/pages', object({ title: STRING, summary: STRING, footer: STRING, done: BOOLEAN }));
+    const now = (): number => api.requests.filter(({ method }) => method === 'PATCH').length * patchNs;
+    const { text } = await api.draft({ clock: { ...realClock(), now } });
+    expect(text.match(/api\.patch/g)).toHaveLength(count);
   });
 
   it('drops an action that works only once', async () => {

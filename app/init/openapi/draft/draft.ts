@@ -1,7 +1,7 @@
 /** Drafts a test file from an OpenAPI document. Every guess is tried on the server, and kept only if it works. */
 import { FaultlineError } from '../../../../src/errors.js';
 import { groupBy } from '../../../../src/history/group-by.js';
-import { realClock } from '../../../../src/time/clock.js';
+import { type Clock, realClock } from '../../../../src/time/clock.js';
 import { formatDuration, plural, printable } from '../../../shared/text.js';
 import type { ApiDocument } from '../document/types.js';
 import type { Send } from '../transport.js';
@@ -29,6 +29,7 @@ export interface DraftOptions extends Frame {
   readonly hide: Hide;
   readonly progress: (text: string) => void;
   readonly bounds?: Bounds;
+  readonly clock?: Clock;
 }
 
 export interface Draft {
@@ -41,7 +42,7 @@ export interface Draft {
 /** Throws a usage error if no test could be drafted. */
 export async function draftTests(document: ApiDocument, send: Send, options: DraftOptions): Promise<Draft> {
   const { bounds = BOUNDS, hide } = options;
-  const server = new Server(send, realClock());
+  const server = new Server(send, options.clock ?? realClock());
   const routes = routesOf(document);
   const objections = new Map(routes.map((route) => [route, objectionTo(route)]));
   const allowed = routes.filter((route) => objections.get(route) === undefined);

@@ -8,12 +8,12 @@ import { anyOf, wordsOf } from '../words.js';
 import { type Guess, uniqueText } from './scope.js';
 import { fits, LARGE_NUMBER_SHAPE, shapesFor, UUID_SHAPE, wordsInPattern } from './shapes.js';
 
-const LARGEST_N = 16;
+const LARGEST_N = 110;
 const MAX_OPTIONS = 4;
 const MAX_CONSTANT_LENGTH = 60;
 /** A stock or a balance of this size lasts for a few calls. */
 const AMOUNT_IN_SETUP = 5;
-const LONGEST_TEXT = 'abcdefghij-0a1b2c3-000001-16';
+const LONGEST_TEXT = 'abcdefghij-0a1b2c3-000001-110';
 
 const CODES = new Map([
   ['currency', ['USD', 'EUR']],
@@ -125,8 +125,9 @@ function fitting(shapes: readonly string[], schema: Schema): readonly Guess[] {
   return shapes.filter((shape) => ['1', '2'].every((seed) => fits(shaped(shape, seed), schema))).map(ofShape);
 }
 
+/** From 10 to 29, so that it is also a day of the month. */
 function twoDigits({ stage }: Parameters<Guess>[0]): Value | string {
-  return stage === 'action' ? { kind: 'n', plus: 10 } : '10';
+  return stage === 'action' ? { kind: 'n', plus: 10, modulo: 20 } : '10';
 }
 
 /** A day in the future. An end comes after a start. */

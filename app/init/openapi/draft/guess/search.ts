@@ -29,7 +29,7 @@ export function choiceOf(fields: readonly Field[]): Choice {
   return new Map(fields.map((field) => [field, 0]));
 }
 
-/** The required fields and supplies. One of the fields should have the round's id, which proves that an entity is new. */
+/** The required fields and supplies, and a text for the round's id, which proves that an entity is new. */
 export function firstChoice(fields: readonly Field[]): Choice {
   const required = fields.filter(({ isRequired, name }) => isRequired || isSupply(wordsOf(name).at(-1)));
   const isText = ({ kind, guesses }: Field): boolean => kind !== 'kept' && guesses[0]?.(SUBJECT).kind === 'id';

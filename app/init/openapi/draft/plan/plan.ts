@@ -10,7 +10,7 @@ export type Place = readonly (string | number)[];
 export type Value =
   | { readonly kind: 'constant'; readonly value: Scalar }
   | { readonly kind: 'id' }
-  | { readonly kind: 'n'; readonly plus: number }
+  | { readonly kind: 'n'; readonly plus: number; readonly modulo?: number }
   | { readonly kind: 'cycle'; readonly options: readonly Scalar[] }
   | { readonly kind: 'text'; readonly parts: readonly (string | Value)[] }
   | { readonly kind: 'list'; readonly items: readonly Value[] }

@@ -64,7 +64,7 @@ export class Round {
       case 'id':
         return this.id;
       case 'n':
-        return N + value.plus;
+        return (N % (value.modulo ?? Infinity)) + value.plus;
       case 'cycle':
         return value.options[N % value.options.length];
       case 'text':

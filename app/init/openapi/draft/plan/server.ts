@@ -11,6 +11,7 @@ export interface Bounds {
 
 /** The status of a request that got no response. */
 export const NO_ANSWER = 0;
+const SLOW = { ms: 300, medians: 10 };
 const PAUSES_AFTER_429_MS = [500, 2000, 5000];
 /** Ids are as long as the longest of a run, so that a name that fits now fits then. */
 const ID_WORD = 'draftprobe';
@@ -29,6 +30,8 @@ export class Server {
   /** Whether a bound has kept any probe from beginning. */
   wasSpent = false;
   readonly #token = randomInt(...RUN_TOKENS).toString(36);
+  readonly #writesMs: number[] = [];
+  readonly #slow = new WeakSet<AppResponse>();
   #ids = 0;
   #requestsLeft = 0;
   #endMs = 0;
@@ -41,12 +44,12 @@ export class Server {
   /** Begins a stage of the work. */
   allow({ requests, ms }: Bounds): void {
     this.#requestsLeft = requests;
-    this.#endMs = this.clock.now() / NS_PER_MS + ms;
+    this.#endMs = this.#nowMs + ms;
   }
 
   /** Whether the stage has reached a bound. A probe that has begun may still finish. */
   get isSpent(): boolean {
-    const isSpent = this.#requestsLeft <= 0 || this.clock.now() / NS_PER_MS >= this.#endMs;
+    const isSpent = this.#requestsLeft <= 0 || this.#nowMs >= this.#endMs;
     this.wasSpent ||= isSpent;
     return isSpent;
   }
@@ -66,10 +69,29 @@ export class Server {
     return response;
   }
 
+  /** Whether a write took far longer than most, which a busy machine does not explain. */
+  wasSlow(response: AppResponse): boolean {
+    return this.#slow.has(response);
+  }
+
+  get #nowMs(): number {
+    return this.clock.now() / NS_PER_MS;
+  }
+
+  #notePace(response: AppResponse, ms: number): void {
+    this.#writesMs.push(ms);
+    if (ms < SLOW.ms) return;
+    const median = this.#writesMs.toSorted((a, b) => a - b)[Math.floor(this.#writesMs.length / 2)] ?? ms;
+    if (ms > SLOW.medians * median) this.#slow.add(response);
+  }
+
   async #sendOnce(method: string, path: string, body: unknown): Promise<AppResponse> {
     this.#requestsLeft--;
+    const startMs = this.#nowMs;
     try {
-      return await this.transport(method, path, body);
+      const response = await this.transport(method, path, body);
+      if (method !== 'GET') this.#notePace(response, this.#nowMs - startMs);
+      return response;
     } catch (error) {
       if (!(error instanceof NoAnswer)) throw error;
       return { status: NO_ANSWER, headers: {}, body: error.message };

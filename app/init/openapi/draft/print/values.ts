@@ -11,8 +11,10 @@ export function expression(value: Value, options?: string): Code {
       return scalarCode(value.value);
     case 'id':
       return 'id';
-    case 'n':
-      return value.plus === 0 ? 'n' : `n ${value.plus < 0 ? '-' : '+'} ${Math.abs(value.plus)}`;
+    case 'n': {
+      const n = value.modulo === undefined ? 'n' : `(n % ${value.modulo})`;
+      return value.plus === 0 ? n : `${n} ${value.plus < 0 ? '-' : '+'} ${Math.abs(value.plus)}`;
+    }
     case 'cycle':
       return [group('[', value.options.map(scalarCode), ']'), `[n % ${value.options.length}]`];
     case 'text':
