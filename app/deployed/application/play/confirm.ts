@@ -21,7 +21,7 @@ const LIMIT = { settles: 4, shareOfLoad: 0.5 };
 const FOR_UNPLAYED = { ms: 15_000, shareOfLoad: 0.15 };
 /** The pause between two passes grows while a suspect has its time. */
 const PAUSE_MS = { least: 500, most: 5000 };
-/** Under a light load, serial calls follow each other so closely that they also meet the quick jobs that a race does. */
+/** Under a light load, serial calls follow each other so closely that they meet quick jobs, as a race does. */
 const MOST_PLAYERS = 4;
 /** A sequence is given up once this many of its rounds have gone wrong, and a round after as many reads. */
 const MAX_SPOILED = 12;

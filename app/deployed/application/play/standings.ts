@@ -9,8 +9,8 @@ export interface Standing {
   readonly explorer: Explorer | undefined;
   playing: number;
   played: number;
-  /** How long its rounds would have taken a single client. */
-  spentMs: number;
+  /** The sum of what its rounds have cost. */
+  spent: number;
   /** The smallest script that has failed, and how many smaller ones have passed since. */
   smallest?: Script;
   passed: number;
@@ -23,6 +23,11 @@ export interface Standing {
 
 type Load = Pick<Standing, 'playing' | 'played'>;
 
+/** A test whose rounds take a hundred times as long gets a tenth as many. With equal time, it might get no race. */
+export function costOf(roundMs: number): number {
+  return Math.sqrt(roundMs);
+}
+
 /** The test with the fewest rounds going on. Those without rules pool their turns. */
 export function nextOf(standings: readonly Standing[], isCalm: boolean): Standing | undefined {
   const byLoad = (a: Load, b: Load): number => a.playing - b.playing || a.played - b.played;
@@ -34,9 +39,9 @@ export function nextOf(standings: readonly Standing[], isCalm: boolean): Standin
   return byLoad(ruled, { playing: meanOf('playing'), played: meanOf('played') }) <= 0 ? ruled : likeliest;
 }
 
-/** Until their likeliest scenarios are played, the tests share the time, so that a slow one cannot hold up the rest. */
+/** Until their likeliest scenarios are played, the tests take turns, so that a slow one cannot hold up the rest. */
 function byLikelihood(a: Standing, b: Standing): number {
   const rankOf = ({ explorer }: Standing): number => (explorer?.hasTriedLittle === false ? explorer.rank : 0);
-  const shareOf = ({ test, spentMs }: Standing): number => spentMs / Object.keys(test.actions).length;
+  const shareOf = ({ test, spent }: Standing): number => spent / Object.keys(test.actions).length;
   return rankOf(a) - rankOf(b) || shareOf(a) - shareOf(b);
 }

@@ -11,7 +11,7 @@ import { isCompared, READ, SETUP, type Test } from '../file.js';
 import type { Turn } from './play.js';
 import { endOf, hasSucceeded, isAction, isAnswered, keyOf, serialKeyOf, sizeOf, testOf } from '../round.js';
 import { drawScript, drawSmaller, scriptOf } from './script.js';
-import { nextOf, type Standing } from './standings.js';
+import { costOf, nextOf, type Standing } from './standings.js';
 import type { Survey } from './survey.js';
 import { errorsAfter } from '../judge/unreadable.js';
 
@@ -53,7 +53,7 @@ export class Steering {
   ) {
     this.#standings = tests.map((test) => {
       const explorer = isCompared(test) ? new Explorer(test, run.random.fork(`scenarios ${test.name}`)) : undefined;
-      return { test, explorer, playing: 0, played: 0, spentMs: 0, passed: 0, recentNs: 0, paths: new Map() };
+      return { test, explorer, playing: 0, played: 0, spent: 0, passed: 0, recentNs: 0, paths: new Map() };
     });
     this.capacity = new Capacity(survey, run);
   }
@@ -177,10 +177,8 @@ export class Steering {
     }
     standing.playing++;
     standing.played++;
-    standing.spentMs += this.survey.roundMs(
-      test,
-      script.flat().map(({ f }) => f),
-    );
+    const calls = script.flat().map(({ f }) => f);
+    standing.spent += costOf(this.survey.roundMs(test, calls));
     this.#events.set(key, []);
     if (test.setup !== undefined) this.#settingUp.add(key);
     return { test, key, script, recentNs, quickestNs, random };

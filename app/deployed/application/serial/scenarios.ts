@@ -69,8 +69,11 @@ export function scenariosOf(test: Test, traits: Traits): Tiers {
   ];
   const fresh = newOnly();
   return {
-    repeats: fresh(actions.flatMap((f) => [...repeatsAfter(neededBy(f), f), ...lastItem(f)])),
-    neighbors: fresh(pairsAfter([], pairs.filter(areNeighbors))),
+    repeats: fresh(actions.flatMap((f) => [doubleClick(neededBy(f), f), ...lastItem(f)])),
+    neighbors: fresh([
+      ...actions.flatMap((f) => repeatsAfter(neededBy(f), f)),
+      ...pairsAfter([], pairs.filter(areNeighbors)),
+    ]),
     pairs: fresh([...pairsAfter([], pairs), ...readsAfter([])]),
     sequels: fresh(actions.flatMap(allAfter)),
   };
