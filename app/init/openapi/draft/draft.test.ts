@@ -410,12 +410,12 @@ describe('a draft that cannot be finished', () => {
   it('drops an action that breaks the read after another one', async () => {
     const api = new FakeApi();
     const notes = new Table();
-    const show = (row: Row): Reply => (row['pin'] === true && row['hide'] === true ? [500] : [200, row]);
+    const show = (row: Row): Reply => (row['hold'] === true && row['hide'] === true ? [500] : [200, row]);
     api.on('GET /notes/{id}', ({ keys }) => notes.with(keys[0], show));
     addCollection(api, '/notes', object({ title: STRING }), notes);
-    for (const verb of ['pin', 'hide'])
+    for (const verb of ['hold', 'hide'])
       api.on(`POST /notes/{id}/${verb}`, ({ keys }) => notes.with(keys[0], (row) => [200, (row[verb] = true)]));
-    expect(await play((await api.draft()).text, api)).toMatchObject({ notes: ['setTitle', 'pin', 'delete'] });
+    expect(await play((await api.draft()).text, api)).toMatchObject({ notes: ['setTitle', 'hold', 'delete'] });
   });
 
   it('drops the actions by which rounds would disturb each other', async () => {
@@ -424,12 +424,12 @@ describe('a draft that cannot be finished', () => {
     const feature = (row: Row): Reply => [200, notes.rows.map((other) => (other['featured'] = other === row))];
     const pin = (row: Row): Reply =>
       notes.rows.filter(({ pinned }) => pinned).length < 5 ? [200, (row['pinned'] = true)] : [409];
-    api.on('POST /notes/{id}/feature', ({ keys }) => notes.with(keys[0], feature));
-    api.on('POST /notes/{id}/pin', ({ keys }) => notes.with(keys[0], pin));
-    api.on('DELETE /notes/{id}/pin', ({ keys }) => notes.with(keys[0], (row) => [200, delete row['pinned']]));
+    api.on('POST /notes/{id}/crown', ({ keys }) => notes.with(keys[0], feature));
+    api.on('POST /notes/{id}/hold', ({ keys }) => notes.with(keys[0], pin));
+    api.on('DELETE /notes/{id}/hold', ({ keys }) => notes.with(keys[0], (row) => [200, delete row['pinned']]));
     const { text } = await api.draft();
     expect(await play(text, api)).toEqual({ notes: ['setTitle', 'setDone', 'delete'], newNote: ['create'] });
-    expect(text).toContain('feature: it changes other entities too');
+    expect(text).toContain('crown: it changes other entities too');
   });
 
   it.each([
@@ -447,13 +447,13 @@ describe('a draft that cannot be finished', () => {
     const api = new FakeApi();
     const notes = addCollection(api, '/notes', object({ title: STRING }));
     let pins = 0;
-    api.on('POST /notes/{id}/pin', ({ keys }) =>
+    api.on('POST /notes/{id}/hold', ({ keys }) =>
       notes.with(keys[0], (row) =>
         pins++ > 0 ? [409, 'one pin at most'] : [200, Object.assign(row, { pinned: true })],
       ),
     );
     const { text } = await api.draft();
-    expect(text).not.toContain('pin:');
-    expect(text).toMatch(/Successful once.*\n.*pin → 409 one pin at most/);
+    expect(text).not.toContain('hold:');
+    expect(text).toMatch(/Successful once.*\n.*hold → 409 one pin at most/);
   });
 });

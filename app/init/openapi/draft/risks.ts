@@ -15,9 +15,10 @@ const RUNNING = 'job run runner exec execute trigger dispatch deploy deployment 
 const isRiskyWord = anyOf([REACHING_OUT, CREDENTIALS, ADMINISTRATION, PAYMENTS, RUNNING].join(' '));
 const isAdministration = anyOf('admin administration');
 /** As names of fields, these are harmless. */
-const isRiskyInPath = anyOf('key action workflow pipeline build flow');
+const isRiskyInPath = anyOf('key action workflow pipeline build flow switch');
 /** Below an entity of the draft, these concern only that entity. */
-const isRiskyAtTop = anyOf('setting config configuration preference system role permission policy subscription');
+const isRiskyAtTop = anyOf(`setting config configuration preference system role permission policy subscription
+  purge reset bulk batch clear wipe truncate cleanup`);
 /** As names of fields, these usually describe something, as in `job_title` and `session_id`. */
 const isHarmlessInField = anyOf('job run session login purchase charge payment pay billing remote');
 const isAddressWord = anyOf(
@@ -25,6 +26,9 @@ const isAddressWord = anyOf(
 );
 /** To make an entity the default is to take that from an existing one. */
 const isExclusive = anyOf('default primary current');
+const isDistinction = anyOf(
+  'pin pinned feature featured promote promoted highlight sticky activate select selected main',
+);
 const isPrivilege = anyOf('staff root');
 const isKindOfKey = anyOf('api access private public ssh gpg signing');
 const ADDRESS_FORMAT = /^(ur[il]|iri|(idn-)?hostname|ipv[46]|password|binary)/;
@@ -73,6 +77,11 @@ function takesAddress({ format = '', examples, default: usual }: Schema): boolea
 
 function isAddress(value: unknown): boolean {
   return typeof value === 'string' && ADDRESS.test(value);
+}
+
+/** Whether a switch of this name may take something from another entity, as the third pin does from the first. */
+export function mayDisplace(name: string): boolean {
+  return wordsOf(name).some(isDistinction);
 }
 
 /** Whether a value that the document offers, such as the role `admin`, must not be sent. */

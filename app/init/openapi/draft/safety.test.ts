@@ -82,6 +82,22 @@ describe('the draft', () => {
     api.on('POST /tickets', ({ body }) => [201, tickets.add({ ...body, number: ++taken })]);
     api.on('GET /tickets/{ticket}', ({ keys }) => tickets.with(keys[0], (row) => [200, row]));
     api.on('POST /tickets/{ticket}/close', ({ keys }) => touch(tickets, keys[0]));
+    // A number of unknown meaning, and a switch that displaces others.
+    api.on('POST /folders/{id}/merge', ({ body }) => touch(folders, body['source']), {
+      body: object({ source: INTEGER }, 'source'),
+    });
+    api.on('POST /folders/{id}/pin', touchAll);
+    // Creations that replace everything, or the row that has the same key.
+    api.on('GET /words', () => [200, []]);
+    api.on('POST /words', touchAll, { body: object({ words: listOf(STRING) }, 'words') });
+    api.on('GET /greetings', () => [200, [{ tongue: 'en' }, { tongue: 'de' }]]);
+    api.on('POST /greetings', touchAll, { body: object({ tongue: { enum: ['en', 'de'] }, text: STRING }, 'tongue') });
+    api.on('POST /regions', ({ body }) => (String(body['code']).length > 2 ? [400] : touchAll()));
+    addCollection(api, '/regions', object({ code: { type: 'string', maxLength: 2 } }, 'code'));
+    // The answer is the entity that was rated, and its id is that of an old rating.
+    const films = addCollection(api, '/films', NAMED);
+    api.on('POST /ratings', ({ body }) => films.with(body['filmId'], (film) => [201, film]));
+    addCollection(api, '/ratings', object({ filmId: INTEGER, stars: INTEGER }, 'filmId'), members);
     // One operation takes the number, and another the id.
     const orders = new Table(100);
     api.on('POST /orders', ({ body }) => [201, orders.add({ ...body, number: orders.rows.length + 1 })], {

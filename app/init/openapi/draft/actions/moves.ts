@@ -8,7 +8,8 @@ import { type Choice, type Entity, type Field, FIELD_KINDS, type Guess, type Sco
 import { choiceOf, firstChoice, search } from '../guess/search.js';
 import { pick, type Request } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
-import { collectionOf, hasMethod, nounOf, type Route, wordOf } from '../routes.js';
+import { mayDisplace } from '../risks.js';
+import { collectionOf, hasMethod, literalsOf, nounOf, type Route, wordOf } from '../routes.js';
 import { keyOf } from '../words.js';
 import type { Bench } from './bench.js';
 import { actionName } from './names.js';
@@ -42,6 +43,9 @@ export function scopeOf({ target }: Move, stage: 'setup' | 'action'): Scope {
 export async function actionsFor(drafting: Drafting, bench: Bench, move: Move): Promise<readonly Found[]> {
   drafting.checkBounds();
   const { route, target } = move;
+  // Only below a parent of the draft are all the rivals of an entity the draft's own.
+  const hasRivals = target.resource.parent === undefined;
+  if (hasRivals && literalsOf(restOf(route, target.resource)).some(mayDisplace)) throw new Setback('foreign');
   const inPath = parameterFields(drafting, route, target.resource);
   if (inPath.some(({ guesses }) => guesses.length === 0)) throw new Setback('orphan');
   // The current user may only leave what setup has made them join.
@@ -54,7 +58,11 @@ export async function actionsFor(drafting: Drafting, bench: Bench, move: Move): 
   // In a request to `/issues/{id}/labels`, a field `id` or `ids` refers to labels.
   const qualified = (slot: Slot): Slot =>
     !isOfItem && isIdWord(keyOf(slot.name)) ? { ...slot, name: `${nounOf(route)} ${slot.name}` } : slot;
-  const slots = slotsOf(route.operation, wordOf(route)).map(qualified);
+  const displaces = ({ name, schema, isRequired }: Slot): boolean =>
+    hasRivals && !isRequired && schema.type === 'boolean' && mayDisplace(name);
+  const slots = slotsOf(route.operation, wordOf(route))
+    .filter((slot) => !displaces(slot))
+    .map(qualified);
   const fields = child?.fields ?? [...inPath, ...fieldsFor(slots, around)];
   const updates = !hasMethod(route, 'DELETE') && (isOfItem || hasMethod(route, 'PATCH'));
   if (updates && fields.some((field) => field.in === 'body')) return await updateActions(drafting, bench, move, fields);

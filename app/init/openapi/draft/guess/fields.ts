@@ -82,7 +82,11 @@ type Described = Pick<Slot, 'name' | 'schema' | 'isRequired'>;
 function fillingOf(slot: Described, around: Surroundings, depth: number): Filling {
   const { name, schema, isRequired } = slot;
   if (isEmailField(name, schema)) return { kind: 'plain', guesses: isRequired ? emails() : [] };
-  if (isRiskyField(name, schema) || depth > MAX_DEPTH) return { kind: 'plain', guesses: [] };
+  if (isRiskyField(name, schema) || depth > MAX_DEPTH)
+    return {
+      kind: 'plain',
+      guesses: isRequired && schema.type === 'array' ? [() => ({ kind: 'list', items: [] })] : [],
+    };
   if (schema.type === 'array') return { kind: 'list', guesses: lists(slot, around, depth) };
   if (schema.properties.size > 0) return { kind: 'plain', guesses: objects(slot, around, depth) };
   if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot) };

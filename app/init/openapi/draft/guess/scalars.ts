@@ -6,9 +6,11 @@ import { call, constant, type Scalar, text, type Value } from '../plan/plan.js';
 import { isRiskyValue } from '../risks.js';
 import { anyOf, wordsOf } from '../words.js';
 import { type Guess, uniqueText } from './scope.js';
-import { fits, LARGE_NUMBER_SHAPE, shapesFor, UUID_SHAPE, wordsInPattern } from './shapes.js';
+import { fits, LARGE_NUMBER_SHAPE, roomyShapesFor, shapesFor, UUID_SHAPE, wordsInPattern } from './shapes.js';
 
 const LARGEST_N = 110;
+const LARGEST_MEASURE = 1000;
+const UNUSED_ID = 1_800_000_000;
 const MAX_OPTIONS = 4;
 const MAX_CONSTANT_LENGTH = 60;
 /** A stock or a balance of this size lasts for a few calls. */
@@ -24,6 +26,11 @@ const CODES = new Map([
 ]);
 
 export const isNameWord = anyOf('name title slug key code label subject username handle sku identifier');
+const isMeasureWord =
+  anyOf(`amount quantity qty count total price cost cent stock balance credit point score rating star
+  vote like time duration second minute hour day year age size weight height width length capacity limit priority
+  position rank level effort estimate page percent discount inventory delta`);
+const isBoundWord = anyOf('min max num');
 const isTimeWord = anyOf('at date time deadline timestamp');
 const isEndWord = anyOf('end ends due until to expires expiry deadline');
 const isColor = anyOf('color colour');
@@ -43,8 +50,11 @@ const largeNumber: Guess = (scope) => call('number', ofShape(LARGE_NUMBER_SHAPE)
 export function unusedIds(schema: Schema): readonly Guess[] {
   if (isNumeric(schema)) return [largeNumber];
   if (schema.format === 'uuid') return [ofShape(UUID_SHAPE)];
-  const long = shapesFor(schema).filter((shape) => shape.replace(/[^aA0]/g, '').length >= 6);
-  return [...(fits(LONGEST_TEXT, schema) ? [uniqueText] : fitting(long, schema)), ofShape(UUID_SHAPE)];
+
+  return [
+    ...(fits(LONGEST_TEXT, schema) ? [uniqueText] : fitting(roomyShapesFor(schema), schema)),
+    ofShape(UUID_SHAPE),
+  ];
 }
 
 export function isNumeric({ type }: Schema): boolean {
@@ -60,7 +70,7 @@ export function scalarGuesses(name: string, schema: Schema): readonly Guess[] {
   const words = wordsInPattern(schema);
   if (words.length > 0) return choices(usable(words));
   if (schema.type === 'boolean') return [always(schema.default !== true), always(schema.default === true)];
-  const guesses = isNumeric(schema) ? numbers(schema) : texts(wordsOf(name), schema);
+  const guesses = isNumeric(schema) ? numbersFor(wordsOf(name), schema) : texts(wordsOf(name), schema);
   // The server may be less strict than its document. If it is not, its refusal says what it wants.
   return guesses.length > 0 ? guesses : [uniqueText];
 }
@@ -79,6 +89,14 @@ function choices(options: readonly Scalar[]): readonly Guess[] {
     const rotated = [...options.slice(i), ...options.slice(0, i)];
     return ({ stage }) => (stage === 'action' ? { kind: 'cycle', options: rotated } : constant(option));
   });
+}
+
+/** A whole number of unknown meaning may be an id, so it is one that no entity has. */
+function numbersFor(words: readonly string[], schema: Schema): readonly Guess[] {
+  const isMeasure = isMeasureWord(words.at(-1)) || isBoundWord(words[0]);
+  if (isMeasure || schema.type === 'number' || (schema.maximum ?? Infinity) <= LARGEST_MEASURE) return numbers(schema);
+  const counting: Guess = ({ stage }) => (stage === 'action' ? { kind: 'n', plus: UNUSED_ID } : constant(UNUSED_ID));
+  return [counting, largeNumber];
 }
 
 function numbers({ minimum = 1, maximum = Infinity, multipleOf, examples }: Schema): readonly Guess[] {
@@ -113,12 +131,21 @@ function texts(words: readonly string[], schema: Schema): readonly Guess[] {
   if (isTimeWord(last)) return [day(words, 'T12:00:00Z'), day(words, ''), uniqueText];
   if (isStateWord(last)) return [...given, ...choices(['open', 'closed']).slice(0, 1), uniqueText];
   const ofShapes = fitting(shapesFor(schema), schema).slice(0, 2);
-  // The name in an example may be that of an existing entity.
-  if (isNameWord(last)) return fits(LONGEST_TEXT, schema) ? [uniqueText, ...ofShapes] : ofShapes;
+  if (isNameWord(last)) return names(schema);
   if (fits(LONGEST_TEXT, schema)) return [uniqueText, ...given, ...ofShapes.slice(0, 1)];
-  // A value that is the same in every round can be compared, which a shaped one cannot.
-  const short: readonly Guess[] = fits('v10', schema) ? [(scope) => text('v', twoDigits(scope))] : [];
-  return [...short, ...ofShapes, ...given];
+  return [...(fits('v10', schema) ? [shortText] : []), ...ofShapes, ...given];
+}
+
+/** It is the same in every round, and so can be compared, which a shaped value cannot. */
+const shortText: Guess = (scope) => text('v', twoDigits(scope));
+
+/** There is no example among them, because its name may be that of an existing entity. */
+function names(schema: Schema): readonly Guess[] {
+  const ofShapes = fitting(roomyShapesFor(schema), schema).slice(0, 2);
+  if (fits(LONGEST_TEXT, schema)) return [uniqueText, ...ofShapes];
+  const [first] = ofShapes;
+  if (first === undefined || !fits('v10', schema)) return ofShapes;
+  return [(scope) => (scope.stage === 'action' ? shortText : first)(scope), ...ofShapes];
 }
 
 function fitting(shapes: readonly string[], schema: Schema): readonly Guess[] {

@@ -6,6 +6,7 @@ export const UUID_SHAPE = '00000000-0000-4000-8000-000000000000';
 /** It fits into 31 bits, and is far above the ids that a database counts up. */
 export const LARGE_NUMBER_SHAPE = '19' + '0'.repeat(8);
 const USUAL_LENGTH = 12;
+const LEAST_FREE_CHARACTERS = 6;
 const MAX_LENGTH = 100;
 const PATTERN_TIMEOUT_MS = 50;
 /** A class, an escape or a character, and how often it occurs. */
@@ -40,6 +41,11 @@ export function shapesFor({ minLength = 0, maxLength = Infinity, pattern, exampl
   const ofExamples = examples.filter((example) => typeof example === 'string').map(shapeOfExample);
   const shapes = [...plain, ...(pattern === undefined ? [] : [shapeOfPattern(pattern)]), ...ofExamples.slice(0, 2)];
   return shapes.filter((shape) => /[aA0]/.test(shape) && shape.length <= MAX_LENGTH);
+}
+
+/** The shapes with so many values that none of them is the name of an existing entity. */
+export function roomyShapesFor(schema: Schema): readonly string[] {
+  return shapesFor(schema).filter((shape) => shape.replace(/[^aA0]/g, '').length >= LEAST_FREE_CHARACTERS);
 }
 
 function shapeOfExample(example: string): string {

@@ -12,6 +12,7 @@ import { linkBetween } from './candidates.js';
 import { type Key, type Recipe, scopeOfCreation, stepsFor } from './entities.js';
 import { keysFor } from './keys.js';
 import { listingOf, rowsIn, rowsOf } from './listing.js';
+import { isOfOthers, isReferredTo, mayOverwrite, type Sent } from './strangers.js';
 
 const PLAIN_KEY = /^(\d+|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12})$/i;
 
@@ -21,8 +22,7 @@ export type Outline = Pick<Resource, 'name' | 'noun' | 'parent' | 'producer' | '
 interface Specimen {
   readonly round: Round;
   readonly response: AppResponse;
-  /** The fields of its request whose values no other request has. */
-  readonly markedFields: readonly string[];
+  readonly sent: Sent;
 }
 
 export interface Learned extends Pick<Resource, 'sample' | 'sampleKeys' | 'isKeyedByName'> {
@@ -53,7 +53,7 @@ export async function learnCreation(run: Run, outline: Outline, choice: Choice):
   throw new Setback('lost');
 }
 
-async function create(run: Run, { producer, get, parent }: Outline, choice: Choice): Promise<Specimen> {
+async function create(run: Run, { producer, get, parent, list }: Outline, choice: Choice): Promise<Specimen> {
   const round = new Round(run);
   const scope = scopeOfCreation(parent, SUBJECT);
   const request = requestOf(producer, choice, scope);
@@ -62,18 +62,22 @@ async function create(run: Run, { producer, get, parent }: Outline, choice: Choi
     const { status } = await round.send({ kind: 'request', operation: get.operation, path: request.path });
     if (status !== 404) throw new Setback('lost', `a name that nothing has gets the status ${status}, and not 404`);
   }
+  const values = valuesIn('body', choice, scope);
+  const sent = await Promise.all(values.map(async ([field, value]) => [field, await round.evaluate(value)] as const));
+  if (list !== undefined && parent === undefined) {
+    const existing = await orSetback(() => round.evaluate(requestTo(list, pathOf(list, undefined))));
+    if (!(existing instanceof Setback) && mayOverwrite(sent, rowsIn(existing) ?? []))
+      throw new Setback('foreign', 'an existing entity has such values');
+  }
   const response = await round.send(request);
   const saysNo = ['success', 'ok'].some((name) => valueAt(response.body, [name]) === false);
   if (!isOk(response) || saysNo) throw new Setback('refused', response);
-  const markedFields = [];
-  for (const [{ name }, value] of valuesIn('body', choice, scope))
-    if (round.isMarked(await round.evaluate(value))) markedFields.push(name);
-  return { round, response, markedFields };
+  return { round, response, sent };
 }
 
 /** Follows the keys of the recipe, and throws unless they lead to the specimen. */
 async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: string): Promise<Learned> {
-  const { round, response } = specimen;
+  const { round, response, sent } = specimen;
   const { get, parent } = recipe;
   const { creation, path, keys } = stepsFor(recipe, SUBJECT);
   round.record(creation, recipe.keys.some(({ from }) => from === 'location') ? response : response.body);
@@ -86,7 +90,7 @@ async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: st
 
   if (found !== undefined && !(isOk(found) && isSame(stored, answer, recipe, specimen, noun)))
     throw new Setback('lost');
-  if (isOfOthers(stored ?? answer, specimen)) throw new Setback('lost');
+  if (isOfOthers(stored ?? answer, sent, round) || isReferredTo(answer, noun, sent, round)) throw new Setback('lost');
   // Below a parent, the list of a new parent will show the entity.
   if (stored === undefined && parent === undefined) throw new Setback('lost');
 
@@ -113,12 +117,6 @@ function isSame(stored: unknown, answer: unknown, { keys }: Recipe, { round }: S
   const namesItself = (key: Key): boolean =>
     key.from === 'answer' ? [undefined, ...ownIdsOf(answer, noun)].includes(key.at.at(-1) as string) : true;
   return keys.every(namesItself);
-}
-
-/** An entity that has another name than the one that was sent has existed before. */
-function isOfOthers(record: unknown, { round, markedFields }: Specimen): boolean {
-  const echoes = markedFields.map((name) => valueAt(record, [name])).filter((value) => typeof value === 'string');
-  return echoes.length > 0 && !round.isMarked(record);
 }
 
 /** A second entity must have a path of its own, and must not have been in the list before. */

@@ -11,7 +11,7 @@ import { constant } from '../plan/plan.js';
 import { Round, Run } from '../plan/round.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { collectionOf, isWithin, nounOf, openParameters, type Route, shapeOf, wordOf } from '../routes.js';
-import { anyOf, camelCase, Names, singularWords, wordsOf } from '../words.js';
+import { anyOf, camelCase, keyOf, Names, singularWords, wordsOf } from '../words.js';
 import { type Candidate, candidatesIn, getOf } from './candidates.js';
 import { type Learned, learnCreation, type Outline } from './creation.js';
 import { type Recipe, scopeOfCreation, stepsFor, variablesOf } from './entities.js';
@@ -64,6 +64,9 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
     ...fieldsFor(slotsOf(producer.operation, wordOf(producer)), { knowledge, within: parent }),
   ];
   if (fields.some((field) => field.at.length === 0)) throw new Setback('unsupported', 'its body is no single entity');
+
+  const isBulk = fields.some(({ kind, name }) => kind === 'list' && keyOf(name) === keyOf(wordOf(producer)));
+  if (isBulk && parent === undefined) throw new Setback('foreign');
 
   const route = item ?? producer;
   drafting.progress(`creating ${wordOf(route)}`);
