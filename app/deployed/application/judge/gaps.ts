@@ -64,6 +64,9 @@ function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): G
       text: `${skipped} was always skipped`,
       advice: 'Check when it calls api.skip. If it needs other actions before it, raise calls in this test.',
     };
+  const uncalled = needed.find((f) => callsOf(f).length === 0);
+  if (uncalled !== undefined && isCompared(test))
+    return { text: `${uncalled} was never called`, advice: 'Raise --time.' };
   if (!calls.some((call) => isAction(call) && hasWorked(call)))
     return { text: 'no action succeeded', advice: 'Look at the errors of its calls in the report.' };
   const idle = needed.find((f) => !callsOf(f).some(isAnswered));
