@@ -17,7 +17,8 @@ import type { Evidence, Headline } from './evidence.js';
 import { faultClause, type Subject } from './fault-phrase.js';
 
 const AFTER_PASS = 'A pass is a sample. To try other timings and faults, add --runs 3.';
-const AFTER_PASS_AT = 'A pass is a sample: a longer --time finds rarer races. To test under faults, use --compose.';
+const AFTER_PASS_AT = 'A pass is a sample: a longer --time finds rarer races.';
+const FOR_FAULTS = 'To test under faults, use --compose.';
 const AFTER_LOST_LEASE =
   'If a lock expired during the pause, make the write depend on a version or a fencing token. ' +
   'To get to this fault sooner, add --schedule longest-pause.';
@@ -54,8 +55,9 @@ export function applicationAnswer(
   const counted = results.faults.filter(counts).length;
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
-  const advice = [scenarioAdvice(tests), isInUse(plan.deployed) ? AFTER_PASS_AT : AFTER_PASS].filter(Boolean).join(' ');
-  return { headline, advice, tests };
+  const ofScenarios = scenarioAdvice(tests);
+  const sentences = isInUse(plan.deployed) ? [ofScenarios ?? AFTER_PASS_AT, FOR_FAULTS] : [ofScenarios, AFTER_PASS];
+  return { headline, advice: sentences.filter(Boolean).join(' '), tests };
 }
 
 const namesOf = (tests: readonly TestResult[]): readonly string[] => tests.map(({ name }) => name);

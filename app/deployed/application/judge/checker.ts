@@ -164,7 +164,9 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
   const answers = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
   const text = serial === undefined ? answers : wordsOfPass(serial.compared, played.length);
-  const thin = played.length < FEW_ROUNDS && { advice: 'So few rounds easily miss a race: raise --time.' };
+  // The run's own advice counts the scenarios of all tests without rules.
+  const isThin = serial === undefined && played.length < FEW_ROUNDS;
+  const thin = isThin && { advice: 'So few rounds easily miss a race: raise --time.' };
   return { result: { ...common, verdict: 'valid', text, ...thin } };
 }
 

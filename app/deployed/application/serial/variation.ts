@@ -2,6 +2,7 @@
 import { isNumber } from '../../../../src/history/exact-number.js';
 import { isRecord } from '../../../../src/history/is-record.js';
 import { jsonOf } from '../../../../src/history/json.js';
+import { andList } from '../../../shared/text.js';
 import { ROUND_ID } from '../requests/credentials.js';
 
 /** Stands for a value of which only its presence is compared. */
@@ -11,6 +12,7 @@ export const VARIES = '<varies>';
 const TIME = /(?<=\d{4}-\d\d-\d\d[T ])\d\d:\d\d(:\d\d([.,]\d+)?)?( ?(Z|UTC|[+-]\d\d:?\d\d))?/g;
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
 const ID_OF_ROUND = new RegExp(ROUND_ID, 'gi');
+const MAX_TIMES = 3;
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -67,7 +69,8 @@ export class Variation {
         .sort((a, b) => depthOf(a) - depthOf(b) || (a < b ? -1 : 1));
     const fields = listed([...wholes, ...this.#values, ...this.#uuids]);
     const times = listed(this.#times).filter((path) => !fields.includes(path));
-    return [...fields.map(labelOf), ...times.map((path) => `the time in ${labelOf(path)}`)];
+    const ofTimes = times.length === 0 ? [] : [`the time in ${andList(times.map(labelOf), MAX_TIMES)}`];
+    return [...fields.map(labelOf), ...ofTimes];
   }
 
   /** The ignored paths that no state has had. */
