@@ -18,7 +18,7 @@ const isAdministration = anyOf('admin administration');
 const isRiskyInPath = anyOf('key action workflow pipeline build flow switch');
 /** Below an entity of the draft, these concern only that entity. */
 const isRiskyAtTop = anyOf(`setting config configuration preference system role permission policy subscription
-  purge reset bulk batch clear wipe truncate cleanup`);
+  profile purge reset bulk batch clear wipe truncate cleanup`);
 /** As names of fields, these usually describe something, as in `job_title` and `session_id`. */
 const isHarmlessInField = anyOf('job run session login purchase charge payment pay billing remote');
 const isAddressWord = anyOf(
@@ -31,6 +31,7 @@ const isDistinction = anyOf(
 );
 const isPrivilege = anyOf('staff root');
 const isKindOfKey = anyOf('api access private public ssh gpg signing');
+const READING = /^(filter|search|query|count|paginate)$/;
 const ADDRESS_FORMAT = /^(ur[il]|iri|(idn-)?hostname|ipv[46]|password|binary)/;
 const ADDRESS = /:\/\/|^www\.|@|^\d+\.\d+\.\d+\.\d+/;
 
@@ -39,7 +40,9 @@ export function objectionTo({ operation, segments }: Route): Setback | undefined
   const word = riskyWordOf(segments) ?? operation.tags.flatMap(wordsOf).find(isAdministration);
   if (word !== undefined) return new Setback('risky', word);
   const end = segments.at(-1);
-  if (end !== undefined && 'literal' in end && isExclusive(wordsOf(end.literal).at(-1))) return new Setback('foreign');
+  const lastWord = end !== undefined && 'literal' in end ? wordsOf(end.literal).at(-1) : undefined;
+  if (isExclusive(lastWord)) return new Setback('foreign');
+  if (operation.method === 'POST' && READING.test(lastWord ?? '')) return new Setback('reading');
   if (operation.problem !== undefined) return new Setback('unsupported', operation.problem);
   if (literalsOf(segments).some((literal) => /[{}]/.test(literal)))
     return new Setback('unsupported', 'a parameter is only a part of a segment');

@@ -124,14 +124,23 @@ describe('the draft', () => {
 
   it('sends no risky operation, and judges by whole words', async () => {
     const api = new FakeApi();
-    const risky = ['/webhooks', '/api-keys', '/admin/things', '/userInvitations', '/payments', '/jobs', '/settings'];
+    const risky = [
+      '/webhooks',
+      '/api-keys',
+      '/admin/things',
+      '/userInvitations',
+      '/payments',
+      '/jobs',
+      '/settings',
+      '/profiles',
+    ];
     for (const path of [...risky, '/monkeys', '/runways']) addCollection(api, path, NAMED);
     addCollection(api, '/feeds', object({ name: STRING, sourceUrl: STRING }, 'sourceUrl'));
     api.on('POST /monkeys/{id}/send', () => [204]);
     const { summary } = await api.draft();
     expect(new Set(writesOf(api).map((write) => write.split('/')[1]))).toEqual(new Set(['monkeys', 'runways']));
     expect(writesOf(api).join()).not.toContain('send');
-    expect(summary[0]).toContain('covers 6 of 31');
+    expect(summary[0]).toContain('covers 6 of 34');
   });
 
   it('sets no field that takes an address, a credential or a privilege', async () => {

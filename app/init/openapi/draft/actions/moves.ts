@@ -1,7 +1,7 @@
 /** Finds the actions that one operation offers for an entity. */
 import { isScalar, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
-import { fieldsFor, type Slot, slotsOf } from '../guess/fields.js';
+import { fieldsFor, isOwnId, type Slot, slotsOf } from '../guess/fields.js';
 import { isIdWord } from '../guess/references.js';
 import { requestOf, requestTo, restOf } from '../guess/requests.js';
 import { type Choice, type Entity, type Field, FIELD_KINDS, type Guess, type Scope } from '../guess/scope.js';
@@ -125,7 +125,8 @@ async function fieldActions(
     const usable = fields.map((other) => (other === field ? focus : (others.get(other) ?? other)));
     const needed = usable.filter(isNeeded);
     // A document often calls fields required that a PATCH can do without. To send them would hide a lost update.
-    const least = needed.filter((other) => other === focus || other.in !== 'body' || other.kind === 'kept');
+    const isVersion = ({ kind, name }: Field): boolean => kind === 'kept' && !isOwnId(name);
+    const least = needed.filter((other) => other === focus || other.in !== 'body' || isVersion(other));
     const starts = (hasMethod(move.route, 'PATCH') ? [least, needed] : [needed]).map(choiceOf);
     const attempt = attemptOf(bench, move, field);
     const result = await orSetback(() => search({ fields: usable, starts, attempts: ATTEMPTS.field, focus, attempt }));

@@ -21,7 +21,9 @@ const MAX_FIELDS = 60;
 const MAX_ITEMS = 3;
 const isEnvelope = anyOf('data attribute');
 const isProseWord = anyOf('content body text message comment note description');
-const isAmountWord = anyOf('amount quantity count price stock balance credit point score rating vote time duration');
+const isAmountWord = anyOf(
+  'amount quantity count price stock balance credit point score rating vote time duration limit',
+);
 const isVersionWord = anyOf('version revision rev etag sha');
 
 /** A field as the document describes it. */
@@ -105,7 +107,7 @@ function isPlain(name: string, schema: Schema): boolean {
   return /^(date|time|byte|decimal)/.test(format ?? '') || isProseWord(wordsOf(name).at(-1));
 }
 
-function isOwnId(name: string): boolean {
+export function isOwnId(name: string): boolean {
   return isIdWord(keyOf(name)) && !isPlural(name);
 }
 

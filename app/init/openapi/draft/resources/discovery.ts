@@ -71,7 +71,7 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
   const route = item ?? producer;
   drafting.progress(`creating ${wordOf(route)}`);
   const own = singularWords(wordOf(route));
-  const name = names.free(camelCase(...own), camelCase(parent?.name ?? 'a', ...own));
+  const name = names.free(camelCase(...own), parent ? camelCase(parent.name, ...own) : camelCase(...own, 'item'));
   const list = getOf(shapeOf(collectionOf(producer)), routes);
   const outline: Outline = { name, noun: nounOf(route), parent, producer, item, get, list };
   const learned = await search({
