@@ -11,7 +11,7 @@ import { table } from './table.js';
 
 const INDENT = '    ';
 const MAX_NAME = 24;
-const MAX_CALL = 16;
+const MAX_CALL = 20;
 const MAX_STEPS = 12;
 /** The report names all fields that vary. */
 const MAX_VARYING = 6;

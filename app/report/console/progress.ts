@@ -39,6 +39,7 @@ export const REDRAW_MS = 200;
 /** The pause between lines in a log. Some CI services end a job that is silent for ten minutes. */
 const MIN_PAUSE_NS = 10 * NS_PER_S;
 const MAX_PAUSE_NS = 540 * NS_PER_S;
+const PROGRESS_PAUSE_NS = 60 * NS_PER_S;
 /** The window over which the displayed rate is measured. */
 const RATE_NS = NS_PER_S;
 /** The last calls of a load end a little after its time. */
@@ -125,7 +126,7 @@ export class Progress {
     if (this.#options.onLine !== undefined) return this.#options.onLine(this.#line(this.#phase));
     if (!this.#options.terminal) {
       const hasNews = this.#wait?.isPrinted === false && this.#clock.now() - this.#lastPrinted >= MIN_PAUSE_NS;
-      if (!hasNews && !isLineDue(this.#started, this.#lastPrinted, this.#clock.now())) return;
+      if (!hasNews && !this.#isProgressDue() && !isLineDue(this.#started, this.#lastPrinted, this.#clock.now())) return;
       if (this.#wait !== undefined) this.#wait.isPrinted = true;
       this.#lastPrinted = this.#clock.now();
       this.#options.write(`${this.#logLines(this.#phase).join('\n  ')}\n`);
@@ -134,6 +135,12 @@ export class Progress {
     const lines = this.#block(this.#phase);
     this.#options.write(`${this.#erase()}${lines.join('\n')}\n`);
     this.#drawn = lines.length;
+  }
+
+  /** A workload that reports its progress gets a line every minute, and later each time that the run grows by half. */
+  #isProgressDue(): boolean {
+    const pauseNs = Math.max(PROGRESS_PAUSE_NS, (this.#lastPrinted - this.#started) / 2);
+    return this.#tally.progress !== undefined && this.#clock.now() - this.#lastPrinted >= pauseNs;
   }
 
   #measure(): void {

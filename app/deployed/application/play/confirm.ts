@@ -112,14 +112,17 @@ class Confirmation {
     const waiting = lagging.map(({ round }) => round).filter(isReadable);
     if (suspects.length + unplayed.length + waiting.length === 0) return undefined;
     const shown = findings.map((finding) => finding.shown);
-    const models = [...leaders, ...shown].flatMap(({ candidates }) => candidates.map(({ reference }) => reference));
+    // One of its references shows whether shared data or a clock has moved on since they were read.
+    const models = [...leaders, ...shown].flatMap(
+      ({ candidates }) => candidates.find(({ reference }) => reference.isUntouched)?.reference.round ?? [],
+    );
     const repeats = withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader)));
     const onlyWaits = leaders.length > 0 && repeats.length + unplayed.length === 0;
     return {
       test,
       repeats,
       unplayed,
-      references: [...waiting, ...models.filter(({ isUntouched }) => isUntouched).map(({ round }) => round)],
+      references: [...waiting, ...models],
       suspects: [...suspects, ...shown].map(({ round }) => round),
       dueNs: onlyWaits ? Math.min(...leaders.map((leader) => comparison.dueNsOf(leader))) : 0,
     };

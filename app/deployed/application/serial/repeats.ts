@@ -4,16 +4,13 @@ import type { Fit, Misfit } from './fit.js';
 import { nameOf } from './orders.js';
 import { lateReadsOf, type References } from './references.js';
 
-/** The accepted chance that a random value shows only in the concurrent rounds of a scenario. */
-const CHANCE = 0.001;
+/** These will do if a round has left what races usually leave: an old value, or a wrong count. */
 const LEAST = { inAll: 8, ofEach: 2 };
 /**
- * A race that shows only once would need thousands of repeats. Few will do if it has left what races usually leave:
- * an old value, or a wrong count. Any other value may simply be one that the application draws now and then.
+ * Any other value may simply be one that the application draws now and then. It needs so many repeats that it shows
+ * only in the concurrent rounds with this chance. If it has shown just once, that would take thousands.
  */
-const MOST = { ifTypical: 24, otherwise: 300 };
-/** Matches the text for a number, or for the length of a list. */
-const COUNT = /^[-\d[]/;
+const UNUSUAL = { chance: 0.001, most: 300 };
 
 export class Repeats {
   readonly #byOrders: ReadonlyMap<string, readonly Fit[]>;
@@ -34,14 +31,14 @@ export class Repeats {
     return Math.max(LEAST.ofEach, needed);
   }
 
-  /** If k of m concurrent rounds are odd and none of s serial ones, chance does that with about (m / (m + s))^k. */
   #inAll(misfit: Misfit): number {
+    const { objection, fields } = misfit;
+    if (objection !== undefined || fields.some((field) => this.#isTypical(misfit, field))) return LEAST.inAll;
     const concurrent = this.#byOrders.get(ordersNameOf(misfit)) ?? [];
-    const odd = concurrent.filter((fit) => fit.verdict === 'misfit' && fit.fields.join() === misfit.fields.join());
-    const serial = concurrent.length * (CHANCE ** (-1 / odd.length) - 1);
-    const isTypical = misfit.objection !== undefined || misfit.fields.some((field) => this.#isTypical(misfit, field));
-    const most = isTypical ? MOST.ifTypical : MOST.otherwise;
-    return Math.max(LEAST.inAll, Math.min(most, serial));
+    const odd = concurrent.filter((fit) => fit.verdict === 'misfit' && fit.fields.join() === fields.join());
+    // By chance, k odd values all fall into m concurrent rounds and not into s serial ones with (m / (m + s))^k.
+    const serial = concurrent.length * (UNUSUAL.chance ** (-1 / odd.length) - 1);
+    return Math.max(LEAST.inAll, Math.min(UNUSUAL.most, serial));
   }
 
   #isTypical(misfit: Misfit, field: string): boolean {
@@ -51,8 +48,11 @@ export class Repeats {
       [lateReadsOf(round)[0] ?? read, read].map((one) => references.valueAt(one, field)),
     );
     if (ofEach.filter((values) => values.includes(wrong)).length > 1) return true;
-    const usual = new Set(ofEach.flat().filter((value) => value !== undefined));
-    return COUNT.test(wrong ?? '') && usual.size > 1;
+    const usual = new Set(ofEach.flat());
+    // A list that is not set is empty, but a number that is not set has not counted anything.
+    if (wrong?.startsWith('[') === true) return usual.size > 1;
+    usual.delete(undefined);
+    return /^-?\d/.test(wrong ?? '') && usual.size > 1;
   }
 }
 

@@ -43,10 +43,11 @@ function variationsOf({ all, test }: References): ReadonlyMap<string, Variation>
   for (const pair of repeatsIn(all)) {
     const [left = [], right = []] = pair.map(({ calls, round }) => [...calls, ...lateReadsOf(round).slice(0, 1)]);
     for (const [i, call] of left.entries()) {
+      if (!isComparable(call)) continue;
       const { f } = call.invoke;
       const variation = variations.get(f) ?? new Variation(test.ignore);
       variations.set(f, variation);
-      if (isComparable(call)) variation.learn(stateOf(call), stateOf(right[i] as Operation));
+      variation.learn(stateOf(call), stateOf(right[i] as Operation));
     }
   }
   return variations;
