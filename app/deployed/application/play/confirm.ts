@@ -114,7 +114,7 @@ class Confirmation {
     const shown = findings.map((finding) => finding.shown);
     // One of its references shows whether shared data or a clock has moved on since they were read.
     const models = [...leaders, ...shown].flatMap(
-      ({ candidates }) => candidates.find(({ reference }) => reference.isUntouched)?.reference.round ?? [],
+      ({ candidates }) => candidates.find(({ reference }) => reference.isUntouched)?.reference ?? [],
     );
     const repeats = withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader)));
     const onlyWaits = leaders.length > 0 && repeats.length + unplayed.length === 0;
@@ -122,7 +122,7 @@ class Confirmation {
       test,
       repeats,
       unplayed,
-      references: [...waiting, ...models],
+      references: [...waiting, ...models.map(({ round }) => round)],
       suspects: [...suspects, ...shown].map(({ round }) => round),
       dueNs: onlyWaits ? Math.min(...leaders.map((leader) => comparison.dueNsOf(leader))) : 0,
     };
