@@ -126,6 +126,7 @@ describe('a token', () => {
   it('gets a variable, whose absence is explained', async () => {
     const { url } = await startNotes(needsToken);
     expect((await init('/openapi.json', url, BEARER)).err).toContain('export API_TOKEN=');
+    expect(draft()).toContain('// Set API_TOKEN in the environment');
     const { out, err } = await doctor(url);
     expect(out + err).toContain('the header authorization ends in undefined');
   });

@@ -4,6 +4,7 @@ import { knownSecrets } from '../../../src/secrets/known.js';
 import { isSecretName } from '../../../src/secrets/names.js';
 import { learnFromHeaders } from '../../deployed/application/requests/credentials.js';
 import type { CliContext } from '../../shared/context.js';
+import { andList } from '../../shared/text.js';
 
 const EXAMPLE = 'Write it like this: --header "Authorization: Bearer $TOKEN"';
 /** Any other header may hold a secret. */
@@ -96,6 +97,13 @@ export function headerEntries(headers: readonly Header[]): readonly string[] {
     const variable = `process.env.${secret.variable}`;
     return secret.scheme === '' ? `${key}: ${variable}` : `${key}: \`${secret.scheme}\${${variable}}\``;
   });
+}
+
+/** The comment above that export. A run names only the header that lacks its variable. */
+export function variableComment(headers: readonly Header[]): string {
+  const variables = headers.flatMap(({ secret }) => secret?.variable ?? []);
+  if (variables.length === 0) return '';
+  return `// Set ${andList(variables)} in the environment, or a run stops because a header ends in undefined.\n`;
 }
 
 /** `text` must be on one line. */

@@ -4,7 +4,7 @@ import { isUsageError } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { type AppFile, readAppFile } from '../../deployed/application/file.js';
 import { importUserFile } from '../../deployed/client-file/import-file.js';
-import { type Header, headerEntries, quoted } from './headers.js';
+import { type Header, headerEntries, quoted, variableComment } from './headers.js';
 
 /** The name under which the draft imports the user's `login`, because it may need a `login` of its own. */
 export const SIGN_IN = 'signIn';
@@ -45,10 +45,11 @@ export function preambleOf(headers: readonly Header[], module: LoginModule | und
   const passedOn = names.filter((name) => name !== 'login' && !(name === 'headers' && mergesHeaders));
   const imported = [names.includes('login') && `login as ${SIGN_IN}`, mergesHeaders && 'headers as usualHeaders'];
   const entries = [...(mergesHeaders ? ['...usualHeaders'] : []), ...headerEntries(headers)];
+  const lines = entries.map((entry) => `  ${entry},\n`);
   return [
     imported.some(Boolean) && `import { ${imported.filter(Boolean).join(', ')} } ${from}`,
     passedOn.length > 0 && `export { ${passedOn.join(', ')} } ${from}`,
-    entries.length > 0 && `export const headers = {\n${entries.map((entry) => `  ${entry},\n`).join('')}};`,
+    entries.length > 0 && `${variableComment(headers)}export const headers = {\n${lines.join('')}};`,
   ]
     .filter(Boolean)
     .join('\n\n');
