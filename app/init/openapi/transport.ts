@@ -1,5 +1,5 @@
 /** How the draft reaches the server. */
-import type { AppResponse } from '../../../src/plugin/app-tests.js';
+import type { AppResponse, RequestOptions } from '../../../src/plugin/app-tests.js';
 
 /**
  * Sends one request with the user's credentials, as `api.send` does in a test.
@@ -8,7 +8,9 @@ import type { AppResponse } from '../../../src/plugin/app-tests.js';
  * data is sent as JSON, and a `URLSearchParams` as a form. Every status is returned, and no redirect is followed.
  * Throws `NoAnswer` if only this request has failed. Any other error, such as an interruption, ends the draft.
  */
-export type Send = (method: string, path: string, body?: unknown) => Promise<AppResponse>;
+export type Send = (method: string, path: string, body?: unknown, options?: SendOptions) => Promise<AppResponse>;
+
+export type SendOptions = Pick<RequestOptions, 'headers'>;
 
 /** A request was not sent, took too long, lost its connection, or got a response that cannot be read. */
 export class NoAnswer extends Error {

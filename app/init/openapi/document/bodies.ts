@@ -12,6 +12,7 @@ const READABLE: readonly (readonly [RegExp, RequestBody['kind']])[] = [
   [/^(\*\/\*|application\/\*(\+json)?|text\/json)\s*(;|$)/i, 'json'],
   [/^application\/(?!json-patch)[\w.-]+\+json\s*(;|$)/i, 'json'],
   [/^application\/x-www-form-urlencoded\s*(;|$)/i, 'form'],
+  [/^application\/json-patch\+json\s*(;|$)/i, 'patch'],
 ];
 
 function bestOf(mediaTypes: readonly string[]): Pick<RequestBody, 'kind' | 'mediaType'> {
@@ -30,11 +31,16 @@ export function requestBodyOf(body: Raw, schemas: Schemas): RequestBody | undefi
   const { kind, mediaType } = bestOf(mediaTypes);
   const schema = schemas.of(recordOf(content[mediaType])['schema']);
   return {
-    kind,
+    kind: kind === 'json' && isJsonPatch(schema) ? 'patch' : kind,
     mediaType: mediaType.includes('*') ? JSON_TYPE : mediaType,
     required: body['required'] === true,
     schema,
   };
+}
+
+/** Some servers take a JSON Patch as plain JSON. */
+function isJsonPatch({ name = '', items }: Schema): boolean {
+  return /JsonPatch/i.test(name) || ['op', 'path'].every((key) => items?.properties.has(key) === true);
 }
 
 /** Swagger 2 describes the body among the parameters. */

@@ -76,7 +76,7 @@ describe('operations', () => {
     [['application/xml', 'application/json; charset=utf-8'], 'json'],
     [['application/json-patch+json', 'application/merge-patch+json'], 'json'],
     [['multipart/form-data', 'application/x-www-form-urlencoded'], 'form'],
-    [['application/json-patch+json'], 'unsupported'],
+    [['application/json-patch+json'], 'patch'],
     [['multipart/form-data'], 'unsupported'],
   ])('take %j as %s', (types, kind) => {
     const content = Object.fromEntries(types.map((type) => [type, {}]));

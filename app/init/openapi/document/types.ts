@@ -37,8 +37,8 @@ export interface Parameter {
 }
 
 export interface RequestBody {
-  /** `form` is URL-encoded. Uploads and XML are `unsupported`. */
-  readonly kind: 'json' | 'form' | 'unsupported';
+  /** `patch` is a JSON Patch, and `form` is URL-encoded. Uploads and XML are `unsupported`. */
+  readonly kind: 'json' | 'patch' | 'form' | 'unsupported';
   readonly mediaType: string;
   readonly required: boolean;
   readonly schema: Schema;

@@ -7,7 +7,7 @@ import { NO_ANSWER } from './plan/server.js';
 import { type Reason, REASONS, Setback } from './plan/setback.js';
 import { comment, WIDTH } from './print/code.js';
 import { type Hide, remarkOn } from './remarks.js';
-import type { Route } from './routes.js';
+import { hasMethod, isSearch, type Route } from './routes.js';
 
 const MAX_LINES_OF_A_REASON = 25;
 const MAX_WORDS = 50;
@@ -20,6 +20,7 @@ export interface LeftOut {
 export class Coverage {
   readonly total: number;
   readonly leftOut: readonly LeftOut[];
+  readonly #searches: number;
 
   constructor(
     routes: readonly Route[],
@@ -29,7 +30,8 @@ export class Coverage {
   ) {
     const values = tests.flatMap((test) => everythingIn(valuesOf(test)));
     const sent = new Set(values.flatMap((value) => (value.kind === 'request' ? [value.operation] : [])));
-    const writes = routes.filter(({ operation }) => operation.method !== 'GET');
+    const writes = routes.filter((route) => !hasMethod(route, 'GET') && !isSearch(route));
+    this.#searches = routes.filter(isSearch).length;
     this.total = writes.length;
     this.leftOut = writes
       .filter(({ operation }) => !sent.has(operation))
@@ -51,6 +53,16 @@ export class Coverage {
 
   /** The comment at the end of the file. */
   get comment(): readonly string[] {
+    return [...this.#leftOutComment(), ...this.#searchesComment()];
+  }
+
+  #searchesComment(): readonly string[] {
+    if (this.#searches === 0) return [];
+    const text = `Not counted: ${plural(this.#searches, 'POST')} whose path ends in a word such as search or count.`;
+    return [...(this.leftOut.length === 0 ? [] : ['//']), ...comment(text)];
+  }
+
+  #leftOutComment(): readonly string[] {
     if (this.leftOut.length === 0) return [];
     const sections = this.#byReason().flatMap(([reason, group]) => [
       '//',

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NS_PER_S, realClock } from '../../../../src/time/clock.js';
+import { drafted } from './testing/drafted.js';
 import {
   addCollection,
   BOOLEAN,
@@ -14,16 +15,6 @@ import {
   STRING,
   Table,
 } from './testing/fake-api.js';
-
-/** Drafts on one copy of an API, and plays the file on another, whose ids differ. */
-async function drafted(build: (api: FakeApi, firstId: number) => void) {
-  const [first, second] = [new FakeApi(), new FakeApi()];
-  build(first, 1);
-  build(second, 500);
-  const draft = await first.draft();
-  expect(draft.text.split('\n').filter((line) => line.length > 120)).toEqual([]);
-  return { ...draft, actions: await play(draft.text, second, 104), sent: second.requests };
-}
 
 describe('a drafted file', () => {
   it('is written as a person would write it', async () => {

@@ -17,7 +17,7 @@ import type { Hide } from './remarks.js';
 import { discoverResources } from './resources/discovery.js';
 import { currentUser } from './resources/user.js';
 import { objectionTo } from './risks.js';
-import { endsInParameter, nounOf, routesOf, wordOf } from './routes.js';
+import { endsInParameter, isSearch, nounOf, routesOf, wordOf } from './routes.js';
 import { isPlural } from './words.js';
 
 /** Each of the three stages may take this much: finding resources, finding actions, and playing the file. */
@@ -43,7 +43,8 @@ export interface Draft {
 export async function draftTests(document: ApiDocument, send: Send, options: DraftOptions): Promise<Draft> {
   const { bounds = BOUNDS, hide } = options;
   const server = new Server(send, options.clock ?? realClock());
-  const routes = routesOf(document);
+  const everyRoute = routesOf(document);
+  const routes = everyRoute.filter((route) => !isSearch(route));
   const objections = new Map(routes.map((route) => [route, objectionTo(route)]));
   const allowed = routes.filter((route) => objections.get(route) === undefined);
   const listed = routes.filter((route) => endsInParameter(route) || isPlural(wordOf(route)));
@@ -61,7 +62,7 @@ export async function draftTests(document: ApiDocument, send: Send, options: Dra
   server.allow(bounds);
   const tests = await rehearsed(drafting, drafted.slice(0, MAX_TESTS));
 
-  const coverage = new Coverage(routes, tests, drafting.setbacks, hide);
+  const coverage = new Coverage(everyRoute, tests, drafting.setbacks, hide);
   if (tests.length === 0) throw nothingDrafted(coverage);
   const summary = [...coverage.summary, ...(server.wasSpent ? [cutShort(bounds)] : [])];
   return { text: fileText(tests, options, coverage.comment), summary, tests: tests.length };

@@ -32,7 +32,7 @@ export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Pro
     const confirmed = [...failures].filter(([action]) => suspects[i]?.has(action));
     for (const [{ request }, setback] of confirmed) drafting.note(request.operation, setback);
     const actions = test.actions.filter((action) => !confirmed.some(([failed]) => failed === action));
-    if (actions.length > 0) kept.push({ ...test, actions });
+    if (actions.some(({ isJudgedByAnswer }) => isJudgedByAnswer !== true)) kept.push({ ...test, actions });
   }
   return withoutUnsteadyPreludes(kept, drafting);
 }
@@ -74,6 +74,7 @@ class Rehearsal {
     const id = await this.#setUp();
     const before = await this.test.read(this.api, id);
     await this.test.actions[action.name]?.(this.api, id, 1);
+    if (action.isJudgedByAnswer === true) return;
     const after = await this.test.read(this.api, id);
     if (areAlike(before, after, new Variation())) throw new Setback('unsteady', 'it changed nothing');
     if (isSwitch(action)) await this.#besideOthers(action, id);

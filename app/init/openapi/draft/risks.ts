@@ -1,7 +1,7 @@
 /** Tells the operations and fields that a draft must not touch, by the whole words of their names. */
 import type { Schema } from '../document/types.js';
 import { Setback } from './plan/setback.js';
-import { literalsOf, type Route } from './routes.js';
+import { lastWordOf, literalsOf, type Route } from './routes.js';
 import { anyOf, wordsOf } from './words.js';
 
 const REACHING_OUT = `hook webhook callback mail email smtp sms send resend notify notification invite invitation import
@@ -11,6 +11,10 @@ const CREDENTIALS = `password passwd passphrase secret token credential apikey o
 const ADMINISTRATION = 'admin administration superuser sudo backup shutdown restart reboot maintenance plugin install';
 const PAYMENTS = 'payment pay payout charge refund billing checkout purchase';
 const RUNNING = 'job run runner exec execute trigger dispatch deploy deployment script command cron automation';
+/** With such a word, a request may reach beyond the entities that it names. */
+const WIDENING = `all every everything any other rest except exclude only keep retain before after since until up upto
+  through previous older newer many multiple mass global force cascade recursive filter where query scope prune flush
+  sort order reorder replace swap`;
 
 const isRiskyWord = anyOf([REACHING_OUT, CREDENTIALS, ADMINISTRATION, PAYMENTS, RUNNING].join(' '));
 const isAdministration = anyOf('admin administration');
@@ -29,9 +33,9 @@ const isExclusive = anyOf('default primary current');
 const isDistinction = anyOf(
   'pin pinned feature featured promote promoted highlight sticky activate select selected main',
 );
+const isWideningWord = anyOf(WIDENING);
 const isPrivilege = anyOf('staff root');
 const isKindOfKey = anyOf('api access private public ssh gpg signing');
-const READING = /^(filter|search|query|count|paginate)$/;
 const ADDRESS_FORMAT = /^(ur[il]|iri|(idn-)?hostname|ipv[46]|password|binary)/;
 const ADDRESS = /:\/\/|^www\.|@|^\d+\.\d+\.\d+\.\d+/;
 
@@ -39,10 +43,7 @@ const ADDRESS = /:\/\/|^www\.|@|^\d+\.\d+\.\d+\.\d+/;
 export function objectionTo({ operation, segments }: Route): Setback | undefined {
   const word = riskyWordOf(segments) ?? operation.tags.flatMap(wordsOf).find(isAdministration);
   if (word !== undefined) return new Setback('risky', word);
-  const end = segments.at(-1);
-  const lastWord = end !== undefined && 'literal' in end ? wordsOf(end.literal).at(-1) : undefined;
-  if (isExclusive(lastWord)) return new Setback('foreign');
-  if (operation.method === 'POST' && READING.test(lastWord ?? '')) return new Setback('reading');
+  if (isExclusive(lastWordOf(segments))) return new Setback('foreign');
   if (operation.problem !== undefined) return new Setback('unsupported', operation.problem);
   if (literalsOf(segments).some((literal) => /[{}]/.test(literal)))
     return new Setback('unsupported', 'a parameter is only a part of a segment');
@@ -85,6 +86,11 @@ function isAddress(value: unknown): boolean {
 /** Whether a switch of this name may take something from another entity, as the third pin does from the first. */
 export function mayDisplace(name: string): boolean {
   return wordsOf(name).some(isDistinction);
+}
+
+/** Whether the name of an operation or a field, or one of the field's options, hints at a bulk operation. */
+export function mayWiden(name: string, schema?: Schema): boolean {
+  return [name, ...(schema?.enum ?? [])].flatMap((text) => wordsOf(String(text))).some(isWideningWord);
 }
 
 /** Whether a value that the document offers, such as the role `admin`, must not be sent. */

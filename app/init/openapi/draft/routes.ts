@@ -1,6 +1,6 @@
 /** Splits the paths of operations, so that it is plain which of them lie below which. */
 import type { ApiDocument, Operation, Schema } from '../document/types.js';
-import { singularWords } from './words.js';
+import { singularWords, wordsOf } from './words.js';
 
 /** A literal has the slash or colon before it. A parameter fills a whole segment. */
 export type Segment = { readonly literal: string } | { readonly parameter: string };
@@ -83,6 +83,16 @@ export function wordOf({ segments }: Route): string {
 /** What the path is about, as one word in the singular, such as `pullrequest`. */
 export function nounOf(route: Route): string {
   return singularWords(wordOf(route)).join('');
+}
+
+/** The word in which a path ends, unless it ends in a parameter. */
+export function lastWordOf(segments: readonly Segment[]): string | undefined {
+  return literalsOf(segments.slice(-1)).flatMap(wordsOf).at(-1);
+}
+
+/** Whether it is a POST that only reads, such as `POST /notes/search`. */
+export function isSearch(route: Route): boolean {
+  return hasMethod(route, 'POST') && /^(filter|search|query|count|paginate)$/.test(lastWordOf(route.segments) ?? '');
 }
 
 export function hasMethod({ operation }: Route, ...methods: readonly Operation['method'][]): boolean {

@@ -1,5 +1,6 @@
 /** Loads the text of a drafted file, and gives its functions an `api`. */
 import type { AppResponse } from '../../../../src/plugin/app-tests.js';
+import type { SendOptions } from '../transport.js';
 import { endsCall, isOk, type Server } from './plan/server.js';
 import { Setback } from './plan/setback.js';
 
@@ -24,15 +25,15 @@ export async function importText(text: string): Promise<WrittenFile> {
 
 /** Like the `api` of a run, but a refused write throws too. */
 export function strictApi(server: Pick<Server, 'send'>) {
-  const send = async (method: string, path: string, body?: unknown): Promise<AppResponse> => {
-    const response = await server.send(method, path, body);
+  const send = async (method: string, path: string, body?: unknown, options?: SendOptions): Promise<AppResponse> => {
+    const response = await server.send(method, path, body, options);
     if (method === 'GET' ? endsCall(response) : !isOk(response)) throw new Setback('unsteady', response);
     return response;
   };
   const sender =
     (method: string) =>
-    async (path: string, body?: unknown): Promise<unknown> =>
-      (await send(method, path, body)).body;
+    async (path: string, body?: unknown, options?: SendOptions): Promise<unknown> =>
+      (await send(method, path, body, options)).body;
   return {
     send,
     get: sender('GET'),

@@ -38,7 +38,7 @@ export async function firstAnswer(server: Server, path: string, start: Start): P
 
 async function ask(server: Server, path: string, start: Start): Promise<{ status?: number; obstacle?: string }> {
   try {
-    const { status } = await server.send('GET', path, undefined, start.signal);
+    const { status } = await server.send('GET', path, undefined, { signal: start.signal });
     if (STARTING.includes(status)) return { status, obstacle: `it answers ${status}` };
     for (const node of start.cluster.nodes) {
       const isHealthy = await node.instance?.isHealthy();

@@ -18,7 +18,7 @@ export async function recognizeApi(source: Source, server: Server, signal: Abort
   }
   for (const path of fixedPaths(source.document)) {
     // A path that takes only POST answers 405.
-    if (isFromApi(await server.send('GET', path, undefined, signal))) return;
+    if (isFromApi(await server.send('GET', path, undefined, { signal }))) return;
   }
   throw usageError(`${labelOf(server.node)} knows no path of the document`, 'Name the right service with --service.');
 }

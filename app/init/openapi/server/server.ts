@@ -12,7 +12,7 @@ import { defined } from '../../../shared/defined.js';
 import { isBelow, isPlainPath } from '../document/paths.js';
 import { reasonOf, type Site } from '../download.js';
 import type { Settings } from '../settings.js';
-import { NoAnswer, type Send } from '../transport.js';
+import { NoAnswer, type Send, type SendOptions } from '../transport.js';
 import { logIn } from './login.js';
 
 const UNAUTHORIZED = 401;
@@ -27,6 +27,10 @@ export interface Place {
   readonly clock: Clock;
   readonly settings: Settings;
   readonly signal: AbortSignal;
+}
+
+interface Options extends SendOptions {
+  readonly signal?: AbortSignal;
 }
 
 export class Server implements Disposable {
@@ -69,20 +73,20 @@ export class Server implements Disposable {
 
   /** Returns a transport that reaches nothing outside `basePath`. */
   transportBelow(basePath: string): Send {
-    return async (method, path, body) => {
+    return async (method, path, body, options) => {
       const [route = ''] = path.split('?');
       if (!isPlainPath(route) || !isBelow(route, basePath)) throw new NoAnswer('the path leaves the API');
-      const response = await this.#sendOrGiveUp(method, path, body);
+      const response = await this.#sendOrGiveUp(method, path, body, options);
       const mayHaveExpired = this.place.clock.now() - this.#loggedInNs > LEAST_SESSION_NS;
       if (response.status !== UNAUTHORIZED || !mayHaveExpired) return response;
       await this.logIn();
-      return await this.#sendOrGiveUp(method, path, body);
+      return await this.#sendOrGiveUp(method, path, body, options);
     };
   }
 
-  async #sendOrGiveUp(method: string, path: string, body: unknown): Promise<AppResponse> {
+  async #sendOrGiveUp(method: string, path: string, body: unknown, options?: SendOptions): Promise<AppResponse> {
     try {
-      const response = await this.send(method, path, body);
+      const response = await this.send(method, path, body, options);
       this.#silences = 0;
       return response;
     } catch (error) {
@@ -95,12 +99,13 @@ export class Server implements Disposable {
   }
 
   /** Throws NoAnswer, or the reason of the signal. */
-  async send(method: string, path: string, body?: unknown, signal = this.place.signal): Promise<AppResponse> {
+  async send(method: string, path: string, body?: unknown, given: Options = {}): Promise<AppResponse> {
+    const { signal = this.place.signal, ...options } = given;
     const { clock } = this.place;
     const limit = clock.within(REQUEST_S * 1000, signal);
     try {
       const { endpoint } = this;
-      const draft = draftOf(method, path, [body], this.#identity);
+      const draft = draftOf(method, path, [body, options], this.#identity);
       const { message } = await requestOf(draft, endpoint.basePath ?? '', clock.wallMs());
       signal.throwIfAborted();
       const response = await this.#connections.send(endpoint, message, limit);

@@ -1,30 +1,69 @@
 /** Drafts the tests whose only action creates something: the same name twice, or two orders for one product. */
+import { isScalar, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
-import { fieldsFor, slotsOf } from '../guess/fields.js';
+import { fieldsFor } from '../guess/fields.js';
 import { pathOf, requestOf, requestTo, valuesIn } from '../guess/requests.js';
 import { type Choice, type Resource, type Scope, SUBJECT } from '../guess/scope.js';
 import { firstChoice, search } from '../guess/search.js';
-import { ID, partsOf, type Request, type Test, type Value } from '../plan/plan.js';
+import { slotsOf } from '../guess/slots.js';
+import { type Action, ID, partsOf, type Request, type Test, type Value } from '../plan/plan.js';
 import { Round } from '../plan/round.js';
+import { isOk } from '../plan/server.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { getOf } from '../resources/candidates.js';
 import { scopeOfCreation } from '../resources/entities.js';
 import { rowsIn } from '../resources/listing.js';
-import { hasMethod, isWithin, parametersOf, type Route, wordOf } from '../routes.js';
+import { collectionOf, hasMethod, isWithin, parametersOf, type Route, shapeOf, wordOf } from '../routes.js';
 import { camelCase, isPlural, keyOf, singularWords } from '../words.js';
 import { Bench } from './bench.js';
+import { titleOf } from './names.js';
 
 const ATTEMPTS = 5;
+/** No setup creates the entity of this slot. */
+const SPARE_SLOT = 4;
 
 type Reads = readonly (readonly [name: string, read: Value])[];
 
 /** A child that its parent lists is created in a test of that parent instead. */
 export async function creationTest(drafting: Drafting, resource: Resource): Promise<readonly Test[]> {
-  const { producer, choice, parent, ownRows, name } = resource;
-  const own = parent === undefined ? (ownRows ?? readByName(resource)) : undefined;
-  const reads: Reads = own === undefined ? [] : [[name, own]];
+  const { producer, choice, parent } = resource;
+  const name = titleOf(resource);
+  const own = parent === undefined ? readOfNew(drafting, resource) : undefined;
+  const reads: Reads = own === undefined ? [] : [[resource.name, own]];
   const scope = scopeOfCreation(parent, SUBJECT);
   return await noting(drafting, producer, () => testOf(drafting, { route: producer, name, reads, scope }, choice));
+}
+
+/** A read that finds a new entity by the round's id alone. */
+function readOfNew({ routes }: Drafting, resource: Resource): Value | undefined {
+  return resource.ownRows ?? readByName(resource) ?? readByLookup(resource, routes);
+}
+
+/** Such as `GET /variables/name/{name}` or `GET /posts/by-slug/{slug}`. */
+function readByLookup({ producer, choice }: Resource, routes: readonly Route[]): Request | undefined {
+  const named = valuesIn('body', choice, SUBJECT).filter(([, value]) => value === ID);
+  const words = named.flatMap(([{ name }]) => [keyOf(name), `by${keyOf(name)}`]);
+  const lookup = routes.find(
+    (route) =>
+      hasMethod(route, 'GET') &&
+      route.shape === `${shapeOf(collectionOf(producer))}/${wordOf(route)}/{}` &&
+      words.includes(keyOf(wordOf(route))),
+  );
+  return lookup && requestTo(lookup, pathOf(lookup, undefined, [ID]));
+}
+
+/** If no read finds a new entity, its answer can still show a race: two calls must not return two ids. */
+export async function getOrCreateActions(drafting: Drafting, resource: Resource): Promise<readonly Action[]> {
+  const { producer, choice, parent } = resource;
+  if (parent !== undefined || readOfNew(drafting, resource) !== undefined || drafting.run.server.isSpent) return [];
+  const request = requestOf(producer, choice, { ...SUBJECT, slot: SPARE_SLOT });
+  const round = new Round(drafting.run);
+  const idOfNext = async (): Promise<unknown> => {
+    const response = await round.send(request);
+    return isOk(response) ? valueAt(response.body, ['id']) : undefined;
+  };
+  const [first, second] = [await orSetback(idOfNext), await orSetback(idOfNext)];
+  return isScalar(first) && first === second ? [{ name: 'getOrCreate', request, isJudgedByAnswer: true }] : [];
 }
 
 function readByName({ get, isKeyedByName, sampleKeys }: Resource): Request | undefined {

@@ -1,7 +1,12 @@
-/** Names an action after what its request does. */
-import type { Field } from '../guess/scope.js';
-import { endsInParameter, hasMethod, literalsOf, type Route, type Segment } from '../routes.js';
+/** Names tests after their resources, and actions after what their requests do. */
+import type { Field, Resource } from '../guess/scope.js';
+import { endsInParameter, hasMethod, literalsOf, type Route, type Segment, wordOf } from '../routes.js';
 import { camelCase, isPlural, singularWords } from '../words.js';
+
+/** The name of a variable may have a suffix, as in `classItem`. The name of a test needs none. */
+export function titleOf({ name, parent, item, producer }: Resource): string {
+  return parent === undefined ? camelCase(...singularWords(wordOf(item ?? producer))) : name;
+}
 
 /** `rest` is the part of the route that says which part of the entity under test it changes. */
 export function actionName(route: Route, rest: readonly Segment[], field?: Field): string {

@@ -1,10 +1,10 @@
 /** Fills the parameters that a route has below the entity under test, as in `/issues/{id}/labels/{label}`. */
 import type { Drafting } from '../drafting.js';
-import { slotsOf } from '../guess/fields.js';
 import { namesUser, referenceGuesses, targetOf, userGuesses } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
 import { isNameWord, isNumeric, unusedIds } from '../guess/scalars.js';
 import type { Field, Resource } from '../guess/scope.js';
+import { slotsOf } from '../guess/slots.js';
 import { isEmailField } from '../risks.js';
 import { hasMethod, openParameters, type Route, wordOf } from '../routes.js';
 import { singularWords, wordsOf } from '../words.js';

@@ -4,8 +4,9 @@ import { requestOf, restOf } from '../guess/requests.js';
 import type { Request, Step } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { hasMethod, literalsOf } from '../routes.js';
+import { actionsFor } from './actions.js';
 import type { Bench } from './bench.js';
-import { actionsFor, type Found, type Move, scopeOf } from './moves.js';
+import { type Found, type Move, scopeOf, tellingPartOf } from './move.js';
 
 const MAX_ENABLERS = 2;
 
@@ -56,8 +57,8 @@ function enablersOf(move: Move, found: readonly Found[]): readonly Found[] {
   return [...new Set(siblings.length > 0 ? siblings : others)].slice(0, MAX_ENABLERS);
 }
 
-function partOf({ route, subject }: Move): string | undefined {
-  return literalsOf(restOf(route, subject.resource))[0];
+function partOf(move: Move): string | undefined {
+  return literalsOf(move.isOnCollection === true ? tellingPartOf(move) : restOf(move.route, move.subject.resource))[0];
 }
 
 function areSiblings(a: Move, b: Move): boolean {

@@ -4,15 +4,17 @@ import type { Test } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { hasMethod, wordOf } from '../routes.js';
 import { camelCase, Names, wordsOf } from '../words.js';
+import { actionsFor } from './actions.js';
 import { Bench } from './bench.js';
-import { creationTest, loosePosts, loosePostTest } from './creation-test.js';
-import { actionsFor, type Found, type Move } from './moves.js';
+import { creationTest, getOrCreateActions, loosePosts, loosePostTest } from './creation-test.js';
+import type { Found, Move } from './move.js';
+import { titleOf } from './names.js';
 import { type Sequel, sequelsOf } from './sequels.js';
 import { type Topic, topicsOf } from './topics.js';
 
 const MAX_ACTIONS = 60;
 /** An action cannot have the name of another function of its test. */
-const NO_ACTIONS = ['read', 'setup', 'login', 'then', 'constructor', 'toString', 'valueOf'];
+const NO_ACTIONS = ['read', 'setup', 'login', 'then', 'constructor', 'toString', 'valueOf', 'getOrCreate'];
 
 export async function draftAll(drafting: Drafting): Promise<readonly Test[]> {
   const jobs = drafting.knowledge.resources.flatMap((resource, order) => [
@@ -53,14 +55,16 @@ async function testsOf(drafting: Drafting, topic: Topic): Promise<readonly Test[
   // A sequel in which all the first actions work too makes the first test needless.
   const whole = sequels.find(({ actions }) => found.every((action) => actions.includes(action)));
   const others = sequels.filter((sequel) => sequel !== whole);
+  const main = testOf(name, whole?.bench ?? bench, whole?.actions ?? found);
+  const creations = topic.part === undefined ? await getOrCreateActions(drafting, topic.subject.resource) : [];
   return [
-    testOf(name, whole?.bench ?? bench, whole?.actions ?? found),
+    { ...main, actions: [...main.actions, ...creations].slice(0, MAX_ACTIONS) },
     ...others.map((sequel) => testOf(nameOfSequel(topic, sequel), sequel.bench, sequel.actions)),
   ].filter(({ actions }) => actions.length > 0);
 }
 
 function nameOf({ subject: { resource }, part }: Topic): string {
-  if (part !== undefined) return camelCase(wordOf(part), 'of', resource.name);
+  if (part !== undefined) return camelCase(wordOf(part), 'of', titleOf(resource));
   const word = wordOf(resource.item ?? resource.producer);
   const isQualified = resource.name.length > camelCase(word).length + 1;
   return isQualified ? camelCase(resource.parent?.name ?? '', word) : camelCase(word);

@@ -8,7 +8,8 @@ import { getOf } from '../resources/candidates.js';
 import { ownerOf } from '../resources/owners.js';
 import { hasMethod, parametersOf, type Route, shapeOf, wordOf } from '../routes.js';
 import { camelCase } from '../words.js';
-import type { Move } from './moves.js';
+import type { Move } from './move.js';
+import { routesOnCollection } from './on-collection.js';
 
 export interface Topic {
   readonly subject: Entity;
@@ -23,7 +24,9 @@ function isReadable({ get, parent }: Resource): boolean {
   return get !== undefined || parent === undefined;
 }
 
-export function topicsOf({ routes, knowledge: { resources } }: Drafting, resource: Resource): readonly Topic[] {
+export function topicsOf(drafting: Drafting, resource: Resource): readonly Topic[] {
+  const { routes } = drafting;
+  const { resources } = drafting.knowledge;
   const subject = resource.entityIn(SUBJECT);
   const own = isReadable(resource) ? ownRead(subject) : undefined;
   if (own === undefined) return [];
@@ -32,7 +35,6 @@ export function topicsOf({ routes, knowledge: { resources } }: Drafting, resourc
   const writes = routes.filter((route) => !hasMethod(route, 'GET') && ownerOf(route, family) !== undefined);
   const moves = writes.flatMap((route) => {
     const owner = ownerOf(route, resources);
-
     if (owner === resource && isSecondProducer(route, resource, routes)) return [];
     if (owner === resource) return [{ route, subject, target: subject, part: partOf(route) }];
     if (owner?.parent !== resource) return [];
@@ -41,7 +43,10 @@ export function topicsOf({ routes, knowledge: { resources } }: Drafting, resourc
     if (isReadable(owner) && !isRemoval) return [];
     return [{ route, subject, target: owner.entityIn({ ...SUBJECT, within: subject }), part: partOf(owner.producer) }];
   });
-  return [...groupBy(moves, ({ part }) => part)].map(([part, group]) => {
+  const onCollection = routesOnCollection(drafting, resource).map((route) => {
+    return { route, subject, target: subject, part: undefined, isOnCollection: true };
+  });
+  return [...groupBy([...moves, ...onCollection], ({ part }) => part)].map(([part, group]) => {
     return { subject, part, moves: group, read: part === undefined ? own : readOfPart(subject, own, part) };
   });
 }

@@ -1,9 +1,10 @@
-/** Lists the fields of a request's body and query, each with the values that are worth a try. */
-import type { Operation, Schema } from '../../document/types.js';
-import { constant, type Place, type Value } from '../plan/plan.js';
+/** Gives each field of a request the values that are worth a try. */
+import type { Schema } from '../../document/types.js';
+import { constant, type Value } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
 import { isEmailField, isRiskyField } from '../risks.js';
 import { anyOf, isPlural, keyOf, singularWords, wordsOf } from '../words.js';
+import { holderOf, withEndsNamed } from './ends.js';
 import {
   isIdWord,
   mayRefer,
@@ -13,64 +14,23 @@ import {
   targetOf,
   userGuesses,
 } from './references.js';
-import { emails, isNameWord, isNumeric, isStateWord, scalarGuesses, unusedIds, usable } from './scalars.js';
+import { emails, isAmount, isNameWord, isNumeric, isStateWord, scalarGuesses, unusedIds, usable } from './scalars.js';
 import { type Field, type Guess, uniqueText } from './scope.js';
+import { MAX_DEPTH, simplest, type Slot, writable } from './slots.js';
 
-const MAX_DEPTH = 3;
-const MAX_FIELDS = 60;
+const MAX_PARTS_OF_OBJECT = 10;
 const MAX_ITEMS = 3;
-const isEnvelope = anyOf('data attribute');
 const isProseWord = anyOf('content body text message comment note description');
-const isAmountWord = anyOf(
-  'amount quantity count price stock balance credit point score rating vote time duration limit',
-);
 const isVersionWord = anyOf('version revision rev etag sha');
-
-/** A field as the document describes it. */
-export interface Slot extends Pick<Field, 'in' | 'at' | 'name' | 'isRequired'> {
-  readonly schema: Schema;
-}
 
 type Filling = Pick<Field, 'kind' | 'guesses'>;
 
-export function slotsOf({ body, parameters }: Operation, nameOfBody: string): readonly Slot[] {
-  const query = parameters.filter((parameter) => parameter.in === 'query' && parameter.required);
-  const inQuery = query.map(({ name, schema }): Slot => ({ in: 'query', at: [name], name, isRequired: true, schema }));
-  const inBody = body === undefined ? [] : slotsIn(body.schema, [], nameOfBody);
-  // The required ones survive the cut.
-  const all = [...inQuery, ...inBody];
-  const optional = all.filter(({ isRequired }) => !isRequired);
-  const dropped = new Set(optional.slice(MAX_FIELDS));
-  return all.filter((slot) => !dropped.has(slot)).slice(0, 2 * MAX_FIELDS);
-}
-
-/** Looks into envelopes such as `{ data: {…} }`, so that each field in them can be set by itself. */
-function slotsIn(given: Schema, at: Place, nameOfBody: string): readonly Slot[] {
-  const schema = simplest(given);
-  if (schema.type !== 'object' && schema.type !== undefined)
-    return [{ in: 'body', at, name: nameOfBody, isRequired: true, schema }];
-  const properties = writable(schema);
-  if (properties.length === 0) return [{ in: 'body', at: [...at, 'name'], name: 'name', isRequired: false, schema }];
-  return properties.flatMap(([name, property]): readonly Slot[] => {
-    const wraps = properties.length === 1 || isEnvelope(keyOf(name));
-    const isOpened = wraps && property.properties.size > 0 && at.length < MAX_DEPTH && !isRiskyField(name, property);
-    if (isOpened) return slotsIn(property, [...at, name], nameOfBody);
-    return [{ in: 'body', at: [...at, name], name, isRequired: schema.required.has(name), schema: property }];
-  });
-}
-
-function simplest(schema: Schema): Schema {
-  return schema.enum === undefined && schema.properties.size === 0 ? (schema.variants[0] ?? schema) : schema;
-}
-
-function writable(schema: Schema): readonly (readonly [string, Schema])[] {
-  const properties = [...schema.properties].filter(([, { readOnly }]) => !readOnly);
-  return properties.map(([name, property]) => [name, simplest(property)]);
-}
-
 /** Throws if a required field must not or cannot be filled. */
 export function fieldsFor(slots: readonly Slot[], around: Surroundings): readonly Field[] {
-  return slots.flatMap((slot) => {
+  const holder = around.within === undefined ? holderOf(slots, around.knowledge) : undefined;
+  return (holder === undefined ? slots : withEndsNamed(slots, holder)).flatMap((slot): readonly Field[] => {
+    if (!slot.isRequired && isEmailField(slot.name, slot.schema))
+      return [{ ...slot, kind: 'email', guesses: emails() }];
     const filling = fillingOf(slot, around, 0);
     if (filling.guesses.length > 0) return [{ ...slot, ...filling }];
     if (!slot.isRequired) return [];
@@ -102,7 +62,7 @@ function fillingOf(slot: Described, around: Surroundings, depth: number): Fillin
 /** `comment` is a text and `rating` is an amount, even if the API has comments and ratings. */
 function isPlain(name: string, schema: Schema): boolean {
   const { type, format } = schema;
-  if (isNumeric(schema)) return isAmountWord(wordsOf(name).at(-1));
+  if (isNumeric(schema)) return isAmount(name);
   if (type !== 'string' || format === 'uuid') return false;
   return /^(date|time|byte|decimal)/.test(format ?? '') || isProseWord(wordsOf(name).at(-1));
 }
@@ -171,7 +131,7 @@ function objects({ name, schema, isRequired }: Described, around: Surroundings, 
   }
   const required = properties.filter(([key]) => schema.required.has(key));
   const wanted = required.length > 0 ? required : properties.filter(([key]) => !isIdWord(keyOf(key))).slice(0, 2);
-  const parts = wanted.slice(0, MAX_FIELDS / 6).map(([key, property]) => {
+  const parts = wanted.slice(0, MAX_PARTS_OF_OBJECT).map(([key, property]) => {
     const part = { name: key, schema: property, isRequired: isRequired && schema.required.has(key) };
     return [key, fillingOf(part, around, depth + 1).guesses[0]] as const;
   });

@@ -18,7 +18,7 @@ import {
 export const isIdWord = anyOf('id uuid uid guid pk');
 const isUserWord = anyOf(`user username assignee owner author member collaborator reviewer watcher follower subscriber
   participant creator manager approver assigned responsible`);
-const isSecondEnd = anyOf('to target destination recipient receiver');
+export const isSecondEnd = anyOf('to target destination recipient receiver');
 const isOwnKind = anyOf('parent to into');
 
 /** Where a request goes, and what is known by then. */

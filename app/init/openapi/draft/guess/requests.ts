@@ -1,6 +1,6 @@
 /** Builds paths and requests from routes and chosen fields. */
 import { groupBy } from '../../../../../src/history/group-by.js';
-import { call, partsOf, type Request, text, type Value } from '../plan/plan.js';
+import { call, constant, partsOf, type Request, text, type Value } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
 import { isWithin, type Route, type Segment } from '../routes.js';
 import { type Choice, type Entity, type Field, lineOf, type Resource, type Scope } from './scope.js';
@@ -57,12 +57,19 @@ export function valuesIn(part: Field['in'], choice: Choice, scope: Scope): reado
 
 export function requestOf(route: Route, choice: Choice, scope: Scope): Request {
   const keys = valuesIn('path', choice, scope).map(([, value]) => encoded(value));
-  const query = valuesIn('query', choice, scope).map(([{ name }, value]) => [name, value] as const);
+  const query = valuesIn('query', choice, scope).map(([{ at }, value]) => [String(at[0]), value] as const);
   const request = requestTo(route, pathOf(route, scope.within, keys), query);
   const { body } = route.operation;
   if (body === undefined) return request;
-  const content = nested(valuesIn('body', choice, scope), 0);
-  return { ...request, body: body.kind === 'form' ? call('form', content) : content };
+  const values = valuesIn('body', choice, scope);
+  if (body.kind === 'patch') return { ...request, body: { kind: 'list', items: values.map(replacement) } };
+  return { ...request, body: body.kind === 'form' ? call('form', nested(values, 0)) : nested(values, 0) };
+}
+
+/** A step of a JSON Patch. */
+function replacement([{ at }, value]: readonly [Field, Value]): Value {
+  const pointer = at.map((name) => `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
+  return { kind: 'object', entries: Object.entries({ op: constant('replace'), path: constant(pointer), value }) };
 }
 
 function nested(values: readonly (readonly [Field, Value])[], depth: number): Value {

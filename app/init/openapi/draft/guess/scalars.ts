@@ -30,6 +30,11 @@ const isMeasureWord =
   anyOf(`amount quantity qty count total price cost cent stock balance credit point score rating star
   vote like time duration second minute hour day year age size weight height width length capacity limit priority
   position rank level effort estimate page percent discount inventory delta`);
+const isAmountWord = anyOf(
+  'amount quantity count price stock balance credit point score rating vote time duration limit',
+);
+/** In the singular, these would be references. */
+const COUNTED = /^(slots|seats|units|pieces|copies|tickets|guests|nights)$/;
 const isBoundWord = anyOf('min max num');
 const isTimeWord = anyOf('at date time deadline timestamp');
 const isEndWord = anyOf('end ends due until to expires expiry deadline');
@@ -59,6 +64,11 @@ export function unusedIds(schema: Schema): readonly Guess[] {
 
 export function isNumeric({ type }: Schema): boolean {
   return type === 'integer' || type === 'number';
+}
+
+/** Such a number is no id, even if the API has a collection of that name. */
+export function isAmount(name: string): boolean {
+  return isAmountWord(wordsOf(name).at(-1));
 }
 
 export function emails(): readonly Guess[] {
@@ -93,7 +103,8 @@ function choices(options: readonly Scalar[]): readonly Guess[] {
 
 /** A whole number of unknown meaning may be an id, so it is one that no entity has. */
 function numbersFor(words: readonly string[], schema: Schema): readonly Guess[] {
-  const isMeasure = isMeasureWord(words.at(-1)) || isBoundWord(words[0]);
+  const last = words.at(-1) ?? '';
+  const isMeasure = isMeasureWord(last) || COUNTED.test(last) || isBoundWord(words[0]);
   if (isMeasure || schema.type === 'number' || (schema.maximum ?? Infinity) <= LARGEST_MEASURE) return numbers(schema);
   const counting: Guess = ({ stage }) => (stage === 'action' ? { kind: 'n', plus: UNUSED_ID } : constant(UNUSED_ID));
   return [counting, largeNumber];

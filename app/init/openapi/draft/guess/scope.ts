@@ -78,14 +78,14 @@ export interface Field {
   readonly at: Place;
   readonly name: string;
   readonly isRequired: boolean;
-  /** The best kinds for an action come first. */
-  readonly kind: (typeof FIELD_KINDS)[number];
+  /** An update repeats a `kept` field, such as an id or a version. An `email` is sent only if the server insists. */
+  readonly kind: (typeof SETTABLE_KINDS)[number] | 'kept' | 'email';
   /** The likeliest first. */
   readonly guesses: readonly Guess[];
 }
 
-/** An update repeats a field of the kind `kept`, such as an id or a version, and never changes it. */
-export const FIELD_KINDS = ['list', 'user', 'reference', 'name', 'choice', 'plain', 'switch', 'kept'] as const;
+/** The kinds of fields that an update sets, the best first. */
+export const SETTABLE_KINDS = ['list', 'user', 'reference', 'name', 'choice', 'plain', 'switch'] as const;
 
 /** The fields that a request has, each with the index of its guess. */
 export type Choice = ReadonlyMap<Field, number>;

@@ -35,7 +35,8 @@ export function firstChoice(fields: readonly Field[]): Choice {
   const isText = ({ kind, guesses }: Field): boolean => kind !== 'kept' && guesses[0]?.(SUBJECT).kind === 'id';
   if (required.some(isText)) return choiceOf(required);
   const names = fields.filter((field) => field.kind === 'name' && field.in !== 'path');
-  return choiceOf([...required, ...[...names, ...fields.filter(isText)].slice(0, 1)]);
+  const texts = fields.filter((field) => isText(field) && field.in !== 'query');
+  return choiceOf([...required, ...[...names, ...texts].slice(0, 1)]);
 }
 
 /** Returns the result of the first choice that works. Otherwise it throws the most telling setback. */
@@ -69,7 +70,8 @@ function blindTries(choice: Choice, { reason }: Setback, { fields, focus }: Sear
   // The server has accepted the request. Another text would have no more effect than this one.
   const limited = chosen.filter(({ kind }) => kind !== 'name' && kind !== 'plain');
   const isEmpty = !chosen.some((field) => field.in === 'body');
-  return [...variations(choice, limited), ...(isEmpty ? additions(choice, fields) : [])];
+  const wanted = fields.filter(({ kind }) => kind !== 'email');
+  return [...variations(choice, limited), ...(isEmpty ? additions(choice, wanted) : [])];
 }
 
 function isFinal({ reason, response }: Setback): boolean {

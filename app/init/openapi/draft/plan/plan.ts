@@ -45,6 +45,8 @@ export interface Step {
 export interface Action {
   readonly name: string;
   readonly request: Request;
+  /** Any other action must change the read. */
+  readonly isJudgedByAnswer?: boolean;
 }
 
 export interface Test {
@@ -78,6 +80,11 @@ export function pick(from: Value, at: Place): Value {
 
 export function call(helper: HelperName, ...inputs: readonly Value[]): Value {
   return { kind: 'call', helper, inputs };
+}
+
+/** The content type that a request must name, such as `application/merge-patch+json`. Plain JSON needs none. */
+export function contentTypeOf({ operation, body }: Request): string | undefined {
+  return body && /^application\/[\w.-]+\+json/i.exec(operation.body?.mediaType ?? '')?.[0];
 }
 
 function childrenOf(value: Value): readonly Value[] {

@@ -3,7 +3,7 @@ import { jsonOf } from '../../../../../src/history/json.js';
 import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 import { isScalar, valueAt } from '../data.js';
 import { helperNamed, type HelperName } from './helpers.js';
-import { type Request, type Step, stepsOf, type Value } from './plan.js';
+import { contentTypeOf, type Request, type Step, stepsOf, type Value } from './plan.js';
 import { endsCall, isOk, type Server } from './server.js';
 import { Setback } from './setback.js';
 
@@ -46,10 +46,13 @@ export class Round {
   }
 
   /** Sends the request, and returns its response whatever the status. */
-  async send({ operation, path, body }: Request): Promise<AppResponse> {
+  async send(request: Request): Promise<AppResponse> {
+    const { operation, path, body } = request;
     const target = String(await this.evaluate(path));
     if (STRAY_SEGMENT.test(target)) throw new Setback('lost', 'its id does not fit into a path');
-    return await this.run.server.send(operation.method, target, body && (await this.evaluate(body)));
+    const type = contentTypeOf(request);
+    const options = type === undefined ? {} : { headers: { 'content-type': type } };
+    return await this.run.server.send(operation.method, target, body && (await this.evaluate(body)), options);
   }
 
   /** Gives a step the response that its request has already got. */

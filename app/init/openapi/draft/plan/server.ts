@@ -59,12 +59,12 @@ export class Server {
     return `${ID_WORD}-${this.#token}-${String(++this.#ids).padStart(6, '0')}`;
   }
 
-  async send(method: string, path: string, body?: unknown): Promise<AppResponse> {
-    let response = await this.#sendOnce(method, path, body);
+  async send(...request: Parameters<Send>): Promise<AppResponse> {
+    let response = await this.#sendOnce(request);
     for (const pauseMs of PAUSES_AFTER_429_MS) {
       if (response.status !== 429 || this.isSpent) break;
       await this.clock.sleep(pauseMs);
-      response = await this.#sendOnce(method, path, body);
+      response = await this.#sendOnce(request);
     }
     return response;
   }
@@ -85,11 +85,12 @@ export class Server {
     if (ms > SLOW.medians * median) this.#slow.add(response);
   }
 
-  async #sendOnce(method: string, path: string, body: unknown): Promise<AppResponse> {
+  async #sendOnce(request: Parameters<Send>): Promise<AppResponse> {
+    const [method] = request;
     this.#requestsLeft--;
     const startMs = this.#nowMs;
     try {
-      const response = await this.transport(method, path, body);
+      const response = await this.transport(...request);
       if (method !== 'GET') this.#notePace(response, this.#nowMs - startMs);
       return response;
     } catch (error) {

@@ -4,7 +4,6 @@ import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 /** Each text follows a count of operations. They are in the order of the summary. */
 export const REASONS = {
   risky: 'risky: hooks, mail, credentials, administration, payments, jobs and the like',
-  reading: 'POSTs that only search or count, by their names',
   foreign: 'not confined to what the draft creates',
   orphan: 'in need of something that the draft could not create',
   refused: 'refused by the server',

@@ -25,11 +25,11 @@ export function loginCode(tests: readonly Test[], signIn: string | undefined): s
   const ofRounds = tests.flatMap((test) => [...valuesOf(test), ...ownSteps(test).map(({ value }) => value)]);
   const kept = namesIn(ofRounds);
   const used = namesIn(steps.map(({ value }) => value));
-  const options = signIn === undefined ? undefined : '{ headers: session }';
+  const session = signIn === undefined ? undefined : 'session';
   const statements = [
     ...(signIn === undefined ? [] : [`const session = await ${signIn}(api);`]),
     ...(used.has('id') ? [SHARED_ID] : []),
-    ...steps.map((step) => statement(step, kept.has(step.name) ? `${step.name} = ` : declaration(step, used), options)),
+    ...steps.map((step) => statement(step, kept.has(step.name) ? `${step.name} = ` : declaration(step, used), session)),
     ...(signIn === undefined ? [] : ['return session;']),
   ];
   return [
@@ -71,8 +71,8 @@ function declaration({ name }: Step, used: ReadonlySet<string>): string {
   return used.has(name) ? `const ${name} = ` : '';
 }
 
-function statement({ value }: Step, start: string, options?: string): Code {
-  const rest = [expression(value, options), ';'];
+function statement({ value }: Step, start: string, session?: string): Code {
+  const rest = [expression(value, session), ';'];
   return value.kind === 'text' && start !== '' ? { head: start.trimEnd(), rest } : [start, rest];
 }
 

@@ -1,11 +1,11 @@
 /** Prints the values of a plan as expressions. */
 import { helperNamed } from '../plan/helpers.js';
-import type { Request, Scalar, Value } from '../plan/plan.js';
+import { contentTypeOf, type Request, type Scalar, type Value } from '../plan/plan.js';
 import { accessCode, type Code, flat, group, inTemplate, keyCode, quoted } from './code.js';
 
-/** `options` is code for the last argument of each request. */
-export function expression(value: Value, options?: string): Code {
-  const inner = (part: Value): Code => expression(part, options);
+/** `session` is the variable with the headers that each request must be given, as in `login`. */
+export function expression(value: Value, session?: string): Code {
+  const inner = (part: Value): Code => expression(part, session);
   switch (value.kind) {
     case 'constant':
       return scalarCode(value.value);
@@ -32,7 +32,7 @@ export function expression(value: Value, options?: string): Code {
     case 'call':
       return [helperNamed(value.helper).callee, group('(', value.inputs.map(inner), ')')];
     case 'request':
-      return ['await ', requestCode(value, options)];
+      return ['await ', requestCode(value, session)];
     case 'step':
       return value.name;
   }
@@ -53,10 +53,19 @@ function textCode(parts: readonly (string | Value)[]): string {
 }
 
 /** The call, without `await`. */
-export function requestCode({ operation: { method }, path, body, isWhole }: Request, options?: string): Code {
+export function requestCode(request: Request, session?: string): Code {
+  const { path, body, isWhole } = request;
+  const { method } = request.operation;
+  const options = optionsCode(contentTypeOf(request), session);
   const callee = isWhole === true ? `api.send(${quoted(method)}, ` : `api.${method.toLowerCase()}(`;
   const hasBodyArgument = body !== undefined || (options !== undefined && method !== 'GET');
   const bodyCode = body === undefined ? 'undefined' : expression(body);
   const rest = [...(hasBodyArgument ? [', ', bodyCode] : []), ...(options === undefined ? [] : [', ', options])];
   return [callee, flat(expression(path)), ...rest, ')'];
+}
+
+function optionsCode(contentType: string | undefined, session: string | undefined): string | undefined {
+  if (contentType === undefined) return session === undefined ? undefined : `{ headers: ${session} }`;
+  const ofSession = session === undefined ? '' : `...${session}, `;
+  return `{ headers: { ${ofSession}'content-type': ${quoted(contentType)} } }`;
 }

@@ -1,12 +1,13 @@
 /** Tries the candidates for resources, each after those that it needs. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Drafting } from '../drafting.js';
-import { fieldsFor, slotsOf } from '../guess/fields.js';
+import { fieldsFor } from '../guess/fields.js';
 import { namesUser, userGuesses } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
 import { unusedIds } from '../guess/scalars.js';
 import { type Entity, type Field, type Resource, type Scope, SHARED, SUBJECT } from '../guess/scope.js';
 import { firstChoice, search } from '../guess/search.js';
+import { slotsOf } from '../guess/slots.js';
 import { constant } from '../plan/plan.js';
 import { Round, Run } from '../plan/round.js';
 import { orSetback, Setback } from '../plan/setback.js';
@@ -59,10 +60,8 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
   const { item, get } = candidate;
   const parent = ownerOf(producer, knowledge.resources);
   const inPath = pathFields(drafting, producer, parent);
-  const fields = [
-    ...inPath,
-    ...fieldsFor(slotsOf(producer.operation, wordOf(producer)), { knowledge, within: parent }),
-  ];
+  const slots = slotsOf(producer.operation, wordOf(producer), [get?.operation.response]);
+  const fields = [...inPath, ...fieldsFor(slots, { knowledge, within: parent })];
   if (fields.some((field) => field.at.length === 0)) throw new Setback('unsupported', 'its body is no single entity');
 
   const isBulk = fields.some(({ kind, name }) => kind === 'list' && keyOf(name) === keyOf(wordOf(producer)));

@@ -1,6 +1,6 @@
 /** Orders the candidates for resources, so that each is tried after those that it needs. */
-import { type Slot, slotsOf } from '../guess/fields.js';
 import { nounsIn } from '../guess/references.js';
+import { type Slot, slotsOf } from '../guess/slots.js';
 import { isWithin, nounOf } from '../routes.js';
 import type { Candidate } from './candidates.js';
 

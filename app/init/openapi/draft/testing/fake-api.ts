@@ -13,6 +13,8 @@ interface Incoming {
   readonly keys: readonly string[];
   readonly query: URLSearchParams;
   readonly body: Row;
+  /** The one that the request names. */
+  readonly contentType: string | undefined;
 }
 
 interface Described {
@@ -56,9 +58,9 @@ export class FakeApi {
     this.#routes.push({ method, segments: path.split('/'), handler });
   }
 
-  readonly send: Send = (method, path, sent) => {
+  readonly send: Send = (method, path, sent, options) => {
     const body: unknown = sent instanceof URLSearchParams ? Object.fromEntries(sent) : viaJson(sent);
-    const [status, answer, headers = {}] = this.#reply(method, path, body as Row);
+    const [status, answer, headers = {}] = this.#reply(method, path, body as Row, options?.headers?.['content-type']);
     this.requests.push({ method, path, body, status });
     return Promise.resolve({ status, headers, body: viaJson(answer) } as AppResponse);
   };
@@ -69,7 +71,7 @@ export class FakeApi {
     return draftTests(document, this.send, { ...defaults, ...options });
   }
 
-  #reply(method: string, target: string, body: Row): Reply {
+  #reply(method: string, target: string, body: Row, contentType: string | undefined): Reply {
     const [path = '', search] = target.split('?');
     const given = path.split('/').map(decodeURIComponent);
     const isKey = (segment = ''): boolean => segment.startsWith('{');
@@ -80,7 +82,7 @@ export class FakeApi {
         each.segments.every((segment, i) => isKey(segment) || segment === given[i]),
     );
     const keys = given.filter((_, i) => isKey(route?.segments[i]));
-    return route?.handler({ keys, query: new URLSearchParams(search), body }) ?? NOT_FOUND;
+    return route?.handler({ keys, query: new URLSearchParams(search), body, contentType }) ?? NOT_FOUND;
   }
 }
 
