@@ -86,7 +86,7 @@ describe('an action', () => {
     const { text } = await drafted((api, firstId) => {
       addCollection(api, '/contacts', object({ name: { ...STRING, maxLength: 20 } }, 'name'), new Table(firstId));
     });
-    expect(text).toContain("api.post('/contacts', { name: shaped('aaaaaaaaaaaa', id) })");
+    expect(text).toContain("api.post('/contacts', { name: shaped('aa-aa-000000', id) })");
     expect(text).toContain('api.patch(contactPath, { name: `v${(n % 20) + 10}` })');
   });
 });

@@ -6,7 +6,15 @@ import { call, constant, type Scalar, text, type Value } from '../plan/plan.js';
 import { isRiskyValue } from '../risks.js';
 import { anyOf, wordsOf } from '../words.js';
 import { type Guess, uniqueText } from './scope.js';
-import { fits, LARGE_NUMBER_SHAPE, roomyShapesFor, shapesFor, UUID_SHAPE, wordsInPattern } from './shapes.js';
+import {
+  fits,
+  LARGE_NUMBER_SHAPE,
+  roomyShapesFor,
+  shapesFor,
+  SHORT_ID_SHAPE,
+  UUID_SHAPE,
+  wordsInPattern,
+} from './shapes.js';
 
 const LARGEST_N = 110;
 const LARGEST_MEASURE = 1000;
@@ -147,16 +155,17 @@ function texts(words: readonly string[], schema: Schema): readonly Guess[] {
   return [...(fits('v10', schema) ? [shortText] : []), ...ofShapes, ...given];
 }
 
-/** It is the same in every round, and so can be compared, which a shaped value cannot. */
+/** It is the same in every round, and so can be compared, which most shaped values cannot. */
 const shortText: Guess = (scope) => text('v', twoDigits(scope));
 
 /** There is no example among them, because its name may be that of an existing entity. */
 function names(schema: Schema): readonly Guess[] {
   const ofShapes = fitting(roomyShapesFor(schema), schema).slice(0, 2);
   if (fits(LONGEST_TEXT, schema)) return [uniqueText, ...ofShapes];
-  const [first] = ofShapes;
-  if (first === undefined || !fits('v10', schema)) return ofShapes;
-  return [(scope) => (scope.stage === 'action' ? shortText : first)(scope), ...ofShapes];
+  const short = [...fitting([SHORT_ID_SHAPE], schema), ...ofShapes];
+  const [first] = short;
+  if (first === undefined || !fits('v10', schema)) return short;
+  return [(scope) => (scope.stage === 'action' ? shortText : first)(scope), ...short];
 }
 
 function fitting(shapes: readonly string[], schema: Schema): readonly Guess[] {

@@ -5,6 +5,8 @@ import type { Schema } from '../../document/types.js';
 export const UUID_SHAPE = '00000000-0000-4000-8000-000000000000';
 /** It fits into 31 bits, and is far above the ids that a database counts up. */
 export const LARGE_NUMBER_SHAPE = '19' + '0'.repeat(8);
+/** It has the form of a round's id, so a run still compares a field that has such a value. */
+export const SHORT_ID_SHAPE = 'aa-aa-000000';
 const USUAL_LENGTH = 12;
 const LEAST_FREE_CHARACTERS = 6;
 const MAX_LENGTH = 100;
