@@ -41,7 +41,7 @@ function explored(rounds: number, seed = 1) {
 }
 
 it('plays double clicks first, and then the actions that share a path', () => {
-  const { scenarios } = explored(60);
+  const { scenarios } = explored(90);
   const doubles = ['buy1+buy1', 'describe1+describe1', 'refund1+refund1', 'rename1+rename1'];
   expect(scenarios.slice(0, 4).sort()).toEqual(doubles);
   expect(scenarios.slice(4, 6).sort()).toEqual(['describe2+rename1', 'rename1+rename2']);

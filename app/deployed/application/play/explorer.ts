@@ -2,6 +2,7 @@
 import type { Operation } from '../../../../src/history/op.js';
 import type { Random } from '../../../../src/random/random.js';
 import type { Test } from '../file.js';
+import { racesIn } from '../round.js';
 import { distinct, nameOf, type Sequence } from '../serial/orders.js';
 import { isSerial, lateReadsOf } from '../serial/references.js';
 import {
@@ -13,17 +14,25 @@ import {
   type Scenario,
   type Tiers,
 } from '../serial/scenarios.js';
-import { Traits } from '../serial/traits.js';
+import { methodOf, Traits } from '../serial/traits.js';
 import type { Script } from './script.js';
 
 /** The rounds of one visit to a scenario. */
-const TRIES = ['together', 'any', 'any'] as const;
+const TRIES = ['together', 'together', 'any'] as const;
+/** Two POSTs of one action are where counters and unique names go wrong, so their first visit gets these as well. */
+const MORE_TRIES = ['together', 'together', 'together', 'any'] as const;
 /** So many rounds of a scenario are read again even without faults, in case a job spoils them later. */
 const REREAD = 2;
 /** A tier is gone through again once all tiers with a lower rank have been. Each pass raises its rank by this much. */
-const PASS_COSTS: Readonly<Record<keyof Tiers, number>> = { repeats: 1, neighbors: 1.5, pairs: 2.5, sequels: 4.5 };
+const PASS_COSTS: Readonly<Record<keyof Tiers, number>> = {
+  repeats: 1,
+  twins: 1.5,
+  neighbors: 1.9,
+  pairs: 2.5,
+  sequels: 4.5,
+};
 /** After a pass through a tier, each action is repeated this often in search of its last item. */
-const PROBES: Readonly<Record<keyof Tiers, number>> = { repeats: 5, neighbors: 5, pairs: 21, sequels: 101 };
+const PROBES: Readonly<Record<keyof Tiers, number>> = { repeats: 5, twins: 5, neighbors: 5, pairs: 21, sequels: 101 };
 
 /** The calls of a round between its setup and its read. */
 export interface Plan {
@@ -63,8 +72,7 @@ export class Explorer {
     private readonly test: Test,
     private readonly random: Random,
   ) {
-    // A second round of the same calls shows what varies.
-    this.#queue = [...this.#unrequested([[]]), serialPlan([])];
+    this.#queue = [...this.#unrequested([[]])];
     this.#tiers = this.#plan();
   }
 
@@ -75,7 +83,7 @@ export class Explorer {
 
   /** Whether it has yet to play some of its likeliest scenarios for the first time. */
   get hasTriedLittle(): boolean {
-    return this.rank <= PASS_COSTS.neighbors;
+    return this.rank <= PASS_COSTS.twins;
   }
 
   get progress(): Readonly<Record<'played' | 'planned', number>> {
@@ -97,7 +105,11 @@ export class Explorer {
   /** Takes a round that ended before any fault. Returns whether it needs another read even if no fault follows. */
   learn(round: readonly Operation[]): boolean {
     const scenario = scenarioIn(round);
-    if (scenario !== undefined) return this.#count(scenario) <= REREAD || lateReadsOf(round).length === 0;
+    if (scenario !== undefined) {
+      const count = this.#count(scenario);
+      if (count === 1 && isDoublePost(round)) this.#queue.push(...MORE_TRIES.map((one) => this.#tryOf(scenario, one)));
+      return count <= REREAD || lateReadsOf(round).length === 0;
+    }
     if (isSerial(round) && this.#traits.learn(round)) {
       this.#isOutdated = true;
       this.#queue.push(...this.#probes());
@@ -117,10 +129,12 @@ export class Explorer {
     const name = nameOfScenario(scenario);
     if (!this.#visits.has(name)) this.#visited.push(scenario);
     this.#visits.set(name, (this.#visits.get(name) ?? 0) + 1);
-    // The first call alone shows whether it has any effect, and is the order that is left if the second is refused.
-    const alone = tier.name === 'repeats' ? [scenario.prefix, [...scenario.prefix, scenario.pair[0]]] : [];
-    this.#queue.push(...this.#unrequested([...alone, ...sequencesOf(scenario)]));
+    // The prefix alone shows whether the pair has any effect.
+    const before = tier.name === 'repeats' ? [scenario.prefix] : [];
+    this.#queue.push(...this.#unrequested([...before, ...sequencesOf(scenario)]));
     this.#queue.push(...TRIES.map((timing) => this.#tryOf(scenario, timing)));
+    // A second round without actions shows what varies anyway.
+    if (this.#visited.length === 1 && this.#visits.get(name) === 1) this.#queue.push(serialPlan([]));
     if (tier.left.length > 0) return;
     tier.passes++;
     tier.left = this.random.shuffle(tier.scenarios);
@@ -137,8 +151,12 @@ export class Explorer {
     const length = this.#probeLength;
     if (length === 0) return [];
     const sequences = Object.keys(this.test.actions).flatMap((f) => {
-      const { before = [], limit, isOnce } = this.#traits.of(f);
-      return limit === undefined && isOnce !== true ? [numbered([...before, ...Array.from({ length }, () => f)])] : [];
+      const { before = [], limit, isOnce, method = 'POST' } = this.#traits.of(f);
+      // Other methods seldom use anything up, so they can wait.
+      const isDue = method === 'POST' || length > PROBES.repeats;
+      return isDue && limit === undefined && isOnce !== true
+        ? [numbered([...before, ...Array.from({ length }, () => f)])]
+        : [];
     });
     return this.#unrequested(sequences);
   }
@@ -166,6 +184,11 @@ export class Explorer {
       return { name, scenarios, passes, left };
     });
   }
+}
+
+function isDoublePost(round: readonly Operation[]): boolean {
+  const [a, b] = racesIn(round).flat();
+  return a !== undefined && a.invoke.f === b?.invoke.f && methodOf(a) === 'POST';
 }
 
 function rankOf({ name, passes }: Tier): number {

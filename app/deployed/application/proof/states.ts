@@ -12,9 +12,12 @@ import { labelOf } from '../serial/variation.js';
 
 const MAX_FIELDS = 4;
 const MAX_ORDERS = 6;
+const STATUS = 'the status of read';
 
 /** Such as "rename and describe at once left a state that no serial order gives (name)". */
-export function wordsOfMisfit({ round, fields, objection }: Misfit): string {
+export function wordsOfMisfit(misfit: Misfit): string {
+  const { round, objection } = misfit;
+  const fields = hasOtherStatus(misfit) ? [STATUS] : misfit.fields;
   const subject = subjectOf(round);
   if (objection?.kind === 'identity') return `${subject} returned two ids, but one after the other they return one`;
   if (objection?.kind === 'refusal')
@@ -22,6 +25,11 @@ export function wordsOfMisfit({ round, fields, objection }: Misfit): string {
   const where = fields.includes('') ? '' : ` (${andList(fields, MAX_FIELDS)})`;
   if (subject === undefined) return `a state differs from what the same calls leave without faults${where}`;
   return `${subject} left a state that no serial order gives${where}`;
+}
+
+/** If the entity exists in one state and not in the others, its single fields say nothing more. */
+export function hasOtherStatus({ read, candidates }: Misfit): boolean {
+  return candidates.every(({ reference }) => statusOf(reference.read) !== statusOf(read));
 }
 
 /** Undefined if the calls were made one at a time, and all were answered. */
@@ -45,7 +53,9 @@ export function tableOf(misfit: Misfit, references: References): StateTable {
   const calls = orderedCallsOf(round);
   const [firstDisturbed] = disturbedIn(round);
   const shown = firstDisturbed === undefined ? calls : calls.slice(calls.indexOf(firstDisturbed));
-  const columns = fields.map((field) => ({ name: labelOf(field), cells: cellsOf([state, ...others], field) }));
+  const ofFields = fields.map((field) => ({ name: labelOf(field), cells: cellsOf([state, ...others], field) }));
+  const statuses = [read, ...candidates.map(({ reference }) => reference.read)].map((one) => String(statusOf(one)));
+  const columns = hasOtherStatus(misfit) ? [{ name: STATUS, cells: statuses }] : ofFields;
   const hasOverlap = racesIn(round).length > 0;
   return {
     rows: [hasOverlap ? 'at once' : 'this round', ...candidates.map(({ order }) => labelOfOrder(order, shown))],

@@ -10,8 +10,11 @@ export interface Scenario {
   readonly pair: readonly [PlannedCall, PlannedCall];
 }
 
-/** The scenarios by how likely they are to show a race. */
-export type Tiers = Readonly<Record<'repeats' | 'neighbors' | 'pairs' | 'sequels', readonly Scenario[]>>;
+/**
+ * The scenarios by how likely they are to show a race: double clicks and last items, pairs with one path and method,
+ * those with one path, all other pairs, and everything after each action.
+ */
+export type Tiers = Readonly<Record<'repeats' | 'twins' | 'neighbors' | 'pairs' | 'sequels', readonly Scenario[]>>;
 
 const A_READ: PlannedCall = { f: READ, value: null };
 
@@ -62,6 +65,8 @@ export function scenariosOf(test: Test, traits: Traits): Tiers {
   const readsAfter = (extra: readonly string[]): readonly Scenario[] =>
     actions.map((f) => againstRead([...neededBy(f), ...extra], f));
   const areNeighbors = ([a, b]: (typeof pairs)[number]): boolean => traits.of(a).route === traits.of(b).route;
+  const neighbors = pairs.filter(areNeighbors);
+  const ofOneMethod = neighbors.filter(([a, b]) => traits.of(a).method === traits.of(b).method);
   const allAfter = (extra: string): readonly Scenario[] => [
     ...actions.flatMap((f) => repeatsAfter([...neededBy(f), extra], f)),
     ...pairsAfter([extra], pairs),
@@ -70,10 +75,8 @@ export function scenariosOf(test: Test, traits: Traits): Tiers {
   const fresh = newOnly();
   return {
     repeats: fresh(actions.flatMap((f) => [doubleClick(neededBy(f), f), ...lastItem(f)])),
-    neighbors: fresh([
-      ...actions.flatMap((f) => repeatsAfter(neededBy(f), f)),
-      ...pairsAfter([], pairs.filter(areNeighbors)),
-    ]),
+    twins: fresh([...actions.flatMap((f) => repeatsAfter(neededBy(f), f)), ...pairsAfter([], ofOneMethod)]),
+    neighbors: fresh(pairsAfter([], neighbors)),
     pairs: fresh([...pairsAfter([], pairs), ...readsAfter([])]),
     sequels: fresh(actions.flatMap(allAfter)),
   };

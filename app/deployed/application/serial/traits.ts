@@ -1,6 +1,7 @@
 /** What serial rounds show about each action. It decides which scenarios are worth playing. */
 import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
+import { defined } from '../../../shared/defined.js';
 import { hasSucceeded, isAction, isAnswered, isWrite, requestsOf } from '../round.js';
 import type { Order } from './orders.js';
 import { Variation } from './variation.js';
@@ -17,7 +18,8 @@ export interface Trait {
   readonly isOnce?: true;
   /** Whether its requests depend on `n`. */
   readonly usesN?: true;
-  /** Its path without any ids. */
+  /** The method of its write, and the path without any ids. */
+  readonly method?: string;
   readonly route?: string;
 }
 
@@ -43,7 +45,8 @@ export class Traits {
   #learnSuccess(call: Operation, earlier: Order): void {
     const { f } = call.invoke;
     const before = earlier.map(({ invoke }) => invoke.f);
-    if (before.length < (this.of(f).before?.length ?? Infinity)) this.#note(f, { before, route: routeOf(call) });
+    if (before.length < (this.of(f).before?.length ?? Infinity))
+      this.#note(f, { before, ...defined({ method: methodOf(call) }), route: routeOf(call) });
   }
 
   #learnRepeats(f: string, actions: Order): void {
@@ -74,6 +77,10 @@ export class Traits {
 function sentBy(call: Operation): string {
   const requests = requestsOf(call);
   return jsonOf(requests.length === 0 ? call.invoke.value : requests.map(({ path, body, user }) => [path, body, user]));
+}
+
+export function methodOf(call: Operation): string | undefined {
+  return requestsOf(call).findLast(isWrite)?.method;
 }
 
 /** `/issues/7/labels` and `/issues/8/labels/3` have the same route. */

@@ -96,8 +96,12 @@ function comparedRacesOf({ fits }: Comparison): readonly Fit[] {
 /** The actions that have never been seen to change anything that is compared. */
 function idleActionsOf({ test, references }: Comparison): readonly string[] {
   const effective = references.all.flatMap(({ calls, read }) => {
-    const [before] = references.of(sequenceOf(calls.slice(0, -1)));
-    return before === undefined || references.areAlike(before.read, read) ? [] : (calls.at(-1)?.invoke.f ?? []);
+    const f = calls.at(-1)?.invoke.f ?? '';
+    const withoutRepeats = calls.slice(0, calls.findLastIndex(({ invoke }) => invoke.f !== f) + 1);
+    const befores = [calls.slice(0, -1), withoutRepeats].flatMap(
+      (earlier) => references.of(sequenceOf(earlier))[0] ?? [],
+    );
+    return befores.some((before) => !references.areAlike(before.read, read)) ? [f] : [];
   });
   return Object.keys(test.actions).filter((f) => !effective.includes(f));
 }

@@ -4,7 +4,7 @@ import { NS_PER_MS } from '../../../../../src/time/clock.js';
 import { formatDuration } from '../../../../shared/text.js';
 import type { StateTable } from '../../../../store/app-tests.js';
 import { READ } from '../../file.js';
-import { tableOf, wordsOfMisfit } from '../../proof/states.js';
+import { hasOtherStatus, tableOf, wordsOfMisfit } from '../../proof/states.js';
 import { isAction, isWrite, requestsOf } from '../../round.js';
 import { disturbedIn, type Comparison, type Finding } from '../../serial/comparison.js';
 import { orderedCallsOf } from '../../serial/orders.js';
@@ -55,7 +55,8 @@ export function wrongStateOf({ shown, misfits }: Finding, comparison: Comparison
 }
 
 export function adviceAboutStates(findings: readonly Finding[]): string | undefined {
-  const fields = [...new Set(findings.flatMap(({ shown }) => shown.fields))].filter((field) => field !== '');
+  const ignorable = findings.filter(({ shown }) => !hasOtherStatus(shown));
+  const fields = [...new Set(ignorable.flatMap(({ shown }) => shown.fields))].filter((field) => field !== '');
   const names = fields.slice(0, MAX_FIELDS).map((field) => JSON.stringify(field));
   const requests = findings.flatMap(({ shown }) => disturbedIn(shown.round).filter(isAction).map(requestsOf));
   const sentences = [
