@@ -33,7 +33,7 @@ export function hasOtherStatus({ read, candidates }: Misfit): boolean {
 }
 
 /** Undefined if the calls were made one at a time, and all were answered. */
-function subjectOf(round: readonly Operation[]): string | undefined {
+export function subjectOf(round: readonly Operation[]): string | undefined {
   const group = racesIn(round).at(-1);
   const names = [...new Set(group?.map(({ invoke }) => invoke.f))];
   if (names.length > 1) return `${andList(names)} at once`;

@@ -2,8 +2,9 @@
 import type { Operation } from '../../../../../src/history/op.js';
 import { andList, plural } from '../../../../shared/text.js';
 import { SETUP } from '../../file.js';
-import { wordsOfMisfit } from '../../proof/states.js';
-import { endOf, isAction, isAnswered, statusOf } from '../../round.js';
+import { subjectOf, wordsOfMisfit } from '../../proof/states.js';
+import { NO_RESPONSE } from '../../requests/exchange.js';
+import { endOf, isAction, isAnswered, racesIn, statusOf } from '../../round.js';
 import { disturbedIn, hasSeveralWrites, isAtomic, type Comparison, type Finding } from '../../serial/comparison.js';
 import { idOf, type Fit } from '../../serial/fit.js';
 import { sequenceOf } from '../../serial/orders.js';
@@ -14,6 +15,20 @@ import { warningAboutWavering } from './wavering.js';
 const MAX_ACTIONS = 6;
 const ABOUT_429 =
   'If status 429 enforces a quota of the data, add { answeredBy: 429 }. Otherwise turn the rate limit off.';
+
+/** A race may end the server. The history shows only what came last, and not whether that was the cause. */
+export function outageIn({ rounds, course }: Comparison): Gap | undefined {
+  const calls = rounds.flat();
+  const lastAnswer = calls.filter(isAnswered).reduce((last, call) => Math.max(last, endOf(call)), -1);
+  const later = calls.filter(({ invoke }) => invoke.index > lastAnswer);
+  const isSilent = later.length > 0 && later.every(({ completion }) => completion?.error?.code === NO_RESPONSE);
+  if (!isSilent || course.firstFault < Infinity) return undefined;
+  const startOfRace = (round: readonly Operation[]): number => racesIn(round).at(-1)?.[0]?.invoke.index ?? Infinity;
+  const raced = rounds.filter((round) => startOfRace(round) < lastAnswer);
+  const [last] = raced.sort((a, b) => startOfRace(b) - startOfRace(a));
+  const sequel = last === undefined ? '' : `, and the last race of this test before that was ${subjectOf(last)}`;
+  return { text: `the server stopped answering${sequel}`, advice: 'Its log may show whether a race has crashed it.' };
+}
 
 /** Why the comparison would have passed whatever the application did. */
 export function blindnessOf(comparison: Comparison): Gap | undefined {

@@ -65,10 +65,11 @@ function serial(calls: string, state: unknown, count = 30, more: Partial<Round> 
 interface Setting extends Partial<AppTest> {
   readonly hasFault?: boolean;
   readonly waitS?: number;
+  readonly isGone?: boolean;
 }
 
 async function judged(references: readonly Round[], suspects: readonly Round[], setting: Setting = {}) {
-  const { hasFault = false, waitS = 2 * SETTLE_S, ...test } = setting;
+  const { isGone = false, hasFault = false, waitS = 2 * SETTLE_S, ...test } = setting;
   const nothing = (): undefined => undefined;
   const names = [...references, ...suspects].flatMap(({ calls }) => calls.match(/\b[ab](?=\d)/g) ?? []);
   const actions = Object.fromEntries(names.map((name) => [name, nothing]));
@@ -80,6 +81,8 @@ async function judged(references: readonly Round[], suspects: readonly Round[], 
       : []),
   ] as Omit<Op, 'index'>[];
   const events = [...references, ...suspects].flatMap((round, i) => eventsOf(round, i, i >= references.length, waitS));
+  const unanswered = eventsOf({ calls: 'a1=cut', states: [], atS: 2 * FINAL_S }, 999, false, 0).slice(0, 2);
+  if (isGone) events.push(...unanswered.map((op) => ({ ...op, error: { code: 'no-response' } })));
   const ops = [...events, ...notes].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }));
   const context = { livenessBoundMs: SETTLE_S * 1000 } as CheckContext;
   const { details } = await checkerOf(file).check(History.from(ops), context);
@@ -254,6 +257,13 @@ describe('a test proves too little', () => {
   it('if the orders of a race were not played', async () => {
     const result = await judged(COUNTER, [race('a1|a1', count(2)), race('a1|a2', count(2))]);
     expect(result).toMatchObject({ verdict: 'unknown', text: 'the serial orders of 1 round could not be played' });
+  });
+
+  it('if the server stops answering, and it names the last race', async () => {
+    const result = await judged(COUNTER, [race('a1|a1', count(2))], { isGone: true });
+    expect(result.text).toBe(
+      'the server stopped answering, and the last race of this test before that was two calls of a at once',
+    );
   });
 
   it('if an action has never met another call', async () => {

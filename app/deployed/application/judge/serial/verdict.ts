@@ -9,7 +9,7 @@ import { nameOfScenario, scenarioNamesIn, scenariosOf } from '../../serial/scena
 import { Traits } from '../../serial/traits.js';
 import type { Gap } from '../gaps.js';
 import type { Course } from '../unreadable.js';
-import { blindnessOf, doubtAbout, warningsAboutComparison } from './gaps.js';
+import { blindnessOf, doubtAbout, outageIn, warningsAboutComparison } from './gaps.js';
 import { adviceAboutStates, wrongStateOf, type WrongState } from './wrong-state.js';
 
 type Compared = NonNullable<TestResult['compared']>;
@@ -31,6 +31,8 @@ export function serialVerdict(test: Test, rounds: readonly (readonly Operation[]
     warnings: warningsAboutComparison(comparison),
     compared: extentOf(comparison),
   };
+  const outage = outageIn(comparison);
+  if (outage !== undefined) return { ...verdict, gap: outage };
   const blindness = blindnessOf(comparison);
   if (blindness === undefined) return { ...verdict, gap: doubtAbout(comparison) };
   if (test.noErrors !== true) return { ...verdict, gap: blindness };
