@@ -1,5 +1,6 @@
 /** The limits of a document, which docs/use/application-openapi.md lists. Below them, reading takes linear time. */
 import { MEBIBYTE } from '../../../../src/text-file.js';
+import { showCount } from '../../../shared/text.js';
 import { BadDocument } from './raw.js';
 
 export const MAX_BYTES = 32 * MEBIBYTE;
@@ -17,7 +18,7 @@ export const MAX_PARTS = 100;
 export const TO_SHRINK = 'Make a copy with only the paths that you want to test.';
 
 export function tooMany(limit: number, things: string): BadDocument {
-  return new BadDocument(`it has more than ${limit.toLocaleString('en-US')} ${things}`, TO_SHRINK);
+  return new BadDocument(`it has more than ${showCount(limit)} ${things}`, TO_SHRINK);
 }
 
 export function tooDeep(): BadDocument {
