@@ -133,7 +133,7 @@ export class Explorer {
     const before = tier.name === 'repeats' ? [scenario.prefix] : [];
     this.#queue.push(...this.#unrequested([...before, ...sequencesOf(scenario)]));
     this.#queue.push(...TRIES.map((timing) => this.#tryOf(scenario, timing)));
-    // A second round without actions shows what varies anyway.
+    // Two rounds without actions show which fields vary by themselves.
     if (this.#visited.length === 1 && this.#visits.get(name) === 1) this.#queue.push(serialPlan([]));
     if (tier.left.length > 0) return;
     tier.passes++;

@@ -36,7 +36,7 @@ export class Repeats {
     if (objection !== undefined || fields.some((field) => this.#isTypical(misfit, field))) return LEAST.inAll;
     const concurrent = this.#byOrders.get(ordersNameOf(misfit)) ?? [];
     const odd = concurrent.filter((fit) => fit.verdict === 'misfit' && fit.fields.join() === fields.join());
-    // By chance, k odd values all fall into m concurrent rounds and not into s serial ones with (m / (m + s))^k.
+    // Of m concurrent and s serial rounds, k odd ones are all concurrent with a chance of about (m / (m + s))^k.
     const serial = concurrent.length * (UNUSUAL.chance ** (-1 / odd.length) - 1);
     return Math.max(LEAST.inAll, Math.min(UNUSUAL.most, serial));
   }
