@@ -9,11 +9,14 @@ import { bareEnvironment } from './bare-machine.js';
 import { bulkTmpdir, scratchFolder } from './command.js';
 import { readPage, ROOT, textOf } from './doc-commands.js';
 import { effectiveNemeses } from './effective-nemeses.js';
+import { startNotes } from './notes-api.js';
 import { shopImages } from './shop.js';
 import { userShell } from './user-shell.js';
 
 /** The rest of a run's output depends on its timing. */
 const VERDICT = /^. (IN)?VALID /;
+
+const SERVER = 'http://localhost:3000';
 
 const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
@@ -22,9 +25,10 @@ const project = join(folder, 'project');
 const sections = textOf('README.md').split(/^#+ /m);
 const headingOf = (section: string): string => section.slice(0, section.indexOf('\n'));
 
-/** Follows a section of the README in a folder, and returns what its last command has printed. */
-async function follow(heading: string, cwd: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
-  const { commands, files } = readPage(sections.find((section) => headingOf(section) === heading) ?? '');
+/** Follows a section in a folder, with a server at `at`. Returns what its last command has printed. */
+async function follow(heading: string, cwd: string, variables: NodeJS.ProcessEnv = {}, at = SERVER): Promise<string> {
+  const section = sections.find((one) => headingOf(one) === heading) ?? '';
+  const { commands, files } = readPage(section.replaceAll(SERVER, at));
   expect(commands).not.toEqual([]);
   for (const { name, text } of files) writeFileSync(join(cwd, name), text);
   let printed = '';
@@ -85,6 +89,12 @@ describe('the README', { tags: 'essential', timeout: 600_000 }, () => {
     await follow('A nightly job', project);
     expect(readFileSync(join(project, 'faultline.suite.yaml'), 'utf8')).toContain('mydb');
     expect(readFileSync(join(project, '.github/workflows/faultline.yml'), 'utf8')).toContain('faultline.suite.yaml');
+  });
+
+  it('drafts tests from an OpenAPI document, and passes them', async () => {
+    const { url } = await startNotes();
+    const printed = await follow('An API, without writing a test', project, { TOKEN: 'k7Qw2mZp9xLr4TnB' }, url);
+    expect(printed).toMatch(/✓ notes +[\d of]+ scenarios/);
   });
 
   describe.skipIf(obstacle !== undefined)(`with Docker${skipped}`, () => {
