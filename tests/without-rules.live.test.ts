@@ -17,7 +17,7 @@ async function startServer(bugs: string): Promise<string> {
   return `127.0.0.1:${String(port).trim()}`;
 }
 
-const [correct, buggy] = await Promise.all([startServer(''), startServer('oversell,lose-update,lose-job')]);
+const [correct, buggy] = await Promise.all([startServer(''), startServer('oversell,lose-update')]);
 
 const source = (more = ''): string => `export const settleMs = 2000;
 export const tests = {
@@ -72,8 +72,6 @@ describe('tests without rules', { timeout: 180_000 }, () => {
     expect(text).toMatch(/\d+ of \d+ scenarios played/);
     expect(text).toMatch(/stock two calls of buy at once left a state that no serial order gives \(sold and stock\)/);
     expect(text).toContain('sold stock at once 4 -1 buy, then buy 3 0');
-    // This bug needs only an order of another round, so it also hits the serial rounds.
-    expect(text).toMatch(/Warning: \[\]\.shipped is mostly the same after the same serial calls, but not always/);
     const labels = (JSON.parse(stored('results.json')) as StoredResults).tests!.find(({ name }) => name === 'labels')!;
     const fields = [labels, ...labels.others!].map(({ states }) => states?.columns[0]?.name);
     expect(fields.sort((a = '', b = '') => a.localeCompare(b))).toEqual(['color', 'name']);

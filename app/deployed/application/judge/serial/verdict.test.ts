@@ -186,6 +186,13 @@ describe('a difference', () => {
     expect(result).toMatchObject({ verdict: 'valid', compared: { varying: ['id'], played: 1 } });
   });
 
+  it('gets a warning if most serial rounds agree in a field that varies', async () => {
+    const repeats = serial('a1 a1', (i: number) => count(2, { shipped: i > 3 }));
+    const result = await judged([...COUNTER.slice(0, 4), ...repeats], [race('a1|a1', count(2, { shipped: false }))]);
+    expect(result.verdict).toBe('valid');
+    expect(result.warning).toContain('shipped is mostly the same after the same serial calls, but not always');
+  });
+
   it('does not count once a job has mended it', async () => {
     expect((await judged(COUNTER, [{ calls: 'a1|a1', states: [count(1), count(2)] }])).verdict).toBe('valid');
   });
