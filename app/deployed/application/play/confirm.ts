@@ -160,7 +160,7 @@ class Confirmation {
     yield gen.concat({ f: READ, key }, ALL_ENDED);
   }
 
-  /** Waits until the rate allows so many further calls. */
+  /** Reserves time for this number of calls at the run's rate, and waits until that time begins. */
   #turnFor(calls: number): gen.Generator {
     const { clock, rate } = this.run;
     const startNs = Math.max(clock.now(), this.#freeNs);
@@ -168,7 +168,7 @@ class Confirmation {
     return gen.sleep(Math.max(0, startNs - clock.now()) / NS_PER_MS);
   }
 
-  /** Each of so many clients takes the next job once it is free. */
+  /** Runs at most `clients` jobs at once. No job begins after `endNs`. */
   *#share(jobs: readonly Job[], clients: number, endNs: number): Iterable<gen.Generator> {
     const { clock, concurrency } = this.run;
     const queue = jobs.values();

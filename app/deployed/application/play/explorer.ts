@@ -21,7 +21,7 @@ import type { Script } from './script.js';
 const TRIES = ['together', 'together', 'any'] as const;
 /** Two POSTs of one action are where counters and unique names go wrong, so their first visit gets these as well. */
 const MORE_TRIES = ['together', 'together', 'together', 'any'] as const;
-/** So many rounds of a scenario are read again even without faults, in case a job spoils them later. */
+/** The number of a scenario's rounds that are read again even without faults, in case a job spoils them later. */
 const REREAD = 2;
 /** A tier is gone through again once all tiers with a lower rank have been. Each pass raises its rank by this much. */
 const PASS_COSTS: Readonly<Record<keyof Tiers, number>> = {

@@ -7,8 +7,8 @@ import { lateReadsOf, type References } from './references.js';
 /** These will do if a round has left what races usually leave: an old value, or a wrong count. */
 const LEAST = { inAll: 8, ofEach: 2 };
 /**
- * Any other value may simply be one that the application draws now and then. It needs so many repeats that it shows
- * only in the concurrent rounds with this chance. If it has shown just once, that would take thousands.
+ * Any other value may be one that the application draws at random. Its orders are repeated until the risk of mistaking
+ * such a value for a race is below `chance`, but at most `most` times.
  */
 const UNUSUAL = { chance: 0.001, most: 300 };
 

@@ -48,7 +48,7 @@ export class Operations {
     return { operations, warnings };
   }
 
-  /** What a reference leads to is read anew for each use. */
+  /** The target of a reference is read again for each use, so it counts against the budget each time. */
   #follow(value: unknown): Target {
     const target = this.references.follow(value);
     if (target.value !== value) this.#budget.spend(this.source.sizeOf(target.value));

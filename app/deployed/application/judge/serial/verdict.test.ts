@@ -52,7 +52,7 @@ function eventsOf(round: Round, position: number, isSuspect: boolean, waitS: num
   return [...actions, ...times.flatMap((s, i) => pair('read', null, s, s + 0.1, { value: stateAt(i) }))];
 }
 
-/** So many rounds of a sequence, half of them after the load. */
+/** Returns `count` rounds of a sequence. Half of them come after the load. */
 function serial(calls: string, state: unknown, count = 30, more: Partial<Round> = {}): Round[] {
   return Array.from({ length: count }, (_, i) => ({
     calls,

@@ -30,7 +30,7 @@ export function withEndsNamed(slots: readonly Slot[], { noun }: Resource): reado
 
 /**
  * The resource between whose entities a transfer moves its amount. If ids are numbers, one of the wrong resource would
- * name somebody else's entity. So only UUIDs allow a mere guess.
+ * name somebody else's entity. So the resource is guessed only if its ids are UUIDs.
  */
 export function holderOf(slots: readonly Slot[], knowledge: Knowledge): Resource | undefined {
   const [from] = endsIn(slots) ?? [];

@@ -45,7 +45,7 @@ export function shapesFor({ minLength = 0, maxLength = Infinity, pattern, exampl
   return shapes.filter((shape) => /[aA0]/.test(shape) && shape.length <= MAX_LENGTH);
 }
 
-/** The shapes with so many values that none of them is the name of an existing entity. */
+/** The shapes that have enough free characters to make a clash with an existing name unlikely. */
 export function roomyShapesFor(schema: Schema): readonly string[] {
   return shapesFor(schema).filter((shape) => shape.replace(/[^aA0]/g, '').length >= LEAST_FREE_CHARACTERS);
 }
