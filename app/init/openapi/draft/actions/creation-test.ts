@@ -62,7 +62,8 @@ export async function getOrCreateActions(drafting: Drafting, resource: Resource)
     const response = await round.send(request);
     return isOk(response) ? valueAt(response.body, ['id']) : undefined;
   };
-  const [first, second] = [await orSetback(idOfNext), await orSetback(idOfNext)];
+  const first = await orSetback(idOfNext);
+  const second = await orSetback(idOfNext);
   return isScalar(first) && first === second ? [{ name: 'getOrCreate', request, isJudgedByAnswer: true }] : [];
 }
 

@@ -35,7 +35,8 @@ export function fieldsFor(slots: readonly Slot[], around: Surroundings): readonl
     if (filling.guesses.length > 0) return [{ ...slot, ...filling }];
     if (!slot.isRequired) return [];
     const isRisky = isRiskyField(slot.name, slot.schema);
-    throw new Setback(isRisky ? 'risky' : 'unsupported', isRisky ? slot.name : `no value for ${slot.name}`);
+    if (isRisky) throw new Setback('risky', slot.name);
+    throw new Setback('unsupported', `no value for ${slot.name}`);
   });
 }
 

@@ -81,7 +81,8 @@ export function referredTo(target: Resource, name: string, scope: Scope): Entity
   if (ancestor !== undefined) return ancestor;
   const isOwn = subject?.resource === target;
   if (isOwn && !mayBeOfOwnKind(name, target)) return subject;
-  const slot = Math.max(scope.slot, isOwn ? 1 : 0) + (isSecondEnd(stemOf(name)[0]) ? 1 : 0);
+  const firstFree = Math.max(scope.slot, isOwn ? 1 : 0);
+  const slot = isSecondEnd(stemOf(name)[0]) ? firstFree + 1 : firstFree;
   return target.entityIn({ ...scope, stage: scope.stage === 'login' ? 'login' : 'setup', slot });
 }
 
