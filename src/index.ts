@@ -76,5 +76,6 @@ export * from './options/define-suite.js';
 export * from './plugin/reach.js';
 export * from './plugin/define-cluster.js';
 export type * from './control/provider.js';
+export type * from './control/statements.js';
 export type * from './control/deployment.js';
 export type * from './plugin/known-database.js';

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { explainedSchema, steppedSchema } from './stepping.js';
 
 /** The name of the workload and of the checker in a run with `--app`. */
 export const APP_WORKLOAD = 'app';
@@ -44,6 +45,8 @@ const proofSchema = z.object({
   /** In a test without rules: the states side by side, and how many rounds and scenarios are wrong in these fields. */
   states: stateTableSchema.exactOptional(),
   alike: z.object({ rounds: z.int(), scenarios: z.int() }).exactOptional(),
+  /** If the round was stepped: the statements that matter. */
+  trace: explainedSchema.exactOptional(),
   /** What was special about that round, in sentences that use the names of the services. */
   cause: z.string().exactOptional(),
 });
@@ -74,6 +77,7 @@ export const testResultSchema = z.object({
   /** The proofs for further fields that fit no serial order. */
   others: z.array(proofSchema).readonly().exactOptional(),
   compared: comparedSchema.exactOptional(),
+  stepped: steppedSchema.exactOptional(),
   advice: z.string().exactOptional(),
   /** Something that deserves a look, although it does not change the verdict. */
   warning: z.string().exactOptional(),

@@ -5,6 +5,7 @@ import type { Endpoint } from './endpoint.js';
 import type { Detour, Net } from './links.js';
 import type { Exchange } from './machine.js';
 import type { LiveInstance } from './deployment.js';
+import type { StatementTap } from './statements.js';
 import { getsClients, type Tier } from './tiers.js';
 
 export type { Endpoint };
@@ -257,6 +258,8 @@ export interface Cluster extends AsyncDisposable {
   readonly isFresh?: true;
   /** Present if the nodes with clients could also reach the user's own databases. */
   readonly copyCheck?: CopyCheck;
+  /** Present if `ProvisionRequest.tapsStatements` has asked for it, and the provider starts the application. */
+  readonly statements?: StatementTap;
   /** Returns the state of the setup jobs, which may explain a start that is slow or fails. */
   jobs?(): Promise<Jobs>;
   /** Returns side effects of the faults that a reader of the verdict should know about, as sentences. */

@@ -60,6 +60,8 @@ export interface ProvisionRequest {
   readonly packages?: readonly string[];
   /** The capabilities that the run's nemeses will use. The cluster prepares only these. */
   readonly needs: readonly Capability[];
+  /** Asks for a proxy between an application and each of its databases. See `Cluster.statements`. */
+  readonly tapsStatements?: boolean;
   /** What a run that takes the nodes over may need in addition. See `Cluster.handOver`. */
   readonly laterNeeds?: readonly Capability[];
   /** Writes a line to the run's log, for example when an image is built or a node crashes. */

@@ -34,7 +34,16 @@ export interface ClusterContext {
 /** The parts of a cluster that a provider builds for one run. */
 export interface ClusterParts extends Pick<
   Cluster,
-  'nodes' | 'jobs' | 'warnings' | 'isFresh' | 'copyCheck' | 'detours' | 'powerCut' | 'moment' | 'exchange'
+  | 'nodes'
+  | 'jobs'
+  | 'warnings'
+  | 'isFresh'
+  | 'copyCheck'
+  | 'statements'
+  | 'detours'
+  | 'powerCut'
+  | 'moment'
+  | 'exchange'
 > {
   /** May be left out if the run has no link faults. */
   readonly net?: Net;

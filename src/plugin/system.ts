@@ -7,6 +7,7 @@ import type { LinkMode } from '../control/namespaces.js';
 import type { Tier, TierDraft } from '../control/tiers.js';
 import type { ReadOnlyOperations } from '../history/changes.js';
 import type { TraitsByNemesis } from '../history/harm.js';
+import type { SteppingPlan } from '../history/holds.js';
 import type { Key } from '../history/op.js';
 import type { Scope, ScopedFault } from '../history/scope.js';
 import type { LimitsNote } from '../history/notes.js';
@@ -451,6 +452,8 @@ export interface Run<Options = unknown> {
   readonly damage: 'minority' | 'majority';
   /** The system's parsed options, from `-o name=value` and the defaults. Includes `bugs` if any are enabled. */
   readonly systemOptions: Options;
+  /** Set if the calls of an application are to be stepped at its databases. */
+  readonly stepping?: SteppingPlan;
   /** Writes a line to the run's log, runner.log. */
   log(message: string): void;
   /** Prints a line during the load, and notes it in the history. Only a workload that `steersItself` gets it. */
