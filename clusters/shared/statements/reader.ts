@@ -1,0 +1,55 @@
+/** What the proxy needs from a protocol. A reader only looks at bytes: the proxy keeps, delays and forwards them. */
+import type { Endpoint, Reply, StatementValue } from '../../../src/index.js';
+
+export interface Dialect {
+  /** Creates the reader of one connection. */
+  reader(conversation: Conversation): Reader;
+  /**
+   * Set if a login would fail with TLS on both sides of the proxy. The proxy then ends TLS only if this resolves to
+   * true, and goes on over a new, plain connection to the database.
+   */
+  readonly acceptsPlain?: (target: Endpoint) => Promise<boolean>;
+}
+
+/**
+ * Each call is a step. It reads from `start` to the end of the current message or of the chunk, whichever comes first,
+ * and returns where it stopped, which must be after `start`. If it throws, the connection is only relayed from then on.
+ */
+export interface Reader {
+  fromClient(chunk: Buffer, start: number): number;
+  fromServer(chunk: Buffer, start: number): number;
+}
+
+/**
+ * What a reader reports during a step. A report concerns the bytes of that step's direction, from the previous report
+ * to the end of the step. While a gate is watching, bytes wait for their report, so a reader must report whatever the
+ * other side needs in order to go on. A step makes at most one of the reports `pass`, `sent` and `answered`.
+ */
+export interface Conversation {
+  /** If this is false, a reader need not decode anything. It can change between any two steps. */
+  readonly isWatched: boolean;
+  /** The bytes neither complete a statement nor let a driver finish one. */
+  pass(): void;
+  /** The bytes complete a statement. Unless a gate is watching, they pass, and there is no result. */
+  sent(text: string, values: readonly StatementValue[]): Awaited | undefined;
+  /** Both sides speak TLS after this step. The reader gets the decrypted bytes, or no more steps. */
+  tlsBegins(): void;
+  /**
+   * The database has accepted or refused the login. If the proxy has ended TLS and the client leaves before this
+   * report, the proxy takes the blame and leaves later connections alone.
+   */
+  loginEnded(): void;
+  /** The database has refused the login in a way that it might not have without the proxy in its TLS. */
+  loginNeedsTls(): void;
+  /**
+   * Gives up on the connection, and the reader gets no more steps. The clause follows the client's name, as in "uses
+   * compression". Leave it out if no statement can follow, so that nothing is missed.
+   */
+  relay(clause?: string): void;
+}
+
+/** A statement whose reply the gate expects. */
+export interface Awaited {
+  /** The bytes of the server complete the reply. */
+  answered(reply: Reply): void;
+}
