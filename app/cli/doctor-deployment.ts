@@ -132,9 +132,9 @@ function powerRemark(table: FaultTable): string {
   return `. No power failures: ${row.why}${remedy}`;
 }
 
-/** Plans one run without faults for each workload. */
+/** Plans one run without faults or stepping for each workload. */
 function plansFor(options: TargetOptions): readonly StoredPlan[] {
-  const calm = { ...options, nemesis: ['none'] };
+  const calm: TargetOptions = { ...options, nemesis: ['none'], stepping: 'off' };
   const cycle = Array.from({ length: workloadPeriod(calm) }, (_, number) => planRun(calm, 1, number));
   return [...new Map(cycle.map((plan) => [plan.workload, plan])).values()];
 }

@@ -49,6 +49,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   client: [CLIENT],
   app: [APP],
   tests: [['stock', 'orders']],
+  stepping: ['off'],
   start: ['npm run dev -- --hosts a,b'],
   startIn: ['api'],
   yesHarmIt: [true],

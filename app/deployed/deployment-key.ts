@@ -73,11 +73,8 @@ function refuseIdleService({ service }: Options, key: DeploymentKey | undefined)
 
 function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void {
   if (options.app === undefined) {
-    if (options.tests === undefined) return;
-    throw usageError(
-      '--tests chooses among the tests of --app',
-      'Add --app FILE, or remove --tests or FAULTLINE_TESTS.',
-    );
+    refuseWithoutApp(options);
+    return;
   }
   if (key === undefined)
     throw usageError(
@@ -97,6 +94,19 @@ function refuseBesideApp(options: Options, key: DeploymentKey | undefined): void
     `${flag} cannot be combined with --app, whose file says what to do and what to check`,
     `Remove ${flag}, or else --app or FAULTLINE_APP. To run only some tests, name them with --tests.`,
   );
+}
+
+function refuseWithoutApp({ tests, stepping }: Options): void {
+  if (tests !== undefined)
+    throw usageError(
+      '--tests chooses among the tests of --app',
+      'Add --app FILE, or remove --tests or FAULTLINE_TESTS.',
+    );
+  if (stepping !== undefined)
+    throw usageError(
+      '--stepping applies only to the calls of --app',
+      'Add --app FILE, or remove --stepping or FAULTLINE_STEPPING.',
+    );
 }
 
 function refuseWithoutDeployment({ cluster = 'local', system, client }: Options): void {

@@ -7,6 +7,7 @@ import { reachSchema } from './reach.js';
 import { familySchema } from './families.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
 import { sourcesSchema } from './sources.js';
+import { steppingPlanSchema } from './stepping.js';
 import { scopedFaultSchema, tierSchema } from './tiers.js';
 import { timingSchema } from './timing.js';
 
@@ -152,6 +153,8 @@ export const planSchema = z.object({
   stopsEarly: z.literal(true).exactOptional(),
   /** The kind of violation that a suite expects. No other kind ends the load. */
   finding: z.string().exactOptional(),
+  /** Set if the calls of an application are stepped at its databases, before the time of the load begins. */
+  stepping: steppingPlanSchema.exactOptional(),
   /** How long the load runs before its first fault. */
   calmMs: z.number().exactOptional(),
   /** A higher rate for the start of the load. */

@@ -31,6 +31,14 @@ export const holdSchema = z.object({
   isBefore: z.literal(true).exactOptional(),
 });
 
+/** See `SteppingPlan`. */
+export const steppingPlanSchema = z.object({
+  timeMs: z.number(),
+  hasFaults: z.boolean(),
+  holds: z.array(holdSchema).readonly().exactOptional(),
+  isAll: z.literal(true).exactOptional(),
+});
+
 const tracedSchema = z.object({
   /** The call that sent it. */
   by: z.enum(['first', 'second']),

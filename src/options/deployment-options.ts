@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import { z } from 'zod';
 import { flag, list, usageError } from './option-spec.js';
-import { NAMES, planField, TEXT } from './test-option-row.js';
+import { choice, NAMES, planField, TEXT } from './test-option-row.js';
 
 /** The options that name an existing system. Each selects the cluster provider of the same name. */
 export const DEPLOYMENT_KEYS = ['compose', 'attach', 'at', 'kube'] as const;
@@ -91,6 +91,13 @@ export const DEPLOYMENT_OPTIONS = {
     ...NAMES,
     parse: (value: string, source: string) => list(filled(value, source)),
     plan: planField('tests', z.array(z.string()).readonly().exactOptional()),
+  },
+  stepping: {
+    flag: '--stepping <on|off>',
+    group: 'What to test',
+    help: 'interrupt the calls of --app between their database statements, to find races and show their cause',
+    defaultText: 'on',
+    ...choice('on', 'off'),
   },
   start: {
     flag: '--start <command>',

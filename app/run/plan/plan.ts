@@ -31,6 +31,7 @@ import { planSchedule, SCHEDULES, type PlannedSchedule } from './schedule.js';
 import { parseScoped, scopeOf } from './scoped-faults.js';
 import { withSpareClients } from './spare-clients.js';
 import { chosenStatements } from './statements.js';
+import { steppingOf } from './stepping.js';
 import { swarm } from './swarm.js';
 import { partsOf } from './target.js';
 import { timingOf } from './timing.js';
@@ -165,6 +166,7 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
       advice: withSuggestion(adviceFor(workload.name), system, workload.name),
       sqlBegin: sqlBeginFor(workload.name),
       leaseMs: system.leaseMs,
+      stepping: steppingOf(options),
     }),
   };
 }
@@ -240,7 +242,9 @@ function independentPlan(draft: Draft, scheduled: PlannedSchedule): StoredPlan {
   const faultLength = options.deployed?.database === undefined ? repeated.faultLength : options.faultLength;
   // The verdict requires an effect of each nemesis that the command names.
   const hasOptional = plan.nodes === 1 && plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
-  const nemesis = hasOptional && meansAll(options.nemesis) ? undefined : repeated.nemesis;
+  // With a list of nemeses in its command, a repeat would lose no replies while it steps.
+  const isListUnfit = hasOptional || plan.stepping !== undefined;
+  const nemesis = isListUnfit && meansAll(options.nemesis) ? undefined : repeated.nemesis;
   const command = runCommand({ ...repeated, schedule: scheduled.schedule, faultLength, nemesis });
   return { ...plan, ...scheduled, command };
 }

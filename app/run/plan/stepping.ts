@@ -1,0 +1,32 @@
+/** Plans the stepping of a run with `--app`. */
+import type { SteppingPlan } from '../../../src/history/holds.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
+import type { Test } from '../../deployed/application/file.js';
+import { applicationOf } from '../../deployed/applications.js';
+import { meansAll, nemesisOfFault, REQUEST } from './names.js';
+
+/** The limit of the time without --time. */
+const USUAL = { perActionMs: 4000, leastMs: 30_000, mostMs: 120_000 };
+/** The same with --time. */
+const WITH_TIME = { share: 1 / 3, leastMs: 5000 };
+
+/** Returns undefined without `--app`, and with `--stepping off`. */
+export function steppingOf(options: Partial<TestOptions>): SteppingPlan | undefined {
+  const { stepping, time, nemesis = ['all'] } = options;
+  const tests = applicationOf(options)?.file.tests;
+  if (tests === undefined || stepping === 'off') return undefined;
+  return {
+    timeMs: time === undefined ? usualSteppingMs(tests) : steppingMsBeside(time),
+    hasFaults: meansAll(nemesis) || nemesis.some((fault) => nemesisOfFault(fault) === REQUEST),
+  };
+}
+
+/** The limit for stepping these tests in a run without --time. */
+export function usualSteppingMs(tests: readonly Pick<Test, 'actions'>[]): number {
+  const actions = tests.flatMap((test) => Object.keys(test.actions)).length;
+  return Math.min(USUAL.mostMs, Math.max(USUAL.leastMs, actions * USUAL.perActionMs));
+}
+
+function steppingMsBeside(loadMs: number): number {
+  return Math.max(WITH_TIME.leastMs, Math.round(WITH_TIME.share * loadMs));
+}
