@@ -55,7 +55,9 @@ export async function checkDeployment(
 ): Promise<number> {
   const output = new Output(context, json);
   const { width } = output;
-  const options = await targetResolver(context)(asked);
+  // The trial of an application makes one call at a time, so it needs no proxy at the databases.
+  const tried: TargetOptions = asked.app === undefined ? asked : { ...asked, stepping: 'off' };
+  const options = await targetResolver(context)(tried);
   const host = await examiner(context)(options);
   const { system } = targetOf(options);
   if (!isReady(host)) {
@@ -132,9 +134,9 @@ function powerRemark(table: FaultTable): string {
   return `. No power failures: ${row.why}${remedy}`;
 }
 
-/** Plans one run without faults or stepping for each workload. */
+/** Plans one run without faults for each workload. */
 function plansFor(options: TargetOptions): readonly StoredPlan[] {
-  const calm: TargetOptions = { ...options, nemesis: ['none'], stepping: 'off' };
+  const calm = { ...options, nemesis: ['none'] };
   const cycle = Array.from({ length: workloadPeriod(calm) }, (_, number) => planRun(calm, 1, number));
   return [...new Map(cycle.map((plan) => [plan.workload, plan])).values()];
 }

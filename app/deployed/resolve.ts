@@ -201,6 +201,7 @@ function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: An
     ...(ports && deployment.port === undefined && { ports: { ...ports, ...deployment.ports } }),
   };
   delete stored.tiers;
+  delete stored.tapsStatements;
   delete stored.prepare;
   delete stored.command;
   delete stored.startEnv;
@@ -215,7 +216,8 @@ function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
   const compose = options.compose?.map((path) => portablePath(path));
   const startIn = options.startIn && portablePath(options.startIn);
   const named = defined({ compose, attach, kube, helperImage, at, pull, service, start, startIn });
-  return { ...defined(file?.choice ?? {}), ...named };
+  const isStepped = options.app !== undefined && options.stepping !== 'off';
+  return { ...defined(file?.choice ?? {}), ...named, ...(isStepped && { tapsStatements: true }) };
 }
 
 function addressesFor(at: readonly string[], { client }: TargetOptions, file: UserFile | undefined): readonly string[] {
@@ -290,7 +292,8 @@ export async function reopenTarget(plan: StoredPlan, context: CliContext): Promi
   await useClient(plan.client);
   const application = await useApplication(plan);
   if (plan.deployed === undefined) return undefined;
-  const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...application?.commands }, context);
+  const unstored = { ...application?.commands, ...(plan.stepping && { tapsStatements: true }) };
+  const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...unstored }, context);
   const before = labelsOf(plan.deployed);
   const now = labelsOf(layout);
   if (before !== now)

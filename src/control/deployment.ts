@@ -34,6 +34,8 @@ export interface Deployment extends ServiceChoice {
   readonly hasOperations?: boolean;
   /** Whether the project is a web application, whose clients go to the service that answers HTTP. */
   readonly isApplication?: boolean;
+  /** Whether the runs will ask for `ProvisionRequest.tapsStatements`. A plan does not store it here. */
+  readonly tapsStatements?: boolean;
   /** The services of an application that no fault may kill. */
   readonly neverKill?: readonly string[];
   /** The services that stand in for those of other companies, each with its port. */
