@@ -1,0 +1,258 @@
+import { describe, expect, it } from 'vitest';
+import type { Protocol } from '../../../../src/control/statements.js';
+import type { Explained, Trace, Traced } from '../../../store/stepping.js';
+import { explain } from './explain.js';
+import { CURES } from './patterns/cures.js';
+import { readingOf } from './reading.js';
+
+const LINE = /^(?<call>[AB])(?: (?<mark>held|cut|waited|unsent))?: (?<text>.*?)(?: → (?<result>.*))?$/;
+const REDIS = /^(GET|SET|DEL|INCR|LPUSH|EVAL) /;
+
+/** Explains a trace that has a line such as `A held: SELECT n FROM a → 1` for each statement. */
+function explained(script: string, extra: Partial<Trace> = {}, dialect: Protocol = 'postgres'): Explained {
+  const open = new Set<string>();
+  const statements = script.split(/\n\s*/).map((line): Traced => {
+    const { call = '', mark, text = '', result } = LINE.exec(line)?.groups ?? {};
+    const protocol = REDIS.test(text) ? 'redis' : dialect;
+    const [command = '', ...values] = protocol === 'redis' ? text.split(' ') : [text];
+    const { verb, tables, writes } = readingOf({ protocol, text: command, values });
+    if (verb === 'begin') open.add(call);
+    const inTransaction = open.has(call) && protocol !== 'redis';
+    if (verb === 'commit' || verb === 'rollback' || mark === 'cut') open.delete(call);
+    return {
+      by: call === 'A' ? 'first' : 'second',
+      ...{ database: protocol, protocol, text, verb, tables, writes },
+      ...(result !== undefined && { result }),
+      ...(result?.startsWith('ERROR') && { isError: true }),
+      ...(inTransaction && { inTransaction }),
+      ...(mark !== undefined && { mark: mark as 'held' }),
+    };
+  });
+  const kind = script.includes(' cut: ') ? 'cut' : 'hold';
+  const hold = { test: 'test', kind, prefix: [], first: { f: 'act', value: 1 }, shape: '', occurrence: 0 } as const;
+  return explain({ hold, statements, total: statements.length, ...extra });
+}
+
+/** Both calls read, and then both write. */
+function race(read: string, write: string): Explained {
+  return explained(`A held: ${read}\nB: ${read}\nB: ${write}\nA: ${write}`);
+}
+
+const linesOf = ({ statements }: Explained): string[] => statements.map(({ by, text }) => `${by} ${text}`);
+
+describe('a read that misses a write', () => {
+  it.each([
+    ['SELECT 1 FROM a WHERE name = <a> → no rows', 'INSERT INTO a VALUES (<a>)', 'unique'],
+    ['SELECT id FROM a WHERE name = 1 FOR UPDATE → no rows', 'INSERT INTO a VALUES (1)', 'unique'],
+    ['SELECT max(n) FROM a → 3', 'INSERT INTO a VALUES (4)', 'numbering'],
+    ['SELECT count(*) FROM a → 2', 'INSERT INTO a VALUES (1)', 'parentLock'],
+    ['SELECT id FROM a WHERE starts < 5 AND ends > 3 → no rows', 'INSERT INTO a VALUES (3, 5)', 'parentLock'],
+    ['SELECT n FROM a → 1', 'UPDATE a SET n = n - 1', 'conditional'],
+    ['SELECT n FROM a → 1', 'UPDATE a SET n = 2', 'lockingRead'],
+    ['SELECT n FROM a → no rows', 'INSERT INTO a VALUES (1) ON CONFLICT (id) DO UPDATE SET n = 1', 'relativeUpsert'],
+    ['GET count:1 → 1', 'SET count:1 2', 'atomicCommand'],
+  ] as const)('%s, and then %s', (read, write, cure) => {
+    const found = race(read, write);
+    expect(found.story).toMatch(/^A and B both read (a|count:\*) without seeing the other's write, and then both/);
+    expect(found.cure).toBe(CURES[cure]);
+  });
+
+  it('is found among many statements, although another table was held', () => {
+    const rest = (call: string): string => `${call}: BEGIN
+      ${call}: INSERT INTO assignees VALUES (1, <q>) → 1 row
+      ${call}: INSERT INTO comments VALUES (<r>) → 1 row
+      ${call}: UPDATE issues SET updated_at = <s> WHERE id = <q> → 1 row
+      ${call}: COMMIT`;
+    const found = explained(`A: SELECT * FROM assignees WHERE issue = <q> → no rows
+      A held: SELECT * FROM issues → 1 row
+      B: SELECT * FROM assignees WHERE issue = <q> → no rows
+      B: SELECT * FROM issues → 1 row
+      ${rest('B')}
+      ${rest('A')}`);
+    expect(linesOf(found)).toEqual([
+      'first SELECT * FROM assignees WHERE issue = <a>',
+      'first SELECT * FROM issues',
+      'second SELECT * FROM assignees WHERE issue = <a>',
+      'second INSERT INTO assignees VALUES (1, <a>)',
+      'second COMMIT',
+      'first INSERT INTO assignees VALUES (1, <a>)',
+      'first COMMIT',
+    ]);
+    expect(found.cure).toBe(CURES.unique);
+  });
+
+  it('may come after that write, from an older snapshot', () => {
+    const found = explained(`A: BEGIN
+      A held: SELECT * FROM users → 1 row
+      B: SELECT * FROM likes → no rows
+      B: INSERT INTO likes VALUES (1) → 1 row
+      A: SELECT * FROM likes → no rows
+      A: INSERT INTO likes VALUES (1) → 1 row
+      A: COMMIT`);
+    expect(found.cure).toBe(CURES.unique);
+  });
+
+  it('may lead to a write to another table', () => {
+    const found = explained(`A held: SELECT open FROM polls → true
+      B: UPDATE polls SET open = false → 1 row
+      A: INSERT INTO votes VALUES (1) → 1 row`);
+    expect(found.story).toBe("A read polls without seeing B's UPDATE of polls, and then wrote votes.");
+    expect(found.cure).toBe(CURES.lockedCheck);
+  });
+
+  it('is not claimed if that write was rolled back', () => {
+    const found = explained(`A held: SELECT n FROM a → 1
+      B: BEGIN
+      B: UPDATE a SET n = 2 → 1 row
+      B: ROLLBACK
+      A: UPDATE a SET n = 2 → 1 row`);
+    expect(found.story).toBe('B ran while A was held after its SELECT from a.');
+    expect(found.cure).toBeUndefined();
+  });
+});
+
+describe('other races', () => {
+  it('a lease that expires', () => {
+    const script = `A: SET lock:a:1 <a> PX 1000 NX → OK
+      A held: SELECT max(n) FROM a → NULL
+      B: SET lock:a:1 <b> PX 1000 NX → OK
+      B: SELECT max(n) FROM a → NULL
+      B: INSERT INTO a VALUES (1) → 1 row
+      B: DEL lock:a:1 → 1
+      A: INSERT INTO a VALUES (1) → 1 row
+      A: DEL lock:a:1 → 0`;
+    const found = explained(script, { leaseMs: 1000 });
+    expect(found.story).toBe("A's lock lock:a:* expired after 1 s, B took it, and A went on to write a without it.");
+    expect(found.statements).toHaveLength(6);
+    expect(explained(script.replace('<b> PX 1000 NX → OK', '<b> PX 1000 NX → nil'), { leaseMs: 1000 }).cure).not.toBe(
+      CURES.lease,
+    );
+  });
+
+  it.each([
+    [
+      'versionedKey',
+      `A: GET price:1 → nil
+      A held: SELECT price FROM prices → 1
+      B: UPDATE prices SET price = 2 → 1 row
+      B: DEL price:1 → 0
+      A: SET price:1 1 → OK`,
+    ],
+    [
+      'versionedKey',
+      `A: BEGIN
+      A: UPDATE prices SET price = 2 → 1 row
+      A held: DEL price:1 → 1
+      B: SELECT price FROM prices → 1
+      B: SET price:1 1 → OK
+      A: COMMIT`,
+    ],
+    [
+      'recount',
+      `A: BEGIN
+      A: INSERT INTO comments VALUES (1) → 1 row
+      A held: UPDATE issues SET n = (SELECT count(*) FROM comments) → 1 row
+      B: BEGIN
+      B: INSERT INTO comments VALUES (2) → 1 row
+      B waited: UPDATE issues SET n = (SELECT count(*) FROM comments) → 1 row
+      A: COMMIT
+      B: COMMIT`,
+    ],
+    [
+      'transaction',
+      `A held: UPDATE accounts SET n = n - 1 WHERE id = 1 → 1 row
+      B: SELECT n FROM accounts → 2 rows
+      A: UPDATE accounts SET n = n + 1 WHERE id = 2 → 1 row`,
+    ],
+    [
+      'snapshot',
+      `A held: SELECT total FROM orders → 1
+      B: BEGIN
+      B: INSERT INTO items VALUES (1) → 1 row
+      B: UPDATE orders SET total = 2 → 1 row
+      B: COMMIT
+      A: SELECT * FROM items → 2 rows`,
+    ],
+    [
+      'violation',
+      `A held: SELECT * FROM tags → no rows
+      B: INSERT INTO tags VALUES (1) → 1 row
+      A: INSERT INTO tags VALUES (1) → ERROR: duplicate key value violates unique constraint`,
+    ],
+    [
+      'retry',
+      `A held: SELECT n FROM a → 1
+      B: UPDATE a SET n = 2 → 1 row
+      A: UPDATE a SET n = 2 → ERROR: could not serialize access due to concurrent update`,
+    ],
+  ] as const)('%s', (cure, script) => {
+    expect(explained(script).cure).toBe(CURES[cure]);
+  });
+
+  it('a read of MySQL after a wait, from the snapshot before it', () => {
+    const script = `A: BEGIN
+      A held: SELECT id FROM events FOR UPDATE → 1
+      B: BEGIN
+      B: SELECT id FROM events → 1
+      B waited: SELECT id FROM events FOR UPDATE → 1
+      A: INSERT INTO seats VALUES (1) → 1 row
+      A: COMMIT
+      B: SELECT count(*) FROM seats → 0
+      B: INSERT INTO seats VALUES (2) → 1 row
+      B: COMMIT`;
+    expect(explained(script, {}, 'mysql').cure).toBe(CURES.earlyLock);
+    expect(explained(script).cure).not.toBe(CURES.earlyLock);
+  });
+
+  it('a deadlock, with the statements that took the locks', () => {
+    const found = explained(`A: BEGIN
+      A held: UPDATE a SET n = 1 → 1 row
+      B: BEGIN
+      B: UPDATE b SET n = 2 → 1 row
+      B waited: UPDATE a SET n = 2 → ERROR: deadlock detected
+      A: UPDATE b SET n = 1 → 1 row
+      B: ROLLBACK
+      A: COMMIT`);
+    expect(found.cure).toBe(CURES.lockOrder);
+    expect(linesOf(found).filter((line) => line.includes('UPDATE'))).toHaveLength(4);
+  });
+});
+
+describe('a lost reply', () => {
+  it.each([
+    ['UPDATE a SET n = n + 1 WHERE id = 2', 'transaction'],
+    ['LPUSH queue:default <a>', 'outbox'],
+    ['DEL price:1', 'versionedKey'],
+    ['INCR count:1', undefined],
+  ] as const)('before %s', (unsent, cure) => {
+    const found = explained(`A cut: UPDATE a SET n = n - 1 WHERE id = 1 → 1 row\nA unsent: ${unsent}`);
+    expect(found.story).toMatch(/^A's UPDATE of a took effect, but a reply was lost, and A never sent/);
+    expect(found.cure).toBe(cure && CURES[cure]);
+  });
+
+  it('to a COMMIT, after which the client repeats its request', () => {
+    const attempt = (id: string, mark: string): string =>
+      `A: BEGIN\nA: INSERT INTO charges VALUES (${id}, 5) → 1 row\nA${mark}: COMMIT`;
+    const found = explained(`${attempt('<a>', ' cut')}\n${attempt('<b>', '')}`, { isRepeated: true });
+    expect(found.story).toContain('the client repeated its request, so it was executed twice');
+    expect(found.cure).toBe(CURES.idempotency);
+    expect(found.statements).toHaveLength(4);
+  });
+
+  it('after which the driver sends the command again', () => {
+    expect(explained('A cut: INCR count:1 → 1\nA: INCR count:1 → 2').cure).toBe(CURES.resend);
+  });
+
+  it('inside a transaction has committed nothing', () => {
+    const found = explained('A: BEGIN\nA cut: INSERT INTO a VALUES (1) → 1 row\nA unsent: INSERT INTO b VALUES (1)');
+    expect(found.story).toBe('A got no reply to its INSERT into a, which the database had executed.');
+    expect(found.cure).toBeUndefined();
+  });
+});
+
+it('shows at most ten statements, and always the one that was held', () => {
+  const writes = Array.from({ length: 30 }, (_, i) => `A: UPDATE a SET n = ${i} → 1 row`);
+  const { statements } = explained([...writes, 'A held: SELECT n FROM a → 29'].join('\n'));
+  expect(statements).toHaveLength(10);
+  expect(statements.at(-1)?.mark).toBe('held');
+});

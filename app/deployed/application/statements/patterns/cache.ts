@@ -1,0 +1,36 @@
+/** A cache that is filled with what the database no longer has. */
+import type { Traced } from '../../../../store/stepping.js';
+import { CURES } from './cures.js';
+import { callOf, isRedis, pairsOf, sharedTable, tableOf, type Account, type Timeline } from './timeline.js';
+
+export function fillsCache(statement: Traced): boolean {
+  return isRedis(statement) && /^(P?SETEX|[HM]?SET|HMSET)\b/.test(statement.text);
+}
+
+export function staleCache(timeline: Timeline): Account | undefined {
+  const { sent, changes } = timeline;
+  const clearings = changes.filter((one) => isRedis(one) && (one.verb === 'delete' || fillsCache(one)));
+  const overtaken = pairsOf(changes.filter(fillsCache), clearings).filter(
+    ([fill, clearing]) =>
+      fill.by !== clearing.by && sharedTable(clearing, fill) !== undefined && timeline.inOrder(clearing, fill),
+  );
+  for (const [fill, clearing] of overtaken) {
+    const sources = sent.filter((one) => one.by === fill.by && !isRedis(one) && timeline.inOrder(one, fill));
+    const writes = changes.filter(({ by }) => by === clearing.by);
+    const [source, write] =
+      pairsOf(sources, writes).findLast(
+        ([one, other]) => sharedTable(other, one) !== undefined && timeline.inOrder(one, timeline.commitOf(other)),
+      ) ?? [];
+    if (source === undefined || write === undefined) continue;
+    const [filler, writer] = [callOf(fill), callOf(write)];
+    return {
+      story:
+        `${filler} ${source.verb === 'select' ? 'read' : 'wrote'} ${tableOf(write)} before ${writer}'s change was ` +
+        `committed, and set ${tableOf(fill)} after ${writer} had ${clearing.verb === 'delete' ? 'deleted' : 'set'} ` +
+        'it, so the older value stayed in the cache.',
+      cure: CURES.versionedKey,
+      core: [source, write, clearing, fill],
+    };
+  }
+  return undefined;
+}
