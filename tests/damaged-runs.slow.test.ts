@@ -1,5 +1,14 @@
 /** Stored runs that another version wrote, or that were damaged or saved again. */
-import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { RunCatalog } from '../app/server/catalog.js';
@@ -90,6 +99,12 @@ it('a history that has lost its end counts as interrupted, with a warning', asyn
   const { code, out, err } = await command('check', dir, '--json');
   expect([code, JSON.parse(out)]).toMatchObject([EXIT.unknown, { interrupted: true }]);
   expect(err).toMatch(/the history has only 9 of the [\d,]+ events/);
+});
+
+it('a replay of latest is compared with the run that was the latest before it', async () => {
+  const { root, dir } = changed((text) => `${text.split('\n', 9).join('\n')}\n`, 'history.ndjson');
+  symlinkSync(dir, join(root, 'latest'));
+  expect((await command('replay', join(root, 'latest'), '--results', root)).err).toContain('the history differs');
 });
 
 it('a run is replayed from its plan and history alone', async () => {

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
 import type { Op } from '../../src/history/op.js';
@@ -66,7 +66,8 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
     .argument('<run>', 'the folder of a stored run, such as results/latest')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
-      const folder = RunFolder.open(path);
+      // The path may be `latest`, which will point at the replay.
+      const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const stored = {
         ...withSecretOptions(folder.fullPlan(), context),
         ...defined({ keepRunning: options.keepRunning }),
