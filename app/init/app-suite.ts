@@ -44,7 +44,7 @@ export function applicationSuite(options: TestOptions, files: readonly string[])
 `,
     about: `It runs the tests of ${andList(apps)} on a private copy of ${andList(compose)}.`,
     next: [
-      `It has ${runs} runs of one to four minutes, ${apps.length} of them without faults.`,
+      `It has ${runs} runs of one to six minutes, ${apps.length} of them without faults.`,
       'Try its first run (this needs Docker and the passwords):',
       `    faultline test --suite ${SUITE_FILE} --shard 1/${runs}`,
       MAKE_NIGHTLY,
