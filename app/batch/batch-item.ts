@@ -15,10 +15,11 @@ import { planRun } from '../run/plan/plan.js';
 import { targetOf } from '../run/plan/target.js';
 import { workloadPeriod } from '../run/plan/workloads.js';
 import { INDEPENDENT } from '../run/plan/portfolio.js';
-import { shortPath, type FinishedRun } from '../run/report.js';
+import { replayCommand, shortPath, type FinishedRun } from '../run/report.js';
 import { CHUNK_RUNS, chunkSeed, chunksOf, type Chunk } from '../search/chunks.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
+import { hasFailedOnlyAtHolds } from '../store/failed-holds.js';
 import { runFindings } from '../store/run-findings.js';
 import type { RunRow } from '../store/run-row.js';
 import type { StoredPlan } from '../store/schema.js';
@@ -202,7 +203,7 @@ export function resultOf({ folder, plan: { seed, command }, results }: FinishedR
     ...(shown !== results && { named: textsOf(shown) }),
     seed,
     dir: shortPath(folder.dir),
-    command,
+    command: hasFailedOnlyAtHolds(results) ? replayCommand(folder.dir) : command,
     code,
   };
 }

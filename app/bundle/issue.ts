@@ -10,6 +10,7 @@ import type { JudgedRun } from '../run/report-pages.js';
 import { VERDICT_LOOKS } from '../shared/answer.js';
 import { FEW_EDGES, isInWords, proofLines } from '../shared/findings.js';
 import { clip, inert, plural, shellWord } from '../shared/text.js';
+import { failedHolds, hasFailedOnlyAtHolds } from '../store/failed-holds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import type { Excerpt } from './excerpt.js';
 import type { BundledProject } from './project.js';
@@ -94,14 +95,15 @@ function setupBlocks({ plan, run, results, facts }: IssueParts): string[] {
 
 function commandsOf({ plan, results, project: { start, variables, needsInstall } }: IssueParts): string[] {
   const replay = `faultline replay ${relative(start, 'run')}`;
-  // Real nodes need luck, and `replay` needs faults.
-  const live =
-    results.faults.length === 0 ? plan.command : replay + (results.verdict === 'invalid' ? ' --times 3' : '');
+  const isExact = plan.world !== undefined || hasFailedOnlyAtHolds(results);
+  // Otherwise a replay needs luck, and faults or holds.
+  const isRepeatable = results.faults.length > 0 || failedHolds(results).length > 0;
+  const live = isRepeatable ? replay + (results.verdict === 'invalid' ? ' --times 3' : '') : plan.command;
   return [
     ...(needsInstall ? ['npm install'] : []),
     ...(start === '.' ? [] : [`cd ${shellWord(start)}`]),
     ...variables.map(([name, value]) => `export ${name}=${shellWord(value)}`),
-    plan.world === undefined ? live : replay,
+    isExact ? replay : live,
   ];
 }
 

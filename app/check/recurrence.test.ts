@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TestResult } from '../store/app-tests.js';
-import { hasRecurred, recurrenceText } from './recurrence.js';
+import { failureOfHolds, hasRecurred, recurrenceText } from './recurrence.js';
 
 function outcome(verdicts: Record<string, TestResult['verdict']>, kind: 'safety' | 'liveness' = 'safety') {
   const counts = { text: '', rounds: 1, calmRounds: 1, failedRounds: 0 };
@@ -26,6 +26,14 @@ it('waits until each test has failed in some replay', () => {
 it('does not let a test pass that proved nothing or is gone', () => {
   const before = outcome({ stock: 'invalid', charges: 'invalid' });
   expect(recurrenceText(before, [outcome({ stock: 'unknown' })])).toBe('Not tested enough to tell: stock and charges.');
+});
+
+it('asks for more replays after a pass, unless the replay has repeated the exact holds', () => {
+  const before = failureOfHolds({ tests: ['stock'] });
+  const replays = [outcome({ stock: 'valid' })];
+  expect(recurrenceText(before, replays)).toContain('--times 3');
+  expect(recurrenceText(before, replays, true)).toBe('Did not fail in this replay: stock.');
+  expect(hasRecurred(before, [outcome({ stock: 'invalid' })])).toBe(true);
 });
 
 it('compares the kind of violation if no test had failed', () => {

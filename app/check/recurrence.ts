@@ -2,9 +2,16 @@
 import { lineOf } from '../search/summary.js';
 import { andList, plural, printable } from '../shared/text.js';
 import type { TestResult } from '../store/app-tests.js';
-import type { StoredResults } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 
-type Outcome = Partial<Pick<StoredResults, 'verdict' | 'kind' | 'tests' | 'checkers' | 'nodes'>>;
+interface Outcome extends Partial<Pick<StoredResults, 'verdict' | 'kind' | 'checkers' | 'nodes'>> {
+  readonly tests?: readonly Pick<TestResult, 'name' | 'verdict'>[];
+}
+
+/** What a replay of only holds is compared with. Each of its tests has failed once, even if it has passed since. */
+export function failureOfHolds({ tests = [] }: Pick<StoredPlan, 'tests'>): Outcome {
+  return { verdict: 'invalid', tests: tests.map((name) => ({ name, verdict: 'invalid' })) };
+}
 
 /** In a run with `--app`, each test that had failed must have failed in one of the replays. */
 export function hasRecurred(before: Outcome, replays: readonly Outcome[]): boolean {
@@ -18,8 +25,8 @@ export function hasRecurred(before: Outcome, replays: readonly Outcome[]): boole
   return replays.some((replay) => replay.verdict === 'invalid' && isSame(replay));
 }
 
-/** What has become of each test that had failed. Undefined if none had. */
-export function recurrenceText(before: Outcome, replays: readonly Outcome[]): string | undefined {
+/** What has become of each test that had failed. Undefined if none had. An exact replay needs no luck. */
+export function recurrenceText(before: Outcome, replays: readonly Outcome[], isExact = false): string | undefined {
   const failed = testsWith('invalid', [before]);
   if (failed.length === 0 || replays.length === 0) return undefined;
   const failedNow = testsWith('invalid', replays);
@@ -36,7 +43,7 @@ export function recurrenceText(before: Outcome, replays: readonly Outcome[]): st
     sentence(`Did not fail in ${replays.length === 1 ? 'this replay' : plural(replays.length, 'replay')}`, passed),
     sentence('Not tested enough to tell', undecided),
     sentence('Failed only in the replay', fresh),
-    passed.length > 0 && replays.length < 3 ? caution : [],
+    passed.length > 0 && replays.length < 3 && !isExact ? caution : [],
   ];
   return printable(sentences.flat().join(' '));
 }

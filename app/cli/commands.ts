@@ -30,7 +30,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'replay',
     group: 'After a finding',
-    summary: 'repeat a stored run with the same faults',
+    summary: 'repeat a stored run with the same faults or holds',
     load: async () => (await import('./replay.js')).replayCommand,
   },
   {

@@ -4,6 +4,7 @@ import { EXIT } from '../../src/errors.js';
 import type { Op } from '../../src/history/op.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import { withReplayedHolds } from '../check/stored-holds.js';
 import { withStartCommand } from '../check/stored-start.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
 import { requireConsent } from '../deployed/consent.js';
@@ -27,8 +28,8 @@ import { FILES, RunFolder } from '../store/run-folder.js';
 import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { isOpenEnded } from '../store/timing.js';
-import { earlierRun } from '../check/earlier-run.js';
-import { hasRecurred, recurrenceText } from '../check/recurrence.js';
+import { earlierRun, type EarlierRun } from '../check/earlier-run.js';
+import { failureOfHolds, hasRecurred, recurrenceText } from '../check/recurrence.js';
 import { hasTestFileChanged, withProjectFound } from '../check/stored-tests.js';
 import { commandWith } from './options.js';
 
@@ -38,6 +39,11 @@ const OPTIONS = {
     help: 'replay at most this many times, stopping when the failure recurs; real nodes only',
     defaultText: '1',
     parse: integer(1, 1000),
+  }),
+  whole: option({
+    flag: '--whole',
+    help: 'with --app, repeat the faults and the random rounds too, even if every failure has a hold',
+    parse: flag,
   }),
   keepRunning: option({
     flag: '--keep-running',
@@ -59,7 +65,7 @@ const OPTIONS = {
 
 /**
  * `faultline replay`: repeats a stored run. A simulation reproduces the history byte for byte. On real nodes, the same
- * faults are injected at the same times.
+ * faults are injected at the same times. An application that failed only at holds gets only those.
  */
 export function replayCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('replay', OPTIONS)
@@ -68,13 +74,16 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       const options = parseFlags(OPTIONS, flags);
       // The path may be `latest`, which will point at the replay.
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
+      const earlier = earlierRun(folder, context);
       const stored = {
         ...withSecretOptions(folder.fullPlan(), context),
         ...defined({ keepRunning: options.keepRunning }),
       };
-      const found = stored.app === undefined ? stored : withTestFile(stored, folder, context);
-      const plan = withStartCommand(found, options, context);
-      await useStoredPlugins(plan, context);
+      const found = stored.app === undefined ? stored : withTestFile(stored, folder, earlier, context);
+      const whole = withStartCommand(found, options, context);
+      await useStoredPlugins(whole, context);
+      const replayed = { dir: folder.dir, results: earlier.results ?? {} };
+      const plan = await withReplayedHolds(whole, replayed, options.whole === true);
       const layout = await reopenTarget(plan, context);
       const { attach, kube } = plan.deployed?.deployment ?? {};
       const nemesis = [...plan.nemeses, ...adminNames(plan)];
@@ -83,14 +92,17 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
         requireConsent({ attach, kube, nemesis, time }, layout, { ...flags, attach, kube });
       noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
-      done(await replay(folder, withStoredLinks(plan), options, context));
+      done(await replay({ ...earlier, folder }, withStoredLinks(plan), options, context));
     });
 }
 
 type ReplayOptions = OptionValues<typeof OPTIONS>;
 
-function withTestFile(stored: StoredPlan, folder: RunFolder, context: CliContext): StoredPlan {
-  const earlier = earlierRun(folder, context);
+interface Original extends EarlierRun {
+  readonly folder: RunFolder;
+}
+
+function withTestFile(stored: StoredPlan, folder: RunFolder, earlier: EarlierRun, context: CliContext): StoredPlan {
   const plan = withProjectFound(stored, folder, earlier, context);
   const consequence =
     'The replay plays its present tests, but with the faults and settings of the run. ' +
@@ -102,7 +114,7 @@ function withTestFile(stored: StoredPlan, folder: RunFolder, context: CliContext
 
 /** Runs the plan again and compares the two histories. */
 async function replayVirtual(
-  folder: RunFolder,
+  { folder, run }: Original,
   plan: StoredPlan,
   options: ReplayOptions,
   context: CliContext,
@@ -118,7 +130,7 @@ async function replayVirtual(
     notice(context, `the same history, ${how}: ${again.results.events} events\n`);
     return exitCodeOf(again.results);
   }
-  const by = earlierRun(folder, context).run.version ?? version();
+  const by = run.version ?? version();
   const why =
     by === version()
       ? 'the code has changed since, or the run was cut short'
@@ -137,41 +149,47 @@ async function firstDifference(first: readonly Op[], second: RunFolder): Promise
 
 /** Injects the same faults at the same times. The timing of clients and the network is not reproducible. */
 async function replayLive(
-  folder: RunFolder,
+  original: Original,
   plan: StoredPlan,
   options: ReplayOptions,
   context: CliContext,
 ): Promise<number> {
+  const { folder, results = {} } = original;
+  const { times = 1 } = options;
+  const hasOnlyHolds = plan.stepping?.isAll === true;
+  const scripted = { ...(hasOnlyHolds ? plan : await withRecordedFaults(plan, original)), command: '' };
+  const before = hasOnlyHolds ? failureOfHolds(plan) : results;
+  const replays: StoredResults[] = [];
+  const isLast = (all: readonly StoredResults[]): boolean => all.length === times || hasRecurred(before, all);
+  let hold: HeldRun['hold'];
+  while (!isLast(replays) && hold === undefined && !context.signal.aborted) {
+    if (times > 1) context.err(`\nreplay ${replays.length + 1} of ${times}\n`);
+    const again = await repeat(scripted, folder, options, context, (latest) => isLast([...replays, latest]));
+    replays.push(again.results);
+    hold = again.hold;
+  }
+  const code = worstExitCode(replays.map((replay) => exitCodeOf(replay)));
+  if (context.signal.aborted && hold === undefined) return EXIT.interrupted;
+  const recurrence = recurrenceText(before, replays, hasOnlyHolds);
+  if (recurrence !== undefined) notice(context, `\n${recurrence}`);
+  await hold?.();
+  return code;
+}
+
+async function withRecordedFaults(plan: StoredPlan, { folder, results }: Original): Promise<StoredPlan> {
   const { ops } = await readHistory(folder.path(FILES.history));
   const faults = plan.script?.faults ?? [...faultsOf(ops)];
-  const before = earlierRun(folder, context).results;
   // A violation may have ended the load before its first fault.
-  const isCutShort = before !== undefined && hasEndedEarly(before);
+  const isCutShort = results !== undefined && hasEndedEarly(results);
   // An application's races need no faults.
   if (faults.length === 0 && !isCutShort && plan.app === undefined)
     throw usageError(
       `${folder.dir}: this run has no faults to replay`,
       'Use faultline test --seed to repeat its plan.',
     );
-  const times = options.times ?? 1;
   // Rounds are played again, because the leader will not be the same node at the same time.
   const script = plan.rounds === undefined ? { script: { ...plan.script, faults } } : {};
-  const scripted = { ...plan, command: '', ...script, origin: folder.dir };
-  const replays: StoredResults[] = [];
-  const isLast = (all: readonly StoredResults[]): boolean => all.length === times || hasRecurred(before ?? {}, all);
-  let hold: HeldRun['hold'];
-  while (!isLast(replays) && hold === undefined && !context.signal.aborted) {
-    if (times > 1) context.err(`\nreplay ${replays.length + 1} of ${times}\n`);
-    const again = await repeat(scripted, folder, options, context, (results) => isLast([...replays, results]));
-    replays.push(again.results);
-    hold = again.hold;
-  }
-  const code = worstExitCode(replays.map((results) => exitCodeOf(results)));
-  if (context.signal.aborted && hold === undefined) return EXIT.interrupted;
-  const recurrence = recurrenceText(before ?? {}, replays);
-  if (recurrence !== undefined) notice(context, `\n${recurrence}`);
-  await hold?.();
-  return code;
+  return { ...plan, ...script, origin: folder.dir };
 }
 
 async function repeat(

@@ -8,7 +8,7 @@ import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { isCompared } from '../deployed/application/file.js';
 import { applicationOf } from '../deployed/applications.js';
 import { replacedParts } from '../registry/registered.js';
-import { deploymentLines, faultLengthText, probeLines, shortLoadText } from '../run/report.js';
+import { deploymentLines, faultLengthText, probeLines, shortLoadText, steppingLines } from '../run/report.js';
 import { partsOf } from '../run/plan/target.js';
 import { postponing } from '../run/record/gates.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
@@ -32,6 +32,7 @@ export function planText(plan: StoredPlan, host?: HostReport, width = Infinity):
   const text = [
     ...replacedParts(),
     ...deploymentLines(plan, 'RUN'),
+    ...steppingLines(plan),
     '',
     ...warningLines(plan),
     ...earlyEndLines(plan),

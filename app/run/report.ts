@@ -16,6 +16,7 @@ import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
 import { nodesText } from '../store/deployed.js';
+import { failedHolds } from '../store/failed-holds.js';
 import { faultNames } from '../store/fault-names.js';
 import { expectedLoadMs } from '../store/round-length.js';
 import { TOUR } from '../store/rounds.js';
@@ -24,6 +25,7 @@ import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { awaitsFailover, isOpenEnded } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
+import { holdsText } from './judge/replayed-holds.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 
@@ -62,16 +64,28 @@ export function nextSteps({ folder, plan, results }: FinishedRun): readonly Next
       .slice(0, 1)
       .map((file) => [label, shortPath(folder.path(file))]);
   const run = shellWord(shortPath(folder.dir));
-  // On real nodes, `replay` repeats the recorded faults, so it needs some.
-  const replays = results.verdict === 'invalid' && (plan.world !== undefined || results.faults.length > 0);
+  // On real nodes, `replay` repeats the recorded faults and holds, so it needs some.
+  const isRepeatable = plan.world !== undefined || results.faults.length > 0 || failedHolds(results).length > 0;
+  const replays = results.verdict === 'invalid' && isRepeatable;
   const rest = restCommand(plan, results);
+  const whole = plan.stepping?.isAll === true && results.verdict !== 'invalid' ? plan.origin : undefined;
   return [
     ...(rest === undefined ? [] : [['the rest', rest] as const]),
+    ...(whole === undefined ? [] : [['full run', wholeReplayCommand(whole)] as const]),
     ...page('report', FILES.report),
     ...page('why', 'explain.html', 'messages.html'),
-    ['repeat', replays ? `faultline replay ${run}` : plan.command],
+    ['repeat', replays ? replayCommand(folder.dir) : plan.command],
     ...(results.verdict === 'invalid' && plan.deployed ? [['share', `faultline bundle ${run}`] as const] : []),
   ];
+}
+
+export function replayCommand(dir: string): string {
+  return `faultline replay ${shellWord(shortPath(dir))}`;
+}
+
+/** The command that repeats all of a stored run, even if its holds would show every failure. */
+export function wholeReplayCommand(dir: string): string {
+  return `${replayCommand(dir)} --whole`;
 }
 
 /** A path relative to the working directory if it lies below it. */
@@ -127,12 +141,27 @@ function applicationLines(plan: StoredPlan): readonly string[] {
   const tests = plural(applicationOf(plan)?.file.tests.length ?? 0, 'test');
   const pace = `${plural(concurrency, 'client')}${rate === 0 ? '' : `, at most ${plural(rate, 'call')} per second`}`;
   const where = andList(deployed?.instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])) ?? []);
+  const hasLoad = plan.stepping?.isAll !== true;
   return [
     deployed?.deployment.compose === undefined
-      ? `The tests leave their data behind in ${where}, for hundreds of ids.`
+      ? `The tests leave their data behind in ${where}${hasLoad ? ', for hundreds of ids' : ''}.`
       : PRIVATE_COPY,
-    `seed ${seed}: ${tests} of ${app}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`,
+    ...(hasLoad ? [`seed ${seed}: ${tests} of ${app}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`] : []),
+    ...steppingLines(plan),
   ];
+}
+
+/** Only an application that faultline starts can be stepped. About any other, the run says so itself. */
+export function steppingLines({ stepping, deployed, tests = [] }: StoredPlan): readonly string[] {
+  const { compose, start } = deployed?.deployment ?? {};
+  if (stepping === undefined || (compose ?? start) === undefined) return [];
+  const { timeMs, hasFaults, holds = [], isAll } = stepping;
+  const cuts = holds.filter(({ kind }) => kind === 'cut').length;
+  const repeated = holdsText(holds.length - cuts, cuts);
+  if (isAll === true) return [`Replaying only what failed: ${repeated} in ${andList(tests, 8)}.`];
+  const kinds = hasFaults ? 'holds and lost replies' : 'holds';
+  const first = holds.length === 0 ? '' : `, starting with the ${repeated} that failed`;
+  return [`stepping: ${kinds} at database statements, for at most ${formatDuration(timeMs)} before the load${first}`];
 }
 
 /** Rounds need built-in faults, and have more clients. A user who swaps in a nemesis would not expect the change. */

@@ -17,7 +17,6 @@ import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { diskError } from '../shared/full-disk.js';
-import { shellWord } from '../shared/text.js';
 import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
 import { CRASH_MARK } from '../store/crash.js';
@@ -38,9 +37,9 @@ import {
   conditionsOf,
   headerText,
   progressOf,
+  replayCommand,
   reportRun,
   runSummary,
-  shortPath,
   summaryOptions,
   type FinishedRun,
 } from './report.js';
@@ -225,10 +224,6 @@ export function storeCrash(draft: StoredPlan, message: string, options: StoreOpt
   const { folder, plan, crash } = createRun(draft, options);
   crash(message);
   return { folder, plan };
-}
-
-export function replayCommand(dir: string): string {
-  return `faultline replay ${shellWord(shortPath(dir))}`;
 }
 
 interface RunSetup extends Pick<StoredRun, 'sources' | 'conditions'> {

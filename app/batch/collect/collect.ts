@@ -3,7 +3,7 @@ import { EXIT, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { BatchProblem, ReportedBatch } from '../../report/batch.js';
 import { worstExitCode } from '../../run/judge/judge.js';
-import { replayCommand } from '../../run/run.js';
+import { replayCommand } from '../../run/report.js';
 import { writeRecord, type BatchRecord } from '../../store/batch-record.js';
 import { keptFailures } from '../../store/kept-failures.js';
 import { ResultsMerger } from '../../store/merge.js';

@@ -29,6 +29,7 @@ import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
+import { withReplayWords } from './replayed-holds.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
@@ -73,7 +74,7 @@ export async function judgeRun(
   const { history, faultFree, cleanStart, onlyLags } = checked;
   const evidence = { results, history, readLogs: facts.readLogs, faultFree, cleanStart, onlyLags };
   const usual = await headlineOf(plan, evidence, limits.deadline);
-  const headline = applicationAnswer(plan, evidence, usual);
+  const headline = withReplayWords(applicationAnswer(plan, evidence, usual), plan, results);
   const known = besidesKnown({ ...results, ...headline }, goneIn(ops));
   // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;

@@ -2,37 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { scratchFolder } from '../../../tests/command.js';
 import { useApplication } from '../../deployed/applications.js';
-import type { StoredDeployed } from '../../store/deployed.js';
 import { dryRun } from '../record/testing/dry-run.js';
-import { planRun } from './plan.js';
+import { instance, planOfShop, SHOP, type Instances } from './testing/shop.js';
 
 const { file } = scratchFolder();
 const TESTS = 'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };';
 const app = file('app.mjs', TESTS);
 await useApplication({ app });
 
-type Instances = StoredDeployed['instances'];
-
-const instance = (service: string, more = {}) => ({
-  service,
-  label: service,
-  tier: service,
-  hasClients: false,
-  ...more,
-});
-const SHOP: Instances = [
-  instance('api', { hasClients: true, isStateless: true }),
-  instance('db'),
-  instance('redis', { whyNotStopped: 'it has no appendonly' }),
-  instance('worker', { isStateless: true }),
-];
-
-function planOf(instances: Instances, options: Partial<TestOptions> = {}) {
-  const compose = ['compose.yaml'];
-  const deployed = { name: 'shop', deployment: { compose, isApplication: true }, instances, spared: [] };
-  return planRun({ cluster: 'compose', compose, app, nodes: instances.length, deployed, ...options }, 1, 0);
-}
-
+const planOf = (instances: Instances, options: Partial<TestOptions> = {}) => planOfShop({ app, ...options }, instances);
 const stepsOf = (instances: Instances) => planOf(instances).rounds?.flatMap(({ steps }) => steps) ?? [];
 
 describe('the faults of an application', () => {

@@ -5,7 +5,7 @@ import { Random } from '../../../src/random/random.js';
 import { isLasting } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { scenariosMs } from '../../deployed/application/play/scenario-time.js';
-import { applicationOf } from '../../deployed/applications.js';
+import { applicationOf, type NamedTests } from '../../deployed/applications.js';
 import { formatDuration } from '../../shared/text.js';
 import { PRIORITY } from '../../store/families.js';
 import type { Round, Step } from '../../store/rounds.js';
@@ -89,8 +89,8 @@ export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
 ];
 
 /** How long an application gets to recover and to finish its jobs. Undefined without `--app`. */
-export function settleMsOf(options: Partial<TestOptions>, { nemeses }: ChosenFaults): number | undefined {
-  const file = applicationOf(options)?.file;
+export function settleMsOf(named: NamedTests, { nemeses }: Pick<ChosenFaults, 'nemeses'>): number | undefined {
+  const file = applicationOf(named)?.file;
   return file && (file.settleMs ?? (nemeses.includes('kill') ? SETTLE_MS.afterFaults : SETTLE_MS.otherwise));
 }
 

@@ -1,0 +1,52 @@
+/** What the answer of a run says about replaying its holds. */
+import { defined } from '../../shared/defined.js';
+import { andList, plural, showCount } from '../../shared/text.js';
+import type { TestResult } from '../../store/app-tests.js';
+import { hasFailedOnlyAtHolds } from '../../store/failed-holds.js';
+import type { StoredPlan, StoredResults } from '../../store/schema.js';
+import type { Headline } from './evidence.js';
+
+type Answer = Headline & Pick<StoredResults, 'tests'>;
+
+const TO_CHECK_FIX = 'To check a fix in seconds, use faultline replay, which repeats exactly what failed.';
+const AFTER_PASS = 'Nothing else was tested, so other races may remain. A full run looks for them.';
+
+/** A failure at a hold gets a pointer to `replay`. A replay of only the holds claims no more than it has played. */
+export function withReplayWords(
+  answer: Answer,
+  { stepping }: Pick<StoredPlan, 'stepping'>,
+  results: Pick<StoredResults, 'verdict' | 'checkers'>,
+): Answer {
+  const { advice, tests = [], ...rest } = answer;
+  if (stepping?.isAll !== true) {
+    if (!hasFailedOnlyAtHolds({ ...results, tests })) return answer;
+    return { ...answer, advice: [TO_CHECK_FIX, advice].filter(Boolean).join(' ') };
+  }
+  const changes = changesIn(tests);
+  if (results.verdict === 'valid')
+    return { headline: passedText(tests), advice: [changes, AFTER_PASS].filter(Boolean).join(' '), tests };
+  // The usual advice after a failed test is about --tests and --time, which a replay does not have.
+  const hasFailedTest = tests.some(({ verdict }) => verdict === 'invalid');
+  return hasFailedTest ? { ...rest, ...defined({ advice: changes }), tests } : answer;
+}
+
+/** Such as "2 holds and 1 lost reply". */
+export function holdsText(holds: number, cuts: number): string {
+  const counts = [holds > 0 && plural(holds, 'hold'), cuts > 0 && plural(cuts, 'lost reply', 'lost replies')];
+  return counts.filter(Boolean).join(' and ') || 'no holds';
+}
+
+function passedText(tests: readonly TestResult[]): string {
+  const sumOf = (name: 'holds' | 'cuts' | 'missed'): number =>
+    tests.reduce((sum, { stepped }) => sum + (stepped?.[name] ?? 0), 0);
+  const [holds, cuts, missed] = [sumOf('holds'), sumOf('cuts'), sumOf('missed')];
+  const played = holdsText(holds, cuts);
+  if (missed === 0) return `The replay passed ${played}.`;
+  return `Of ${played}, ${showCount(holds + cuts - missed)} passed and ${plural(missed, 'was', 'were')} not reached.`;
+}
+
+function changesIn(tests: readonly TestResult[]): string | undefined {
+  const changed = tests.filter(({ stepped }) => stepped?.isChanged === true).map(({ name }) => name);
+  if (changed.length === 0) return undefined;
+  return `The statements have changed in ${andList(changed, 8)}, so those calls were stepped from the start.`;
+}
