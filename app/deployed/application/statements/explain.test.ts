@@ -100,6 +100,13 @@ describe('a read that misses a write', () => {
     expect(found.cure).toBe(CURES.lockedCheck);
   });
 
+  it('ends in an update for which MySQL counts no row, unless that update has checked the old value', () => {
+    const cureOf = (update: string): string | undefined =>
+      explained(`A held: SELECT n FROM a → 1\nB: ${update} → 1 row\nA: ${update} → no rows`, {}, 'mysql').cure;
+    expect(cureOf('UPDATE a SET n = 2 WHERE id = 1')).toBe(CURES.lockingRead);
+    expect(cureOf('UPDATE a SET n = 2 WHERE n = 1')).toBeUndefined();
+  });
+
   it('is not claimed if that write was rolled back', () => {
     const found = explained(`A held: SELECT n FROM a → 1
       B: BEGIN

@@ -5,7 +5,7 @@ import { readingOf } from './reading.js';
 import { textOfCommand } from './redis-text.js';
 import { resultOfCommand, resultOfError, resultOfSql } from './results.js';
 import { textOfSql } from './sql-text.js';
-import { tokensOf } from './tokens.js';
+import { tokensOf, untilDoubt } from './tokens.js';
 import { Values } from './values.js';
 
 export class Shown {
@@ -24,7 +24,7 @@ export class Shown {
 
   #textOf({ protocol, text, values }: Statement): string {
     if (protocol === 'redis') return textOfCommand(text, values, this.#values);
-    return textOfSql(placed(tokensOf(text, protocol)), values, this.#values);
+    return textOfSql(placed(untilDoubt(tokensOf(text, protocol))), values, this.#values);
   }
 
   #resultOf(statement: Statement, reply: Reply): string | undefined {

@@ -60,13 +60,15 @@ function textsOf(tokens: readonly Placed[], parameters: readonly StatementValue[
 /** Schemas, the aliases of columns, and the prefixes of columns if there is only one table. */
 function needlessIn(tokens: readonly Placed[]): ReadonlySet<Placed> {
   const tables = new Set(tableTokens(tokens));
+  // An upsert has the stored row and the new one, although it names one table.
+  const isUpsert = tokens.some((token) => ['conflict', 'duplicate'].includes(syntaxOf(token)));
   const pairs = tokens.flatMap((token, i) => {
     const [next, afterNext, third] = tokens.slice(i + 1, i + 4);
     if (next === undefined) return [];
     if (syntaxOf(token) === 'as' && isName(next) && isAmongColumns(token)) return [token, next];
     if (!isName(token) || syntaxOf(next) !== '.' || afterNext === undefined) return [];
     const isSchema = tables.has(afterNext) || syntaxOf(third) === '.';
-    const isObvious = tables.size === 1 && token.clause !== 'on' && token.text.toLowerCase() !== 'excluded';
+    const isObvious = tables.size === 1 && !isUpsert;
     return isSchema || isObvious ? [token, next] : [];
   });
   return new Set(pairs);

@@ -83,6 +83,16 @@ function unescaped(text: string): string {
   return text.replace(/'(')|\\(['"\\])/g, '$1$2');
 }
 
+/**
+ * A server can be set to treat backslashes the other way. Then a string seems to end at the wrong quote, and data would
+ * pass for syntax. That shows in a token that touches the string, so the tokens end there.
+ */
+export function untilDoubt(tokens: readonly Token[]): readonly Token[] {
+  const isOdd = (token: Token): boolean => !token.isSpaced && !/^[,;:|=)\]]$/.test(syntaxOf(token));
+  const end = tokens.findIndex((token, i) => tokens[i - 1]?.kind === 'string' && isOdd(token));
+  return end === -1 ? tokens : [...tokens.slice(0, end), { kind: 'symbol', text: '…', isSpaced: true }];
+}
+
 /** A word in lower case or a symbol, for comparing with the syntax. It is empty for names and values. */
 export function syntaxOf(token: Token | undefined): string {
   return token?.kind === 'word' || token?.kind === 'symbol' ? token.text.toLowerCase() : '';

@@ -26,7 +26,8 @@ export class Timeline {
     this.trace = trace;
     this.sent = trace.statements.filter(({ mark }) => mark !== 'unsent');
     this.marked = this.sent.find(({ mark }) => mark === 'held' || mark === 'cut');
-    this.changes = this.sent.filter((one) => isChange(one) && !isEmpty(one) && this.commitOf(one) !== undefined);
+    const writes = this.sent.filter((one) => isChange(one) && (!isEmpty(one) || this.#setsSameValues(one)));
+    this.changes = writes.filter((write) => this.commitOf(write) !== undefined);
   }
 
   /** Whether these statements were sent in this order. */
@@ -55,6 +56,15 @@ export class Timeline {
   /** Whether the key of a command serves as a lock. Releasing that is no change of data. */
   isOnLock(statement: Traced): boolean {
     return this.sent.some((one) => isRedis(one) && one.verb === 'lock' && sharedTable(one, statement) !== undefined);
+  }
+
+  /** MySQL may count no row for an update that writes what the other call has just written. That is a lost update. */
+  #setsSameValues(update: Traced): boolean {
+    const [assignments = '', condition = ''] = update.text.split(/ WHERE /i);
+    const columns: readonly string[] = assignments.match(/\w+(?= ?=)/g) ?? [];
+    const isGuarded = condition.split(/\W+/).some((word) => columns.includes(word));
+    if (update.protocol !== 'mysql' || update.verb !== 'update' || isGuarded) return false;
+    return this.sent.some((one) => one.by !== update.by && one.text === update.text && !isEmpty(one));
   }
 
   #ofSameClient({ by, database }: Traced): readonly Traced[] {
