@@ -21,8 +21,9 @@ const LABEL_HINT = new RegExp(`${FIELD_HINT.source}|://|basic |bearer |identifie
 const COMPOUND = /^[a-z]+([/-][a-z\d]+)+$/;
 /** The fields of faultline's records that hold one of its own words. */
 const OWN_FIELDS = new Set(
-  `after at beside broken by call code damage effect expected f fault faults judges kind kinds links model name named
-  nemeses nemesis outcome phase process pull reason sort system tcpBackoff type valid verdict workload`.split(/\s+/),
+  `after at beside broken by call code damage database effect expected f fault faults judges kind kinds links mark model
+  name named nemeses nemesis outcome phase process protocol pull reason sort system tcpBackoff type valid verb verdict
+  workload`.split(/\s+/),
 );
 const WORD = /^[a-z]{1,14}$/;
 

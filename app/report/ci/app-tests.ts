@@ -10,6 +10,7 @@ import { NodeNames } from '../../store/node-names.js';
 import type { StoredResults } from '../../store/schema.js';
 import { outcomeOf, type ReportedRun } from '../batch.js';
 import { comparisonNote } from '../app-comparison.js';
+import { steppingNote, textOfTest } from '../app-trace.js';
 import { proofLines } from '../console/app-tests.js';
 import { namedResults } from '../named-results.js';
 
@@ -17,12 +18,12 @@ import { namedResults } from '../named-results.js';
 export function reportedTests(results: StoredResults): readonly ReportedTest[] | undefined {
   const known = new Set(knownFindings(results).map(({ kind }) => kind));
   const tests = results.tests?.map((test): ReportedTest => {
-    const { name, verdict, text, cause, advice, warning } = test;
+    const { name, verdict, cause, advice, warning } = test;
     const proof = verdict === 'invalid' ? roundText(test, results) : undefined;
     return {
       name,
       verdict,
-      headline: text,
+      headline: textOfTest(test),
       ...defined({ proof, cause, advice, warning }),
       ...(known.has(name) && { isKnown: true }),
     };
@@ -43,7 +44,7 @@ export function reportedTests(results: StoredResults): readonly ReportedTest[] |
 
 function roundText(test: TestResult, results: StoredResults): string {
   const lines = proofLines(test, new NodeNames(results), { columns: Infinity, color: false });
-  return [lines.join('\n').trimStart(), comparisonNote(test)].filter(Boolean).join('\n');
+  return [lines.join('\n').trimStart(), steppingNote(test), comparisonNote(test)].filter(Boolean).join('\n');
 }
 
 /**

@@ -7,6 +7,8 @@ import { NodeNames } from '../../store/node-names.js';
 import type { StoredResults } from '../../store/schema.js';
 import { comparisonNote, proofsOf, stepsToShow, tallyOf } from '../app-comparison.js';
 import { stepRows, withoutLongSetup, type StepRow } from '../app-steps.js';
+import { steppingNote, textOfTest } from '../app-trace.js';
+import { traceLines } from './app-trace.js';
 import { table } from './table.js';
 
 const INDENT = '    ';
@@ -35,9 +37,10 @@ export function testLines(results: StoredResults, layout: Layout): readonly stri
   return lines[0] === '' ? lines.slice(1) : lines;
 }
 
-function headLines({ name, verdict, text }: TestResult, nameWidth: number, { columns, color }: Layout): string[] {
-  const { mark, style } = VERDICT_LOOKS[verdict];
-  const head = `${mark} ${printable(name)}`;
+function headLines(test: TestResult, nameWidth: number, { columns, color }: Layout): string[] {
+  const { mark, style } = VERDICT_LOOKS[test.verdict];
+  const head = `${mark} ${printable(test.name)}`;
+  const text = textOfTest(test);
   const [first = '', ...rest] = hang(`  ${head.padEnd(nameWidth + 2)}  `, printable(text), textWidth(columns));
   return [first.replace(head, () => painter(color)(style, head)), ...rest];
 }
@@ -76,7 +79,8 @@ function roundLines(proof: TestProof, test: TestResult, names: NodeNames, layout
   if (setup.length > 0) lines.unshift(`${INDENT}  ${'setup'.padEnd(callWidth)}  ${plural(setup.length, 'request')}`);
   const { text, count } = tallyOf(proof, test);
   const states = proof.states === undefined ? [] : stateLines(proof.states, layout);
-  return [paint('dim', `${INDENT}${text}${count === 1 ? ':' : '. The smallest:'}`), ...lines, ...states];
+  const trace = proof.trace === undefined ? [] : traceLines(proof.trace, layout);
+  return [paint('dim', `${INDENT}${text}${count === 1 ? ':' : '. The smallest:'}`), ...lines, ...states, ...trace];
 }
 
 /** Fields whose values do not fit beside each other get a table each. */
@@ -118,6 +122,7 @@ function noteLines(test: TestResult, layout: Layout): readonly string[] {
   const { cause, advice, warning, others } = test;
   const notes = [
     [others === undefined && cause, advice].filter(Boolean).join(' '),
+    steppingNote(test),
     comparisonNote(test, MAX_VARYING),
     warning && `Warning: ${warning}`,
   ];

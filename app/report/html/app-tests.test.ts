@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TestStep } from '../../store/app-tests.js';
-import { failedAppRun } from '../testing/app-run.js';
+import { failedAppRun, stockTrace } from '../testing/app-run.js';
 import { renderHtml, type ReportInput } from './render.js';
 
 const bodyOf = (input: ReportInput): string => /<header>.*<\/footer>/s.exec(renderHtml(input))?.[0] ?? '';
@@ -28,6 +28,17 @@ describe('the report of an application', () => {
       ['concurrent', '503', 'repeated'],
       ['wrong answer'],
     ]);
+  });
+
+  it('has a column for the statements of each call, in which markup stays text', () => {
+    const parts = failedAppRun();
+    const stepped = { holds: 6, cuts: 0, missed: 0 };
+    const trace = stockTrace('<img>');
+    const tests = parts.results.tests!.map((test) => ({ ...test, stepped, ...(test.steps && { trace }) }));
+    const page = bodyOf({ ...parts, results: { ...parts.results, tests } });
+    expect(page).toMatch(/held while B runs<\/td><td><\/td><\/tr><tr><td><\/td><td class="sent"><code>SELECT stock/);
+    expect(page).toMatch(/Both read it.*Usual cure:.*Lock the row.*90 answers in 9 rounds; 6 holds/s);
+    expect(page).not.toContain('<img>');
   });
 
   it('folds a setup of several requests, and expands a clipped value on a click', () => {

@@ -5,6 +5,8 @@ import { plural } from '../../shared/text.js';
 import type { StateTable, TestProof, TestResult } from '../../store/app-tests.js';
 import { comparisonNote, stepsToShow, tallyOf } from '../app-comparison.js';
 import { stepRows, withoutLongSetup, type RequestRow, type StepRow } from '../app-steps.js';
+import { steppingNote, textOfTest } from '../app-trace.js';
+import { traceFigure } from './app-trace.js';
 import { faultRows, foldAxis, foldBands, MAYBE_UNRELATED } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding } from './finding.js';
@@ -37,7 +39,8 @@ export function testsBlock(
     const finding = findings.find(({ anomaly }) => anomaly.kind === test.name);
     const proofPart = (proof: TestProof): Markup =>
       html`${proof.cause !== undefined && html`<p>${proof.cause}</p>`}${proof.states && statesTable(proof.states)}
-        ${finding && circumstances && smallestRound(proof, test, finding, circumstances)}`;
+        ${finding && circumstances && smallestRound(proof, test, finding, circumstances)}
+        ${proof.trace && traceFigure(proof.trace)}`;
     return testItem(test, position, proofPart);
   });
   const links = sorted.map(({ name, verdict }, i) => link(`#test-${i}`, `${VERDICT_LOOKS[verdict].mark} ${name}`));
@@ -50,10 +53,13 @@ function testItem(test: TestResult, position: number, proofPart: (proof: TestPro
   const { mark, word } = VERDICT_LOOKS[verdict];
   const note = (title: string, words?: string): Part => words !== undefined && html`<p><b>${title}:</b> ${words}</p>`;
   const label = html`<b><span role="img" aria-label="${word}">${mark}</span> ${name}</b>`;
+  const textOf = (proof: TestProof): string => (proof === test ? textOfTest(test) : proof.text);
   const outcome = (proof: TestProof): Markup =>
-    html`<p class="outcome">${label} <span>${proof.text}</span></p>${proofPart(proof)}`;
+    html`<p class="outcome">${label} <span>${textOf(proof)}</span></p>${proofPart(proof)}`;
+  const stepping = steppingNote(test);
   return html`<li class="test ${verdict}" id="test-${position}">
-    ${[test, ...others].map(outcome)}${note('Next', advice)}${note('Warning', warning)}${comparisonPart(test)}</li>`;
+    ${[test, ...others].map(outcome)}${note('Next', advice)}${note('Warning', warning)}
+    ${stepping !== undefined && html`<p class="meta">${stepping}</p>`}${comparisonPart(test)}</li>`;
 }
 
 function comparisonPart(test: TestResult): Part {

@@ -1,6 +1,7 @@
 import type { Op } from '../../../src/history/op.js';
 import { APP_WORKLOAD, type TestResult, type TestStep } from '../../store/app-tests.js';
 import type { StoredChecker } from '../../store/schema.js';
+import type { Explained, Traced } from '../../store/stepping.js';
 import { syntheticRun, type StoredParts } from './synthetic-run.js';
 
 const ROUNDS = { rounds: 9, calmRounds: 9, failedRounds: 0 };
@@ -37,4 +38,29 @@ export function failedAppRun(extra = ''): StoredParts {
   const tests = [PASSED, failed];
   const verdict = { verdict: 'invalid', kind: 'safety', headline, checkers, tests } as const;
   return { plan: { ...plan, app: 'shop.mjs' }, run, ops, results: { ...results, ...verdict, faults: [] } };
+}
+
+/** Two calls read the stock, and then both change it. `extra` is added to the application's texts. */
+export function stockTrace(extra = ''): Explained {
+  const place = { database: `db${extra}`, protocol: 'postgres', tables: ['products'] } as const;
+  const read = { ...place, verb: 'select', writes: [], text: 'SELECT stock FROM products WHERE id = <a>' } as const;
+  const text = `UPDATE products SET stock = stock - 1, sold = sold + 1 WHERE id = <a>${extra}`;
+  const write = { ...place, verb: 'update', writes: ['products'], text, result: `1 row${extra}` } as const;
+  const statements: readonly Traced[] = [
+    { ...read, by: 'first', result: '1', mark: 'held' },
+    { ...read, by: 'second', result: '1' },
+    { ...write, by: 'second' },
+    { ...write, by: 'first' },
+  ];
+  const buy = { f: `buy${extra}`, value: 1 };
+  const hold = {
+    test: 'stock',
+    kind: 'hold',
+    prefix: [],
+    first: buy,
+    second: buy,
+    shape: '0a',
+    occurrence: 0,
+  } as const;
+  return { hold, statements, total: 9, story: `Both read it.${extra}`, cure: `Lock the row.${extra}` };
 }

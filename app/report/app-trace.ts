@@ -1,0 +1,93 @@
+/** What the console and the report say about the statements of a stepped round, and about stepping as a whole. */
+import { formatDuration, plural, showCount } from '../shared/text.js';
+import type { TestResult } from '../store/app-tests.js';
+import type { Explained, Stepped, Traced } from '../store/stepping.js';
+
+type Side = Traced['by'];
+
+export interface StatementRow {
+  readonly by: Side;
+  readonly statement: Traced;
+  /** Set if the statements went to several databases. */
+  readonly database?: string;
+}
+
+/** A row is in the column of one call. A remark says what happened to that call. */
+export type TraceRow = StatementRow | { readonly by: Side; readonly remark: string };
+
+/** Such as `A: buy` and `B: read`. A lost reply has only the first. */
+export function traceTitles({ hold: { first, second } }: Explained): readonly string[] {
+  return second === undefined ? [`A: ${first.f}`] : [`A: ${first.f}`, `B: ${second.f}`];
+}
+
+export function traceRows(trace: Explained): readonly TraceRow[] {
+  const { statements } = trace;
+  const hasSeveral = new Set(statements.map(({ database }) => database)).size > 1;
+  return statements.flatMap((statement) => {
+    const { by, database } = statement;
+    const row = { by, statement, ...(hasSeveral && { database }) };
+    return [
+      ...remarksBefore(statement, trace),
+      row,
+      ...remarksAfter(statement, trace).map((remark) => ({ by, remark })),
+    ];
+  });
+}
+
+function remarksBefore(statement: Traced, trace: Explained): readonly TraceRow[] {
+  const { statements, hold } = trace;
+  if (statement === statements.find(({ mark }) => mark === 'unsent')) return [{ by: 'first', remark: 'never sent:' }];
+  // A statement that was itself held stands where it was sent on, but its call has waited since the other one began.
+  const isFirstInHold = statement === statements.find(({ by, mark }) => by === 'second' || mark === 'held');
+  return hold.isBefore && isFirstInHold ? [{ by: 'first', remark: holdRemark(trace) }] : [];
+}
+
+function remarksAfter({ by, mark }: Traced, trace: Explained): readonly string[] {
+  if (mark === 'held') return trace.hold.isBefore ? [] : [holdRemark(trace)];
+  if (mark === 'waited') return [`waits until ${by === 'first' ? 'B' : 'A'} goes on`];
+  if (mark !== 'cut') return [];
+  return ['executed, but the reply is lost', ...(trace.isRepeated ? ['the client repeats its request'] : [])];
+}
+
+function holdRemark({ leaseMs }: Explained): string {
+  return leaseMs === undefined ? 'held while B runs' : `held past its lease of ${formatDuration(leaseMs)}`;
+}
+
+/** Such as "6 of 88 statements. <a> stands for a value that the test did not send or read." */
+export function traceCaption({ statements, total, isSecondLate }: Explained): string {
+  const shown = statements.filter(({ mark }) => mark !== 'unsent').length;
+  const hasStandIns = statements.some(({ text, result = '' }) => `${text} ${result}`.includes('<a>'));
+  const sentences = [
+    shown < total && `These are ${showCount(shown)} of ${plural(total, 'statement')}.`,
+    hasStandIns && 'Values that the test did not send or read appear as <a>, <b> and so on.',
+    isSecondLate && 'B did not end while A was held, although none of its statements was waiting.',
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
+
+/** The text of a test. Unless it has failed, that includes how far it was stepped. */
+export function textOfTest({ text, verdict, stepped }: TestResult): string {
+  const words = verdict === 'invalid' ? undefined : steppedWords(stepped);
+  return words === undefined ? text : `${text}; ${words}`;
+}
+
+/** Says what the text of the test leaves out about stepping. */
+export function steppingNote({ verdict, stepped, trace }: TestResult): string | undefined {
+  const words = verdict === 'invalid' && trace === undefined ? steppedWords(stepped) : undefined;
+  const sentences = [
+    stepped?.isChanged && 'The call no longer sends the statement that was held, so it was stepped from the start.',
+    words !== undefined && `Stepping did not explain this failure. It had ${words}.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || undefined;
+}
+
+/** Such as "6 holds and 5 lost replies (2 not reached)". */
+function steppedWords(stepped: Stepped | undefined): string | undefined {
+  if (stepped === undefined) return undefined;
+  const { holds, cuts, missed, isCutShort } = stepped;
+  const counts = [holds > 0 && plural(holds, 'hold'), cuts > 0 && plural(cuts, 'lost reply', 'lost replies')];
+  const played = counts.filter(Boolean).join(' and ');
+  if (played === '') return isCutShort ? 'no time for a hold' : 'no statement to hold';
+  const limits = [missed > 0 && `${showCount(missed)} not reached`, isCutShort && 'no time for more'].filter(Boolean);
+  return limits.length === 0 ? played : `${played} (${limits.join(', ')})`;
+}
