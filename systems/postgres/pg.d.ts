@@ -6,9 +6,11 @@ declare module 'pg' {
     constructor(config: object);
     on(event: 'error', listener: () => void): this;
     on(event: 'notice', listener: (notice: { readonly routine?: string; readonly message: string }) => void): this;
+    once(event: 'notification', listener: (notification: { readonly payload: string }) => void): this;
     connect(): Promise<void>;
+    end(): Promise<void>;
     query(
-      text: string,
+      text: string | { readonly name: string; readonly text: string; readonly values: readonly unknown[] },
       values?: readonly unknown[],
     ): Promise<{
       readonly rows: readonly Record<string, unknown>[];

@@ -1,6 +1,9 @@
 /** What the proxy needs from a protocol. A reader only looks at bytes: the proxy keeps, delays and forwards them. */
 import type { Endpoint, Reply, StatementValue } from '../../../src/index.js';
 
+/** The first byte of a connection that begins with TLS. */
+export const TLS_HANDSHAKE = 0x16;
+
 export interface Dialect {
   /** Creates the reader of one connection. */
   reader(conversation: Conversation): Reader;
@@ -23,11 +26,13 @@ export interface Reader {
 /**
  * What a reader reports during a step. A report concerns the bytes of that step's direction, from the previous report
  * to the end of the step. While a gate is watching, bytes wait for their report, so a reader must report whatever the
- * other side needs in order to go on. A step makes at most one of the reports `pass`, `sent` and `answered`.
+ * other side needs in order to go on. The first report of a step gets its bytes.
  */
 export interface Conversation {
   /** If this is false, a reader need not decode anything. It can change between any two steps. */
   readonly isWatched: boolean;
+  /** Whether the client connects from a loopback address. Some drivers then check no certificate. */
+  readonly isLoopback: boolean;
   /** The bytes neither complete a statement nor let a driver finish one. */
   pass(): void;
   /** The bytes complete a statement. Unless a gate is watching, they pass, and there is no result. */
