@@ -83,6 +83,7 @@ describe('the reading of a command of Redis', () => {
     ['UNLINK laravel_cache_price_17', 'delete laravel_cache_price_*!'],
     ['SET lock:invoices:3f2a9c1e-77aa-4c0d-9b1e-0a1b2c3d4e5f x nx', 'lock lock:invoices:*!'],
     ['SET session:letmein:user NX', 'update session:*:user!'],
+    ['GET price-list:prices-kobalur-0007', 'select price-list:*'],
     ['MSET a:1 b:1 c:1 d:1', 'update a:*! c:*!'],
     ['BRPOP queue:default 2', 'update queue:*!'],
     ['EVALSHA 0a1b 2 bull:mail:wait bull:mail:id other:1', 'update bull:mail:*!'],

@@ -12,9 +12,14 @@ const SECRET_LABEL = /(token|secret|sess|session|password|auth|key|code|otp|nonc
 const LONGEST_WORD = 14;
 
 /** Whether a text looks like something that a programmer wrote, such as `invoices` or `lineItems`. */
-export function isPlainWord(text: string): boolean {
+function isPlainWord(text: string): boolean {
   if (!/^[A-Za-z][a-z]*([A-Z][a-z]{2,}){0,3}$/.test(text) || /^[a-f]{8,}$/.test(text)) return false;
   return text.split(/(?=[A-Z])/).every((word) => word.length <= LONGEST_WORD && !/[^aeiouy]{5}/i.test(word));
+}
+
+/** One plain word, or several with hyphens. */
+export function isCompound(text: string): boolean {
+  return text.split('-').every(isPlainWord);
 }
 
 export function partsOfKey(key: string): readonly KeyPart[] {
@@ -26,7 +31,7 @@ export function partsOfKey(key: string): readonly KeyPart[] {
   return parts.map((part) => (part === id ? { ...part, isConstant: false } : part));
 }
 
-/** In a piece such as `price_list_7f3a`, the words at the start are constant. */
+/** In a piece such as `price_list_7f3a`, the words at the start are constant. An id may have words and hyphens. */
 function partsOfPiece(piece: string, before: string): readonly KeyPart[] {
   if (SEPARATOR.test(piece)) return [{ text: piece, isConstant: true }];
   const length = SECRET_LABEL.test(before) || hide(piece) !== piece ? 0 : constantLength(piece);
@@ -39,9 +44,9 @@ function partsOfPiece(piece: string, before: string): readonly KeyPart[] {
 
 function constantLength(piece: string): number {
   let length = 0;
-  for (const word of piece.split(/(?<=[-_./])/)) {
-    const letters = word.replace(/[-_./]$/, '');
-    if (!isPlainWord(letters) || (letters.length < 3 && word !== piece)) break;
+  for (const word of piece.split(/(?<=[_./])/)) {
+    const letters = word.replace(/[_./]$/, '');
+    if (!isCompound(letters) || (letters.length < 3 && word !== piece)) break;
     length += word.length;
     if (SECRET_LABEL.test(word)) break;
   }

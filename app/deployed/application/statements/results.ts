@@ -3,7 +3,7 @@ import type { Reply } from '../../../../src/control/statements.js';
 import { hide } from '../../../../src/secrets/hide.js';
 import { clipWords, plural } from '../../../shared/text.js';
 import type { Verb } from '../../../store/stepping.js';
-import { isPlainWord } from './redis-keys.js';
+import { isCompound } from './redis-keys.js';
 import type { Values } from './values.js';
 
 const MOST_VALUES = 3;
@@ -35,12 +35,16 @@ export function resultOfCommand({ values: all }: Reply, values: Values): string 
 /** A message can quote data in any way, so it is shown only as far as it consists of plain words. */
 export function resultOfError({ code, message }: NonNullable<Reply['error']>, values: Values): string {
   const words = hide(message).split(' ');
-  const isWord = (word: string, i: number): boolean =>
-    isPlainWord(word.replace(/[,;]$/, '').replace('-', '')) || (i === 0 && /^[A-Z]{3,12}$/.test(word));
-  const end = RAISED.test(code) ? 0 : words.findIndex((word, i) => !isWord(word, i));
+  const end = RAISED.test(code) ? 0 : words.findIndex((word, i) => !isProse(word, i));
   if (end === -1) return `ERROR: ${clipWords(words.join(' '), LONGEST_ERROR)}`;
   const rest = words.slice(end).join(' ');
   const constraint = code.startsWith('23') ? CONSTRAINT.exec(hide(message))?.groups?.['name'] : undefined;
   const ending = constraint === undefined ? values.standIn(rest) : `(${constraint})`;
   return `ERROR: ${clipWords([...words.slice(0, end), ending].join(' '), LONGEST_ERROR)}`;
+}
+
+/** An error of Redis begins with a word in capitals. */
+function isProse(word: string, position: number): boolean {
+  if (position === 0 && /^[A-Z]{3,12}$/.test(word)) return true;
+  return isCompound(word.replace(/[,;]$/, ''));
 }

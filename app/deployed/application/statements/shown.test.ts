@@ -54,6 +54,10 @@ describe('the text of a statement', () => {
     ],
     [sql('SELECT 1 FROM a WHERE token = $1 AND id = 1', 'abcdef'), 'SELECT 1 FROM a WHERE token = <a> AND id = 1'],
     [redis('SET', 'lock:carts:r7k2-104', 'f00d-1', 'PX', '1000', 'NX'), 'SET lock:carts:r7k2-104 <a> PX 1000 NX'],
+    [
+      sql('SELECT coalesce(sum(payments.amount_in_cents), $1::INTEGER) AS coalesce_1 FROM payments', '0'),
+      'SELECT coalesce(sum(amount_in_cents), 0::INTEGER) FROM payments',
+    ],
     [redis('GET', 'session:letmein'), 'GET session:<a>'],
     [redis('EVALSHA', '0a1b', '3', 'jobs:1', 'jobs:2', 'jobs:3', 'x'), 'EVALSHA (script) jobs:1 jobs:2 …'],
   ])('%#', (sent, text) => {

@@ -4,7 +4,7 @@ import type { Command, Placed } from './clauses.js';
 import { isName, isValue, syntaxOf } from './tokens.js';
 
 /** Stands for all the locks that an application takes by a name or a number. */
-export const ADVISORY_LOCK = 'advisory lock';
+const ADVISORY_LOCK = 'advisory lock';
 
 const TAKES_LOCK = /^(pg_(try_)?advisory_(xact_)?lock(_shared)?|get_lock)$/;
 const RELEASES_LOCK = /^(pg_advisory_unlock\w*|release_lock|release_all_locks)$/;

@@ -9,8 +9,10 @@ import type { Values } from './values.js';
 
 const LONGEST_TEXT = 200;
 const LONGEST_COLUMNS = 44;
-const LONGEST_INSERTED = 72;
+const LONGEST_LIST = 72;
 const SHORTEST_CLAUSE = 16;
+/** Columns that begin with one of these are the point of their statement. */
+const AGGREGATE = /^.{0,24}\b(count|sum|max|min)\(/i;
 
 interface Clause {
   readonly keyword: string;
@@ -81,8 +83,9 @@ function isAmongColumns({ clause, command }: Placed): boolean {
 function shortened({ keyword, text }: Clause, i: number, clauses: readonly Clause[]): string {
   const safe = hide(text);
   const isColumns = keyword === 'returning' || (keyword === 'select' && clauses[i + 1]?.keyword === 'from');
+  if (isColumns && AGGREGATE.test(safe)) return clipClause(safe, LONGEST_LIST);
   if (isColumns && safe.length > LONGEST_COLUMNS) return safe.replace(/(?<=\w)\W.*/s, ' …');
-  return keyword === 'into' || keyword === 'values' ? clipClause(safe, LONGEST_INSERTED) : safe;
+  return keyword === 'into' || keyword === 'values' ? clipClause(safe, LONGEST_LIST) : safe;
 }
 
 /** Cuts the longest clauses, so that each keeps its beginning. */
