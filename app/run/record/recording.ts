@@ -174,16 +174,17 @@ export class Recording {
     this.run.log(message);
   }
 
-  /** Performs and records the operations of a generator. All their events get the `marks`. */
-  async interpret(generator: Generator, marks?: Pick<Op, 'final'>): Promise<void> {
+  /** Performs and records the operations of a generator. With `final`, all their events get that mark. */
+  async interpret(generator: Generator, options: Pick<Op, 'final'> & Pick<InterpreterOptions, 'ready'> = {}) {
+    const { final, ready } = options;
     this.#processes = await interpret({
       generator,
       ...clientSettings(this.run, this.limits?.callMs ?? this.plan.callTimeoutMs),
-      ...defined({ processes: this.#processes }),
+      ...defined({ processes: this.#processes, ready }),
       nemeses: new Map([...this.nemeses].map(([name, nemesis]) => [name, this.#invoker(name, nemesis)])),
       record: (event) => {
         this.#shardNotes.observe(event);
-        return this.recorder.record(marks === undefined ? event : { ...event, ...marks });
+        return this.recorder.record(final === undefined ? event : { ...event, final });
       },
       // An administrative call has its own timeout, which must expire first.
       nemesisTimeoutMs: CALL_MS + this.slowStartsMs + (this.plan.adminTimeoutMs ?? 0),
