@@ -6,8 +6,8 @@ import { isRecord } from './is-record.js';
 import type { Op } from './op.js';
 import type { RoundEnd, RoundStart } from './rounds.js';
 
-/** The phases of a run, in order; `core` is optional. */
-const PHASES = ['provision', 'load', 'heal', 'core', 'final', 'done'] as const;
+/** The phases of a run, in order; `step` and `core` are optional. */
+const PHASES = ['provision', 'step', 'load', 'heal', 'core', 'final', 'done'] as const;
 export type Phase = (typeof PHASES)[number];
 
 /** The healthy quorum of the core phase, and the fault on each other node. */

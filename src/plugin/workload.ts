@@ -3,6 +3,7 @@ import type { ReadOnlyOperations } from '../history/changes.js';
 import type { History } from '../history/history.js';
 import type { Key, Op } from '../history/op.js';
 import type { CheckContext, Checker } from './checker.js';
+import type { Director } from './director.js';
 import type { Run } from './system.js';
 
 /** The promise that reads may lag, but that in the end all nodes agree on everything that was acknowledged. */
@@ -32,11 +33,10 @@ export interface Workload {
    * these phases within a run so that values can stay unique: 1 is the quorum-only phase, and audits count from 2.
    */
   final(run: Run, keys: readonly Key[], round?: number): Generator;
-  /**
-   * Returns a generator that runs last, for a checker that needs further calls before it can decide. `events` is the
-   * history, which grows as they are recorded. The generator must limit its own time and rate.
-   */
-  readonly confirm?: (run: Run, events: readonly Op[]) => Generator;
+  /** Runs before the load if the plan has `stepping`. It must limit its own time and rate. */
+  readonly step?: (run: Run, director: Director) => Promise<void>;
+  /** Runs last, for a checker that needs further calls before it can decide. It must limit its own time and rate. */
+  readonly confirm?: (run: Run, director: Director) => Promise<void>;
   /**
    * Set if the load may pause for `final` and then go on, with a new process for each client. Such an audit finds a
    * loss soon after the fault that caused it. Every checker of the workload must define `stands`.

@@ -22,7 +22,7 @@ import { READ, SETUP, type AppFile, type Test } from './file.js';
 import { Connections } from './requests/http.js';
 import { Identity } from './requests/identity.js';
 import { outcomeOf } from './requests/outcome.js';
-import { isSerialKey, LOGIN, SESSION_LOST, testOf } from './round.js';
+import { isHeldKey, isSerialKey, LOGIN, SESSION_LOST, testOf } from './round.js';
 import { Routes } from './requests/routes.js';
 import { withCalls } from './proof/steps.js';
 import { LONGEST_REQUEST_MS, Survey } from './play/survey.js';
@@ -205,7 +205,7 @@ export class Session {
   async #perform(
     test: Test,
     subject: Subject,
-    { f, key = '', value }: Call,
+    { f, key = '', value, pauseMs = 0 }: Call,
     place: Place & Pick<CallSetting, 'trustsSession'>,
   ): Promise<Performed> {
     const { connections, signal, node, driver, trustsSession } = place;
@@ -214,11 +214,13 @@ export class Session {
     const identity = f === SETUP ? subject.identity : new Identity(subject.identity);
     const purpose = f === SETUP || f === READ ? f : 'action';
     const retries = purpose === 'action' && test.retry === true && !this.isOnTrial;
-    const givesUpMs = retries && !isSerialKey(key) ? this.#givesUpMs(test, key, value) : undefined;
+    const mayGiveUp = retries && !isSerialKey(key) && !isHeldKey(key);
+    const givesUpMs = mayGiveUp ? this.#givesUpMs(test, key, value) : undefined;
     const name = `${test.name}: ${f}`;
-    using watchdog = this.#newWatchdog(signal);
-    const patientMs = PATIENCE.multiple * this.survey.usualMs(test, f);
-    const patienceMs = Math.round(Math.min(patientMs, PATIENCE.share * watchdog.limitMs));
+    using watchdog = this.#newWatchdog(signal, pauseMs);
+    // A request that is held must not be repeated meanwhile.
+    const patientMs = isHeldKey(key) ? Infinity : PATIENCE.multiple * this.survey.usualMs(test, f);
+    const patienceMs = Math.round(pauseMs + Math.min(patientMs, PATIENCE.share * (watchdog.limitMs - pauseMs)));
     const exchange = this.#newExchange(name, watchdog, {
       connections,
       purpose,
@@ -242,10 +244,11 @@ export class Session {
     return { outcome, exchange, usesOnlyLogin: subject.identity.isEmpty && !exchange.hasOwnHeaders };
   }
 
-  #newWatchdog(deadline: AbortSignal): Watchdog {
+  /** `pauseMs` is the time for which the call will be held. */
+  #newWatchdog(deadline: AbortSignal, pauseMs = 0): Watchdog {
     const { clock, callTimeoutMs = 0 } = this.run;
     const limitMs = this.isOnTrial ? Math.max(LONGEST_REQUEST_MS, callTimeoutMs) : this.limits.requestMs;
-    return new Watchdog(clock, limitMs, deadline);
+    return new Watchdog(clock, limitMs + pauseMs, deadline);
   }
 
   /** `name` is that of the function, with its test. */

@@ -19,6 +19,8 @@ export interface PlannedCall {
   readonly value: number | null;
 }
 
+export const A_READ: PlannedCall = { f: READ, value: null };
+
 /** The key of a round, such as `stock-12`. */
 export function keyOf(test: Test, serial: number | string): string {
   return `${test.name}-${serial}`;
@@ -31,6 +33,15 @@ export function serialKeyOf(test: Test, serial: number | string): string {
 
 export function isSerialKey(key: Key | undefined): boolean {
   return /-s[^-]*$/.test(String(key));
+}
+
+/** The key of a round in which a call is interrupted at one of its statements. */
+export function heldKeyOf(test: Test, serial: number): string {
+  return keyOf(test, `h${serial}`);
+}
+
+export function isHeldKey(key: Key | undefined): boolean {
+  return /-h[^-]*$/.test(String(key));
 }
 
 export function testNameOf(key: Key | undefined): string {

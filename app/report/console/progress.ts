@@ -46,6 +46,7 @@ const RATE_NS = NS_PER_S;
 const OVERRUN_MS = 2000;
 const LABELS: Readonly<Record<Phase, string>> = {
   provision: 'starting the cluster',
+  step: 'stepping',
   load: 'testing',
   heal: 'healing all faults',
   core: 'testing a quorum',

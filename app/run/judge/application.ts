@@ -33,7 +33,7 @@ export function applicationAnswer(
   { results, history }: Evidence,
   usual: Headline,
 ): Headline & Pick<StoredResults, 'tests'> {
-  const checked = results.checkers.find(({ name }) => name === APP_WORKLOAD)?.details?.['tests'];
+  const { tests: checked, obstacles = [] } = results.checkers.find(({ name }) => name === APP_WORKLOAD)?.details ?? {};
   if (checked === undefined) return usual;
   const names = NodeNames.ofPlan(plan);
   // A kill has its effect before its start is complete.
@@ -43,12 +43,13 @@ export function applicationAnswer(
   const tests = (checked as readonly TestResult[]).map((test) => diagnosed(test, faults, names));
   const decisive = new Set(decisiveFindings(results).map(({ kind }) => kind));
   const failed = tests.filter(({ name, verdict }) => verdict === 'invalid' && decisive.has(name));
+  const ofStepping = steppingAdvice(obstacles as readonly string[], tests);
   const [first, second] = failed;
   if (first !== undefined) {
     const headline =
       second === undefined ? usual.headline : `${failed.length} tests failed: ${andList(namesOf(failed), 8)}.`;
     const narrowing = tests.length > 1 && `To run only one test, add --tests ${shellWord(first.name)}.`;
-    const advice = [narrowing, scenarioAdvice(tests)].filter(Boolean).join(' ') || undefined;
+    const advice = [narrowing, scenarioAdvice(tests), ofStepping].filter(Boolean).join(' ') || undefined;
     return { headline, ...defined({ advice, stuck: usual.stuck }), tests };
   }
   if (results.verdict !== 'valid') return { ...usual, tests };
@@ -56,7 +57,9 @@ export function applicationAnswer(
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
   const ofScenarios = scenarioAdvice(tests);
-  const sentences = isInUse(plan.deployed) ? [ofScenarios ?? AFTER_PASS_AT, FOR_FAULTS] : [ofScenarios, AFTER_PASS];
+  const sentences = isInUse(plan.deployed)
+    ? [ofScenarios ?? AFTER_PASS_AT, ofStepping, FOR_FAULTS]
+    : [ofScenarios, ofStepping, AFTER_PASS];
   return { headline, advice: sentences.filter(Boolean).join(' '), tests };
 }
 
@@ -64,10 +67,20 @@ const namesOf = (tests: readonly TestResult[]): readonly string[] => tests.map((
 
 function diagnosed(test: TestResult, faults: readonly RecordedFault[], names: NodeNames): TestResult {
   const others = test.others?.map((proof) => {
-    const { cause } = diagnosis({ ...test, ...proof }, faults, names);
+    const { cause } = diagnosis({ ...withoutTrace(test), ...proof }, faults, names);
     return { ...proof, ...defined({ cause }) };
   });
   return { ...test, ...diagnosis(test, faults, names), ...defined({ others }) };
+}
+
+function withoutTrace({ trace: _, ...test }: TestResult): TestResult {
+  return test;
+}
+
+function steppingAdvice(obstacles: readonly string[], tests: readonly TestResult[]): string | undefined {
+  if (obstacles.length === 0) return undefined;
+  const what = tests.some(({ stepped }) => stepped !== undefined) ? 'Some statements were not' : 'No statement was';
+  return `${what} stepped, because ${obstacles.join(', and because ')}.`;
 }
 
 /** Says how many scenarios the tests without rules have left. */
@@ -85,6 +98,8 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const { steps = [] } = test;
   const wrong = steps.findLast(({ isWrong }) => isWrong);
   if (wrong === undefined) return {};
+  // The statements of a stepped round say what happened.
+  if (test.trace !== undefined) return defined({ advice: test.advice ?? adviceFor(test, wrong, false, []) });
   const pause = faults.find((fault) => isAcrossPause(steps, wrong, fault));
   if (pause !== undefined && test.broken !== 'eventually') return leaseDiagnosis(test, pause, names);
   const before = steps.filter((step) => step.event !== wrong.event);

@@ -2,7 +2,7 @@
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
-import { isLasting } from '../../deployed/application/file.js';
+import { isLasting, SETTLE_MS } from '../../deployed/application/file.js';
 import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { scenariosMs } from '../../deployed/application/play/scenario-time.js';
 import { applicationOf, type NamedTests } from '../../deployed/applications.js';
@@ -39,8 +39,6 @@ const MOST_LOAD_MS = 300_000;
 const CALM = { ms: 6000, atMs: 20_000, share: 0.2 };
 /** The same if a test has no rules. */
 const COMPARING = { leastMs: 15_000, share: 0.4 };
-/** The time for `eventually`. Job queues commonly need a minute to notice that a worker has died. */
-const SETTLE_MS = { afterFaults: 75_000, otherwise: 20_000 };
 
 /** Without `leaseMs`, the longest pause outlasts leases of this length. */
 const COMMON_LEASE_MS = 30_000;
@@ -91,7 +89,7 @@ export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
 /** How long an application gets to recover and to finish its jobs. Undefined without `--app`. */
 export function settleMsOf(named: NamedTests, { nemeses }: Pick<ChosenFaults, 'nemeses'>): number | undefined {
   const file = applicationOf(named)?.file;
-  return file && (file.settleMs ?? (nemeses.includes('kill') ? SETTLE_MS.afterFaults : SETTLE_MS.otherwise));
+  return file && (file.settleMs ?? (nemeses.includes('kill') ? SETTLE_MS.afterKills : SETTLE_MS.otherwise));
 }
 
 /** Returns undefined without `--app`, and if the options name other faults or another schedule. */

@@ -6,6 +6,7 @@ import type { Call } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { isInUse } from '../../store/deployed.js';
 import { catchUp, type Patience } from './catch-up.js';
+import { direct } from './directed.js';
 import { FinalProgress, type FinalLimits } from './final-progress.js';
 import { endingWhen } from './gates.js';
 import type { Recording } from './recording.js';
@@ -48,11 +49,8 @@ export async function finalPhase(recording: Recording): Promise<void> {
     await recording.interpret(clients(progress.follow(paced(recording, reads))), { final: true });
   }
   if (recording.goesOn && !progress.isCutShort) await ruleOutLag(recording);
-  if (recording.goesOn && parts.workload.confirm !== undefined) {
-    const showProgress = (words: string): void => recording.showProgress(words);
-    const calls = parts.workload.confirm({ ...run, showProgress }, events);
-    await recording.interpret(clients(progress.follow(calls)));
-  }
+  const { confirm } = parts.workload;
+  if (recording.goesOn && confirm !== undefined) await direct(recording, confirm, (calls) => progress.follow(calls));
   // The checkers of a queue or a log know for themselves how far it was read.
   if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress, keys);
 }

@@ -30,6 +30,7 @@ const MAX_STRETCH = 3;
 export async function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
   recording.begin('load');
+  if (plan.stepping?.isAll === true) return;
   const startNs = run.clock.now();
   const load = new Load(recording);
   const rounds = plan.script?.faults === undefined ? plan.rounds : undefined;

@@ -14,6 +14,7 @@ import { SHARDS, type Round } from '../../store/rounds.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
 import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
+import { direct } from './directed.js';
 import { ExitWatch } from './exit-watch.js';
 import { finalPhase } from './final-phase.js';
 import { healPhase } from './heal-phase.js';
@@ -137,6 +138,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   const monitor = startMonitor(recording);
   using _overload = watchOverload(recording);
   try {
+    await stepPhase(recording);
     await loadPhase(recording);
     monitor.endLoad();
     if (!recording.hasFinalReads) await recover(recording, monitor);
@@ -219,6 +221,13 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
 function watchOverload({ plan: { parallel }, run, recorder }: Recording): OverloadWatch | undefined {
   if (parallel === undefined) return undefined;
   return new OverloadWatch(run.clock, (ms) => recorder.note('monitor', 'overload', { ms, parallel }));
+}
+
+async function stepPhase(recording: Recording): Promise<void> {
+  const { plan, parts } = recording;
+  if (plan.stepping === undefined || parts.workload.step === undefined) return;
+  recording.begin('step', plan.stepping.timeMs);
+  await direct(recording, parts.workload.step);
 }
 
 /** Ends the faults, and tests whether the system has survived them. */

@@ -17,6 +17,7 @@ const MAX_EVENTS = 8;
 /** The phases of a run in words. */
 const PHASE_WORDS: Readonly<Record<string, string>> = {
   provision: 'starting the cluster',
+  step: 'stepping',
   load: 'under load',
   heal: 'healing all faults',
   core: 'testing whether a quorum alone makes progress',

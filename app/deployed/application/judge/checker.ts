@@ -11,12 +11,16 @@ import { failureIn, serverErrorIn, sizeOfFailure, unreadable, unsettledIn, type 
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { adviceAbout, gapIn, warningsAbout } from './gaps.js';
 import { SecretNeeded } from './originals.js';
-import { endOf, isAction, isAnswered, isLost, isSerialKey, readsOf, testOf } from '../round.js';
+import { endOf, isAction, isAnswered, isHeldKey, isLost, isSerialKey, readsOf, testOf } from '../round.js';
+import { isAfterLoad } from '../serial/references.js';
+import { explain } from '../statements/explain.js';
+import { rankOfKind } from '../stepping/notes.js';
+import { gapInReplay, traceOf, warningsAboutStepping } from './stepped.js';
 import { serialVerdict, wordsOfPass } from './serial/verdict.js';
 import type { WrongState } from './serial/wrong-state.js';
 import { holds } from './rules.js';
 import { stepsOf } from '../proof/steps.js';
-import { courseOf, haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
+import { courseOf, haveLasted, isCalm, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
 
 const ROUND_CHECK_MS = 2000;
 const FEW_ROUNDS = 40;
@@ -64,17 +68,17 @@ function roundsOf(test: Test, file: AppFile, history: History): readonly Round[]
 }
 
 /**
- * The rounds whose session is gone, and those of each test that fails for a round that cannot be read. Serial rounds
- * after the load count too, because their calls are not repeated until they succeed.
+ * The rounds whose session is gone, and those of each test that fails for a round that cannot be read. Serial and
+ * stepped rounds after the load count too, because their calls are not repeated until they succeed.
  */
 export function brokenKeysOf(file: AppFile, history: History, context: CheckContext): ReadonlySet<Key> {
   const course = courseOf(history.ops, context.livenessBoundMs);
   const broken = file.tests.flatMap((test) => {
     const rounds = roundsOf(test, file, history);
     const hasFailed = unreadableIn(rounds, course).length > 0;
-    const isLateSerial = ([first]: Round): boolean =>
-      first !== undefined && isSerialKey(first.invoke.key) && first.invoke.time >= course.finalNs;
-    return rounds.filter((round) => isLost(round) || isLateSerial(round) || (hasFailed && !endsAnswered(round)));
+    const isDirected = ([first]: Round): boolean => isSerialKey(first?.invoke.key) || isHeldKey(first?.invoke.key);
+    const isLate = (round: Round): boolean => isDirected(round) && isAfterLoad(round, course);
+    return rounds.filter((round) => isLost(round) || isLate(round) || (hasFailed && !endsAnswered(round)));
   });
   return new Set(broken.flatMap(([first]) => first?.invoke.key ?? []));
 }
@@ -101,7 +105,7 @@ function check(file: AppFile, history: History, context: CheckContext): CheckRes
   const judged = file.tests.map((test) => judgeIfPossible(test, roundsOf(test, file, history), course));
   const tests = judged.map(({ result }) => result);
   const anomalies = judged.flatMap(({ result, failures }, rank) => (failures ? anomalyOf(result, failures, rank) : []));
-  const facts = { anomalies, details: { tests } };
+  const facts = { anomalies, details: { tests, ...defined({ obstacles: course.stepping.summary?.obstacles }) } };
   if (anomalies.length > 0) {
     const summary = `${andList(anomalies.map(({ kind }) => kind))} failed`;
     const extent = { unit: 'test', total: tests.length, affected: anomalies.length, state: 'failed' };
@@ -131,7 +135,7 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const unsettled = rounds.flatMap((round) => unsettledIn(test, round) ?? []);
   const kinds = [
     outcomes.filter((outcome) => typeof outcome === 'object'),
-    rounds.flatMap((round) => serverErrorIn(test, round, course.firstFault) ?? []),
+    rounds.flatMap((round) => serverErrorIn(test, round, (call) => isCalm(call, course)) ?? []),
     unreadableIn(rounds, course),
     overdue(unsettled, test, rounds, course),
   ];
@@ -144,35 +148,46 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const failedKeys = new Set(failed.map(([first]) => first?.invoke.key));
   const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
   const played = rounds.filter((round) => wasPlayed(round) || hasFailed(round));
-  const warnings = [...warningsAbout(rounds, course, failure), ...(serial?.warnings ?? [])];
+  const warnings = [
+    ...warningsAbout(rounds, course, failure),
+    ...(serial?.warnings ?? []),
+    ...warningsAboutStepping(test, course),
+  ];
+  const stepped = course.stepping.countsOf(test.name);
   const common = {
     name: test.name,
     rounds: played.length,
     calmRounds: played.filter((round) => !hasFailed(round) && lastActionOf(round) < course.firstFault).length,
     failedRounds: failedKeys.size,
-    ...defined({ warning: warnings.join('; ') || undefined, compared: serial?.compared }),
+    ...defined({ warning: warnings.join('; ') || undefined, compared: serial?.compared, stepped }),
   };
   if (failure !== undefined) {
     const advice = [adviceAbout(failure), serial?.advice].filter(Boolean).join(' ') || undefined;
-    const others = otherStates.length === 0 ? undefined : otherStates.map(proofOf);
-    const result: TestResult = { ...common, verdict: 'invalid', ...proofOf(failure), ...defined({ advice, others }) };
+    const others = otherStates.length === 0 ? undefined : otherStates.map((other) => proofOf(other, course));
+    const result: TestResult = {
+      ...common,
+      verdict: 'invalid',
+      ...proofOf(failure, course),
+      ...defined({ advice, others }),
+    };
     return { result, failures: [failure, ...otherStates] };
   }
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
-  const doubts = { undecided, unsettled: unsettled.length, firstFault: course.firstFault };
-  const gap = gapIn(test, rounds, doubts) ?? serial?.gap;
+  const doubts = { undecided, unsettled: unsettled.length, course };
+  const gap = gapInReplay(test, course) ?? gapIn(test, rounds, doubts) ?? serial?.gap;
   if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
   const answers = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
-  const text = serial === undefined ? answers : wordsOfPass(serial.compared, played.length);
+  const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, played.length);
   // The run's own advice counts the scenarios of all tests without rules.
-  const isThin = serial === undefined && played.length < FEW_ROUNDS;
+  const isThin = serial === undefined && !course.stepping.isAll && played.length < FEW_ROUNDS;
   const thin = isThin && { advice: 'So few rounds easily miss a race: raise --time.' };
   return { result: { ...common, verdict: 'valid', text, ...thin } };
 }
 
-function proofOf(failure: Failure | WrongState): TestProof {
+function proofOf(failure: Failure | WrongState, course: Course): TestProof {
   const { broken, text, calls, wrong, contrasts } = failure;
-  const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts) };
+  const trace = traceOf(failure, course);
+  const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts), ...(trace && { trace: explain(trace) }) };
   if (!('states' in failure)) return proof;
   const { states, rounds, scenarios } = failure;
   return { ...proof, states, alike: { rounds: rounds.length, scenarios } };
@@ -203,13 +218,16 @@ function lastSettlingNs(test: Test, round: Round): number {
   return unsettled < 0 ? 0 : (reads[unsettled + 1]?.invoke.time ?? 0);
 }
 
-/** A failure without faults says more, even if it has more calls. */
-function simplestOf(failures: readonly Failure[], { firstFault }: Course): Failure | undefined {
+/** A failure with statements says more, even if it has more calls, and so does one without faults. */
+function simplestOf(failures: readonly Failure[], course: Course): Failure | undefined {
   // The read that breaks `eventually` always comes after the faults.
   const lastEventOf = ({ broken, wrong, calls }: Failure): number =>
     broken === 'eventually' ? lastActionOf(calls) : endOf(wrong);
-  const needsFault = (failure: Failure): number => Number(lastEventOf(failure) > firstFault);
-  return failures.toSorted((a, b) => needsFault(a) - needsFault(b) || sizeOfFailure(a) - sizeOfFailure(b))[0];
+  const needsFault = (failure: Failure): number => Number(lastEventOf(failure) > course.firstFault);
+  const kindOf = (failure: Failure): number => rankOfKind(traceOf(failure, course));
+  return failures.toSorted(
+    (a, b) => kindOf(a) - kindOf(b) || needsFault(a) - needsFault(b) || sizeOfFailure(a) - sizeOfFailure(b),
+  )[0];
 }
 
 function anomalyOf(

@@ -67,10 +67,14 @@ export function unsettledIn(test: Test, round: readonly Operation[]): Failure | 
   return brokenRule(test, 'eventually', breach, read, others);
 }
 
-/** Applies `noErrors` to the calls that ended before the event `firstFault`. */
-export function serverErrorIn(test: Test, round: readonly Operation[], firstFault: number): Failure | undefined {
+/** Applies `noErrors` to the calls that no fault has met. */
+export function serverErrorIn(
+  test: Test,
+  round: readonly Operation[],
+  isCalm: (call: Operation) => boolean,
+): Failure | undefined {
   if (test.noErrors !== true) return undefined;
-  const erring = round.filter((call) => endOf(call) < firstFault && requestsOf(call).some(isServerError));
+  const erring = round.filter((call) => requestsOf(call).some(isServerError) && isCalm(call));
   const [wrong] = erring.sort((a, b) => endOf(a) - endOf(b));
   if (wrong === undefined) return undefined;
   const text = `${wrong.invoke.f} got ${errorOf(wrong)} without any fault, which breaks noErrors`;

@@ -20,7 +20,7 @@ import {
 import { LOGIN_PAGE } from '../requests/meaning.js';
 import { holds } from './rules.js';
 import { stepsOf } from '../proof/steps.js';
-import type { Course } from './unreadable.js';
+import { isCalm, type Course } from './unreadable.js';
 
 type Round = readonly Operation[];
 
@@ -30,8 +30,12 @@ export interface Gap {
   readonly advice: string;
 }
 
-/** The rounds that could not be checked in time, those in which `eventually` does not hold yet, and the first fault. */
-type Doubts = Readonly<Record<'undecided' | 'unsettled' | 'firstFault', number>>;
+interface Doubts {
+  /** The rounds that could not be checked in time, and those in which `eventually` does not hold yet. */
+  readonly undecided: number;
+  readonly unsettled: number;
+  readonly course: Course;
+}
 
 const SETUP_ADVICE =
   'Each setup worked with a single client. If setups cannot run side by side, lower --concurrency to 4. ' +
@@ -44,7 +48,8 @@ const ERRORS_AS_ANSWER = "A response with GraphQL's errors counted as a success,
 const IF_REFUSAL = "If so, export outcome and return 'refused' for it.";
 
 export function gapIn(test: Test, rounds: readonly Round[], doubts: Doubts): Gap | undefined {
-  const gap = gapInCalls(test, rounds, doubts.firstFault);
+  const { firstFault, stepping } = doubts.course;
+  const gap = stepping.isAll ? undefined : gapInCalls(test, rounds, firstFault);
   if (gap === undefined) return gapInReads(test, rounds, doubts);
   // Without its setup, a round makes no calls, so that is the better explanation.
   const setups = rounds.flat().filter(({ invoke }) => invoke.f === SETUP);
@@ -83,13 +88,9 @@ function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): G
   };
 }
 
-function gapInReads(
-  test: Test,
-  rounds: readonly Round[],
-  { undecided, unsettled, firstFault }: Doubts,
-): Gap | undefined {
+function gapInReads(test: Test, rounds: readonly Round[], { undecided, unsettled, course }: Doubts): Gap | undefined {
   const lost = rounds.filter(isLost);
-  const denied = lost.flatMap((round) => round.find((call) => endOf(call) < firstFault && mayBeAboutData(call)) ?? []);
+  const denied = lost.flatMap((round) => round.find((call) => mayBeAboutData(call) && isCalm(call, course)) ?? []);
   if (denied.length > 0)
     return {
       text: `read was denied without any fault in ${plural(denied.length, 'round')}${suchAs(denied)}`,
@@ -113,7 +114,7 @@ function gapInReads(
   if (undecided > 0)
     return { text: `${plural(undecided, 'round')} took too long to check`, advice: 'Lower calls in this test.' };
   const reaches = (round: Round): boolean => readsOf(round).some((read) => holds(test, 'sometimes', read, round));
-  if (test.sometimes === undefined || rounds.some(reaches)) return undefined;
+  if (test.sometimes === undefined || course.stepping.isAll || rounds.some(reaches)) return undefined;
   return {
     text: 'sometimes held for no read, so the test proved little',
     advice: 'Make that state easier to reach, for example with a smaller stock, or raise calls in this test.',
@@ -137,7 +138,7 @@ export function adviceAbout({ calls }: Failure): string | undefined {
 /** `failure` is the one that the test's result shows, if any. */
 export function warningsAbout(rounds: readonly Round[], course: Course, failure?: Failure): readonly string[] {
   const isShown = failure?.broken === 'noErrors' || failure?.broken === 'read';
-  const unanswered = rounds.flat().filter((call) => endOf(call) < course.firstFault && !isAnswered(call));
+  const unanswered = rounds.flat().filter((call) => !isAnswered(call) && isCalm(call, course));
   const setups = unanswered.filter(({ invoke }) => invoke.f === SETUP);
   const others = unanswered.filter((call) => !setups.includes(call));
   // A race often ends in an exception, such as a violated constraint. That is no wrong answer, but worth knowing.

@@ -5,6 +5,7 @@ import type { Op, Operation } from '../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { READ } from '../file.js';
 import { endOf, hasLostSession, isAnswered, isServerError, requestsOf } from '../round.js';
+import { SteppingNotes } from '../stepping/notes.js';
 
 /** The runner's last read may come slightly before the bound is over. */
 export const WAITED_SHARE = 0.95;
@@ -15,19 +16,31 @@ const BEYOND_CHANCE = 20;
 
 /** What the check of a round must know about the run. */
 export interface Course {
-  /** The index of the first event of a fault. */
+  /** The index and the time of the first event of a fault. */
   readonly firstFault: number;
+  readonly firstFaultNs: number;
   /** When the faults were over. */
   readonly finalNs: number;
   readonly settleNs: number;
+  readonly stepping: SteppingNotes;
 }
 
+export type Recovery = Pick<Course, 'firstFault' | 'finalNs' | 'settleNs'>;
+
 export function courseOf(events: readonly Op[], settleMs: number): Course {
+  const fault = events.find(isFaultEvent);
   return {
-    firstFault: events.find(isFaultEvent)?.index ?? Infinity,
+    firstFault: fault?.index ?? Infinity,
+    firstFaultNs: fault?.time ?? Infinity,
     finalNs: phaseStart(events, 'final')?.time ?? Infinity,
     settleNs: settleMs * NS_PER_MS,
+    stepping: new SteppingNotes(events),
   };
+}
+
+/** Whether a call has met neither a fault nor what a lost reply may leave behind. */
+export function isCalm(call: Operation, { firstFault, stepping }: Course): boolean {
+  return endOf(call) < firstFault && !stepping.mayHaveDisturbed(call);
 }
 
 /** Whether a call ended with an error of the application, or threw. A timeout or a broken connection is neither. */
@@ -53,7 +66,7 @@ export function lastErrorsOf(round: readonly Operation[]): readonly Operation[] 
  * Whether a round's errors have outlasted the time for recovery. A fault may leave a round locked for a while, so that
  * time begins when the faults are over. If the errors began before any fault, it began with them.
  */
-export function haveLasted(errors: readonly Operation[], { firstFault, finalNs, settleNs }: Course): boolean {
+export function haveLasted(errors: readonly Operation[], { firstFault, finalNs, settleNs }: Recovery): boolean {
   const [first] = errors;
   const firstFinal = errors.find(({ invoke }) => invoke.time >= finalNs);
   if (first === undefined || firstFinal === undefined) return false;

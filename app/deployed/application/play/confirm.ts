@@ -1,19 +1,21 @@
 /** The end of a run with tests without rules. It plays and reads what it takes to clear or to confirm each suspect. */
-import * as gen from '../../../../src/generator/index.js';
 import { groupBy } from '../../../../src/history/group-by.js';
 import { History } from '../../../../src/history/history.js';
+import type { Hold } from '../../../../src/history/holds.js';
 import { isClientOp, type Key, type Op, type Operation } from '../../../../src/history/op.js';
-import type { Run } from '../../../../src/plugin/system.js';
-import { NS_PER_MS, NS_PER_S } from '../../../../src/time/clock.js';
+import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { andList } from '../../../shared/text.js';
-import { READ, SETUP, type Test } from '../file.js';
+import type { Test } from '../file.js';
 import { courseOf, type Course } from '../judge/unreadable.js';
-import { isAnswered, isLost, serialKeyOf, testOf } from '../round.js';
+import { A_READ, endOf, isAction, isAnswered, isLost, serialKeyOf, testOf } from '../round.js';
 import { Comparison, disturbedIn } from '../serial/comparison.js';
 import type { Fit, Misfit } from '../serial/fit.js';
 import { distinct, nameOf, type Sequence } from '../serial/orders.js';
+import { isAfterLoad } from '../serial/references.js';
+import { SteppingNotes } from '../stepping/notes.js';
+import type { Stepping } from '../stepping/stepping.js';
+import type { Caller } from './caller.js';
 import type { Capacity } from './capacity.js';
-import { ALL_ENDED } from './waiting.js';
 
 /** The limit of this stage: a multiple of the time for jobs, and a share of the load. */
 const LIMIT = { settles: 4, shareOfLoad: 0.5 };
@@ -28,12 +30,10 @@ const MAX_SPOILED = 12;
 
 type Round = readonly Operation[];
 
-/** One client's part of a pass. */
-type Job = Iterable<gen.Generator>;
-
 /** What a test needs next. The references are read before the suspects. */
 interface Needs {
   readonly test: Test;
+  readonly holds: readonly Hold[];
   readonly repeats: readonly Sequence[];
   readonly unplayed: readonly Sequence[];
   readonly references: readonly Round[];
@@ -42,57 +42,61 @@ interface Needs {
   readonly dueNs: number;
 }
 
-/** `events` is the history, which grows as the calls are recorded. */
-export function confirmingCalls(tests: readonly Test[], events: readonly Op[], capacity: Capacity, run: Run) {
-  return gen.fromIterable(new Confirmation(tests, events, capacity, run).passes());
-}
-
-class Confirmation {
+export class Confirmation {
   readonly #course: Course;
   readonly #endNs: number;
   readonly #unplayedEndNs: number;
   readonly #events = new Map<Key, Op[]>();
   readonly #rounds = new Map<Key, Round>();
   readonly #attempts = new Map<string, number>();
+  /** The keys of the rounds whose hold has been played again. */
+  readonly #echoed = new Set<Key | undefined>();
+  readonly #comparisons = new Map<Test, Comparison>();
   #serial = 0;
   #seen = 0;
-  #freeNs = 0;
 
   constructor(
     private readonly tests: readonly Test[],
-    private readonly history: readonly Op[],
+    private readonly caller: Caller,
     private readonly capacity: Capacity,
-    private readonly run: Run,
+    private readonly stepping: Stepping | undefined,
   ) {
-    this.#course = courseOf(history, run.livenessBoundMs ?? 0);
+    const { run, director } = caller;
+    this.#course = courseOf(director.events, run.livenessBoundMs ?? 0);
     const { finalNs, settleNs } = this.#course;
-    const loadNs = finalNs - (history.find(isClientOp)?.time ?? 0);
+    const loadNs = finalNs - (director.events.find(isClientOp)?.time ?? 0);
     this.#endNs = run.clock.now() + LIMIT.settles * settleNs + LIMIT.shareOfLoad * loadNs;
     this.#unplayedEndNs = run.clock.now() + FOR_UNPLAYED.ms * NS_PER_MS + FOR_UNPLAYED.shareOfLoad * loadNs;
   }
 
-  *passes(): Iterable<gen.Generator> {
-    const { clock, showProgress } = this.run;
+  /** Returns the latest comparison of each test. */
+  async play(): Promise<readonly Comparison[]> {
+    const { clock, showProgress } = this.caller.run;
     let needs = this.#needsOf(this.tests);
     while (needs.length > 0 && clock.now() < this.#endNs) {
       const names = needs.map(({ test }) => test.name);
       showProgress?.(`comparing ${andList(names, 3)} with serial orders`);
-      yield* this.#play(needs, 'repeats', this.#endNs);
-      yield* this.#play(needs, 'unplayed', this.#unplayedEndNs);
+      for (const { test, holds } of needs)
+        for (const hold of holds) await this.stepping?.repeat(this.caller, test, hold);
+      await this.#play(needs, 'repeats', this.#endNs);
+      await this.#play(needs, 'unplayed', this.#unplayedEndNs);
       const dueMs = (Math.min(...needs.map(({ dueNs }) => dueNs)) - clock.now()) / NS_PER_MS;
-      yield gen.sleep(Math.max(PAUSE_MS.least, Math.min(PAUSE_MS.most, dueMs)));
-      yield* this.#read(needs.flatMap(({ references }) => references));
-      yield* this.#read(needs.flatMap(({ suspects }) => suspects));
+      await this.caller.sleep(Math.max(PAUSE_MS.least, Math.min(PAUSE_MS.most, dueMs)));
+      await this.#read(needs.flatMap(({ references }) => references));
+      await this.#read(needs.flatMap(({ suspects }) => suspects));
       needs = this.#needsOf(needs.map(({ test }) => test));
     }
+    return [...this.#comparisons.values()];
   }
 
   #needsOf(tests: readonly Test[]): readonly Needs[] {
     this.#catchUp();
+    const course = { ...this.#course, stepping: new SteppingNotes(this.caller.director.events) };
     const byTest = groupBy(this.#rounds, ([key]) => testOf(key, { tests }));
     return tests.flatMap((test) => {
-      const rounds = byTest.get(test)?.map(([, round]) => round) ?? [];
-      return this.#needsIn(new Comparison(test, rounds, this.#course)) ?? [];
+      const comparison = new Comparison(test, byTest.get(test)?.map(([, round]) => round) ?? [], course);
+      this.#comparisons.set(test, comparison);
+      return this.#needsIn(comparison) ?? [];
     });
   }
 
@@ -103,11 +107,12 @@ class Confirmation {
       const attempts = this.#attempts.get(test.name + nameOf(sequence)) ?? 0;
       return attempts - comparison.playedOf(sequence).length < MAX_SPOILED;
     };
-    const suspects = comparison.suspects.filter(
+    const suspects = worthWaitingFor(comparison).filter(
       (suspect) => isReadable(suspect.round) && comparison.repeatsFor(suspect).every(isPlayable),
     );
     const leaders = leadersOf(suspects.filter((suspect) => comparison.isSteady(suspect)));
-    const open = this.run.clock.now() < this.#unplayedEndNs ? fits.filter(({ verdict }) => verdict === 'open') : [];
+    const hasTime = this.caller.run.clock.now() < this.#unplayedEndNs;
+    const open = hasTime ? fits.filter(({ verdict }) => verdict === 'open') : [];
     const unplayed = distinct(likeliestFirst(open).flatMap((fit) => comparison.unplayedOf(fit))).filter(isPlayable);
     const waiting = lagging.map(({ round }) => round).filter(isReadable);
     if (suspects.length + unplayed.length + waiting.length === 0) return undefined;
@@ -116,77 +121,65 @@ class Confirmation {
     const models = [...leaders, ...shown].flatMap(
       ({ candidates }) => candidates.find(({ reference }) => reference.isUntouched)?.reference ?? [],
     );
+    const echoes = shown.flatMap((misfit) => comparison.echoOf(misfit) ?? []);
+    const holds = leaders.flatMap((leader) => this.#holdToRepeat(leader, comparison) ?? []);
     const repeats = withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader)));
-    const onlyWaits = leaders.length > 0 && repeats.length + unplayed.length === 0;
+    const onlyWaits = leaders.length > 0 && holds.length + repeats.length + unplayed.length === 0;
     return {
       test,
+      holds,
       repeats,
       unplayed,
       references: [...waiting, ...models.map(({ round }) => round)],
-      suspects: [...suspects, ...shown].map(({ round }) => round),
+      suspects: [...suspects, ...shown, ...echoes].map(({ round }) => round),
       dueNs: onlyWaits ? Math.min(...leaders.map((leader) => comparison.dueNsOf(leader))) : 0,
     };
   }
 
+  /** If its hold leaves the same state after the faults, a suspect need not wait as if a kill had delayed its jobs. */
+  #holdToRepeat(suspect: Misfit, comparison: Comparison): Hold | undefined {
+    const key = suspect.read.invoke.key;
+    const { course } = comparison;
+    if (course.firstFault === Infinity || isAfterLoad(suspect.round, course) || this.#echoed.has(key)) return undefined;
+    this.#echoed.add(key);
+    return comparison.traceOf(suspect)?.hold;
+  }
+
   /** The tests take turns, in case the time runs out. */
-  *#play(needs: readonly Needs[], kind: 'repeats' | 'unplayed', endNs: number): Iterable<gen.Generator> {
+  async #play(needs: readonly Needs[], kind: 'repeats' | 'unplayed', endNs: number): Promise<void> {
     const rounds = needs.flatMap((one) => one[kind].map((sequence, turn) => ({ test: one.test, sequence, turn })));
-    const jobs = rounds.sort((a, b) => a.turn - b.turn).map(({ test, sequence }) => this.#round(test, sequence));
-    yield* this.#share(jobs, Math.min(MOST_PLAYERS, this.capacity.setups, this.capacity.calls), endNs);
+    rounds.sort((a, b) => a.turn - b.turn);
+    const clients = Math.min(MOST_PLAYERS, this.capacity.setups, this.capacity.calls);
+    await this.#share(rounds, clients, endNs, async ({ test, sequence }, client) => {
+      const name = test.name + nameOf(sequence);
+      this.#attempts.set(name, (this.#attempts.get(name) ?? 0) + 1);
+      await this.caller.awaitTurn(sequence.length + 2);
+      await this.caller.begin(client, test, serialKeyOf(test, `c${++this.#serial}`), [...sequence, A_READ]);
+    });
   }
 
-  *#round(test: Test, sequence: Sequence): Job {
-    const name = test.name + nameOf(sequence);
-    this.#attempts.set(name, (this.#attempts.get(name) ?? 0) + 1);
-    // Its calls follow each other at once, as in a race, so it must wait for its share of the rate beforehand.
-    yield this.#turnFor(sequence.length + 2);
-    const key = serialKeyOf(test, `c${++this.#serial}`);
-    if (test.setup !== undefined) {
-      yield gen.concat({ f: SETUP, key }, ALL_ENDED);
-      this.#catchUp();
-      if (this.#rounds.get(key)?.some(isAnswered) !== true) return;
-    }
-    for (const call of [...sequence, { f: READ }]) yield gen.concat({ ...call, key }, ALL_ENDED);
-  }
-
-  *#read(rounds: readonly Round[]): Iterable<gen.Generator> {
+  async #read(rounds: readonly Round[]): Promise<void> {
     const keys = new Set(rounds.flatMap(([first]) => first?.invoke.key ?? []));
-    const jobs = [...keys].map((key) => this.#reread(key));
-    yield* this.#share(jobs, this.capacity.calls, this.#endNs);
+    await this.#share([...keys], this.capacity.calls, this.#endNs, async (key, client) => {
+      await this.caller.awaitTurn(1);
+      await this.caller.call(client, String(key), A_READ);
+    });
   }
 
-  *#reread(key: Key): Job {
-    yield this.#turnFor(1);
-    yield gen.concat({ f: READ, key }, ALL_ENDED);
-  }
-
-  /** Reserves time for this number of calls at the run's rate, and waits until that time begins. */
-  #turnFor(calls: number): gen.Generator {
-    const { clock, rate } = this.run;
-    const startNs = Math.max(clock.now(), this.#freeNs);
-    this.#freeNs = startNs + (rate === 0 ? 0 : (calls * NS_PER_S) / rate);
-    return gen.sleep(Math.max(0, startNs - clock.now()) / NS_PER_MS);
-  }
-
-  /** Runs at most `clients` jobs at once. No job begins after `endNs`. */
-  *#share(jobs: readonly Job[], clients: number, endNs: number): Iterable<gen.Generator> {
-    const { clock, concurrency } = this.run;
+  /** Does at most `clients` jobs at once. No job begins after `endNs`. */
+  async #share<T>(jobs: readonly T[], clients: number, endNs: number, work: (job: T, client: number) => Promise<void>) {
+    const { clock, concurrency } = this.caller.run;
     const queue = jobs.values();
-    function* work(): Iterable<gen.Generator> {
-      while (clock.now() < endNs) {
-        const job = queue.next().value;
-        if (job === undefined) return;
-        yield* job;
-      }
-    }
-    const ofClient = (_: unknown, client: number) => gen.onThreads((one) => one === client, gen.fromIterable(work()));
-    yield gen.any(...Array.from({ length: Math.min(clients, concurrency) }, ofClient));
-    yield ALL_ENDED;
+    const workAs = async (_: unknown, client: number): Promise<void> => {
+      for (const job of queue) if (clock.now() < endNs) await work(job, client);
+    };
+    await Promise.all(Array.from({ length: Math.min(clients, concurrency) }, workAs));
   }
 
   #catchUp(): void {
-    const fresh = this.history.slice(this.#seen).filter(isClientOp);
-    this.#seen = this.history.length;
+    const history = this.caller.director.events;
+    const fresh = history.slice(this.#seen).filter(isClientOp);
+    this.#seen = history.length;
     for (const [key, ops] of groupBy(fresh, (op) => op.key)) {
       if (key === undefined || testOf(key, { tests: this.tests }) === undefined) continue;
       const events = [...(this.#events.get(key) ?? []), ...ops];
@@ -194,6 +187,14 @@ class Confirmation {
       this.#rounds.set(key, History.from(events).operations);
     }
   }
+}
+
+/** A test that has failed anyway does not wait for the rounds that were played under faults. */
+function worthWaitingFor({ suspects, findings, course }: Comparison): readonly Misfit[] {
+  if (!findings.some(({ isAtomic }) => isAtomic)) return suspects;
+  const isUnderFaults = ({ round }: Misfit): boolean =>
+    !isAfterLoad(round, course) && round.some((call) => isAction(call) && endOf(call) > course.firstFault);
+  return suspects.filter((suspect) => !isUnderFaults(suspect));
 }
 
 function isReadable(round: Round): boolean {

@@ -7,7 +7,7 @@ import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { isLasting, READ, SETUP, type Test } from '../file.js';
 import { hasLostSession, isAnswered, keyOf, testOf, wasSkipped } from '../round.js';
 import type { Steering } from './steering.js';
-import { haveLasted, type Course } from '../judge/unreadable.js';
+import { haveLasted, type Recovery } from '../judge/unreadable.js';
 import { ALL_ENDED, POLL_MS } from './waiting.js';
 
 /** The pause between the attempts of a call. That of a round's read grows with each attempt. */
@@ -69,7 +69,7 @@ class Rereads {
   #failed: Unread[] = [];
   /** The tests with a round that can no longer be read. Their other rounds do not matter. */
   readonly #brokenTests = new Set<Test>();
-  readonly #course: Course;
+  readonly #course: Recovery;
   /** The clients that are reading, and those that wait to read a last round. */
   #reading = 0;
   #doubting = 0;

@@ -10,8 +10,9 @@ import { failureIn, serverErrorIn } from '../judge/failure.js';
 import { isCompared, READ, SETUP, type Test } from '../file.js';
 import type { Turn } from './play.js';
 import { endOf, hasSucceeded, isAction, isAnswered, keyOf, serialKeyOf, sizeOf, testOf } from '../round.js';
-import { drawScript, drawSmaller, scriptOf } from './script.js';
+import { drawScript, drawSmaller, scriptOf, type Script } from './script.js';
 import { costOf, nextOf, type Standing } from './standings.js';
+import type { Stepping } from '../stepping/stepping.js';
 import type { Survey } from './survey.js';
 import { errorsAfter } from '../judge/unreadable.js';
 
@@ -32,7 +33,7 @@ export class Steering {
   readonly #standings: readonly Standing[];
   readonly #events = new Map<Key | undefined, Op[]>();
   /** The rounds whose setup has failed. They have nothing to read. */
-  readonly #unprepared = new Set<Key>();
+  readonly #unprepared: Set<Key>;
   /** The rounds that have begun, and whose setup has not ended. */
   readonly #settingUp = new Set<Key>();
   /** The invocations of the open calls by process, and the call that each client has ended last. */
@@ -50,12 +51,24 @@ export class Steering {
     private readonly tests: readonly Test[],
     readonly survey: Survey,
     private readonly run: Pick<Run, 'random' | 'announce' | 'showProgress' | 'concurrency' | 'callTimeoutMs'>,
+    private readonly stepping?: Pick<Stepping, 'failed' | 'unprepared' | 'calmSinceNs'>,
   ) {
     this.#standings = tests.map((test) => {
       const explorer = isCompared(test) ? new Explorer(test, run.random.fork(`scenarios ${test.name}`)) : undefined;
       return { test, explorer, playing: 0, played: 0, spent: 0, passed: 0, recentNs: 0, paths: new Map() };
     });
+    // A stepped round is as small as a round can be.
+    for (const test of stepping?.failed ?? [])
+      Object.assign(this.#standingOf(test), { smallest: [], passed: PATIENCE });
+    this.#unprepared = new Set(stepping?.unprepared);
     this.capacity = new Capacity(survey, run);
+  }
+
+  /** The smallest round of each test that has failed in the load. */
+  get failures(): readonly { readonly test: Test; readonly script: Script }[] {
+    return this.#standings.flatMap(({ test, smallest = [] }) =>
+      smallest.length > 0 ? { test, script: smallest } : [],
+    );
   }
 
   /** The tests that have not failed so far. */
@@ -212,7 +225,9 @@ export class Steering {
 
   #judge(standing: Standing, round: readonly Operation[]): void {
     const { test, smallest } = standing;
-    const failure = serverErrorIn(test, round, this.firstFault) ?? failureIn(test, round, CHECK_MS);
+    const isCalm = (call: Operation): boolean =>
+      call.invoke.time > (this.stepping?.calmSinceNs ?? 0) && endOf(call) < this.firstFault;
+    const failure = serverErrorIn(test, round, isCalm) ?? failureIn(test, round, CHECK_MS);
     const script = typeof failure === 'object' ? scriptOf(failure) : undefined;
     if (script !== undefined && smallest === undefined)
       this.run.announce?.(`${test.name} has failed; the run goes on, and looks for a smaller round that fails`);

@@ -1,12 +1,15 @@
 /** Makes a workload of the tests of a file. */
 import * as gen from '../../../../src/generator/index.js';
+import type { SteppingPlan } from '../../../../src/history/holds.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import type { Workload } from '../../../../src/plugin/workload.js';
 import { NS_PER_S } from '../../../../src/time/clock.js';
 import { APP_WORKLOAD } from '../../../store/app-tests.js';
 import { brokenKeysOf, checkerOf } from '../judge/checker.js';
 import { isCompared, READ, SETUP, type AppFile } from '../file.js';
-import { confirmingCalls } from './confirm.js';
+import { Stepping } from '../stepping/stepping.js';
+import { Caller } from './caller.js';
+import { confirm } from './closing.js';
 import { finalCalls } from './final.js';
 import { Interludes } from './interludes.js';
 import { play } from './play.js';
@@ -34,9 +37,9 @@ interface Load {
 export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () => new Survey()): Workload {
   const { tests, path } = file;
   const loads = new WeakMap<Run['cluster'], Load>();
-  const newSteering = (run: Run): Steering => new Steering(tests, surveyOf(run), run);
+  const steppings = new WeakMap<Run['cluster'], Stepping>();
   const operations = [SETUP, READ, ...tests.flatMap(({ actions }) => Object.keys(actions))];
-  const compared = tests.filter(isCompared);
+  const newSteering = (run: Run): Steering => new Steering(tests, surveyOf(run), run, steppings.get(run.cluster));
   // A load that follows a script has no steering.
   const steeringOf = (run: Run): Steering => loads.get(run.cluster)?.steering ?? newSteering(run);
   return {
@@ -48,6 +51,11 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
     callTimeoutMs: CALL_TIMEOUT_MS,
     concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, LANES.perTest * tests.length)),
     steersItself: true,
+    step: async (run, director) => {
+      const stepping = new Stepping(file, surveyOf(run), run.stepping as SteppingPlan);
+      steppings.set(run.cluster, stepping);
+      await stepping.open(new Caller(run, director));
+    },
     generator: (run) => {
       const steering = newSteering(run);
       const state = { steering, interludes: new Interludes(steering, run) };
@@ -64,10 +72,8 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
       const steering = steeringOf(run);
       return observedBy(steering, finalCalls(steering, keys, run));
     },
-    ...(compared.length > 0 && {
-      timeMs: scenariosMs(tests),
-      confirm: (run, events) => confirmingCalls(compared, events, steeringOf(run).capacity, run),
-    }),
+    confirm: (run, director) => confirm(tests, new Caller(run, director), steeringOf(run), steppings.get(run.cluster)),
+    ...(tests.some(isCompared) && { timeMs: scenariosMs(tests) }),
     brokenKeys: (history, context) => brokenKeysOf(file, history, context),
     checkers: [checkerOf(file)],
     choosesExamples: true,

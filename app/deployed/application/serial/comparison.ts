@@ -1,8 +1,12 @@
 /** Compares all rounds of a test with its references, and says which misfits are beyond doubt. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Operation } from '../../../../src/history/op.js';
+import { NS_PER_MS } from '../../../../src/time/clock.js';
+import type { Trace } from '../../../store/stepping.js';
 import type { Test } from '../file.js';
 import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
 import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
+import { rankOfKind } from '../stepping/notes.js';
 import { fitOf, type Fit, type Misfit } from './fit.js';
 import { laggardsIn } from './lag.js';
 import { isInDoubt, nameOf, orderedCallsOf, type Sequence } from './orders.js';
@@ -31,6 +35,7 @@ export class Comparison {
   /** The misfits that are neither confirmed nor like one that is, the simplest first. */
   readonly suspects: readonly Misfit[];
   readonly #repeats: Repeats;
+  readonly #lateMisfits: readonly Misfit[];
 
   constructor(
     readonly test: Test,
@@ -47,6 +52,7 @@ export class Comparison {
     this.fits = rounds.flatMap((round) => (models.has(round) ? [] : (fitOf(round, this.references) ?? [])));
     this.#repeats = new Repeats(this.fits, this.references);
     const misfits = this.#simplestFirst(this.fits.filter((fit) => fit.verdict === 'misfit'));
+    this.#lateMisfits = misfits.filter(({ round }) => isAfterLoad(round, course));
     this.findings = [true, false].flatMap((atomic) => {
       const ofKind = misfits.filter(({ round }) => isAtomic(round) === atomic);
       return this.#findingsIn(ofKind, atomic);
@@ -77,23 +83,55 @@ export class Comparison {
     return previous !== undefined && this.references.areAlike(previous, read);
   }
 
+  /** The hold of a misfit, if it was stepped and nothing has changed its state since. */
+  traceOf(misfit: Misfit): Trace | undefined {
+    const [firstRead = misfit.read] = lateReadsOf(misfit.round);
+    return this.references.areAlike(firstRead, misfit.read) ? this.course.stepping.of(misfit.round)?.trace : undefined;
+  }
+
+  /**
+   * The round in which the same hold has left the same state again, after the faults. Then no kill can have caused
+   * that state by delaying a job.
+   */
+  echoOf(misfit: Misfit): Misfit | undefined {
+    const hold = this.#calmHoldOf(misfit);
+    if (hold === undefined || this.course.firstFault === Infinity || isAfterLoad(misfit.round, this.course))
+      return undefined;
+    const isEcho = (late: Misfit): boolean =>
+      isDeepStrictEqual(this.#calmHoldOf(late), hold) && this.references.areAlike(late.read, misfit.read);
+    return this.#lateMisfits.find(isEcho);
+  }
+
   /** Since when nothing has kept the jobs of a round from being done. */
-  calmSinceNsOf({ round }: Misfit): number {
+  calmSinceNsOf(misfit: Misfit): number {
     const { firstFault, finalNs } = this.course;
-    return firstFault === Infinity ? changedNsOf(round) : Math.max(finalNs, changedNsOf(round));
+    const changedNs = changedNsOf(misfit.round);
+    return firstFault === Infinity || this.echoOf(misfit) !== undefined ? changedNs : Math.max(finalNs, changedNs);
   }
 
   /** The time from which a misfit can no longer be waiting for a job. */
   dueNsOf(misfit: Misfit): number {
-    return this.calmSinceNsOf(misfit) + WAITED_SHARE * this.course.settleNs;
+    const { settleNs, stepping } = this.course;
+    const withoutKillsNs = Math.min(settleNs, (stepping.summary?.settleMs ?? Infinity) * NS_PER_MS);
+    return this.calmSinceNsOf(misfit) + WAITED_SHARE * (this.echoOf(misfit) === undefined ? settleNs : withoutKillsNs);
   }
 
-  /** One repeat comes after the load, so that a field which only follows the clock has had time to vary. */
+  /** A crash delays jobs as a kill does. */
+  #calmHoldOf(misfit: Misfit): Trace['hold'] | undefined {
+    return this.course.stepping.of(misfit.round)?.crashed === undefined ? this.traceOf(misfit)?.hold : undefined;
+  }
+
+  /**
+   * One repeat comes after the load, so that a field which only follows the clock has had time to vary. It also comes
+   * after an echo, which then cannot just be waiting behind other jobs.
+   */
   #lackingRepeats(misfit: Misfit, playedOf: (sequence: Sequence) => readonly Reference[]): readonly Sequence[] {
     const needed = this.#repeats.neededFor(misfit);
+    const echo = this.echoOf(misfit);
+    const lateNs = echo === undefined ? this.course.finalNs : changedNsOf(echo.round);
     return misfit.sequences.flatMap((sequence) => {
       const played = playedOf(sequence);
-      const hasLate = played.some(({ round }) => isAfterLoad(round, this.course));
+      const hasLate = played.some(({ round: [first] }) => first !== undefined && first.invoke.time >= lateNs);
       // Most fields that vary show it early, so the number grows in steps.
       const lacking = Math.min(needed - played.length, Math.max(1, played.length) ** 2);
       return Array.from({ length: Math.max(lacking, hasLate ? 0 : 1) }, () => sequence);
@@ -104,7 +142,8 @@ export class Comparison {
     const { read, candidates } = misfit;
     if (read.invoke.time < this.dueNsOf(misfit) || !this.isSteady(misfit)) return false;
     // Data that the rounds share may have changed between the reads.
-    if (candidates.some(({ reference }) => reference.read.invoke.index > read.invoke.index)) return false;
+    const earliest = Math.min(read.invoke.index, this.echoOf(misfit)?.read.invoke.index ?? Infinity);
+    if (candidates.some(({ reference }) => reference.read.invoke.index > earliest)) return false;
     return this.#lackingRepeats(misfit, (sequence) => this.references.of(sequence)).length === 0;
   }
 
@@ -132,10 +171,12 @@ export class Comparison {
       const [firstRead = read] = lateReadsOf(round);
       const needsFault = Number(endOf(firstRead) > this.course.firstFault);
       const isLate = Number(!this.references.areAlike(firstRead, read));
-      return { misfit, needsFault, isLate, fields: fields.length, size: sizeOf(overlapping(calls)) };
+      const kind = rankOfKind(this.course.stepping.of(round)?.trace);
+      return { misfit, needsFault, isLate, kind, fields: fields.length, size: sizeOf(overlapping(calls)) };
     });
     measured.sort(
-      (a, b) => a.isLate - b.isLate || a.needsFault - b.needsFault || a.fields - b.fields || a.size - b.size,
+      (a, b) =>
+        a.isLate - b.isLate || a.needsFault - b.needsFault || a.kind - b.kind || a.fields - b.fields || a.size - b.size,
     );
     return measured.map(({ misfit }) => misfit);
   }

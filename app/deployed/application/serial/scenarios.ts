@@ -1,7 +1,7 @@
 /** The scenarios of a test without rules: some actions one at a time, and then two calls at once. */
 import type { Operation } from '../../../../src/history/op.js';
 import { READ, SETUP, type Test } from '../file.js';
-import { overlapping, type PlannedCall } from '../round.js';
+import { A_READ, overlapping, type PlannedCall } from '../round.js';
 import { distinct, nameOf, sequenceOf, type Sequence } from './orders.js';
 import type { Traits } from './traits.js';
 
@@ -15,8 +15,6 @@ export interface Scenario {
  * those with one path, all other pairs, and everything after each action.
  */
 export type Tiers = Readonly<Record<'repeats' | 'twins' | 'neighbors' | 'pairs' | 'sequels', readonly Scenario[]>>;
-
-const A_READ: PlannedCall = { f: READ, value: null };
 
 export function numbered(actions: readonly string[], firstN = 1): Sequence {
   return actions.map((f, i) => ({ f, value: firstN + i }));

@@ -38,7 +38,9 @@ export function blindnessOf(comparison: Comparison): Gap | undefined {
       text: 'its setups all returned the same id, so the rounds changed each other',
       advice: 'Let setup create a new entity each time, for example by putting the id of the round into its name.',
     };
-  if (references.all.length === 0 || comparedRacesOf(comparison).length === 0)
+  // After a cut, a call may still succeed, so a replay need not have any round that counts as disturbed.
+  const lacksRaces = !comparison.course.stepping.isAll && comparedRacesOf(comparison).length === 0;
+  if (references.all.length === 0 || lacksRaces)
     return {
       text: 'no round could be compared with its serial orders',
       advice: 'Start a new run with a longer --time, and let it finish.',
@@ -72,7 +74,7 @@ export function doubtAbout(comparison: Comparison): Gap | undefined {
   const races = comparedRacesOf(comparison);
   const raced = new Set(races.flatMap(({ round }) => disturbedIn(round).map(({ invoke }) => invoke.f)));
   const unraced = Object.keys(test.actions).filter((f) => !raced.has(f));
-  if (unraced.length > 0)
+  if (unraced.length > 0 && !course.stepping.isAll)
     return { text: `${andList(unraced, MAX_ACTIONS)} never met another call`, advice: 'Raise --time.' };
   if (findings.length === 0 || races.some(({ round }) => isAtomic(round))) return undefined;
   return {
@@ -84,7 +86,8 @@ export function doubtAbout(comparison: Comparison): Gap | undefined {
 export function warningsAboutComparison(comparison: Comparison): readonly string[] {
   const { test, findings, references } = comparison;
   const idle = idleActionsOf(comparison);
-  const areSomeIdle = idle.length > 0 && idle.length < Object.keys(test.actions).length;
+  const areSomeIdle =
+    !comparison.course.stepping.isAll && idle.length > 0 && idle.length < Object.keys(test.actions).length;
   const throttled = throttledIn(comparison);
   const strays = references.all.length === 0 ? [] : references.variation.strays;
   const warnings = [

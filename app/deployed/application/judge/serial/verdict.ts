@@ -19,7 +19,8 @@ export interface SerialVerdict {
   readonly gap: Gap | undefined;
   readonly advice: string | undefined;
   readonly warnings: readonly string[];
-  readonly compared: Compared;
+  /** A replay of some holds has no scenarios to count. */
+  readonly compared: Compared | undefined;
 }
 
 export function serialVerdict(test: Test, rounds: readonly (readonly Operation[])[], course: Course): SerialVerdict {
@@ -29,7 +30,7 @@ export function serialVerdict(test: Test, rounds: readonly (readonly Operation[]
     failures: findings.map((finding) => wrongStateOf(finding, comparison)),
     advice: adviceAboutStates(findings),
     warnings: warningsAboutComparison(comparison),
-    compared: extentOf(comparison),
+    compared: course.stepping.isAll ? undefined : extentOf(comparison),
   };
   const outage = outageIn(comparison);
   if (outage !== undefined) return { ...verdict, gap: outage };

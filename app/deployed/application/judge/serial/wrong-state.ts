@@ -1,14 +1,17 @@
 /** Makes a failure of a finding, and says what to do about it. */
 import type { Operation } from '../../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../../src/time/clock.js';
+import { defined } from '../../../../shared/defined.js';
 import { formatDuration } from '../../../../shared/text.js';
 import type { StateTable } from '../../../../store/app-tests.js';
+import type { Trace } from '../../../../store/stepping.js';
 import { READ } from '../../file.js';
 import { hasOtherStatus, tableOf, wordsOfMisfit } from '../../proof/states.js';
 import { isAction, isWrite, requestsOf } from '../../round.js';
 import { disturbedIn, type Comparison, type Finding } from '../../serial/comparison.js';
+import type { Misfit } from '../../serial/fit.js';
 import { orderedCallsOf } from '../../serial/orders.js';
-import { earlierReadsOf, lateReadsOf, stateOf, type Reference } from '../../serial/references.js';
+import { earlierReadsOf, lateReadsOf, stateOf, type References } from '../../serial/references.js';
 import { scenarioNamesIn } from '../../serial/scenarios.js';
 import type { Failure } from '../failure.js';
 
@@ -21,18 +24,18 @@ type Round = readonly Operation[];
 /** The simplest round that is wrong in some fields. */
 export interface WrongState extends Failure {
   readonly states: StateTable;
+  readonly trace?: Trace;
   /** All rounds that are wrong in those fields, and the number of their scenarios. */
   readonly rounds: readonly Round[];
   readonly scenarios: number;
 }
 
-export function wrongStateOf({ shown, misfits }: Finding, comparison: Comparison): WrongState {
+export function wrongStateOf(finding: Finding, comparison: Comparison): WrongState {
   const { references } = comparison;
+  const { misfits } = finding;
+  const isStalled = hasStalled(finding.shown, references);
+  const shown = isStalled ? finding.shown : (steppedIn(finding, comparison) ?? finding.shown);
   const { round, read, candidates } = shown;
-  const passesThrough = (reference: Reference): boolean =>
-    earlierReadsOf(reference).some((one) => references.areAlike(one, read));
-  // The serial rounds were in this state too, until a job moved them on.
-  const isStalled = shown.objection === undefined && candidates.some(({ reference }) => passesThrough(reference));
   const reads = lateReadsOf(round);
   const lastOther = reads.findLastIndex((one) => !references.areAlike(one, read));
   const wrong = isStalled ? read : (reads[lastOther + 1] as Operation);
@@ -49,9 +52,23 @@ export function wrongStateOf({ shown, misfits }: Finding, comparison: Comparison
     brief,
     contrasts: candidates.slice(0, 1).map(({ reference }) => stateOf(reference.read)),
     states: tableOf(shown, references),
+    ...defined({ trace: comparison.traceOf(shown) }),
     rounds,
     scenarios: scenarioNamesIn(rounds).size,
   };
+}
+
+/** The round of a finding that has statements to show. One that was stepped later must have left the same state. */
+export function steppedIn({ shown, misfits }: Finding, comparison: Comparison): Misfit | undefined {
+  const isAlike = (other: Misfit): boolean =>
+    other.objection?.kind === shown.objection?.kind && comparison.references.areAlike(other.read, shown.read);
+  return [shown, ...misfits.filter(isAlike)].find((misfit) => comparison.traceOf(misfit) !== undefined);
+}
+
+/** Whether the serial rounds were in this state too, until a job moved them on. */
+function hasStalled({ read, candidates, objection }: Misfit, references: References): boolean {
+  const earlierReads = candidates.flatMap(({ reference }) => earlierReadsOf(reference));
+  return objection === undefined && earlierReads.some((one) => references.areAlike(one, read));
 }
 
 export function adviceAboutStates(findings: readonly Finding[]): string | undefined {

@@ -1,0 +1,77 @@
+/** Chooses the statements at which a call is interrupted. */
+import type { Point, Sent } from './scene.js';
+
+/** A statement that a call sends whenever it runs alone. */
+export interface Step extends Point {
+  readonly sent: Sent;
+}
+
+/** What a call does while nothing else goes on. */
+export interface Profile {
+  readonly steps: readonly Step[];
+  readonly usualMs: number;
+}
+
+/** Takes the statements of two runs. Those that only one has are due to a job, a cache or a new connection. */
+export function stepsOf(earlier: readonly Sent[], later: readonly Sent[]): readonly Step[] {
+  const usual = new Set(numbered(earlier).map(nameOfPoint));
+  return numbered(later).filter((step) => usual.has(nameOfPoint(step)) && step.sent.reading.verb !== 'begin');
+}
+
+export function nameOfPoint({ shape, occurrence }: Point): string {
+  return `${shape} ${occurrence}`;
+}
+
+function numbered(statements: readonly Sent[]): readonly Step[] {
+  const counts = new Map<string, number>();
+  return statements.map((sent) => {
+    const { shape } = sent.reading;
+    const occurrence = counts.get(shape) ?? 0;
+    counts.set(shape, occurrence + 1);
+    return { shape, occurrence, sent };
+  });
+}
+
+export function isWrite({ sent }: Step): boolean {
+  return sent.reading.writes.length > 0;
+}
+
+/** The tables that even a read writes to are bookkeeping, such as the last use of a token. A cache is not. */
+export function choresIn(read: Profile): readonly string[] {
+  return read.steps.filter((step) => !isRedis(step)).flatMap(({ sent }) => sent.reading.writes);
+}
+
+/**
+ * The steps on data that both calls use and one writes. After its last write, a call can change only its answer, but
+ * one without writes may still fill a cache in its memory.
+ */
+export function likelySteps(first: Profile, second: Profile, chores: readonly string[]): readonly Step[] {
+  const lastWrite = first.steps.findLastIndex(isWrite);
+  const early = lastWrite < 0 ? first.steps : first.steps.slice(0, lastWrite);
+  const isShared = (table: string, writes: readonly string[]): boolean =>
+    second.steps.some(({ sent: { reading } }) =>
+      (writes.includes(table) ? reading.tables : reading.writes).includes(table),
+    );
+  return early.filter(({ sent: { reading } }) =>
+    reading.tables.some((table) => !chores.includes(table) && isShared(table, reading.writes)),
+  );
+}
+
+/**
+ * Calls often share a connection to Redis, on which a held reply stops both. So if SQL comes next, that is held
+ * instead.
+ */
+export function pointAfter(step: Step, { steps }: Profile): Step {
+  const next = steps[steps.indexOf(step) + 1];
+  return isRedis(step) && next !== undefined && !isRedis(next) ? { ...next, isBefore: true } : step;
+}
+
+/** The length of the lease that the call has taken before this step, if any. */
+export function leaseBefore(step: Step, { steps }: Profile): number | undefined {
+  const earlier = steps.slice(0, steps.indexOf(step));
+  return earlier.map(({ sent }) => sent.reading.leaseMs).findLast((ms) => ms !== undefined);
+}
+
+function isRedis({ sent }: Step): boolean {
+  return sent.statement.protocol === 'redis';
+}

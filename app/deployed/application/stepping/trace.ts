@@ -1,0 +1,90 @@
+/** Makes the stored trace of a scene. */
+import type { Hold } from '../../../../src/history/holds.js';
+import type { Operation } from '../../../../src/history/op.js';
+import { defined } from '../../../shared/defined.js';
+import type { Trace, Traced } from '../../../store/stepping.js';
+import { requestsOf } from '../round.js';
+import { Shown } from '../statements/shown.js';
+import { isWrite, nameOfPoint, type Profile } from './points.js';
+import type { Role, Scene, Sent } from './scene.js';
+
+const MAX_STATEMENTS = 60;
+
+/** A round that has been interrupted. */
+export interface Interrupted {
+  readonly hold: Hold;
+  readonly scene: Scene;
+  /** That of its first call. */
+  readonly profile: Profile;
+  readonly round: readonly Operation[];
+  /** Whether statements of this shape only come from jobs. */
+  readonly isOfJob: (shape: string) => boolean;
+}
+
+export function traceOf(interrupted: Interrupted): Trace {
+  const { hold, scene, round, isOfJob } = interrupted;
+  const shown = new Shown(round.flatMap(valuesOf));
+  const traced = (sent: Sent, by: Role, mark?: Traced['mark']): Traced => {
+    const { statement, reading, opener } = sent;
+    const reply = mark === 'unsent' ? undefined : sent.reply;
+    return {
+      by,
+      database: statement.database,
+      protocol: statement.protocol,
+      ...shown.of(statement, reply),
+      verb: reading.verb,
+      tables: reading.tables,
+      writes: reading.writes,
+      ...((opener !== undefined || sent.reply?.inTransaction === true) && { inTransaction: true }),
+      ...(reply?.error !== undefined && { isError: true }),
+      ...defined({ mark }),
+    };
+  };
+  const own = [...scene.senders.keys()].filter((sent) => sent === scene.found || !isOfJob(sent.reading.shape));
+  const sent = around(scene.found, telling(own, scene));
+  const unsent = hold.kind === 'cut' ? unsentWrites(interrupted) : [];
+  const statements = [
+    ...sent.map((one) => traced(one, scene.senders.get(one) as Role, markOf(one, interrupted))),
+    ...unsent.slice(0, MAX_STATEMENTS).map((one) => traced(one, 'first', 'unsent')),
+  ];
+  const isRepeated = round.flatMap(requestsOf).some(({ isRepeat }) => isRepeat);
+  return { hold, statements, total: own.length, ...(isRepeated && { isRepeated }) };
+}
+
+/** What the test has sent and read in a call. */
+function valuesOf(call: Operation): readonly unknown[] {
+  const texts = requestsOf(call).flatMap(({ path, body, remark }) => [path, body, remark]);
+  return [call.invoke.value, call.completion?.value, ...texts];
+}
+
+/** Leaves out the reads of what neither call has written. */
+function telling(statements: readonly Sent[], scene: Scene): readonly Sent[] {
+  const written = new Set(statements.flatMap(({ reading }) => reading.writes));
+  const isMarked = (sent: Sent): boolean => sent === scene.found || scene.waited.has(sent);
+  const isIdle = ({ reading, reply }: Sent): boolean =>
+    reading.verb === 'select' && reply?.error === undefined && !reading.tables.some((table) => written.has(table));
+  return statements.filter((sent) => isMarked(sent) || !isIdle(sent));
+}
+
+/** Of too many statements, the writes are kept first, and then those nearest to the point. */
+function around(point: Sent | undefined, statements: readonly Sent[]): readonly Sent[] {
+  const middle = statements.findIndex((sent) => sent === point);
+  const ranked = statements.map((sent, i) => {
+    const isRead = sent !== point && sent.reading.verb === 'select';
+    return { sent, rank: Math.abs(i - middle) + (isRead ? statements.length : 0) };
+  });
+  const kept = new Set(ranked.toSorted((a, b) => a.rank - b.rank).slice(0, MAX_STATEMENTS));
+  return ranked.filter((one) => kept.has(one)).map(({ sent }) => sent);
+}
+
+function markOf(sent: Sent, { hold, scene }: Interrupted): Traced['mark'] {
+  if (sent === scene.found) return hold.kind === 'cut' ? 'cut' : 'held';
+  return scene.waited.has(sent) ? 'waited' : undefined;
+}
+
+function unsentWrites({ hold, scene, profile: { steps } }: Interrupted): readonly Sent[] {
+  const later = steps.slice(steps.findIndex((step) => nameOfPoint(step) === nameOfPoint(hold)) + 1);
+  const shapes = scene.sentBy('first').map(({ reading }) => reading.shape);
+  const countOf = (shape: string): number => shapes.filter((other) => other === shape).length;
+  return later.filter((step) => isWrite(step) && countOf(step.shape) <= step.occurrence).map(({ sent }) => sent);
+}
