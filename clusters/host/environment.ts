@@ -2,43 +2,13 @@
 import { orList, simpleCommandsIn, type Word } from '../../src/internal.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import type { Door } from './doors.js';
-import { PRODUCTS, type Product } from './products.js';
 import { refusal } from './refusal.js';
-import { isLocalHost } from './sockets.js';
-import type { Setting, Variables } from './variables.js';
+import { HOST_VARIABLE, Rewriter, type Rewriting, type Stranger } from './rewriter.js';
+import { byName, explicitSettings, isUsersOwn, type Setting, type Variables } from './variables.js';
 
-const HOST = String.raw`(\[[\da-f:]+\]|[\w.-]+)`;
-/** Captures all before the host, the scheme without its driver, the host and the port. */
-const URL_START = new RegExp(String.raw`(\b([a-z][a-z\d]*)(?:\+\w+)?://(?:[^\s/]*@)?)${HOST}(?::(\d+))?`, 'gi');
-const HOST_AND_PORT = new RegExp(String.raw`(?<![\w.:-])${HOST}:(\d+)\b(?![^\s/]*@)`, 'gi');
-/** As in `host=localhost port=5432` and `Server=localhost;Port=5432`. */
-const KEYWORDS = new RegExp(String.raw`\b((?:host|server)=)${HOST}([ ;].*?\bport=|[ ;]port=)(\d+)`, 'gi');
-const HOST_KEYWORD = new RegExp(String.raw`(?<=(?<![\w-])(?:host|server)=)${HOST}`, 'i');
-const PORT_KEYWORD = /(?<=(?<![\w-])port=)\d+/i;
-const DATABASE_KEYWORD = /(?<![\w-])(dbname|[Dd]atabase)=/;
-const POSTGRES_PORT = 5432;
-const HOST_VARIABLE = /^(\w*?)(?:HOST(?:NAME)?|SERVER)$/;
 /** Braces after a host or a keyword, or with the number of a port. Others may belong to a template. */
 const PLACEHOLDER = /(?<=(?:localhost|127\.0\.0\.1|:\/\/[^\s/]+):|\bport=)\{[\w.-]+(:\d+)?\}|^\{[\w.-]+:\d{4,5}\}$/gi;
 const PORT_VARIABLE = /(^|_|PG)PORT$/;
-/** These repeat the command line or describe the machine. */
-const NOT_SETTINGS = /^(npm_|FAULTLINE_|SUDO_|CI_|GITHUB_|(no|https?|all)_proxy$|_$)/i;
-
-/** A database server that a setting names, and that is not in the copy. */
-interface Stranger {
-  readonly setting: Setting;
-  readonly host: string;
-  readonly port: number;
-  /** The databases that it may be. */
-  readonly products: readonly Product[];
-}
-
-interface Rewriting {
-  readonly changes: Variables;
-  readonly strangers: readonly Stranger[];
-}
-
-const UNCHANGED: Rewriting = { changes: {}, strangers: [] };
 
 export interface Redirection {
   /** The variables to set, with the placeholders of doors. */
@@ -53,7 +23,7 @@ export interface Redirection {
  */
 export function redirect(all: readonly Setting[], doors: readonly Door[], explicit: Variables = {}): Redirection {
   refuseUnknownPlaceholders(explicit, doors);
-  const usersOwn = all.filter(({ name }) => !NOT_SETTINGS.test(name));
+  const usersOwn = all.filter(isUsersOwn);
   const withoutExplicit = new Rewriter(doors, byName(usersOwn));
   const strangePorts = usersOwn.flatMap((setting) =>
     withoutExplicit.rewrite(setting).strangers.map(({ port }) => port),
@@ -70,15 +40,6 @@ export function redirect(all: readonly Setting[], doors: readonly Door[], explic
   }
   const usual = Object.entries(usualVariables(doors)).filter(([name]) => !effective.has(name));
   return { variables: { ...Object.fromEntries(usual), ...explicit, ...rewritten }, strangePorts };
-}
-
-export function explicitSettings(startEnv: Variables = {}): readonly Setting[] {
-  return Object.entries(startEnv).map(([name, value]) => ({ name, value, source: 'startEnv', isExplicit: true }));
-}
-
-/** The last setting of each name. */
-function byName(settings: readonly Setting[]): ReadonlyMap<string, Setting> {
-  return new Map(settings.map((setting) => [setting.name, setting]));
 }
 
 /**
@@ -130,107 +91,6 @@ function assignmentIn({ text, index, end }: Word, source: string) {
 function changesInCommand({ changes, strangers: [stranger] }: Rewriting): Variables {
   if (stranger === undefined) return changes;
   throw refusal(describeStranger(stranger), 'Let the command read the address from a variable, such as $DATABASE_URL.');
-}
-
-class Rewriter {
-  constructor(
-    private readonly doors: readonly Door[],
-    private readonly effective: ReadonlyMap<string, Setting>,
-  ) {}
-
-  rewrite(setting: Setting): Rewriting {
-    if (this.#hasPlaceholder(setting.value)) return UNCHANGED;
-    const prefix = HOST_VARIABLE.exec(setting.name)?.[1];
-    // HOST and PORT are the application's own address.
-    const isHost = Boolean(prefix) && !/:\d|:\/\//.test(setting.value.replace(/^\[?::1\]?$/, ''));
-    if (isHost) return this.#rewritePair(setting, `${prefix}PORT`);
-    if (/.PORT$/.test(setting.name)) return this.#rewriteLonePort(setting);
-    return this.rewriteText(setting);
-  }
-
-  #hasPlaceholder(text: string): boolean {
-    return this.doors.some(({ placeholder }) => text.includes(placeholder));
-  }
-
-  #rewritePair(setting: Setting, portName: string): Rewriting {
-    const { name, value: host } = setting;
-    const products = PRODUCTS.filter(({ prefix }) => prefix.test(portName.slice(0, -'PORT'.length)));
-    const named = this.effective.get(portName)?.value;
-    const isUnknown = named?.startsWith('$') === true && isLocalHost(host);
-    if (isUnknown || this.#hasPlaceholder(named ?? '')) return UNCHANGED;
-    const ports = named === undefined ? products.map(({ port }) => port) : [Number(named)];
-    const door = ports.map((port) => this.#doorAt(host, port)).find(Boolean);
-    if (door !== undefined) return { changes: { [name]: LOOPBACK, [portName]: door.placeholder }, strangers: [] };
-    const strangers = products.length === 0 ? [] : ports.slice(0, 1).map((port) => ({ setting, host, port, products }));
-    return { changes: {}, strangers };
-  }
-
-  /** A port without a host means this machine. */
-  #rewriteLonePort(setting: Setting): Rewriting {
-    const { name, value, isExplicit = false } = setting;
-    const prefix = name.slice(0, -'PORT'.length);
-    const port = Number(value);
-    const hasHost = [...this.effective.keys()].some((other) => HOST_VARIABLE.exec(other)?.[1] === prefix);
-    if (hasHost || Number.isNaN(port)) return UNCHANGED;
-    const door = isExplicit
-      ? this.#doorAt(LOOPBACK, port)
-      : this.doors.find(({ published }) => published.includes(port));
-    if (door !== undefined) return { changes: { [name]: door.placeholder }, strangers: [] };
-    const products = PRODUCTS.filter((product) => product.prefix.test(prefix));
-    if (!isExplicit || products.length === 0) return UNCHANGED;
-    return { changes: {}, strangers: [{ setting, host: 'localhost', port, products }] };
-  }
-
-  rewriteText(setting: Setting): Rewriting {
-    const strangers: Stranger[] = [];
-    const inUrl = (text: string, start: string, scheme: string, host: string, digits?: string): string => {
-      const product = productOf(scheme);
-      const port = digits === undefined ? product?.port : Number(digits);
-      const door = port === undefined ? undefined : this.#doorAt(host, port);
-      if (door !== undefined) return `${start}${LOOPBACK}:${door.placeholder}`;
-      if (product !== undefined) strangers.push({ setting, host, port: port ?? product.port, products: [product] });
-      return text;
-    };
-    const inKeywords = (text: string, start: string, host: string, middle: string, digits: string): string => {
-      const door = this.#doorAt(host, Number(digits));
-      return door === undefined ? text : `${start}${LOOPBACK}${middle}${door.placeholder}`;
-    };
-    const alone = (text: string, host: string, digits: string): string => {
-      const door = this.#doorAt(host, Number(digits));
-      return door === undefined ? text : `${LOOPBACK}:${door.placeholder}`;
-    };
-    const value = setting.value.replace(URL_START, inUrl).replace(KEYWORDS, inKeywords).replace(HOST_AND_PORT, alone);
-    if (value === setting.value && strangers.length === 0) return this.#rewriteKeywords(setting);
-    return { changes: value === setting.value ? {} : { [setting.name]: value }, strangers };
-  }
-
-  /** Keywords that name a database may come in any order, and PostgreSQL's may leave the port out. */
-  #rewriteKeywords(setting: Setting): Rewriting {
-    const { name, value } = setting;
-    const host = HOST_KEYWORD.exec(value)?.[0];
-    const digits = PORT_KEYWORD.exec(value)?.[0];
-    const hasUsualPort = /\bdbname=/.test(value) && !/\bport=/i.test(value);
-    if (host === undefined || !DATABASE_KEYWORD.test(value)) return UNCHANGED;
-    if (digits === undefined && !hasUsualPort) return UNCHANGED;
-    const port = Number(digits ?? POSTGRES_PORT);
-    const door = this.#doorAt(host, port);
-    const products = PRODUCTS.filter(({ prefix }) => prefix.test('DB'));
-    if (door === undefined) return { changes: {}, strangers: [{ setting, host, port, products }] };
-    const address = hasUsualPort ? `${LOOPBACK} port=${door.placeholder}` : LOOPBACK;
-    const changed = value.replace(PORT_KEYWORD, door.placeholder).replace(HOST_KEYWORD, address);
-    return { changes: { [name]: changed }, strangers: [] };
-  }
-
-  /** A file that Compose reads too may have the service's own name and port. */
-  #doorAt(host: string, port: number): Door | undefined {
-    if (!isLocalHost(host)) return this.doors.find((door) => door.service === host && door.port === port);
-    const published = this.doors.find((door) => door.published.includes(port));
-    return published ?? this.doors.find((door) => door.published.length === 0 && door.isDatabase && door.port === port);
-  }
-}
-
-function productOf(scheme: string): Product | undefined {
-  return PRODUCTS.find((product) => product.scheme.test(scheme.toLowerCase()));
 }
 
 /** A variable that could mean several services is left out. */

@@ -1,10 +1,13 @@
 /** How applications name the common databases. */
+import type { Protocol } from '../../src/index.js';
 import type { Variables } from './variables.js';
 
 export interface Product {
   /** Matches the name of a known database. */
   readonly name: RegExp;
   readonly port: number;
+  /** Set if the proxy for statements can read it. */
+  readonly protocol?: Protocol;
   /** Matches the scheme of its URLs, without a driver such as `+asyncpg`. */
   readonly scheme: RegExp;
   /** Matches the start of the variables for its host and its port, such as the `PG` of `PGHOST`. */
@@ -19,6 +22,7 @@ export const PRODUCTS: readonly Product[] = [
   {
     name: /^postgres/,
     port: 5432,
+    protocol: 'postgres',
     scheme: /^(postgres(ql)?|pgsql|postgis)$/,
     prefix: /^(PG|POSTGRES(QL)?|DB|DATABASE)_?$/,
     usualVariables(port, { POSTGRES_USER: user = 'postgres', POSTGRES_PASSWORD: password, POSTGRES_DB: name = user }) {
@@ -35,6 +39,7 @@ export const PRODUCTS: readonly Product[] = [
   {
     name: /^(mysql|mariadb)/,
     port: 3306,
+    protocol: 'mysql',
     scheme: /^(mysql2?|mariadb|trilogy)$/,
     prefix: /^(MYSQL|MARIADB|DB|DATABASE)_?$/,
     usualVariables(port, env) {
@@ -52,6 +57,7 @@ export const PRODUCTS: readonly Product[] = [
   {
     name: /^(redis|valkey)/,
     port: 6379,
+    protocol: 'redis',
     scheme: /^(rediss?|valkeys?)$/,
     prefix: /^(REDIS|VALKEY)_?$/,
     usualVariables(port, { REDIS_PASSWORD }, argv) {

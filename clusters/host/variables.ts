@@ -4,6 +4,8 @@ import { parseEnv } from 'node:util';
 import { simpleCommandsIn } from '../../src/internal.js';
 import { textOf } from '../docker/compose/read/env-file.js';
 
+export const ENVIRONMENT = 'the environment';
+
 export type Variables = Readonly<Record<string, string>>;
 
 export interface Setting {
@@ -16,12 +18,27 @@ export interface Setting {
 }
 
 /** As in `node --env-file=.env.dev` and `dotenv -e .env.dev`. */
-const NAMED_FILE = /(?:--env-file(?:-if-exists)?[ =]|dotenv -e )["']?([^\s"';&|]+)/g;
+export const NAMED_FILE = /(?:--env-file(?:-if-exists)?[ =]|dotenv -e )["']?([^\s"';&|]+)/g;
 /** `$NAME`, `${NAME}` or `${NAME:-default}`. */
 const REFERENCE = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g;
+/** These repeat the command line or describe the machine. */
+const NOT_SETTINGS = /^(npm_|FAULTLINE_|SUDO_|CI_|GITHUB_|(no|https?|all)_proxy$|_$)/i;
 
 export function ownVariables(): Variables {
   return Object.fromEntries(Object.entries(process.env).flatMap(([name, value]) => (value ? [[name, value]] : [])));
+}
+
+export function explicitSettings(startEnv: Variables = {}): readonly Setting[] {
+  return Object.entries(startEnv).map(([name, value]) => ({ name, value, source: 'startEnv', isExplicit: true }));
+}
+
+export function isUsersOwn({ name }: Setting): boolean {
+  return !NOT_SETTINGS.test(name);
+}
+
+/** The last setting of each name. */
+export function byName<T extends Setting>(settings: readonly T[]): ReadonlyMap<string, T> {
+  return new Map(settings.map((setting) => [setting.name, setting]));
 }
 
 /** The settings that these commands probably see, with the one that wins last. Empty values are left out. */
@@ -36,7 +53,7 @@ export function settingsFor(
   const files = lines.flatMap((line) => [...new Set(filesFor(line, mode))]);
   const raw = files.flatMap((source) => settingsIn(textOf(resolve(folder, source)), source));
   const inFiles = raw.map((setting) => ({ ...setting, value: expanded(setting, raw, environment) }));
-  const inherited = Object.entries(environment).map(([name, value]) => ({ name, value, source: 'the environment' }));
+  const inherited = Object.entries(environment).map(([name, value]) => ({ name, value, source: ENVIRONMENT }));
   return [...inFiles, ...inherited].filter(({ name, value }) => name !== '' && value !== '');
 }
 

@@ -20,14 +20,14 @@ import { LocalNet } from '../local/relay/net.js';
 import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
 import { doorsOf, withPorts, type Door } from './doors.js';
-import { explicitSettings, redirect, redirectCommand } from './environment.js';
+import { redirect, redirectCommand } from './environment.js';
 import { Fence, isFenced, type FencedPorts } from './fence.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
 import { refusal } from './refusal.js';
 import { isFree } from './sockets.js';
-import type { Variables } from './variables.js';
+import { explicitSettings, type Variables } from './variables.js';
 
 /** How the application is led to the copy. The commands and the variables have the placeholders of the doors. */
 interface Wiring {
