@@ -5,12 +5,15 @@ import { placeholdersIn } from './environment.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf } from './plan.js';
+import { chooseSettings, describeChoice } from './taps/choose.js';
+import { startBehindProxy } from './taps/start.js';
 
 export async function layoutAlone(deployment: Deployment): Promise<Layout> {
   const wish = await wishOf(deployment);
   const instance = instanceOfApp(deployment);
   const lines = [
     ...describeStart(wish, { ...portVariable(wish), ...deployment.startEnv }),
+    ...(deployment.tapsStatements === true ? describeChoice(chooseSettings(wish, deployment.startEnv)) : []),
     ...(instance.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...warningsAboutCopy(deployment),
   ];
@@ -36,6 +39,11 @@ export async function provisionAlone(request: ProvisionRequest, context: Cluster
   const instance = instanceOfApp(deployment);
   const node = await HostNode.create(instance, request, context);
   await runPreparations(node, launch, request);
-  await startApplication(node, launch, request);
-  return { nodes: [node], isFresh: true, capabilities: capabilitiesOf([instance]), warnings: () => node.warnings() };
+  const parts = { nodes: [node], capabilities: capabilitiesOf([instance]), warnings: () => node.warnings() };
+  if (request.tapsStatements !== true) {
+    await startApplication(node, launch, request);
+    return { ...parts, isFresh: true };
+  }
+  const choice = chooseSettings(wish, deployment.startEnv);
+  return { ...parts, isFresh: true, statements: await startBehindProxy(node, launch, choice, request, context) };
 }

@@ -27,6 +27,8 @@ import { APP, APP_NODE, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
 import { refusal } from './refusal.js';
 import { isFree } from './sockets.js';
+import { tapDoors } from './taps/copy.js';
+import { placedSettings } from './taps/mentions.js';
 import { explicitSettings, type Variables } from './variables.js';
 
 /** How the application is led to the copy. The commands and the variables have the placeholders of the doors. */
@@ -63,11 +65,15 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
   const { doors } = wiring;
   const ofContainers = needs.filter((need) => !need.startsWith('link'));
   const copyRequest = { ...request, deployment: forCopy(deployment), nodeCount: nodeCount - 1, needs: ofContainers };
-  const parts = await provisionCopy(copyRequest, context);
+  // The copy's own proxies are for an application inside it.
+  const parts = await provisionCopy({ ...copyRequest, tapsStatements: false }, context);
 
   const net = new LocalNet(context.names, clock, random.fork('links'));
   context.defer('collect', () => net[Symbol.asyncDispose]());
-  const { ports, taken } = await openDoors(net, doors, parts.nodes);
+  const endpoints = await endpointsOf(doors, parts.nodes);
+  const settings = placedSettings(wiring.wish.line, wiring.wish.settings, deployment.startEnv);
+  const tapped = request.tapsStatements === true ? await tapDoors(endpoints, settings, context) : undefined;
+  const { ports, taken } = await openDoors(net, tapped?.endpoints ?? endpoints);
   const node = await HostNode.create(instanceBesideCopy(deployment), request, context);
   const fence = new Fence(node.dataDir, fencedPorts(wiring, ports));
   context.defer('collect', () => fence[Symbol.dispose]());
@@ -93,6 +99,7 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
     copyCheck: watch,
     capabilities: capabilitiesOf(nodes.flatMap(({ instance }) => instance ?? [])),
     warnings: () => [...(parts.warnings?.() ?? []), ...watch.warnings()],
+    ...(tapped && { statements: tapped.statements }),
     ...(parts.jobs && { jobs: parts.jobs }),
   };
 }
@@ -151,17 +158,25 @@ async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wi
   return { wish: { ...wish, line, prepare }, doors, variables: { ...portVariable(wish), ...variables }, strangePorts };
 }
 
+async function endpointsOf(doors: readonly Door[], nodes: ClusterParts['nodes']): Promise<Map<Door, Endpoint>> {
+  const endpoints = new Map<Door, Endpoint>();
+  for (const door of doors) {
+    const instance = nodes.find(({ name }) => name === door.node)?.instance;
+    endpoints.set(door, (await instance?.endpointAt?.(door.port)) as Endpoint);
+  }
+  return endpoints;
+}
+
 /** A relay takes the published port if that is free, so that an address in the code leads to the copy as well. */
-async function openDoors(net: LocalNet, doors: readonly Door[], nodes: ClusterParts['nodes']) {
+async function openDoors(net: LocalNet, endpoints: ReadonlyMap<Door, Endpoint>) {
   const ports = new Map<Door, number>();
   const taken: number[] = [];
-  for (const door of doors) {
-    const { node, port, placeholder, published } = door;
-    const endpoint = await nodes.find(({ name }) => name === node)?.instance?.endpointAt?.(port);
+  for (const [door, endpoint] of endpoints) {
+    const { node, placeholder, published } = door;
     const areFree = await Promise.all(published.map(isFree));
     const usual = published.find((_, k) => areFree[k]);
     taken.push(...published.filter((_, k) => !areFree[k]));
-    await net.open(APP_NODE, node, placeholder, endpoint as Endpoint, usual);
+    await net.open(APP_NODE, node, placeholder, endpoint, usual);
     ports.set(door, net.way(APP_NODE, node, placeholder).port);
   }
   return { ports, taken };
