@@ -22,7 +22,7 @@ export async function tapDoors(
   settings: readonly PlacedSetting[],
   context: ClusterContext,
 ): Promise<TappedCopy> {
-  const proxy = new StatementProxy({});
+  const proxy = new StatementProxy();
   context.defer('collect', () => proxy[Symbol.asyncDispose]());
   const endpoints = new Map(targets);
   for (const [door, target] of targets) {

@@ -61,7 +61,7 @@ describe('the detour through the proxy', () => {
   it('rewrites the words of the command in place', async () => {
     const [sql, redis] = [await serve('mysql'), await serve('redis')];
     const lineOf = (a: number, b: number): string =>
-      `DB_PORT=${a} DB_HOST='localhost' node api.js --cache="redis://:$SECRET@localhost:${b}/0" & wait-on localhost:5432`;
+      `DB_PORT=${a} DB_HOST='localhost' api --cache="redis://:$SECRET@localhost:${b}/0" & wait-on localhost:5432`;
     const { command } = await detour({}, lineOf(sql, redis));
     expect(command).toMatchObject({ line: lineOf(1, 2), env: {} });
   });

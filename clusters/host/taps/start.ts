@@ -14,7 +14,7 @@ export async function startBehindProxy(
   request: ProvisionRequest,
   context: ClusterContext,
 ): Promise<StatementTap> {
-  const proxy = new StatementProxy({});
+  const proxy = new StatementProxy();
   context.defer('collect', () => proxy[Symbol.asyncDispose]());
   const { command, obstacles } = await openDetour(proxy, choice, launch.start);
   const tapWith = (...more: readonly string[]): StatementTap => ({
