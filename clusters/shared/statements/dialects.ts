@@ -1,6 +1,7 @@
 import type { Protocol } from '../../../src/index.js';
+import { mysql } from './mysql/index.js';
 import { postgres } from './postgres/index.js';
 import type { Dialect } from './reader.js';
 import { redis } from './redis/index.js';
 
-export const DIALECTS: Readonly<Partial<Record<Protocol, Dialect>>> = { postgres, redis };
+export const DIALECTS: Readonly<Partial<Record<Protocol, Dialect>>> = { postgres, mysql, redis };
