@@ -1,4 +1,4 @@
-import type { Deployment, Guess, Instance } from '../../../src/index.js';
+import type { Deployment, Guess, Instance, Protocol } from '../../../src/index.js';
 import { startsAsUsual } from './candidate.js';
 import { declaredTiers, tiersWarning } from './declared-tiers.js';
 import { explainNodes } from './explain.js';
@@ -19,6 +19,21 @@ export interface NodeService extends TmpfsUse, Omit<Instance, 'label' | 'operato
   readonly mayServe?: true;
   /** Its data folder, if only the copy has a volume there. */
   readonly addedVolume?: string;
+  /** Set if it is a database of an application, and a proxy could read its statements. */
+  readonly statements?: StatementRoute;
+}
+
+/** How the statements of an application reach one of its databases. */
+export interface StatementRoute {
+  readonly protocol: Protocol;
+  /** The services that run the application. */
+  readonly senders: readonly string[];
+  /** The services that pass its connections on, such as PgBouncer. */
+  readonly pools: readonly string[];
+  /** Whether their settings let a proxy end their TLS. */
+  readonly endsTls: boolean;
+  /** Set if a proxy might break the application. It completes "because". */
+  readonly obstacle?: string;
 }
 
 export interface Choice {

@@ -12,6 +12,7 @@ import { Application } from './application.js';
 import { isPool, keepsFiles, whyDataIsAtRisk } from './data.js';
 import { httpPortOf } from './http-port.js';
 import { usesDatabase } from './parts.js';
+import { statementRouteTo } from './statements.js';
 import { checkedWishes } from './wishes.js';
 
 /** The nodes of an application. */
@@ -32,6 +33,7 @@ export function chooseApplication(services: Group, mentions: Mentions, deploymen
   const { addressed, outside } = application.wishes;
   const members = [...serving, ...backing];
   const tiers = [serving, ...application.twinsAmong(backing)];
+  const entrances = [...fronts.flat(), ...addressed];
   const frontPort = portAtFront(serving, deployment);
   const reasons = new Map(members.map((service) => [service, whyNeverKilled(service, application, cast, deployment)]));
 
@@ -39,6 +41,7 @@ export function chooseApplication(services: Group, mentions: Mentions, deploymen
     const front = fronts.find((tier) => tier.includes(service));
     const port = nodePortOf(service, application, cast, deployment) ?? frontPort;
     const reason = reasons.get(service);
+    const statements = statementRouteTo(service, application, { members, entrances });
     return {
       ...nodeOf(service, serving.includes(service), port),
       tier: tierNameOf(service, tiers, all),
@@ -49,6 +52,7 @@ export function chooseApplication(services: Group, mentions: Mentions, deploymen
       ...(outside.includes(service) && { isOutside: true }),
       ...(reason !== undefined && { whyNotStopped: `${service.name} is never killed (${reason})` }),
       ...(front !== undefined && front !== serving && { mayServe: true }),
+      ...(statements && { statements }),
     };
   });
 
