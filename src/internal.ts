@@ -12,6 +12,7 @@ export {
   wordsIn,
   type Word,
 } from './control/shell-words.js';
+export { PROTOCOLS } from './control/statements.js';
 export { isReplicated, shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export * from './history/abandoned.js';

@@ -3,25 +3,28 @@ import { fileHandlers } from '../disks/remote-files.js';
 import { Volume } from '../disks/volume.js';
 import { KernelLinks, tryPackets } from '../links/kernel-links.js';
 import { whyNoRawSockets } from '../links/queues.js';
+import { NodeTap } from '../tap/node-tap.js';
 import { AgentError } from './run-tool.js';
 import { dispatcher, serveStandardInput, type Dispatcher, type Failure } from './requests.js';
 import { AGENT_REQUESTS, configSchema } from './agent-requests.js';
 import { copyFaketime, findFaketime } from '../clocks/faketime.js';
 
 /**
- * The agent in a node's holder. Standard input is its lease. When that closes or stays silent, the agent heals every
- * link, reports it, and stays until its container is removed or `lingerMs` has passed. It exits with code 1 if healing
- * failed.
+ * The agent in a node's holder. Standard input is its lease. When that closes or stays silent, the agent releases the
+ * statements that it holds, heals every link, reports it, and stays until its container is removed or `lingerMs` has
+ * passed. It exits with code 1 if healing failed.
  */
 async function main(): Promise<void> {
   const config = configSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
   const write = (value: unknown): void => void process.stdout.write(`${JSON.stringify(value)}\n`);
   const links = new KernelLinks(config, write);
-  const perform = dispatcherOf(links, new Volume(config.root, config.mountedData));
+  const tap = new NodeTap(config.self, write);
+  const perform = dispatcherOf(links, tap, new Volume(config.root, config.mountedData));
   let over = false;
   const end = async (why: string): Promise<void> => {
     if (over) return;
     over = true;
+    await tap.unwatch();
     const failure = await links.heal().then(() => undefined, String);
     if (failure !== undefined) write({ event: 'heal-failed', why: failure });
     write({ event: 'healed', why });
@@ -45,9 +48,10 @@ async function main(): Promise<void> {
   write({ event: 'ready' });
 }
 
-function dispatcherOf(links: KernelLinks, volume: Volume): Dispatcher {
+function dispatcherOf(links: KernelLinks, tap: NodeTap, volume: Volume): Dispatcher {
   return dispatcher(AGENT_REQUESTS, {
     ...links.handlers,
+    ...tap.handlers,
     ...fileHandlers(volume),
     prepare: () => volume.prepare(),
     setClock: ({ text }) => volume.setClock(text),

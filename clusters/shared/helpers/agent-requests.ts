@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { FILE_REQUESTS } from '../disks/remote-files.js';
+import { TAP_REQUESTS } from '../tap/requests.js';
 import type { HelperClient } from './helper-client.js';
 import { DONE, request } from './requests.js';
 
@@ -187,6 +188,7 @@ export const LINK_REQUESTS = {
 export const AGENT_REQUESTS = {
   ...LINK_REQUESTS,
   ...FILE_REQUESTS,
+  ...TAP_REQUESTS,
   /** Creates the folders of the volume. */
   prepare: request({}, DONE),
   /** Replaces the file that libfaketime reads. */
