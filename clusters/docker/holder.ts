@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import { FaultlineError, messageOf, type WriteCache } from '../../src/index.js';
 import { AGENT_REQUESTS, type AgentClient } from '../shared/helpers/agent-requests.js';
 import { connectHelper } from '../shared/helpers/helper-client.js';
+import type { AgentTap } from '../shared/tap/agent-tap.js';
 import { ignoringGone, reasonOf, removeContainer, statusOf, withDeadline } from './deadline.js';
 import { labelsOf } from './labels.js';
 import type { RunNetwork } from './network/network.js';
@@ -110,20 +111,25 @@ export class Holder implements AsyncDisposable {
   }
 }
 
-/** Starts a holder and connects to its agent. */
+/** Starts a holder and connects to its agent. `tap` gets the agent's events about statements. */
 export async function connectAgent(
   container: Docker.Container,
   { docker, name, log, onLost }: Pick<HolderRequest, 'docker' | 'name' | 'log' | 'onLost'>,
+  tap?: AgentTap,
 ): Promise<AgentClient> {
   const ends = await startAttached(docker, container, `${name}: the holder`, (said) =>
     log(`agent of ${name}: ${said}`),
   );
-  return connectHelper(AGENT_REQUESTS, {
+  const agent: AgentClient = connectHelper(AGENT_REQUESTS, {
     ...ends,
     name,
-    onEvent: (event) => log(`agent of ${name}: ${JSON.stringify(event)}`),
+    onEvent: (event) => {
+      if (event['event'] === 'tap') tap?.hear(agent, event);
+      else log(`agent of ${name}: ${JSON.stringify(event)}`);
+    },
     onGone: (cause) => void lossOf(container, name, cause).then(onLost),
   });
+  return agent;
 }
 
 /** The Linux capabilities of a holder. Only with `links` may it change the node's network. */

@@ -44,6 +44,13 @@ export function networksOf({ NetworkSettings }: Inspected): NonNullable<Peer['in
     .map(({ NetworkID, IPAddress, MacAddress }) => ({ network: NetworkID, address: IPAddress, mac: MacAddress }));
 }
 
+/** The IPv4 and IPv6 addresses of a running container, in all of its networks. */
+export function addressesOf({ NetworkSettings }: Inspected): string[] {
+  return Object.values(NetworkSettings.Networks)
+    .flatMap(({ IPAddress, GlobalIPv6Address }) => [IPAddress, GlobalIPv6Address])
+    .filter(Boolean);
+}
+
 /** Whether a namespace mode such as `container:db` refers to `owner`. */
 export function refersTo(mode: string | undefined, owner: Inspected): boolean {
   const [, target] = /^container:(.+)/.exec(mode ?? '') ?? [];

@@ -6,6 +6,7 @@ import type { Engine, EngineFacts } from '../../engine/connect.js';
 import { projectClocks } from '../../examine.js';
 import { holderCapabilities } from '../../holder.js';
 import { labelsOf } from '../../labels.js';
+import type { CopiedNode } from '../choose/layout.js';
 import { ONLY_PREPARES } from '../choose/needs.js';
 import type { Source } from '../choose/source.js';
 import type { Service } from '../read/project.js';
@@ -19,7 +20,7 @@ const ON_DISKS: readonly ClusterCapability[] = ['disk-damage', 'full-disk', 'pow
 const USE_A_VOLUME = 'Put the data on a volume, for example in a second file (--compose FILE,OVERRIDE).';
 const ALLOW_KILLS = 'Remove a service from neverKill in the test file.';
 
-interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs'> {
+interface Purpose extends Pick<ProvisionRequest, 'runId' | 'needs' | 'tapsStatements'> {
   /** faultline's node image. */
   readonly image: string;
 }
@@ -32,7 +33,7 @@ export function draftOf(
   const copy = copyOf(project, layout.nodes, {
     choice: deployment,
     labels: (role, node) => labelsOf(purpose.runId, role, node),
-    holder: ({ name }) => holderOf(name, purpose),
+    holder: (node) => holderOf(node, purpose),
   });
   for (const service of copy.nodes.flatMap(({ program, holder }) => [program, holder]))
     copy.file.services[service] = {
@@ -71,15 +72,16 @@ export function needsAgents(needs: Purpose['needs']): boolean {
   return needsLinks(needs) || needs.some((need) => ['disk-damage', 'full-disk', 'clock', 'membership'].includes(need));
 }
 
-function holderOf(self: string, { runId, needs, image }: Purpose): Service {
+function holderOf({ name: self, statements }: CopiedNode, { runId, needs, tapsStatements, image }: Purpose): Service {
+  const hasProxy = tapsStatements === true && statements !== undefined;
   const agent = ['node', '/opt/faultline/link-agent.js', JSON.stringify({ runId, self, mountedData: true })];
   return {
     image,
-    entrypoint: needsAgents(needs) ? agent : ['sleep', 'infinity'],
+    entrypoint: needsAgents(needs) || hasProxy ? agent : ['sleep', 'infinity'],
     stdin_open: true,
     cpu_shares: 8192,
     cap_drop: ['ALL'],
-    cap_add: holderCapabilities(needsLinks(needs)),
+    cap_add: holderCapabilities(needsLinks(needs) || hasProxy),
     logging: { driver: 'none' },
   };
 }

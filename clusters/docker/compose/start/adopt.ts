@@ -1,9 +1,17 @@
 import type Docker from 'dockerode';
-import type { ClusterContext, ClusterParts, Endpoint, ProvisionRequest, WriteCache } from '../../../../src/index.js';
+import type {
+  ClusterContext,
+  ClusterParts,
+  Endpoint,
+  ProvisionRequest,
+  StatementTap,
+  WriteCache,
+} from '../../../../src/index.js';
 import { allOf } from '../../../shared/async.js';
 import type { AgentClient } from '../../../shared/helpers/agent-requests.js';
 import { linkUp } from '../../../shared/links/link-up.js';
 import { linkCapabilities } from '../../../shared/links/means.js';
+import { PROXY_PORT } from '../../../shared/tap/redirect.js';
 import { ContainerNode } from '../../container-node.js';
 import { withDeadline } from '../../deadline.js';
 import type { Engine } from '../../engine/connect.js';
@@ -37,6 +45,7 @@ export interface StartedCopy {
   readonly endpoints: readonly Endpoint[];
   readonly agents: readonly AgentClient[];
   readonly caches: readonly (WriteCache | undefined)[];
+  readonly tap: StatementTap | undefined;
 }
 
 /**
@@ -84,6 +93,7 @@ export async function adoptCopy(
     warnings: starter.warnings,
     capabilities,
     ...(links && { net: links.net }),
+    ...(copy.tap && { statements: copy.tap }),
     // The name filter and the links can be set up only once.
     ...(!hasFaults && { handOver }),
   };
@@ -130,10 +140,13 @@ async function limitMemory(container: Docker.Container, label: string, { facts }
   await withDeadline(`updating ${label}`, container.update(limit));
 }
 
-function connectAgents({ seats, agents }: StartedCopy, { needs, clock }: ProvisionRequest, { means }: EngineReport) {
+function connectAgents(copy: StartedCopy, { needs, clock }: ProvisionRequest, { means }: EngineReport) {
+  const { seats, agents, tap } = copy;
   const members = seats.flatMap(({ name, target, interfaces }, i) =>
     agents[i] === undefined ? [] : { name, address: target.host, interfaces, agent: agents[i] },
   );
   const peerPorts = seats.flatMap((seat) => [seat.port, ...seat.peerPorts]);
+  // Packets have the database's port, but a reset also breaks sockets, and those have the proxy's.
+  if (tap !== undefined) peerPorts.push(PROXY_PORT);
   return linkUp(members, { between: 'containers', needs, clock, peerPorts }, means);
 }

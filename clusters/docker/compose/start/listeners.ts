@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { PROXY_PORT } from '../../../shared/tap/redirect.js';
 import { EXEC_TIMEOUT_MS, execIn } from '../../program/exec.js';
 
 /** Captures the last four bytes of the local address, and the port, as in `0: 0100007F:1538 00000000:0000 0A`. */
@@ -10,12 +11,13 @@ export async function listenersOf(container: Docker.Container): Promise<ReturnTy
   return listenersIn((await execIn(container, { argv, timeoutMs: EXEC_TIMEOUT_MS })).stdout);
 }
 
-/** The listening sockets in /proc/net/tcp and tcp6, except those on loopback. */
+/** The listening sockets in /proc/net/tcp and tcp6, except those on loopback and faultline's own proxy. */
 export function listenersIn(table: string): { host: string; port: number }[] {
   return [...table.matchAll(LISTENING_SOCKET)]
     .map(([, host = '', port = '']) => ({
       host: Buffer.from(host, 'hex').reverse().join('.'),
       port: Number.parseInt(port, 16),
     }))
-    .filter(({ host }) => !host.startsWith('127.') && host !== '0.0.0.1');
+    .filter(({ host }) => !host.startsWith('127.') && host !== '0.0.0.1')
+    .filter(({ port }) => port !== PROXY_PORT);
 }

@@ -1,8 +1,8 @@
-import type Docker from 'dockerode';
 import type { ClusterContext, ClusterParts, ProvisionRequest } from '../../../../src/index.js';
 import { allOf } from '../../../shared/async.js';
 import { refusal } from '../../../shared/choose/refusal.js';
 import type { AgentClient } from '../../../shared/helpers/agent-requests.js';
+import { AgentTap } from '../../../shared/tap/agent-tap.js';
 import { sweepRun } from '../../clean.js';
 import { withDeadline } from '../../deadline.js';
 import { requireMemory } from '../../examine.js';
@@ -24,6 +24,7 @@ import { namingClients, reachOf } from './endpoints.js';
 import { guardCopy } from './guard.js';
 import { ServiceLogs } from './service-logs.js';
 import { CopyStarter } from './start.js';
+import { tapDatabases } from './tap.js';
 
 /** Starts a private copy of the project. Its data is not collected, because databases keep passwords there. */
 export async function provisionCopy(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
@@ -31,9 +32,9 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
   return adoptCopy(await startCopy({ ...request, needs }, context), request, context);
 }
 
-/** Starts the containers with what cannot be added later: agents, power layers and small disks. */
+/** Starts the containers with what cannot be added later: agents, proxies, power layers and small disks. */
 async function startCopy(request: ProvisionRequest, context: ClusterContext): Promise<StartedCopy> {
-  const { runId, needs, signal, log } = request;
+  const { runId, needs, tapsStatements = false, signal, log } = request;
   const source = await loadProject(request.deployment, signal);
   const { engine, layout } = source;
   const { docker } = engine;
@@ -45,7 +46,7 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   requireMemory(engine, request.nodeCount);
   request.waiting?.("faultline's helper image");
   const { tag: image } = await ensureImage({ engine, mode: 'auto', pull: request.deployment?.pull, log, signal });
-  const copy = draftOf(source, { runId, needs, image });
+  const copy = draftOf(source, { runId, needs, tapsStatements, image });
   const starter = new CopyStarter(source, copy, request);
   context.defer('remove', () => sweepRun(docker, runId));
   context.defer('disconnect', guardCopy(runId, log));
@@ -57,7 +58,19 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   const caches = needs.includes('power-loss')
     ? await mountLayers(copy, { docker, runId, image, log, onLost: context.onLost }, room, context.defer)
     : [];
-  const agents = await createContainers(docker, starter, copy.nodes, request, context);
+  const tap = tapsStatements ? new AgentTap() : undefined;
+  const connect = async ({ label, holder }: PlacedNode): Promise<AgentClient> => {
+    const agent = await connectAgent(
+      starter.container(holder),
+      { docker, name: label, log, onLost: context.onLost },
+      tap,
+    );
+    context.defer('release', () => agent[Symbol.asyncDispose]());
+    return agent;
+  };
+  const agents = await createContainers(starter, copy.nodes, needs, connect);
+  const agentOf = async (node: PlacedNode): Promise<AgentClient> => agents[copy.nodes.indexOf(node)] ?? connect(node);
+  if (tap !== undefined) await tapDatabases(tap, { nodes: copy.nodes, starter, agentOf, log });
 
   await seedVolumes(docker, seeds, { runId, image });
   const services = await starter.services();
@@ -78,25 +91,23 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   const targets = seats.map(({ target }) => target);
   const reach = await reachOf(docker, targets, { ...request, image }, context);
   const endpoints = await allOf(targets.map(reach));
-  return { engine, image, starter, logs, seats, reach, endpoints, agents, caches };
+  return { engine, image, starter, logs, seats, reach, endpoints, agents, caches, tap };
 }
 
-/** Creates all containers, and starts the agents if the run needs them. */
+/** Creates all containers, and starts the agents if the faults need them. */
 async function createContainers(
-  docker: Docker,
   starter: CopyStarter,
   nodes: readonly PlacedNode[],
-  { needs, log }: ProvisionRequest,
-  { defer, onLost }: ClusterContext,
+  needs: ProvisionRequest['needs'],
+  connect: (node: PlacedNode) => Promise<AgentClient>,
 ): Promise<readonly AgentClient[]> {
   // Creating a container copies its image's files and owner into the volume. A tmpfs keeps them only while mounted.
   const holdersFirst = needs.includes('full-disk');
   await starter.create(holdersFirst ? nodes.map(({ holder }) => holder) : []);
   if (!needsAgents(needs)) return [];
   const agents = await allOf(
-    nodes.map(async ({ label, holder }) => {
-      const agent = await connectAgent(starter.container(holder), { docker, name: label, log, onLost });
-      defer('release', () => agent[Symbol.asyncDispose]());
+    nodes.map(async (node) => {
+      const agent = await connect(node);
       await agent.prepare();
       return agent;
     }),
