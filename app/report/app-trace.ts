@@ -8,7 +8,7 @@ type Side = Traced['by'];
 export interface StatementRow {
   readonly by: Side;
   readonly statement: Traced;
-  /** Set if the statements went to several databases. */
+  /** Set if it is not plain where the statement went. */
   readonly database?: string;
 }
 
@@ -22,16 +22,25 @@ export function traceTitles({ hold: { first, second } }: Explained): readonly st
 
 export function traceRows(trace: Explained): readonly TraceRow[] {
   const { statements } = trace;
-  const hasSeveral = new Set(statements.map(({ database }) => database)).size > 1;
+  const named = databasesToName(statements);
   return statements.flatMap((statement) => {
     const { by, database } = statement;
-    const row = { by, statement, ...(hasSeveral && { database }) };
+    const row = { by, statement, ...(named.has(database) && { database }) };
     return [
       ...remarksBefore(statement, trace),
       row,
       ...remarksAfter(statement, trace).map((remark) => ({ by, remark })),
     ];
   });
+}
+
+/** If there are several, all are named, except the only one that speaks SQL. */
+function databasesToName(statements: readonly Traced[]): ReadonlySet<string> {
+  const namesOf = (some: readonly Traced[]): Set<string> => new Set(some.map(({ database }) => database));
+  const all = namesOf(statements);
+  const ofRedis = namesOf(statements.filter(({ protocol }) => protocol === 'redis'));
+  if (all.size === 1) return new Set();
+  return all.size - ofRedis.size === 1 ? ofRedis : all;
 }
 
 function remarksBefore(statement: Traced, trace: Explained): readonly TraceRow[] {
@@ -53,13 +62,14 @@ function holdRemark({ leaseMs }: Explained): string {
   return leaseMs === undefined ? 'held while B runs' : `held past its lease of ${formatDuration(leaseMs)}`;
 }
 
-/** Such as "6 of 88 statements. <a> stands for a value that the test did not send or read." */
+/** What a reader needs to know besides the rows. It may be empty. */
 export function traceCaption({ statements, total, isSecondLate }: Explained): string {
   const shown = statements.filter(({ mark }) => mark !== 'unsent').length;
   const hasStandIns = statements.some(({ text, result = '' }) => `${text} ${result}`.includes('<a>'));
   const sentences = [
     shown < total && `These are ${showCount(shown)} of ${plural(total, 'statement')}.`,
     hasStandIns && 'Values that the test did not send or read appear as <a>, <b> and so on.',
+    shown < statements.length && 'What was never sent has the values of an earlier round.',
     isSecondLate && 'B did not end while A was held, although none of its statements was waiting.',
   ];
   return sentences.filter(Boolean).join(' ');

@@ -43,11 +43,11 @@ describe('the statements of a round', () => {
     expect(text).toMatch(/SELECT.*\(held past its lease of 1 s\).*│ UPDATE.*│ \(waits until A goes on\)\n +UPDATE/s);
   });
 
-  it('have one column after a lost reply, and name their databases if there are several', () => {
-    const job: Traced = { ...WRITE, database: 'redis', text: 'LPUSH jobs 1', mark: 'unsent' };
+  it('have one column after a lost reply, and name a database besides the one for SQL', () => {
+    const job: Traced = { ...WRITE, database: 'redis', protocol: 'redis', text: 'LPUSH jobs 1', mark: 'unsent' };
     const { second: _, ...hold } = stockTrace().hold;
     const text = textOf({ ...stockTrace(), hold, statements: [{ ...WRITE, mark: 'cut' }, job] });
-    expect(text).toMatch(/\[db\] UPDATE.*the reply is lost\)\s+\(never sent:\)\s+\[redis\] LPUSH.*1 of 9 statements/s);
+    expect(text).toMatch(/ {6}UPDATE.*the reply is lost\)\s+\(never sent:\)\s+\[redis\] LPUSH.*1 of 9 statements/s);
     expect(text).not.toContain('│');
   });
 

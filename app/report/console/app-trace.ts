@@ -10,7 +10,7 @@ const DIVIDER = ' │ ';
 const HANGING = '  ';
 /** The places to break a statement, the best first. */
 const BREAKS = [
-  / (?=→|(?:FROM|SET|WHERE|VALUES|ON|DO|FOR|ORDER|RETURNING|INNER|LEFT|\(SELECT) )/i,
+  /(?<!\]) (?=→|(?:FROM|SET|WHERE|VALUES|ON|DO|FOR|ORDER|RETURNING|INNER|LEFT|\(SELECT) )/i,
   /(?<=,) | (?=(?:AND|OR) |\()/i,
   / /,
 ];

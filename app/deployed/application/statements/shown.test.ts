@@ -79,6 +79,11 @@ describe('the text of a statement', () => {
     expect(lineOf(redis('DEL', 'row:906', 'row:905'), {}, shown)).toBe('DEL row:<b> row:<a>');
   });
 
+  it('has only the ending of a long id, unless that would make two ids alike', () => {
+    const ids = ['cart-1b93lc1-000056', 'user-1b93lc1-000056'];
+    expect(lineOf(sql('SELECT f($1, $2)', ...ids), {}, new Shown(ids))).toBe(`SELECT f('…000056', '${ids[1]}')`);
+  });
+
   it('hides a secret even if the test has read it', () => {
     const shown = new Shown([{ password: 'correct-horse-9' }]);
     expect(lineOf(sql('SELECT f($1)', 'correct-horse-9'), {}, shown)).toBe('SELECT f(<a>)');

@@ -7,6 +7,9 @@ const HARMLESS = /^(-?\d{1,2}|t|f|true|false|null|)$/i;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 const ALPHANUMERIC = /[\p{L}\p{N}]/u;
 const LONGEST_VALUE = 48;
+/** Such as a UUID or the id of a round. */
+const LONG_ID = /^(?=.*\d)(?=.*[a-z])[\w-]{17,}$/i;
+const ID_ENDING = 6;
 
 /** `<a>` to `<z>`, then `<aa>`. */
 export function standInAt(index: number): string {
@@ -21,6 +24,7 @@ function lettersOf(index: number): string {
 export class Values {
   readonly #seen: string;
   readonly #standIns = new Map<string, string>();
+  readonly #idsByEnding = new Map<string, string>();
 
   /** `seen` is what the test has sent or read. */
   constructor(seen: readonly unknown[]) {
@@ -48,13 +52,20 @@ export class Values {
   literal(value: StatementValue): string {
     if (value === null) return 'NULL';
     if (!this.mayShow(value)) return this.standIn(value);
-    const text = clip(value, LONGEST_VALUE);
+    const text = this.#shortened(value);
     return NUMBER.test(value) || value === 'true' || value === 'false' ? text : `'${text.replaceAll("'", "''")}'`;
   }
 
   /** Like `literal`, but without quotes if it can be read without them. */
   bare(value: string): string {
-    return /^[\w.:/@-]+$/.test(value) && this.mayShow(value) ? clip(value, LONGEST_VALUE) : this.literal(value);
+    return /^[\w.:/@-]+$/.test(value) && this.mayShow(value) ? this.#shortened(value) : this.literal(value);
+  }
+
+  /** The requests show a long id in full, so its ending is enough here, unless another id ends alike. */
+  #shortened(value: string): string {
+    const ending = value.slice(-ID_ENDING);
+    if (LONG_ID.test(value) && !this.#idsByEnding.has(ending)) this.#idsByEnding.set(ending, value);
+    return this.#idsByEnding.get(ending) === value ? `…${ending}` : clip(value, LONGEST_VALUE);
   }
 
   /** A value counts as seen only as a whole: `123` is not in `/orders/41234`. */

@@ -17,8 +17,8 @@ export const CURES = {
     'and compute the new one.',
   lockedCheck: 'Read with SELECT … FOR UPDATE in one transaction with the write, so that the row stays as it was read.',
   relativeUpsert:
-    'Let the upsert compute the new value from the stored one, because SELECT … FOR UPDATE locks nothing while the ' +
-    'row does not exist.',
+    'Let the upsert compute the new value from the stored one, as in SET n = t.n + 1, because ' +
+    'SELECT … FOR UPDATE locks nothing while the row does not exist.',
   atomicCommand: 'Check and change the key in one step: with a command such as INCR or SET … NX, or with a script.',
   recount:
     'Lock the row with SELECT … FOR UPDATE in an earlier statement of the transaction, or add to the stored number ' +
