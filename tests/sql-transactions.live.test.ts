@@ -1,17 +1,13 @@
-import { mkdtempSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
-import { freePorts } from '../systems/shared/testing/free-ports.js';
 import { BIN, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';
+import { mysqlObstacle, startMysql } from './mysql-servers.js';
 
 const { folder } = scratchFolder();
 const EXAMPLE = join(import.meta.dirname, '../examples/compose/postgres/compose.yaml');
-/** Debian has no MySQL, and its `mysqld` is MariaDB. */
-const MYSQLD = process.env['TEST_MYSQLD'];
 
 async function faultline(argv: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const { exitCode, all } = await execa(process.execPath, [BIN, ...argv], {
@@ -43,24 +39,11 @@ longerRuns(await composeObstacle(), () => {
   });
 });
 
-/** Starts a server for one test, and returns its address. */
-async function startMysql(mysqld: string): Promise<string> {
-  const data = mkdtempSync(join(folder, 'mysql-'));
-  const flags = ['--no-defaults', `--user=${userInfo().username}`, `--datadir=${data}`];
-  await execa(mysqld, [...flags, '--initialize-insecure']);
-  const [port] = await freePorts(1);
-  const where = ['--bind-address=127.0.0.1', `--port=${port}`, '--socket=mysql.sock', '--mysqlx=OFF'];
-  const server = execa(mysqld, [...flags, ...where], { reject: false });
-  onTestFinished(async () => void (server.kill('SIGKILL'), await server));
-  let log = '';
-  server.stderr.on('data', (text) => (log += String(text)));
-  await vi.waitFor(() => expect(log).toContain('ready for connections'), 120_000);
-  return `127.0.0.1:${port}`;
-}
-
-longerRuns(MYSQLD === undefined ? "TEST_MYSQLD does not name the path of MySQL's mysqld" : undefined, () => {
+longerRuns(mysqlObstacle, () => {
   it('MySQL loses updates at its default level, and none at the level that the finding names', async () => {
-    const test = ['test', '--at', await startMysql(MYSQLD ?? ''), '--workload', 'list-append'];
+    const { port, stop } = await startMysql();
+    onTestFinished(stop);
+    const test = ['test', '--at', `127.0.0.1:${port}`, '--workload', 'list-append'];
     const usual = await faultline(test);
     expect(usual.exitCode, usual.output).toBe(1);
     expect(usual.output).toContain("REPEATABLE READ (the server's default). That promises snapshot-isolation.");

@@ -1,7 +1,6 @@
 /** Real servers with a user's data and settings. The names of that data resemble those of a run. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'amqplib';
 import { execa } from 'execa';
@@ -13,6 +12,7 @@ import { NatsConnection } from '../../systems/nats/connection.js';
 import { ask } from '../../systems/nats/stream.js';
 import { startBroker } from '../../systems/rabbitmq/testing/broker.js';
 import { freePorts } from '../../systems/shared/testing/free-ports.js';
+import { startMariadb } from '../mysql-servers.js';
 import { eventually, HOST, newFolder, serve } from './programs.js';
 
 export interface ServerInUse {
@@ -124,16 +124,11 @@ export async function postgres(): Promise<ServerInUse> {
 }
 
 export async function mariadb(): Promise<ServerInUse> {
-  const [port = 0] = await freePorts(1);
-  const folder = newFolder();
-  const common = `--no-defaults --datadir=${folder}/data --user=${userInfo().username} --innodb-log-file-size=8M`;
-  await execa`mariadb-install-db ${common.split(' ')} --auth-root-authentication-method=normal --skip-test-db`;
   // faultline overrides these in its own sessions.
-  const settings = '--autocommit=0 --transaction-isolation=READ-UNCOMMITTED';
-  serve(`mariadbd ${common} ${settings} --bind-address=${HOST} --port=${port} --socket=${folder}/socket`);
+  const { port, stop } = await startMariadb(['--autocommit=0', '--transaction-isolation=READ-UNCOMMITTED']);
+  onTestFinished(stop);
   const login = ['--no-defaults', '-h', HOST, '-P', `${port}`, '-u', 'root'];
   const sql = (statement: string) => linesOf('mariadb', ...login, '-e', statement);
-  await eventually(() => sql('SELECT 1'));
   for (const name of NAMES)
     await sql(`CREATE DATABASE \`${name}\`; CREATE TABLE \`${name}\`.faultline SELECT 1 AS value`);
   const dump = () => linesOf('mariadb-dump', ...login, '--compact', '--all-databases', '--ignore-database=mysql');
