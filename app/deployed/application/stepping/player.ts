@@ -91,11 +91,8 @@ export class Player {
     const scene = new Scene(hold, { first: this.#nodeOf(CLIENT.first), second: this.#nodeOf(CLIENT.second) });
     const fromNs = caller.run.clock.now();
     const { calls, facts } = await this.#staged(scene, (turns) => {
-      turns.enter(
-        'first',
-        caller.call(CLIENT.first, key, { ...first, ...defined({ pauseMs: leaseMs }) }),
-        profile.usualMs,
-      );
+      const call = { ...first, ...defined({ pauseMs: leaseMs }) };
+      turns.enter('first', () => caller.call(CLIENT.first, key, call), profile.usualMs);
       return this.#perform({ test, key, hold, scene, turns, leaseMs });
     });
     const { reads, crashed } = await this.#readAfter(test, key, kind === 'cut' || !calls.every(hasEndedWell));
@@ -124,7 +121,7 @@ export class Player {
     }
     if (leaseMs !== undefined) await this.#outlast(scene, leaseMs);
     const { usualMs = 0 } = this.#profiles.get(test.name + nameOf([...prefix, second])) ?? {};
-    turns.enter('second', this.caller.call(CLIENT.second, key, second), usualMs);
+    turns.enter('second', () => this.caller.call(CLIENT.second, key, second), usualMs);
     const isSecondLate = !(await turns.alternate());
     return { calls: await turns.finish(), facts: { ...defined({ leaseMs }), ...(isSecondLate && { isSecondLate }) } };
   }
@@ -151,12 +148,12 @@ export class Player {
     const key = serialKeyOf(test, `h${this.newSerial()}`);
     if ((await this.#begin(test, key, prefix, 1)) === undefined) return { sent: [], ms: 0 };
     const scene = new Scene();
-    const [{ invoke, completion = invoke }] = await this.#staged(scene, async (turns) => {
-      const made = this.caller.call(CLIENT.first, key, call);
-      turns.enter('first', made, 0);
+    const calls = await this.#staged(scene, async (turns) => {
+      turns.enter('first', () => this.caller.call(CLIENT.first, key, call), 0);
       await turns.reach();
-      return [await made] as const;
+      return await turns.finish();
     });
+    const { invoke, completion = invoke } = calls[0] as Operation;
     // This shows which statements its jobs send.
     await this.traffic.awaitQuiet();
     await this.#read(test, key);

@@ -33,13 +33,14 @@ export class Turns {
     private readonly caller: Caller,
   ) {}
 
-  /** Takes a call that has just been made. */
-  enter(role: Role, call: Promise<Operation>, usualMs: number): void {
+  /** Makes a call, which runs in place of the other. */
+  enter(role: Role, makeCall: () => Promise<Operation>, usualMs: number): void {
+    this.scene.run(role);
+    const call = makeCall();
     const actor = { beganNs: this.#now, usualMs, call, hasEnded: false };
     const end = (): void => void (actor.hasEnded = true);
     call.then(end, end);
     this.#actors.set(role, actor);
-    this.scene.run(role);
   }
 
   /** Runs the first call until it is stopped at the point, or ends. Returns whether it was stopped. */
