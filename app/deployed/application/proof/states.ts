@@ -8,7 +8,7 @@ import { cellsOf, differingFields } from '../serial/fields.js';
 import { idOf, type Candidate, type Misfit, type Objection } from '../serial/fit.js';
 import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order } from '../serial/orders.js';
 import type { References } from '../serial/references.js';
-import { labelOf } from '../serial/variation.js';
+import { isWhole, labelOf } from '../serial/variation.js';
 
 const MAX_FIELDS = 4;
 const MAX_ORDERS = 6;
@@ -22,7 +22,7 @@ export function wordsOfMisfit(misfit: Misfit): string {
   if (objection?.kind === 'identity') return `${subject} returned two ids, but one after the other they return one`;
   if (objection?.kind === 'refusal')
     return `${subject} succeeded, but a serial order that leaves this state refuses ${objection.call.invoke.f}`;
-  const where = fields.includes('') ? '' : ` (${andList(fields, MAX_FIELDS)})`;
+  const where = fields.some(isWhole) ? '' : ` (${andList(fields, MAX_FIELDS)})`;
   if (subject === undefined) return `a state differs from what the same calls leave without faults${where}`;
   return `${subject} left a state that no serial order gives${where}`;
 }

@@ -3,7 +3,7 @@ import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
 import { READ, type Test } from '../file.js';
 import type { Course } from '../judge/unreadable.js';
-import { endOf, hasSucceeded, racesIn, readsOf, requestsOf, statusOf } from '../round.js';
+import { endOf, hasSucceeded, isHeldKey, racesIn, readsOf, requestsOf, statusOf } from '../round.js';
 import { outlineOf } from './fields.js';
 import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order, type Sequence } from './orders.js';
 import { Variation } from './variation.js';
@@ -53,11 +53,11 @@ export function isSerial(round: Round): boolean {
   return racesIn(round).length === 0 && orderedCallsOf(round).every(isPlain);
 }
 
-/** Undefined unless the round was serial, and was played and read before the first fault or after the last. */
+/** Undefined unless the round was serial and not stepped, and was read before the first fault or after the last. */
 export function referenceIn(round: Round, course: Course): Reference | undefined {
   const isUntouched = course.firstFault === Infinity || isAfterLoad(round, course);
   const read = lateReadsOf(round).findLast((one) => isUntouched || endOf(one) < course.firstFault);
-  if (read === undefined || !isSerial(round)) return undefined;
+  if (read === undefined || isHeldKey(read.invoke.key) || !isSerial(round)) return undefined;
   const calls = orderedCallsOf(round);
   return { round, calls, name: nameOf(sequenceOf(calls)), read, isUntouched };
 }

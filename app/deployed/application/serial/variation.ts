@@ -29,8 +29,13 @@ export function pathTo(name: string, parent: string): string {
   return parent === '' ? name : `${parent}.${name}`;
 }
 
+/** Whether a path stands for all of the state, which may be a list of plain values. */
+export function isWhole(path: string): boolean {
+  return withoutBrackets(path) === '';
+}
+
 export function labelOf(path: string): string {
-  return path === '' ? 'the result of read' : path;
+  return isWhole(path) ? 'the result of read' : path;
 }
 
 export function isInside(path: string, outer: string): boolean {

@@ -9,7 +9,7 @@ import { differingFields } from '../../serial/fields.js';
 import { answersOf, type Fit } from '../../serial/fit.js';
 import { isInDoubt, orderedCallsOf } from '../../serial/orders.js';
 import { lateReadsOf, repeatsIn, stateOf, type References } from '../../serial/references.js';
-import { Variation } from '../../serial/variation.js';
+import { isWhole, Variation } from '../../serial/variation.js';
 
 const MAX_FIELDS = 3;
 
@@ -33,7 +33,7 @@ export function warningAboutAnswers({ test, fits, references }: Comparison): str
   if (first === undefined) return undefined;
   const { f } = first.call.invoke;
   const count = plural(oddities.filter(({ call }) => call.invoke.f === f).length, 'call');
-  const where = first.fields.includes('') ? '' : ` (${andList(first.fields, MAX_FIELDS)})`;
+  const where = first.fields.some(isWhole) ? '' : ` (${andList(first.fields, MAX_FIELDS)})`;
   return `${count} of ${f} got an answer that no serial order gives${where}, but the state was right`;
 }
 

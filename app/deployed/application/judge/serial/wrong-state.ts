@@ -13,6 +13,7 @@ import type { Misfit } from '../../serial/fit.js';
 import { orderedCallsOf } from '../../serial/orders.js';
 import { earlierReadsOf, lateReadsOf, stateOf, type References } from '../../serial/references.js';
 import { scenarioNamesIn } from '../../serial/scenarios.js';
+import { isWhole } from '../../serial/variation.js';
 import type { Failure } from '../failure.js';
 
 const MAX_FIELDS = 6;
@@ -73,7 +74,7 @@ function hasStalled({ read, candidates, objection }: Misfit, references: Referen
 
 export function adviceAboutStates(findings: readonly Finding[]): string | undefined {
   const ignorable = findings.filter(({ shown }) => !hasOtherStatus(shown));
-  const fields = [...new Set(ignorable.flatMap(({ shown }) => shown.fields))].filter((field) => field !== '');
+  const fields = [...new Set(ignorable.flatMap(({ shown }) => shown.fields))].filter((field) => !isWhole(field));
   const names = fields.slice(0, MAX_FIELDS).map((field) => JSON.stringify(field));
   const requests = findings.flatMap(({ shown }) => disturbedIn(shown.round).filter(isAction).map(requestsOf));
   const sentences = [
