@@ -13,6 +13,8 @@ export const CAPABILITY = {
   optionalMetadata: 1 << 25,
   zstd: 1 << 26,
   queryAttributes: 1 << 27,
+  /** Only some of the clients that check the certificate say so. */
+  checksCertificate: 1 << 30,
 } as const;
 
 export const MARIADB_CAPABILITY = { progress: 1, cacheMetadata: 1 << 4 } as const;
@@ -67,13 +69,14 @@ export function agree(greeting: Greeting, payload: Buffer, isLoopback: boolean):
   const mayCheckLate = usesTls && knowsMariadb && greeting.mariadb !== 0 && vouchesForCertificate(greeting.version);
   // Among the common drivers, only MariaDB's C library asks for progress reports. It checks by default, if remote.
   const checksByDefault = mayCheckLate && (mariadb & MARIADB_CAPABILITY.progress) !== 0 && !isLoopback;
+  const checks = checksByDefault || (usesTls && (wanted & CAPABILITY.checksCertificate) !== 0);
   return {
     omitsEof: (common & CAPABILITY.deprecateEof) !== 0,
     hasAttributes: (common & CAPABILITY.queryAttributes) !== 0,
     cachesMetadata: (mariadb & MARIADB_CAPABILITY.cacheMetadata) !== 0,
     usesTls,
     mayCheckLate,
-    obstacle: checksByDefault ? "uses TLS with MariaDB's own check of certificates" : obstacleIn(common),
+    obstacle: checks ? 'may check the certificate' : obstacleIn(common),
   };
 }
 

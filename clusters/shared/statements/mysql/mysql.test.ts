@@ -220,6 +220,7 @@ it('forgets the oldest of too many prepared statements', async () => {
 it.each([
   ['zlib', login(CAPABILITY.zlib), ['uses compression']],
   ['zstd', login(CAPABILITY.zstd), ['uses compression']],
+  ['a check of TLS', login(CAPABILITY.tls | CAPABILITY.checksCertificate), ['may check the certificate']],
   ['an unknown command', [...login(), client(command(0x77))], [expect.stringContaining('does not understand')]],
   ['replication', [...login(), client(command(COMMAND.dumpLog))], []],
   ['a refusal', [server(framed(0, error(1040, '08004', 'Too many connections')))], []],
