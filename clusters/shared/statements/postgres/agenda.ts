@@ -19,7 +19,7 @@ export interface Portal {
 
 /** A message of the client that the database has yet to work off. */
 export interface Task {
-  /** A `setup` is a Parse, a Bind, a Describe or a Close. A `query` is a Query or a FunctionCall. */
+  /** A `setup` is a Parse, a Bind, a Describe or a Close. A `query` is a Query, a FunctionCall or the login. */
   readonly kind: 'setup' | 'execute' | 'query' | 'sync' | 'flush' | 'copy-end';
   readonly batch: Batch | undefined;
   /** What it describes or executes. */

@@ -14,7 +14,6 @@ export class Batch {
   awaited: Awaited | undefined;
   rows: number | undefined;
   firstRow: readonly StatementValue[] | undefined;
-  error: Reply['error'];
 
   execute(text: string, values: readonly StatementValue[]): void {
     if (isEmpty(text)) return;
@@ -33,11 +32,11 @@ export class Batch {
     this.rows = (this.rows ?? 0) + rows;
   }
 
-  answer(inTransaction: boolean): void {
+  answer(error: Reply['error'], inTransaction: boolean): void {
     this.awaited?.answered({
       ...(this.rows !== undefined && { rows: this.rows }),
       ...(this.firstRow !== undefined && { values: this.firstRow }),
-      ...(this.error !== undefined && { error: this.error }),
+      ...(error !== undefined && { error }),
       inTransaction,
     });
     this.awaited = undefined;

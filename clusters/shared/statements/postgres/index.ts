@@ -25,6 +25,8 @@ class PostgresReader implements Reader, Framing {
 
   constructor(conversation: Conversation) {
     const agenda = new Agenda();
+    // The login ends with ReadyForQuery, and a client need not wait for that.
+    agenda.add({ kind: 'query', batch: undefined });
     this.#conversation = conversation;
     this.#requests = new Frames(new Requests(conversation, agenda));
     this.#replies = new Frames(new Replies(conversation, agenda));

@@ -21,6 +21,8 @@ export class Replies implements Framing {
   readonly #open = new Set<Batch>();
   #isLoggedIn = false;
   #inTransaction = false;
+  /** It also ends whatever follows it before the next Sync. */
+  #lastError: Reply['error'];
   /** The columns of the simple query that is being answered. */
   #columns: Shape = { types: [], formats: [] };
   #rowsOfCommand = 0;
@@ -124,10 +126,9 @@ export class Replies implements Framing {
   #error(error: NonNullable<Reply['error']>): void {
     if (!this.#isLoggedIn && INVALID_AUTHORIZATION.test(error.code)) this.#conversation.loginNeedsTls();
     this.#endLogin();
-    for (const batch of this.#open) batch.error ??= error;
+    this.#lastError = error;
     for (const { kind, batch } of this.#agenda.fail()) {
       if (batch !== undefined) this.#open.add(batch);
-      if (batch !== undefined) batch.error ??= error;
       if (kind === 'flush') this.#answer();
     }
   }
@@ -135,9 +136,11 @@ export class Replies implements Framing {
   #readyForQuery(status: string, task: Task | undefined): void {
     this.#inTransaction = status !== 'I';
     this.#rowsOfCommand = 0;
-    if (task?.kind !== 'query' && task?.kind !== 'sync') return;
-    this.#agenda.finishCurrent();
-    this.#answer();
+    if (task?.kind === 'query' || task?.kind === 'sync') {
+      this.#agenda.finishCurrent();
+      this.#answer();
+    }
+    this.#lastError = undefined;
   }
 
   #endLogin(): void {
@@ -164,7 +167,7 @@ export class Replies implements Framing {
 
   #answer(): void {
     if (this.#open.size === 0) return;
-    for (const batch of this.#open) batch.answer(this.#inTransaction);
+    for (const batch of this.#open) batch.answer(this.#lastError, this.#inTransaction);
     this.#open.clear();
   }
 
