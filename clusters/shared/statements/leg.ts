@@ -53,6 +53,7 @@ export class Leg {
 
   /** Puts TLS on top of a suspended leg. */
   secure(wrap: (socket: Socket) => TLSSocket): TLSSocket {
+    if (this.#socket.destroyed) throw new Error('the connection has ended');
     const stream = wrap(this.#socket).on('error', ignore);
     this.#stream = stream;
     return stream;
