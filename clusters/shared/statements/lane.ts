@@ -29,7 +29,7 @@ export class Lane {
   readonly #outlet: Outlet;
   readonly #parts = new Queue<Part>();
   /** The bytes after the last part. */
-  #open = new Queue<Buffer>();
+  #open: Buffer[] = [];
   #openWeight = 0;
   #weight = 0;
   #ending: Ending | undefined;
@@ -131,8 +131,8 @@ export class Lane {
   }
 
   #endPart(verdict: Verdict | undefined): Part {
-    const part = { pieces: this.#open.toArray(), verdict };
-    this.#open = new Queue();
+    const part = { pieces: this.#open, verdict };
+    this.#open = [];
     this.#openWeight = 0;
     this.#parts.push(part);
     return part;

@@ -45,12 +45,12 @@ export class Fields {
     return end;
   }
 
-  /** A parameter or a column. */
-  value(): Buffer | null {
+  /** Reads a parameter or a column, and converts it unless it is NULL. */
+  value(convert: (bytes: Buffer, start: number, end: number) => string): string | null {
     const length = this.int32();
     if (length < 0) return null;
     this.#at += length;
-    return this.#head.subarray(this.#at - length, this.#at);
+    return convert(this.#head, this.#at - length, Math.min(this.#at, this.#head.length));
   }
 
   /** Reads a count and that many items, and returns the first of them. */

@@ -33,10 +33,9 @@ const DECODERS: Readonly<Record<number, (bytes: Buffer) => string>> = {
 /** Reads the parameters of a Bind or the columns of a DataRow. */
 export function readValues(fields: Fields, { types, formats }: Shape): readonly StatementValue[] {
   return fields.list((index) => {
-    const bytes = fields.value();
-    if (bytes === null) return null;
     const format = formats[formats.length === 1 ? 0 : index];
-    return format === BINARY ? decode(bytes, types[index] ?? 0) : clipValue(bytes);
+    if (format !== BINARY) return fields.value(clipValue);
+    return fields.value((bytes, start, end) => decode(bytes.subarray(start, end), types[index] ?? 0));
   });
 }
 
