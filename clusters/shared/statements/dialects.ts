@@ -4,4 +4,4 @@ import { postgres } from './postgres/index.js';
 import type { Dialect } from './reader.js';
 import { redis } from './redis/index.js';
 
-export const DIALECTS: Readonly<Partial<Record<Protocol, Dialect>>> = { postgres, mysql, redis };
+export const DIALECTS: Readonly<Record<Protocol, Dialect>> = { postgres, mysql, redis };

@@ -39,7 +39,6 @@ export class StatementProxy implements StatementTap, AsyncDisposable {
   async open(options: ProxiedDatabase): Promise<Endpoint> {
     const { database, protocol, target, endsTls } = options;
     const dialect = DIALECTS[protocol];
-    if (dialect === undefined) throw new Error(`the proxy does not know the protocol ${protocol}`);
     const entrance = new Entrance(options, (client, server) => {
       const route = { dialect, tls, database, dial, ...this.#reporting(options, client) };
       this.#keep(new Connection(client, server, route));
