@@ -133,6 +133,15 @@ describe.skipIf(!hasPostgres)('the proxy in front of PostgreSQL (needs the Debia
     },
   });
 
+  it('leaves no socket open after a client with TLS has gone', async () => {
+    const { address } = await proxyTo('postgres', server);
+    const sockets = () => process.getActiveResourcesInfo().filter((kind) => kind === 'TCPSocketWrap').length;
+    await expect.poll(sockets).toBe(0);
+    const whileConnected = await withPg(async () => sockets(), { ssl: { rejectUnauthorized: false } })(address);
+    expect(whileConnected).toBeGreaterThanOrEqual(3);
+    await expect.poll(sockets).toBe(0);
+  });
+
   it('passes on a request to cancel', async () => {
     const { proxy, address } = await proxyTo('postgres', server);
     await record(proxy);
