@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readHistory } from '../app/formats/read-history.js';
 import { EXIT, LINK_MODES, NS_PER_MS, realClock, type LinkMode } from '../src/index.js';
+import { median } from './median.js';
 
 const ROUNDS = 5;
 const BIN = join(import.meta.dirname, '../../bin/faultline.js');
@@ -55,8 +56,4 @@ function test(cwd: string, ...flags: readonly string[]): void {
     encoding: 'utf8',
   });
   if (status !== EXIT.valid && status !== EXIT.unknown) throw new Error(`test ${flags.join(' ')} failed: ${stderr}`);
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
 }

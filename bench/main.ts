@@ -14,6 +14,7 @@ import { benchReading } from './reading.js';
 import { benchServe } from './serve.js';
 import { benchSimulation } from './simulation.js';
 import { benchStartUp } from './start-up.js';
+import { benchStatements } from './statements.js';
 import { benchStreams } from './streams.js';
 import { benchPredicates, benchTransactions } from './transactions.js';
 import { benchVerdicts } from './verdicts.js';
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   campaign: () => benchCampaign(),
   serve: () => benchServe(),
   links: () => benchLinks(),
+  statements: () => benchStatements(),
   power: async () => benchPower(),
   etcd: () => benchEtcd(),
   docker: () => benchDocker(),
