@@ -91,6 +91,8 @@ describe('a setting of the environment', () => {
     [{ DB_HOST: 'localhost', DB_PORT: '3306', MYSQL_ATTR_SSL_CA: 'ca.pem' }, 'certificate'],
     [{ DATABASE_URL: 'postgres://db.example.com/shop?sslmode=require' }, 'another machine'],
     [{ DB_HOST: 'localhost' }, 'no DB_PORT'],
+    [{ STORE: 'Host=localhost;Database=shop' }, 'no plain host and port'],
+    [{ STORE: 'dbname=shop password=tiger:12' }, 'no plain host and port'],
     [{ DB_HOST: 'localhost', DB_PORT: 'usual' }, 'no plain host and port'],
     [{ DATABASE_URL: 'postgres://localhost/shop', PGPORT: '5433' }, 'has no port'],
   ])('is left alone in %j', (environment, why) => {

@@ -13,6 +13,10 @@ const SECOND_ADDRESS = /[?&](host|port)=|(\b|PG)(hostaddr|service)=/i;
 const REDIRECTION = /^\w*(sentinel|cluster)\w*=(?!(false|no|off|0|redis)$)|[+-](sentinel|cluster):|:26379\b/im;
 /** Drivers that read these use them for an address without a port. */
 const DEFAULT_PORT = /^(?:PGPORT|MYSQL_TCP_PORT)=(.*)/m;
+/** The shell or the application fills these in. */
+const REFERENCE = /[$`{][^@]*$/;
+/** A part of it could pass for the address, which would then be looked up and printed. */
+const PASSWORD_LIKE_ADDRESS = /(password|pwd)=[^\s;&]*:\d/i;
 const PASSWORD = /:\/\/[^\s/]*:[^\s/]+@|(pass(word)?|pwd)=/i;
 
 /** If it returns undefined, the mention has exactly one address, with a valid port. */
@@ -37,8 +41,8 @@ function doubtAboutAddress({ setting: { name, value }, addresses, context, proto
     return `${name} is for Redis Sentinel or Redis Cluster, which send their clients to other addresses`;
   if (second !== undefined || HOST_LIST.test(value) || SECOND_ADDRESS.test(context))
     return `${name} names several hosts`;
-  const hasReference = /[$`{]/.test(value.slice(value.lastIndexOf('@') + 1));
-  if (address === undefined || hasReference || !isPort(address.port)) return `${name} has no plain host and port`;
+  const isUnclear = REFERENCE.test(value) || PASSWORD_LIKE_ADDRESS.test(value);
+  if (address === undefined || isUnclear || !isPort(address.port)) return `${name} has no plain host and port`;
   return undefined;
 }
 

@@ -66,7 +66,8 @@ function mentionOf(setting: PlacedSetting, effective: ReadonlyMap<string, Placed
   const isUnreadable = protocol === undefined && (scheme !== undefined || product !== undefined);
   if (isUnreadable) return undefined;
   if (scheme === undefined && !looksLikeDatabase(setting, protocol)) return undefined;
-  if (scheme === undefined && portName === undefined && addresses.length === 0) return undefined;
+  const hasForm = scheme !== undefined || portName !== undefined || DATABASE_KEYWORD.test(value);
+  if (!hasForm && addresses.length === 0) return undefined;
   const context = contextOf(setting, protocol, [...effective.values()]);
   return { setting, addresses, protocol, context, ...(portName !== undefined && { portName, portSetting }) };
 }
