@@ -97,8 +97,8 @@ export class Player {
     });
     const { reads, crashed } = await this.#readAfter(test, key, kind === 'cut' || !calls.every(hasEndedWell));
     const round = [...before, ...calls, ...reads];
-    const isOfJob = (shape: string): boolean => traffic.idleShapes.has(shape) && !this.#ownShapes.has(shape);
-    const trace = facts && { ...traceOf({ hold, scene, profile, round, isOfJob }), ...facts };
+    const shapes = { ownShapes: this.#ownShapes, idleShapes: traffic.idleShapes };
+    const trace = facts && { ...traceOf({ hold, scene, profile, round, ...shapes }), ...facts };
     const toNs = caller.run.clock.now();
     const note = { key, test: test.name, kind, fromNs, toNs, ...defined({ trace, crashed }) };
     caller.director.note(HELD, note);

@@ -107,6 +107,7 @@ export class Stepping {
     const { timeMs, hasFaults, holds = [], isAll } = this.plan;
     const { clock, announce } = player.caller.run;
     const startNs = clock.now();
+    await player.traffic.watchIdle();
     const steppers = this.file.tests.map((test) => new TestStepper(test, player, this.survey));
     const worksOf = (workOf: (stepper: TestStepper) => Work): Works =>
       new Map(steppers.map((one) => [one, workOf(one)]));

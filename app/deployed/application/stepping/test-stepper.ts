@@ -42,7 +42,8 @@ export class TestStepper {
   /** Holds the likely steps of all scenarios, the likeliest scenarios first. */
   async *holds(): Work {
     yield* this.#learn();
-    yield* this.races(Object.values(scenariosOf(this.test, this.#traits)).flat());
+    const { repeats, twins, neighbors, pairs, sequels } = scenariosOf(this.test, this.#traits);
+    yield* this.races([...repeats, ...twins, ...sequels.filter(mayFillCache), ...neighbors, ...pairs, ...sequels]);
   }
 
   async *races(scenarios: readonly Scenario[]): Work {
@@ -167,7 +168,9 @@ export class TestStepper {
     const profile = await player.profile(test, prefix, first);
     const other = await player.profile(test, prefix, second);
     const chores = test.read === undefined ? [] : choresIn(await player.profile(test, [], A_READ));
-    const likely = likelySteps(profile, other, chores);
+    const conflicting = likelySteps(profile, other, chores);
+    // Without rules, only the state counts. A call without writes can spoil it only by caching what it has read.
+    const likely = isCompared(test) && !profile.steps.some(isWrite) ? conflicting.slice(-1) : conflicting;
     return { profile, steps: choice === 'likely' ? likely : profile.steps.filter((step) => !likely.includes(step)) };
   }
 
@@ -202,6 +205,11 @@ export class TestStepper {
 /** A scenario has its read last. */
 export function scenarioOf(prefix: Sequence, a: PlannedCall, b: PlannedCall): Scenario {
   return { prefix, pair: a.f === READ ? [b, a] : [a, b] };
+}
+
+/** Whether a read meets a call that changes what an earlier call of the same action has written. */
+function mayFillCache({ prefix, pair: [a, b] }: Scenario): boolean {
+  return b.f === READ && prefix.at(-1)?.f === a.f;
 }
 
 function nameOfPair({ prefix, first, second }: Pair): string {

@@ -17,12 +17,13 @@ export interface Interrupted {
   /** That of its first call. */
   readonly profile: Profile;
   readonly round: readonly Operation[];
-  /** Whether statements of this shape only come from jobs. */
-  readonly isOfJob: (shape: string) => boolean;
+  /** The shapes that calls send when they run alone, and those that were seen while no call was running. */
+  readonly ownShapes: ReadonlySet<string>;
+  readonly idleShapes: ReadonlySet<string>;
 }
 
 export function traceOf(interrupted: Interrupted): Trace {
-  const { hold, scene, round, isOfJob } = interrupted;
+  const { hold, scene, round } = interrupted;
   const shown = new Shown(round.flatMap(valuesOf));
   const traced = (sent: Sent, by: Role, mark?: Traced['mark']): Traced => {
     const { statement, reading, opener } = sent;
@@ -40,7 +41,7 @@ export function traceOf(interrupted: Interrupted): Trace {
       ...defined({ mark }),
     };
   };
-  const own = [...scene.senders.keys()].filter((sent) => sent === scene.found || !isOfJob(sent.reading.shape));
+  const own = withoutJobs(interrupted);
   const sent = around(scene.found, telling(own, scene));
   const unsent = hold.kind === 'cut' ? unsentWrites(interrupted) : [];
   const statements = [
@@ -49,6 +50,20 @@ export function traceOf(interrupted: Interrupted): Trace {
   ];
   const isRepeated = round.flatMap(requestsOf).some(({ isRepeat }) => isRepeat);
   return { hold, statements, total: own.length, ...(isRepeated && { isRepeated }) };
+}
+
+/**
+ * A call may take another path than when it runs alone. So an unusual statement counts as its own if it is in one of
+ * its transactions, or if it uses the same tables and no job is known to send it.
+ */
+function withoutJobs({ scene, ownShapes, idleShapes }: Interrupted): readonly Sent[] {
+  const all = [...scene.senders.keys()];
+  const usual = all.filter((sent) => sent === scene.found || ownShapes.has(sent.reading.shape));
+  const tables = new Set(usual.flatMap(({ reading }) => reading.tables));
+  const isNear = ({ reading }: Sent): boolean =>
+    !idleShapes.has(reading.shape) && reading.tables.some((table) => tables.has(table));
+  const transactions = new Set([...usual, ...all.filter(isNear)].map((sent) => sent.opener ?? sent));
+  return all.filter((sent) => transactions.has(sent.opener ?? sent));
 }
 
 /** What the test has sent and read in a call. */

@@ -13,6 +13,8 @@ import type { Fate, Scene, Sent } from './scene.js';
 const QUIET_MS = 5;
 /** The time that quick jobs get to end. An application that was busy the last time gets less. */
 const PATIENCE_MS = { usual: 150, busy: 20 };
+/** A job that polls less often seldom gets into a scene. */
+const POLLING_MS = 300;
 
 interface Transaction {
   readonly opener: Sent;
@@ -67,6 +69,13 @@ export class Traffic implements StatementGate {
     } while (count < this.count && this.#lastNs < endNs);
     this.#isIdle = false;
     return count === this.count;
+  }
+
+  /** Learns the statements with which jobs poll. Call it only while no call is running. */
+  async watchIdle(): Promise<void> {
+    this.#isIdle = true;
+    await this.caller.sleep(POLLING_MS);
+    this.#isIdle = false;
   }
 
   thaw(): void {
