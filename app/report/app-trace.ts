@@ -67,7 +67,7 @@ export function traceCaption({ statements, total, isSecondLate }: Explained): st
   const shown = statements.filter(({ mark }) => mark !== 'unsent').length;
   const hasStandIns = statements.some(({ text, result = '' }) => `${text} ${result}`.includes('<a>'));
   const sentences = [
-    shown < total && `These are ${showCount(shown)} of ${plural(total, 'statement')}.`,
+    shown < total && `This shows ${showCount(shown)} of ${plural(total, 'statement')}.`,
     hasStandIns && 'Values that the test did not send or read appear as <a>, <b> and so on.',
     shown < statements.length && 'What was never sent has the values of an earlier round.',
     isSecondLate && 'B did not end while A was held, although none of its statements was waiting.',

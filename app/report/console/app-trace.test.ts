@@ -27,7 +27,7 @@ describe('the statements of a round', () => {
               SET stock = stock - 1,            │
               sold = sold + 1 WHERE id = <a>    │
               → 1 row                           │
-            These are 4 of 9 statements. Values that the test did not send or read
+            This shows 4 of 9 statements. Values that the test did not send or read
             appear as <a>, <b> and so on.
 
           Both read it.

@@ -12,7 +12,7 @@ export function traceFigure(trace: Explained): Markup {
   return html`<figure class="statements"><table aria-label="The statements of the round">
       <thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
       <tbody>${rows}</tbody></table>
-      <figcaption>Time runs downward. ${traceCaption(trace)}</figcaption></figure>
+      <figcaption class="meta">Time runs downward. ${traceCaption(trace)}</figcaption></figure>
     <p>${trace.story}</p>${trace.cure !== undefined && html`<p><b>Usual cure:</b> ${trace.cure}</p>`}`;
 }
 
@@ -21,6 +21,6 @@ function cell(row: TraceRow): Markup {
   const { text, result, isError, mark } = row.statement;
   const look = isError ? 'refused' : (mark ?? 'sent');
   const database = row.database !== undefined && html`<small>${row.database}</small> `;
-  const answer = result !== undefined && html` → <b>${result}</b>`;
+  const answer = result !== undefined && html` <b>→ ${result}</b>`;
   return html`<td class="${look}">${database}<code>${text}${answer}</code></td>`;
 }

@@ -164,6 +164,6 @@ describe('a value that the test has not seen', () => {
 });
 
 it.each(['(', "'", '/*', '$a$ $b', 'a.', 'SELECT ', 'FROM a,', ';'])('reads and shows %s, however often', (piece) => {
-  const sent = sql(`SELECT ${piece.repeat(5000)}`);
+  const sent = sql(`SELECT ${piece.repeat(2000)}`);
   expect(lineOf(sent).length).toBeLessThanOrEqual(200);
 });

@@ -8,6 +8,7 @@ import { isChange, isRedis, isRelative, nameOf, pairsOf, type Account, type Time
 /** Job queues add a job with one of these, or with a script. */
 const ENQUEUES = /^(EVAL|EVALSHA|FCALL|[LR]PUSH|XADD|PUBLISH)\b/;
 const ACCUMULATES = /^(H?INCR|DECR|ZINCRBY|APPEND)/;
+const MOST_FURTHER_UNSENT = 2;
 
 function committedBeforeCut(timeline: Timeline): readonly Traced[] {
   const isLater = (one: Traced): boolean => timeline.inOrder(timeline.marked, timeline.commitOf(one));
@@ -52,7 +53,7 @@ export function unsentWrite(timeline: Timeline): Account | undefined {
   return {
     story: `A's ${nameOf(done)} took effect, but a reply was lost, and A never sent ${name}.`,
     ...cureOfUnsent(done, lost),
-    core: [done, lost, ...unsent.slice(0, 3)],
+    core: [done, lost, ...unsent.filter((one) => nameOf(one) !== nameOf(lost)).slice(0, MOST_FURTHER_UNSENT)],
   };
 }
 
