@@ -387,6 +387,15 @@ describe('stats', () => {
     });
   });
 
+  it.each([
+    ['cut', []],
+    ['hold', [{ kind: 'doubt-without-fault' }]],
+  ])('warns about unknown outcomes in a stepped run only if no reply was lost (%s)', async (kind, anomalies) => {
+    const note: Event = { time: 2e8, process: 'runner', type: 'info', f: 'held', value: { kind } };
+    const operations = [...op(3, 0, 'write', 'ok'), ...op(5, 1, 'write', 'info')];
+    expect(await stats.check(history(...operations, note), CONTEXT)).toMatchObject({ anomalies });
+  });
+
   it('is unknown if a frequent operation never succeeded, if nothing did, or if nothing was tried', async () => {
     const tried = (times: number) =>
       stats.check(

@@ -8,6 +8,7 @@ import {
   type Checker,
   type CheckResult,
   type History,
+  type Op,
   type Operation,
   type UnknownReason,
 } from '../../src/index.js';
@@ -56,7 +57,8 @@ function check(history: History, { models = [], nodes }: CheckContext): CheckRes
   const hadCore = history.ops.some((op) => isRunnerNote(op, 'core'));
   // A planned failover can end a connection, just as a fault can.
   const hadAdminCalls = history.ops.some(isAdminEvent);
-  const isCalm = faults.length === 0 && failed.length === 0 && !hadCore && !hadAdminCalls;
+  const hadLostReplies = history.ops.some(isLostReply);
+  const isCalm = faults.length === 0 && failed.length === 0 && !hadCore && !hadAdminCalls && !hadLostReplies;
   const doubtful = isCalm ? operations.filter(isDoubtful) : [];
   const headline = missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : showTotal(total, doubtful));
   return {
@@ -90,6 +92,11 @@ function unlessAborted(evidence: Evidence, history: History): Advised {
 function isCompetingWrite({ invoke }: Operation): boolean {
   const competes = stepsOf(invoke) !== undefined || rangeStepsOf(invoke)?.some(isQueryStep) === true;
   return competes && changesData(invoke);
+}
+
+/** The note that follows a stepped round in which an application has lost a reply of its database. */
+function isLostReply(op: Op): boolean {
+  return isRunnerNote(op, 'held') && (op.value as { readonly kind?: unknown } | null)?.kind === 'cut';
 }
 
 function isDoubtful({ completion }: Operation): boolean {
