@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
+import { holdsText } from '../analysis/hold-words.js';
 import { applicationOf } from '../deployed/applications.js';
 import { describedSystem } from '../deployed/system.js';
 import { isBuiltInNemesis } from '../registry/built-ins.js';
@@ -25,7 +26,6 @@ import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { awaitsFailover, isOpenEnded } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
-import { holdsText } from './judge/replayed-holds.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 

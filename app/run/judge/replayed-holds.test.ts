@@ -30,11 +30,9 @@ describe('a replay of only holds', () => {
     expect(advice).toMatch(/^Nothing else was tested/);
   });
 
-  it('counts the holds that were not reached, and names the tests whose statements have changed', () => {
-    const changed = passed('cart', { holds: 4, missed: 2, isChanged: true });
-    const { headline, advice } = answerTo('valid', passed('stock'), changed);
+  it('counts the holds that were not reached', () => {
+    const { headline } = answerTo('valid', passed('stock'), passed('cart', { holds: 4, missed: 2 }));
     expect(headline).toBe('Of 5 holds, 3 passed and 2 were not reached.');
-    expect(advice).toMatch(/^The statements have changed in cart,/);
   });
 
   it('gives no advice about the options of a run after a failure', () => {

@@ -1,6 +1,6 @@
 /** What the answer of a run says about replaying its holds. */
-import { defined } from '../../shared/defined.js';
-import { andList, plural, showCount } from '../../shared/text.js';
+import { holdsText } from '../../analysis/hold-words.js';
+import { plural, showCount } from '../../shared/text.js';
 import type { TestResult } from '../../store/app-tests.js';
 import { hasFailedOnlyAtHolds } from '../../store/failed-holds.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
@@ -22,18 +22,9 @@ export function withReplayWords(
     if (!hasFailedOnlyAtHolds({ ...results, tests })) return answer;
     return { ...answer, advice: [TO_CHECK_FIX, advice].filter(Boolean).join(' ') };
   }
-  const changes = changesIn(tests);
-  if (results.verdict === 'valid')
-    return { headline: passedText(tests), advice: [changes, AFTER_PASS].filter(Boolean).join(' '), tests };
+  if (results.verdict === 'valid') return { headline: passedText(tests), advice: AFTER_PASS, tests };
   // The usual advice after a failed test is about --tests and --time, which a replay does not have.
-  const hasFailedTest = tests.some(({ verdict }) => verdict === 'invalid');
-  return hasFailedTest ? { ...rest, ...defined({ advice: changes }), tests } : answer;
-}
-
-/** Such as "2 holds and 1 lost reply". */
-export function holdsText(holds: number, cuts: number): string {
-  const counts = [holds > 0 && plural(holds, 'hold'), cuts > 0 && plural(cuts, 'lost reply', 'lost replies')];
-  return counts.filter(Boolean).join(' and ') || 'no holds';
+  return tests.some(({ verdict }) => verdict === 'invalid') ? { ...rest, tests } : answer;
 }
 
 function passedText(tests: readonly TestResult[]): string {
@@ -43,10 +34,4 @@ function passedText(tests: readonly TestResult[]): string {
   const played = holdsText(holds, cuts);
   if (missed === 0) return `The replay passed ${played}.`;
   return `Of ${played}, ${showCount(holds + cuts - missed)} passed and ${plural(missed, 'was', 'were')} not reached.`;
-}
-
-function changesIn(tests: readonly TestResult[]): string | undefined {
-  const changed = tests.filter(({ stepped }) => stepped?.isChanged === true).map(({ name }) => name);
-  if (changed.length === 0) return undefined;
-  return `The statements have changed in ${andList(changed, 8)}, so those calls were stepped from the start.`;
 }
