@@ -107,6 +107,15 @@ describe('a read that misses a write', () => {
     expect(cureOf('UPDATE a SET n = 2 WHERE n = 1')).toBeUndefined();
   });
 
+  it('is not claimed if it concerns neither the table of the hold nor that of the write', () => {
+    const found = explained(`A: SELECT * FROM users → 1 row
+      A held: INSERT INTO orders VALUES (1) → 1 row
+      B: UPDATE users SET visits = 2 → 1 row
+      B: SELECT * FROM orders JOIN items ON true → no rows
+      A: INSERT INTO items VALUES (1) → 1 row`);
+    expect(found.cure).toBe(CURES.transaction);
+  });
+
   it('is not claimed if that write was rolled back', () => {
     const found = explained(`A held: SELECT n FROM a → 1
       B: BEGIN

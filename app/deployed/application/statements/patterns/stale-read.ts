@@ -26,8 +26,8 @@ const TOUCH = /\bSET \w*(updated|modified|last_?(used|seen|login))\w* ?= ?\S+ WH
 const NOTHING = /^(no rows|NULL|0|false|'f')$/;
 
 export function staleRead(timeline: Timeline): Account | undefined {
-  const found = candidatesIn(timeline).toSorted((a, b) => weightOf(a, timeline) - weightOf(b, timeline));
-  const stale = found.at(-1);
+  const likely = candidatesIn(timeline).filter((one) => weightOf(one, timeline) > 0);
+  const stale = likely.toSorted((a, b) => weightOf(a, timeline) - weightOf(b, timeline)).at(-1);
   if (stale === undefined) return undefined;
   const { read, missed, write } = stale;
   const table = sharedTable(missed, read);
@@ -74,12 +74,14 @@ function hasMissed(timeline: Timeline, read: Traced, write: Traced): boolean {
   return isOlder && hasFoundNothing(read) && timeline.sent.some(isAlike);
 }
 
-/** Among equals, the latest read wins. */
+/** How likely this is the cause. Most calls read something that the other one changes, and come to no harm. */
 function weightOf({ read, missed, write }: Stale, { marked }: Timeline): number {
   const isSameTable = sharedTable(write, read) !== undefined;
   const isDoubled = write.verb === 'insert' && missed.verb === 'insert' && hasFoundNothing(read);
   const isAtHold = marked !== undefined && sharedTable(missed, marked) !== undefined;
-  return 3 * Number(isSameTable) + 2 * Number(isSameTable && isDoubled) + 2 * Number(isAtHold);
+  return (
+    4 * Number(isSameTable) + 2 * Number(isSameTable && isDoubled) + 2 * Number(isAtHold) + Number(read === marked)
+  );
 }
 
 function hasFoundNothing({ result = '' }: Traced): boolean {
