@@ -1,4 +1,5 @@
 /** What the console and the report say about the statements of a stepped round, and about stepping as a whole. */
+import { holdsText } from '../analysis/hold-words.js';
 import { formatDuration, plural, showCount } from '../shared/text.js';
 import type { TestResult } from '../store/app-tests.js';
 import type { Explained, Stepped, Traced } from '../store/stepping.js';
@@ -95,9 +96,8 @@ export function steppingNote({ verdict, stepped, trace }: TestResult): string | 
 function steppedWords(stepped: Stepped | undefined): string | undefined {
   if (stepped === undefined) return undefined;
   const { holds, cuts, missed, isCutShort } = stepped;
-  const counts = [holds > 0 && plural(holds, 'hold'), cuts > 0 && plural(cuts, 'lost reply', 'lost replies')];
-  const played = counts.filter(Boolean).join(' and ');
-  if (played === '') return isCutShort ? 'no time for a hold' : 'no statement to hold';
+  if (holds + cuts === 0) return isCutShort ? 'no time for a hold' : 'no statement to hold';
+  const played = holdsText(holds, cuts);
   const limits = [missed > 0 && `${showCount(missed)} not reached`, isCutShort && 'no time for more'].filter(Boolean);
   return limits.length === 0 ? played : `${played} (${limits.join(', ')})`;
 }
