@@ -5,7 +5,9 @@ import type { AppTest } from '../../../../../src/plugin/app-tests.js';
 import type { CheckContext } from '../../../../../src/plugin/checker.js';
 import { NS_PER_S } from '../../../../../src/time/clock.js';
 import type { TestResult } from '../../../../store/app-tests.js';
+import { holdIn } from '../../../../store/testing/stepped-tests.js';
 import { readAppFile } from '../../file.js';
+import { HELD, STEPPED, type HeldNote } from '../../stepping/notes.js';
 import { checkerOf } from '../checker.js';
 
 const FAULT_S = 500;
@@ -23,11 +25,13 @@ interface Round {
   readonly ids?: readonly number[];
   readonly method?: string;
   readonly writes?: number;
+  /** Makes it a stepped round. */
+  readonly held?: Pick<HeldNote, 'kind' | 'crashed'>;
 }
 
 function eventsOf(round: Round, position: number, isSuspect: boolean, waitS: number): Omit<Op, 'index'>[] {
   const { calls, states, atS = 1, ids = [], method = 'POST', writes = 1 } = round;
-  const key = `test-${position}`;
+  const key = `test-${round.held ? 'h' : ''}${position}`;
   const pair = (f: string, n: number | null, fromS: number, toS: number, completion: object, lane = 0) => {
     const call = { process: 2 * position + lane, f, key };
     return [
@@ -49,7 +53,14 @@ function eventsOf(round: Round, position: number, isSuspect: boolean, waitS: num
   const lastS = FINAL_S + waitS + Number(isSuspect);
   const times = [atS + volleys.length, lastS - 2, lastS];
   const stateAt = (i: number): unknown => states[Math.min(i, states.length - 1)];
-  return [...actions, ...times.flatMap((s, i) => pair('read', null, s, s + 0.1, { value: stateAt(i) }))];
+  const reads = times.flatMap((s, i) => pair('read', null, s, s + 0.1, { value: stateAt(i) }));
+  return [...actions, ...reads, ...(round.held ? [heldNote(key, round.held, atS * NS_PER_S)] : [])];
+}
+
+function heldNote(key: string, held: NonNullable<Round['held']>, time: number): Omit<Op, 'index'> {
+  const trace = { hold: { ...holdIn('test'), kind: held.kind }, statements: [], total: 0 };
+  const value: HeldNote = { key, test: 'test', ...held, fromNs: time, toNs: time + NS_PER_S, trace };
+  return { process: 'runner', type: 'info', f: HELD, value, time };
 }
 
 /** Returns `count` rounds of a sequence. Half of them come after the load. */
@@ -76,6 +87,7 @@ async function judged(references: readonly Round[], suspects: readonly Round[], 
   const file = readAppFile('app.mjs', { tests: { test: { actions, read: nothing, ...test } } });
   const notes = [
     { process: 'runner', type: 'info', f: 'phase', value: 'final', time: FINAL_S * NS_PER_S } as const,
+    { process: 'runner', type: 'info', f: STEPPED, value: { cutShort: [], changed: [], settleMs: 5000 }, time: 0 },
     ...(hasFault
       ? [{ process: 'nemesis/kill', type: 'invoke', f: 'start', value: null, time: FAULT_S * NS_PER_S }]
       : []),
@@ -249,6 +261,48 @@ describe('under faults', () => {
   it('a serial round is no model', async () => {
     const result = await judged(COUNTER, [calm, race('a1', count(0), during)], { hasFault: true });
     expect(result.verdict).toBe('invalid');
+  });
+});
+
+describe('a stepped round', () => {
+  const cut = { held: { kind: 'cut' } } as const;
+  const hold = { held: { kind: 'hold' } } as const;
+  const calm = race('a1|a1', count(2));
+
+  it('is no serial order, although its only call got a response', async () => {
+    const result = await judged([...COUNTER, ...serial('', count(0))], [calm, race('a1=500', count(2), cut)]);
+    expect(result).toMatchObject({ verdict: 'invalid', trace: { hold: { kind: 'cut' } }, stepped: { cuts: 1 } });
+  });
+
+  it('is shown in place of a random round with the same state, even if it came after the faults', async () => {
+    const late = race('a1|a1', count(1), { ...hold, atS: FINAL_S + 1 });
+    const result = await judged(COUNTER, [race('a1|a1', count(1)), late], { hasFault: true });
+    expect(result).toMatchObject({ verdict: 'invalid', failedRounds: 2, trace: { hold: { kind: 'hold' } } });
+  });
+
+  it('is not blamed for what a later fault has done to it', async () => {
+    const damaged = { calls: 'a1|a1', states: [count(2), count(0)], ...hold };
+    const result = await judged(COUNTER, [damaged], { hasFault: true });
+    expect(result.verdict).toBe('invalid');
+    expect(result.trace).toBeUndefined();
+  });
+
+  it.each<[string, Partial<Round>, string]>([
+    ['has left the same state again', hold, 'invalid'],
+    ['has left the right state', { ...hold, states: [count(2)] }, 'unknown'],
+    ['has crashed the application', { held: { kind: 'hold', crashed: ['app'] } }, 'unknown'],
+    ['may still be waiting behind other jobs', { ...hold, atS: FINAL_S + 2 }, 'unknown'],
+  ])('soon after the faults, if its repeat %s', async (_, repeat, verdict) => {
+    const suspects = [race('a1|a1', count(1), hold), race('a1|a1', count(1), { atS: FINAL_S, ...repeat })];
+    expect((await judged(COUNTER, suspects, { hasFault: true, waitS: 10 })).verdict).toBe(verdict);
+  });
+
+  it.each([
+    ['hold', 'invalid'],
+    ['cut', 'valid'],
+  ] as const)('that gets a 500 at a %s is %s with noErrors', async (kind, verdict) => {
+    const erring = race('a1|a1=500', count(1), { held: { kind } });
+    expect((await judged(COUNTER, [erring], { noErrors: true })).verdict).toBe(verdict);
   });
 });
 
