@@ -99,6 +99,7 @@ function diagnosis(test: TestResult, faults: readonly RecordedFault[], names: No
   const wrong = steps.findLast(({ isWrong }) => isWrong);
   if (wrong === undefined) return {};
   // The statements of a stepped round say what happened.
+  if (test.trace?.cure !== undefined) return {};
   if (test.trace !== undefined) return defined({ advice: test.advice ?? adviceFor(test, wrong, false, []) });
   const pause = faults.find((fault) => isAcrossPause(steps, wrong, fault));
   if (pause !== undefined && test.broken !== 'eventually') return leaseDiagnosis(test, pause, names);

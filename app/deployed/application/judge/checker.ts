@@ -204,10 +204,11 @@ function overdue(unsettled: readonly Failure[], test: Test, rounds: readonly Rou
   if (unsettled.length === 0) return [];
   const busyUntilNs = rounds.reduce((last, round) => Math.max(last, lastSettlingNs(test, round)), 0);
   const dueNs = Math.max(finalNs + WAITED_SHARE * settleNs, busyUntilNs + WAITED_SHARE * BUSY_SHARE * settleNs);
+  const since = course.stepping.isAll ? 'later' : 'after the load';
   return unsettled.flatMap((failure) => {
     const { time } = failure.wrong.invoke;
     const waited = formatDuration(1000 * Math.floor((time - finalNs) / NS_PER_MS / 1000));
-    return time < dueNs ? [] : { ...failure, text: `${waited} after the load, ${failure.text}` };
+    return time < dueNs ? [] : { ...failure, text: `${waited} ${since}, ${failure.text}` };
   });
 }
 

@@ -10,7 +10,8 @@ import type { Caller } from '../play/caller.js';
 import { A_READ, heldKeyOf, isAnswered, serialKeyOf, wasSkipped, type PlannedCall } from '../round.js';
 import { nameOf, type Sequence } from '../serial/orders.js';
 import { AFTERMATH_NS, HELD, isDisturbance, type HeldNote } from './notes.js';
-import { nameOfPoint, stepsOf, type Profile } from './points.js';
+import { Ownership } from './ownership.js';
+import { stepsOf, type Profile } from './points.js';
 import { revive } from './revive.js';
 import { Scene, type Sent } from './scene.js';
 import { traceOf } from './trace.js';
@@ -42,9 +43,7 @@ export class Player {
   disturbedUntilNs = 0;
   readonly #profiles = new Map<string, Profile>();
   readonly #played = new Set<string>();
-  /** The shapes that calls send when they run alone, and the points that are known to delay their call. */
-  readonly #ownShapes = new Set<string>();
-  readonly #delaying = new Set<string>();
+  readonly #ownership = new Ownership();
 
   /** `newSerial` numbers the rounds. */
   constructor(
@@ -74,16 +73,17 @@ export class Player {
     const earlier = await this.#watch(test, prefix, call);
     const later = await this.#watch(test, prefix, call);
     const profile = { steps: stepsOf(earlier.sent, later.sent), usualMs: Math.max(earlier.ms, later.ms) };
-    for (const { shape } of profile.steps) this.#ownShapes.add(shape);
+    this.#ownership.learnProfile(profile);
     this.#profiles.set(name, profile);
     this.#played.add(name);
     return profile;
   }
 
-  /** Returns undefined if the setup fails. */
+  /** Returns undefined if the setup fails, or if the statement is known to be that of a job. */
   async interrupt(test: Test, hold: Hold, leaseMs?: number): Promise<Played | undefined> {
     const { caller, traffic } = this;
     const { prefix, first, kind } = hold;
+    if (this.#ownership.isOfJob(hold)) return undefined;
     const profile = await this.profile(test, prefix, first);
     const key = heldKeyOf(test, this.newSerial());
     const before = await this.#begin(test, key, prefix, 2);
@@ -97,7 +97,7 @@ export class Player {
     });
     const { reads, crashed } = await this.#readAfter(test, key, kind === 'cut' || !calls.every(hasEndedWell));
     const round = [...before, ...calls, ...reads];
-    const shapes = { ownShapes: this.#ownShapes, idleShapes: traffic.idleShapes };
+    const shapes = { ownShapes: this.#ownership.shapes, idleShapes: traffic.idleShapes };
     const trace = facts && { ...traceOf({ hold, scene, profile, round, ...shapes }), ...facts };
     const toNs = caller.run.clock.now();
     const note = { key, test: test.name, kind, fromNs, toNs, ...defined({ trace, crashed }) };
@@ -127,13 +127,14 @@ export class Player {
   }
 
   /** Whether the first call has been stopped at its point. A statement of that shape may also be that of a job. */
-  async #stops({ test, hold, turns }: Stage): Promise<boolean> {
-    if (!(await turns.reach())) return false;
-    const name = `${test.name} ${hold.first.f} ${nameOfPoint(hold)}`;
-    if (hold.kind === 'hold' && !this.traffic.isBusy && this.#delaying.has(name)) return true;
-    const isDelayed = await turns.isDelayed();
-    if (isDelayed) this.#delaying.add(name);
-    else if (!this.traffic.isBusy) this.#ownShapes.delete(hold.shape);
+  async #stops({ hold, turns }: Stage): Promise<boolean> {
+    const { isBusy, idleShapes } = this.traffic;
+    const isReached = await turns.reach();
+    if (isReached && hold.kind === 'hold' && !isBusy && this.#ownership.isProven(hold)) return true;
+    const isDelayed = isReached && (await turns.isDelayed());
+    // Amid a backlog, a job may have come first by chance. A call that has not sent it may have taken another path.
+    const isTelling = isDelayed || (!isBusy && (isReached || idleShapes.has(hold.shape)));
+    if (isTelling) this.#ownership.learnDelay(hold, isDelayed);
     return isDelayed;
   }
 
@@ -157,7 +158,8 @@ export class Player {
     // This shows which statements its jobs send.
     await this.traffic.awaitQuiet();
     await this.#read(test, key);
-    return { sent: scene.sentBy('first'), ms: (completion.time - invoke.time) / NS_PER_MS };
+    const sent = scene.sentBy('first').filter(({ sentNs }) => sentNs < completion.time);
+    return { sent, ms: (completion.time - invoke.time) / NS_PER_MS };
   }
 
   async #staged<T>(scene: Scene, work: (turns: Turns) => Promise<T>): Promise<T> {

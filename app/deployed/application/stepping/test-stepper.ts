@@ -1,6 +1,6 @@
 /** Chooses the holds and the cuts of one test. Its generators yield before each round, so that tests can take turns. */
 import type { Hold } from '../../../../src/history/holds.js';
-import { hasRules, isCompared, isLasting, READ, type Test } from '../file.js';
+import { functionsOf, hasRules, isCompared, isLasting, READ, type Test } from '../file.js';
 import { failureIn, serverErrorIn } from '../judge/failure.js';
 import type { Survey } from '../play/survey.js';
 import { A_READ, type PlannedCall } from '../round.js';
@@ -37,6 +37,7 @@ export class TestStepper {
     readonly test: Test,
     private readonly player: Player,
     private readonly survey: Survey,
+    private readonly longestLeaseMs: number,
   ) {}
 
   /** Holds the likely steps of all scenarios, the likeliest scenarios first. */
@@ -60,7 +61,7 @@ export class TestStepper {
   }
 
   /** Holds the likely steps under a lease until it has expired. That takes long, so each is held in only one state. */
-  async *leases(longestMs: number): Work {
+  async *leases(): Work {
     if (!isLasting(this.test)) return;
     const held = new Set<string>();
     for (const pair of this.#pairs.filter(({ second }) => second.f !== READ)) {
@@ -68,7 +69,7 @@ export class TestStepper {
       for (const step of steps) {
         const leaseMs = leaseBefore(step, profile) ?? Infinity;
         const name = `${pair.first.f} ${pair.second.f} ${nameOfPoint(step)}`;
-        if (leaseMs > longestMs || held.has(name)) continue;
+        if (leaseMs > this.longestLeaseMs || held.has(name)) continue;
         held.add(name);
         yield leaseMs;
         await this.#interrupt({ ...pair, kind: 'lease' }, pointAfter(step, profile), leaseMs);
@@ -96,7 +97,8 @@ export class TestStepper {
   }
 
   /** Repeats the holds of an earlier run. A fix may only have moved the race, so their calls are then stepped again. */
-  async *replay(holds: readonly Hold[], longestLeaseMs: number): Work {
+  async *replay(all: readonly Hold[]): Work {
+    const holds = all.filter((hold) => isOf(this.test, hold));
     for (const hold of holds) {
       yield 0;
       if (!(await this.repeat(hold))) this.isChanged = true;
@@ -104,7 +106,7 @@ export class TestStepper {
     for (const { kind, prefix, first, second } of holds) {
       if (second === undefined) yield* this.#cutsOf(prefix, first);
       else yield* this.races([scenarioOf(prefix, first, second)]);
-      if (kind === 'lease') yield* this.leases(longestLeaseMs);
+      if (kind === 'lease') yield* this.leases();
     }
     if (this.isChanged) yield* this.unlikelyHolds();
   }
@@ -210,6 +212,11 @@ export function scenarioOf(prefix: Sequence, a: PlannedCall, b: PlannedCall): Sc
 /** Whether a read meets a call that changes what an earlier call of the same action has written. */
 function mayFillCache({ prefix, pair: [a, b] }: Scenario): boolean {
   return b.f === READ && prefix.at(-1)?.f === a.f;
+}
+
+/** The test file may have changed since the run that a replay repeats. */
+function isOf(test: Test, { test: name, prefix, first, second = first }: Hold): boolean {
+  return name === test.name && [...prefix, first, second].every(({ f }) => functionsOf(test).includes(f));
 }
 
 function nameOfPair({ prefix, first, second }: Pair): string {

@@ -97,9 +97,10 @@ function markOf(sent: Sent, { hold, scene }: Interrupted): Traced['mark'] {
   return scene.waited.has(sent) ? 'waited' : undefined;
 }
 
-function unsentWrites({ hold, scene, profile: { steps } }: Interrupted): readonly Sent[] {
+function unsentWrites({ hold, scene, profile: { steps }, idleShapes }: Interrupted): readonly Sent[] {
   const later = steps.slice(steps.findIndex((step) => nameOfPoint(step) === nameOfPoint(hold)) + 1);
   const shapes = scene.sentBy('first').map(({ reading }) => reading.shape);
   const countOf = (shape: string): number => shapes.filter((other) => other === shape).length;
-  return later.filter((step) => isWrite(step) && countOf(step.shape) <= step.occurrence).map(({ sent }) => sent);
+  const writes = later.filter((step) => isWrite(step) && !idleShapes.has(step.shape));
+  return writes.filter(({ shape, occurrence }) => countOf(shape) <= occurrence).map(({ sent }) => sent);
 }
