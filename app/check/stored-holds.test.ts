@@ -48,7 +48,7 @@ describe('a run that has failed only at holds', () => {
 
   it('has time to step changed statements from the start, even after a short --time', async () => {
     const plan = planOfShop({ app, time: 9000 });
-    expect((await replay(tests, { plan })).stepping?.timeMs).toBe(30_000);
+    expect((await replay(tests, { plan })).stepping?.usualMs).toBe(30_000);
   });
 
   it('gets the holds of further wrong fields, each once', async () => {

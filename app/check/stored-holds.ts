@@ -4,7 +4,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import { functionsOf, SETUP, type AppFile } from '../deployed/application/file.js';
 import { useApplication } from '../deployed/applications.js';
 import { settleMsOf } from '../run/plan/application.js';
-import { usualSteppingMs } from '../run/plan/stepping.js';
+import { usualSteppingTime } from '../run/plan/stepping.js';
 import { wholeReplayCommand } from '../run/report.js';
 import { failedHolds, hasFailedOnlyAtHolds } from '../store/failed-holds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -85,7 +85,7 @@ async function onlyHolds(
     suite: plan.suite.endsWith(SUITE_SUFFIX) ? plan.suite : plan.suite + SUITE_SUFFIX,
     livenessBoundMs: settleMs ?? plan.livenessBoundMs,
     // After a fix, the calls may have to be stepped from the start.
-    stepping: { ...stepping, timeMs: Math.max(stepping.timeMs, usualSteppingMs(tests)), isAll: true },
+    stepping: { ...stepping, ...usualSteppingTime(tests), isAll: true },
   };
 }
 

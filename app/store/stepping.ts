@@ -34,6 +34,7 @@ export const holdSchema = z.object({
 /** See `SteppingPlan`. */
 export const steppingPlanSchema = z.object({
   timeMs: z.number(),
+  usualMs: z.number().exactOptional(),
   hasFaults: z.boolean(),
   holds: z.array(holdSchema).readonly().exactOptional(),
   isAll: z.literal(true).exactOptional(),

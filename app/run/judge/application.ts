@@ -19,6 +19,7 @@ import { faultClause, type Subject } from './fault-phrase.js';
 const AFTER_PASS = 'A pass is a sample. To try other timings and faults, add --runs 3.';
 const AFTER_PASS_AT = 'A pass is a sample: a longer --time finds rarer races.';
 const FOR_FAULTS = 'To test under faults, use --compose.';
+const FOR_MORE_STEPPING = 'Stepping ran out of time, and gets a third of any --time that you set.';
 const AFTER_LOST_LEASE =
   'If a lock expired during the pause, make the write depend on a version or a fencing token. ' +
   'To get to this fault sooner, add --schedule longest-pause.';
@@ -78,7 +79,8 @@ function withoutTrace({ trace: _, ...test }: TestResult): TestResult {
 }
 
 function steppingAdvice(obstacles: readonly string[], tests: readonly TestResult[]): string | undefined {
-  if (obstacles.length === 0) return undefined;
+  const isCutShort = tests.some(({ stepped }) => stepped?.isCutShort);
+  if (obstacles.length === 0) return isCutShort ? FOR_MORE_STEPPING : undefined;
   const what = tests.some(({ stepped }) => stepped !== undefined) ? 'Some statements were not' : 'No statement was';
   return `${what} stepped, because ${obstacles.join(', and because ')}.`;
 }

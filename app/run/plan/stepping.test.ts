@@ -21,17 +21,17 @@ const app = await appWith(1);
 
 describe('the time for stepping', () => {
   it.each([
-    [[1], 30_000],
-    [[9, 11], 80_000],
-    [[20, 20], 120_000],
-  ])('for tests with %j actions is %i ms', async (counts, timeMs) => {
-    expect(planOfShop({ app: await appWith(...counts) }).stepping?.timeMs).toBe(timeMs);
+    [[1], 30_000, 90_000],
+    [[9, 11], 80_000, 120_000],
+    [[20, 20], 120_000, 120_000],
+  ])('for tests with %j actions is %i ms, and at most %i ms', async (counts, usualMs, timeMs) => {
+    expect(planOfShop({ app: await appWith(...counts) }).stepping).toMatchObject({ usualMs, timeMs });
   });
 
   it('counts only the chosen tests', async () => {
     const chosen = { app: await appWith(9, 11), tests: ['t1'] };
     await useApplication(chosen);
-    expect(planOfShop(chosen).stepping?.timeMs).toBe(44_000);
+    expect(planOfShop(chosen).stepping?.usualMs).toBe(44_000);
   });
 
   it.each([
@@ -69,7 +69,7 @@ it('refuses --stepping without --app', () => {
 });
 
 it('mentions stepping in a dry run, unless faultline has only the address of the application', () => {
-  expect(planText(planOfShop({ app }))).toMatch(/^stepping: holds and lost replies .* at most 30 s/m);
+  expect(planText(planOfShop({ app }))).toMatch(/^stepping: holds and lost replies .* at most 1 min 30 s/m);
   const at = ['http://127.0.0.1:1'];
   const deployed = { name: 'shop', deployment: { at, isApplication: true }, instances: SHOP.slice(0, 1), spared: [] };
   const plan = planRun({ cluster: 'at', at, app, nodes: 1, nemesis: ['none'], deployed }, 1, 0);

@@ -5,9 +5,10 @@ import type { Test } from '../../deployed/application/file.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { meansAll, nemesisOfFault, REQUEST } from './names.js';
 
-/** The limit of the time without --time. */
+/** The time without --time, and how far a slow application may stretch it. */
 const USUAL = { perActionMs: 4000, leastMs: 30_000, mostMs: 120_000 };
-/** The same with --time. */
+const STRETCH = 3;
+/** The limit with --time. */
 const WITH_TIME = { share: 1 / 3, leastMs: 5000 };
 
 /** Returns undefined without `--app`, and with `--stepping off`. */
@@ -16,15 +17,16 @@ export function steppingOf(options: Partial<TestOptions>): SteppingPlan | undefi
   const tests = applicationOf(options)?.file.tests;
   if (tests === undefined || stepping === 'off') return undefined;
   return {
-    timeMs: time === undefined ? usualSteppingMs(tests) : steppingMsBeside(time),
+    ...(time === undefined ? usualSteppingTime(tests) : { timeMs: steppingMsBeside(time) }),
     hasFaults: meansAll(nemesis) || nemesis.some((fault) => nemesisOfFault(fault) === REQUEST),
   };
 }
 
-/** The limit for stepping these tests in a run without --time. */
-export function usualSteppingMs(tests: readonly Pick<Test, 'actions'>[]): number {
+/** The time for stepping these tests in a run without --time. */
+export function usualSteppingTime(tests: readonly Pick<Test, 'actions'>[]): Record<'timeMs' | 'usualMs', number> {
   const actions = tests.flatMap((test) => Object.keys(test.actions)).length;
-  return Math.min(USUAL.mostMs, Math.max(USUAL.leastMs, actions * USUAL.perActionMs));
+  const usualMs = Math.min(USUAL.mostMs, Math.max(USUAL.leastMs, actions * USUAL.perActionMs));
+  return { usualMs, timeMs: Math.min(USUAL.mostMs, STRETCH * usualMs) };
 }
 
 function steppingMsBeside(loadMs: number): number {

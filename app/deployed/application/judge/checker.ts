@@ -7,6 +7,7 @@ import { defined } from '../../../shared/defined.js';
 import { MAX_SENTENCE } from '../../../shared/findings.js';
 import { andList, clip, formatDuration, plural, showCount } from '../../../shared/text.js';
 import { APP_WORKLOAD, lineOf, type TestProof, type TestResult } from '../../../store/app-tests.js';
+import type { Trace } from '../../../store/stepping.js';
 import { failureIn, serverErrorIn, sizeOfFailure, unreadable, unsettledIn, type Failure } from './failure.js';
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { adviceAbout, gapIn, warningsAbout } from './gaps.js';
@@ -15,7 +16,7 @@ import { endOf, isAction, isAnswered, isHeldKey, isLost, isSerialKey, readsOf, t
 import { isAfterLoad } from '../serial/references.js';
 import { explain } from '../statements/explain.js';
 import { rankOfKind } from '../stepping/notes.js';
-import { gapInReplay, traceOf, warningsAboutStepping } from './stepped.js';
+import { gapInReplay, traceOf, warningAboutHeldError, warningAboutRestart } from './stepped.js';
 import { serialVerdict, wordsOfPass } from './serial/verdict.js';
 import type { WrongState } from './serial/wrong-state.js';
 import { holds } from './rules.js';
@@ -31,6 +32,9 @@ type Round = readonly Operation[];
 
 /** Only a test without rules has more than one. */
 type Failures = readonly [Failure, ...Failure[]];
+
+/** Returns the statements that explain a failure, if there are any. */
+type Tracer = (failure: Failure) => Trace | undefined;
 
 interface Judged {
   readonly result: TestResult;
@@ -143,16 +147,20 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const states = serial?.failures ?? [];
   const [wrongState, ...otherStates] = states;
   const failures = kinds.find(({ length }) => length > 0) ?? [];
-  const failure = wrongState ?? simplestOf(failures, course);
+  const tracer: Tracer = (one) => traceOf(one, test, rounds, course);
+  const failure = wrongState ?? simplestOf(failures, course, tracer);
   const failed = states.length > 0 ? states.flatMap((one) => one.rounds) : failures.map(({ calls }) => calls);
   const failedKeys = new Set(failed.map(([first]) => first?.invoke.key));
   const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
-  const played = rounds.filter((round) => wasPlayed(round) || hasFailed(round));
+  // With rules, serial rounds only prepare the holds. They prove nothing about races.
+  const races = serial === undefined ? rounds.filter(([first]) => !isSerialKey(first?.invoke.key)) : rounds;
+  const played = [...new Set([...races.filter(wasPlayed), ...rounds.filter(hasFailed)])];
   const warnings = [
     ...warningsAbout(rounds, course, failure),
+    failure === undefined ? warningAboutHeldError(rounds, course) : undefined,
     ...(serial?.warnings ?? []),
-    ...warningsAboutStepping(test, course),
-  ];
+    warningAboutRestart(test, course),
+  ].filter((warning) => warning !== undefined);
   const stepped = course.stepping.countsOf(test.name);
   const common = {
     name: test.name,
@@ -163,20 +171,20 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   };
   if (failure !== undefined) {
     const advice = [adviceAbout(failure), serial?.advice].filter(Boolean).join(' ') || undefined;
-    const others = otherStates.length === 0 ? undefined : otherStates.map((other) => proofOf(other, course));
+    const others = otherStates.length === 0 ? undefined : otherStates.map((other) => proofOf(other, tracer));
     const result: TestResult = {
       ...common,
       verdict: 'invalid',
-      ...proofOf(failure, course),
+      ...proofOf(failure, tracer),
       ...defined({ advice, others }),
     };
     return { result, failures: [failure, ...otherStates] };
   }
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
   const doubts = { undecided, unsettled: unsettled.length, course };
-  const gap = gapInReplay(test, course) ?? gapIn(test, rounds, doubts) ?? serial?.gap;
+  const gap = gapInReplay(test, course) ?? gapIn(test, races, doubts) ?? serial?.gap;
   if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
-  const answers = `${plural(rounds.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
+  const answers = `${plural(races.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
   const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, played.length);
   // The run's own advice counts the scenarios of all tests without rules.
   const isThin = serial === undefined && !course.stepping.isAll && played.length < FEW_ROUNDS;
@@ -184,9 +192,9 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   return { result: { ...common, verdict: 'valid', text, ...thin } };
 }
 
-function proofOf(failure: Failure | WrongState, course: Course): TestProof {
+function proofOf(failure: Failure | WrongState, tracer: Tracer): TestProof {
   const { broken, text, calls, wrong, contrasts } = failure;
-  const trace = traceOf(failure, course);
+  const trace = tracer(failure);
   const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts), ...(trace && { trace: explain(trace) }) };
   if (!('states' in failure)) return proof;
   const { states, rounds, scenarios } = failure;
@@ -220,12 +228,12 @@ function lastSettlingNs(test: Test, round: Round): number {
 }
 
 /** A failure with statements says more, even if it has more calls, and so does one without faults. */
-function simplestOf(failures: readonly Failure[], course: Course): Failure | undefined {
+function simplestOf(failures: readonly Failure[], course: Course, tracer: Tracer): Failure | undefined {
   // The read that breaks `eventually` always comes after the faults.
   const lastEventOf = ({ broken, wrong, calls }: Failure): number =>
     broken === 'eventually' ? lastActionOf(calls) : endOf(wrong);
   const needsFault = (failure: Failure): number => Number(lastEventOf(failure) > course.firstFault);
-  const kindOf = (failure: Failure): number => rankOfKind(traceOf(failure, course));
+  const kindOf = (failure: Failure): number => rankOfKind(tracer(failure));
   return failures.toSorted(
     (a, b) => kindOf(a) - kindOf(b) || needsFault(a) - needsFault(b) || sizeOfFailure(a) - sizeOfFailure(b),
   )[0];

@@ -49,10 +49,12 @@ const IF_REFUSAL = "If so, export outcome and return 'refused' for it.";
 
 export function gapIn(test: Test, rounds: readonly Round[], doubts: Doubts): Gap | undefined {
   const { firstFault, stepping } = doubts.course;
-  const gap = stepping.isAll ? undefined : gapInCalls(test, rounds, firstFault);
+  // A few holds must not hide that the load has tested nothing.
+  const ofLoad = rounds.filter((round) => stepping.of(round) === undefined);
+  const gap = stepping.isAll ? undefined : gapInCalls(test, ofLoad, firstFault);
   if (gap === undefined) return gapInReads(test, rounds, doubts);
   // Without its setup, a round makes no calls, so that is the better explanation.
-  const setups = rounds.flat().filter(({ invoke }) => invoke.f === SETUP);
+  const setups = ofLoad.flat().filter(({ invoke }) => invoke.f === SETUP);
   const failed = setups.filter((setup) => !isAnswered(setup));
   if (2 * failed.length <= setups.length) return gap;
   const text = `${showCount(failed.length)} of ${plural(setups.length, 'setup')} failed${suchAs(failed)}`;

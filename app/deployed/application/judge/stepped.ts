@@ -1,26 +1,29 @@
 /** What stepping adds to the result of a test. */
-import { NS_PER_MS } from '../../../../src/time/clock.js';
+import type { Operation } from '../../../../src/history/op.js';
 import { andList } from '../../../shared/text.js';
-import type { Trace } from '../../../store/stepping.js';
 import type { Test } from '../file.js';
-import { endOf } from '../round.js';
+import { endOf, statusOf } from '../round.js';
 import { isAfterLoad } from '../serial/references.js';
-import type { Failure } from './failure.js';
+import { JOB_NS } from '../stepping/notes.js';
+import { unsettledIn, type Failure } from './failure.js';
 import type { Gap } from './gaps.js';
 import type { WrongState } from './serial/wrong-state.js';
-import type { Course } from './unreadable.js';
+import { isCalm, type Course } from './unreadable.js';
 
-/** A job that was not done this long before the first fault is taken to be missing because of the interruption. */
-const JOB_NS = 5000 * NS_PER_MS;
+type Round = readonly Operation[];
 
-/** The statements of a failure. It has none if its round was not stepped, or if a later fault may be to blame. */
-export function traceOf(failure: Failure | WrongState, course: Course): Trace | undefined {
+/** The statements of a failure. It has none if its round was not stepped, or if something else may be to blame. */
+export function traceOf(failure: Failure | WrongState, test: Test, rounds: readonly Round[], course: Course) {
   if ('states' in failure) return failure.trace;
   const { calls, wrong, broken } = failure;
   const note = course.stepping.of(calls);
-  if (note === undefined) return undefined;
-  const hasHadTime = broken === 'eventually' && note.toNs + JOB_NS < course.firstFaultNs;
-  return endOf(wrong) < course.firstFault || isAfterLoad(calls, course) || hasHadTime ? note.trace : undefined;
+  if (note === undefined || (wrong.completion ?? wrong.invoke).time < note.fromNs) return undefined;
+  if (endOf(wrong) < course.firstFault || isAfterLoad(calls, course)) return note.trace;
+  if (broken !== 'eventually') return undefined;
+  const round = rounds.find(([first]) => first?.invoke.key === note.key) ?? [];
+  const beforeFaults = round.filter((call) => endOf(call) < course.firstFault);
+  const lastCalmNs = unsettledIn(test, beforeFaults)?.wrong.invoke.time ?? 0;
+  return lastCalmNs >= note.toNs + JOB_NS ? note.trace : undefined;
 }
 
 /** A replay of some holds has tested nothing unless one of them was reached. */
@@ -31,10 +34,21 @@ export function gapInReplay({ name }: Test, { stepping }: Course): Gap | undefin
   return { text, advice: 'Start a new run with faultline test.' };
 }
 
-export function warningsAboutStepping({ name }: Test, { stepping }: Course): readonly string[] {
-  const { crashed, trace, kind } = stepping.ofTest(name).find((note) => note.crashed !== undefined) ?? {};
-  if (crashed === undefined) return [];
+export function warningAboutRestart({ name }: Test, { stepping }: Course): string | undefined {
+  const { crashed, isStuck, trace, kind } = stepping.ofTest(name).find((note) => note.crashed !== undefined) ?? {};
+  if (crashed === undefined) return undefined;
   const statement = trace?.statements.find(({ mark }) => mark === 'cut' || mark === 'held')?.text ?? 'a statement';
   const when = kind === 'cut' ? `the reply to ${statement} was lost` : `a call was held at ${statement}`;
-  return [`${andList(crashed)} crashed after ${when}, and was started again`];
+  return `${andList(crashed)} ${isStuck ? 'kept failing' : 'crashed'} after ${when}, and was started again`;
+}
+
+/** A deadlock or a violated constraint often ends in a 500, which fails only a test with `noErrors`. */
+export function warningAboutHeldError(rounds: readonly Round[], course: Course): string | undefined {
+  for (const round of rounds) {
+    const { trace, kind } = course.stepping.of(round) ?? {};
+    const error = kind === 'hold' ? trace?.statements.find(({ isError }) => isError) : undefined;
+    if (error === undefined || !round.some((call) => statusOf(call) === 500 && isCalm(call, course))) continue;
+    return `at a hold, ${error.text} got ${error.result ?? 'an error'} (to see all statements, add noErrors: true)`;
+  }
+  return undefined;
 }

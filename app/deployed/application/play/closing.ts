@@ -4,7 +4,7 @@ import { steppedIn } from '../judge/serial/wrong-state.js';
 import type { Comparison } from '../serial/comparison.js';
 import { scenarioIn, type Scenario } from '../serial/scenarios.js';
 import type { Race, Stepping } from '../stepping/stepping.js';
-import { scenarioOf } from '../stepping/test-stepper.js';
+import { scenarioOf } from '../stepping/pairs.js';
 import type { Caller } from './caller.js';
 import { Confirmation } from './confirm.js';
 import type { Script } from './script.js';
@@ -24,16 +24,21 @@ function racesOf(comparison: Comparison): Race {
   return { test: comparison.test, scenarios: findings.flatMap(({ shown }) => scenarioIn(shown.round) ?? []) };
 }
 
-/** Each two calls that have overlapped, the last first. The others of their volley come before them, or not at all. */
+/**
+ * Each two calls that have overlapped, after all that came before them or only after its end. A short prefix comes first,
+ * and two actions come before an action and a read.
+ */
 export function scenariosIn(script: Script): readonly Scenario[] {
   const scenarios = script.flatMap((volley, position) => {
     const earlier = script.slice(0, position).flat();
     const pairs = volley.flatMap((a, i) => volley.slice(i + 1).map((b) => [a, b] as const));
     return pairs.flatMap(([a, b]) => {
       if (a.f === READ && b.f === READ) return [];
-      const others = volley.filter((call) => call !== a && call !== b);
-      return [scenarioOf([...earlier, ...others], a, b), scenarioOf(earlier, a, b)];
+      const all = [...earlier, ...volley.filter((call) => call !== a && call !== b)];
+      const lastAction = all.filter(({ f }) => f !== READ).slice(-1);
+      return [[], lastAction, earlier, all].map((prefix) => scenarioOf(prefix, a, b));
     });
   });
-  return scenarios.toReversed();
+  const hasRead = ({ pair: [, b] }: Scenario): number => Number(b.f === READ);
+  return scenarios.toReversed().sort((a, b) => a.prefix.length - b.prefix.length || hasRead(a) - hasRead(b));
 }

@@ -1,10 +1,10 @@
 /** The end of a run with tests without rules. It plays and reads what it takes to clear or to confirm each suspect. */
 import { groupBy } from '../../../../src/history/group-by.js';
 import { History } from '../../../../src/history/history.js';
-import type { Hold } from '../../../../src/history/holds.js';
 import { isClientOp, type Key, type Op, type Operation } from '../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { andList } from '../../../shared/text.js';
+import type { Trace } from '../../../store/stepping.js';
 import type { Test } from '../file.js';
 import { courseOf, type Course } from '../judge/unreadable.js';
 import { A_READ, endOf, isAction, isAnswered, isLost, serialKeyOf, testOf } from '../round.js';
@@ -33,7 +33,8 @@ type Round = readonly Operation[];
 /** What a test needs next. The references are read before the suspects. */
 interface Needs {
   readonly test: Test;
-  readonly holds: readonly Hold[];
+  /** The suspects whose hold is played again. */
+  readonly traces: readonly Trace[];
   readonly repeats: readonly Sequence[];
   readonly unplayed: readonly Sequence[];
   readonly references: readonly Round[];
@@ -49,8 +50,7 @@ export class Confirmation {
   readonly #events = new Map<Key, Op[]>();
   readonly #rounds = new Map<Key, Round>();
   readonly #attempts = new Map<string, number>();
-  /** The keys of the rounds whose hold has been played again. */
-  readonly #echoed = new Set<Key | undefined>();
+  readonly #repeated = new Set<Trace>();
   readonly #comparisons = new Map<Test, Comparison>();
   #serial = 0;
   #seen = 0;
@@ -76,8 +76,7 @@ export class Confirmation {
     while (needs.length > 0 && clock.now() < this.#endNs) {
       const names = needs.map(({ test }) => test.name);
       showProgress?.(`comparing ${andList(names, 3)} with serial orders`);
-      for (const { test, holds } of needs)
-        for (const hold of holds) await this.stepping?.repeat(this.caller, test, hold);
+      for (const one of needs) await this.#repeatHolds(one);
       await this.#play(needs, 'repeats', this.#endNs);
       await this.#play(needs, 'unplayed', this.#unplayedEndNs);
       const dueMs = (Math.min(...needs.map(({ dueNs }) => dueNs)) - clock.now()) / NS_PER_MS;
@@ -122,12 +121,12 @@ export class Confirmation {
       ({ candidates }) => candidates.find(({ reference }) => reference.isUntouched)?.reference ?? [],
     );
     const echoes = shown.flatMap((misfit) => comparison.echoOf(misfit) ?? []);
-    const holds = leaders.flatMap((leader) => this.#holdToRepeat(leader, comparison) ?? []);
+    const traces = leaders.flatMap((leader) => this.#traceToRepeat(leader, comparison) ?? []);
     const repeats = withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader)));
-    const onlyWaits = leaders.length > 0 && holds.length + repeats.length + unplayed.length === 0;
+    const onlyWaits = leaders.length > 0 && traces.length + repeats.length + unplayed.length === 0;
     return {
       test,
-      holds,
+      traces,
       repeats,
       unplayed,
       references: [...waiting, ...models.map(({ round }) => round)],
@@ -137,12 +136,18 @@ export class Confirmation {
   }
 
   /** If its hold leaves the same state after the faults, a suspect need not wait as if a kill had delayed its jobs. */
-  #holdToRepeat(suspect: Misfit, comparison: Comparison): Hold | undefined {
-    const key = suspect.read.invoke.key;
+  #traceToRepeat(suspect: Misfit, comparison: Comparison): Trace | undefined {
     const { course } = comparison;
-    if (course.firstFault === Infinity || isAfterLoad(suspect.round, course) || this.#echoed.has(key)) return undefined;
-    this.#echoed.add(key);
-    return comparison.traceOf(suspect)?.hold;
+    const hasMetFault = course.firstFault < Infinity && !isAfterLoad(suspect.round, course);
+    const trace = hasMetFault ? comparison.traceOf(suspect) : undefined;
+    return trace === undefined || this.#repeated.has(trace) ? undefined : trace;
+  }
+
+  async #repeatHolds({ test, traces }: Needs): Promise<void> {
+    for (const trace of traces) {
+      this.#repeated.add(trace);
+      await this.stepping?.repeat(this.caller, test, trace.hold);
+    }
   }
 
   /** The tests take turns, in case the time runs out. */

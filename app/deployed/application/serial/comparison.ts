@@ -104,16 +104,23 @@ export class Comparison {
 
   /** Since when nothing has kept the jobs of a round from being done. */
   calmSinceNsOf(misfit: Misfit): number {
-    const { firstFault, finalNs } = this.course;
+    const { firstFault, firstFaultNs, finalNs } = this.course;
     const changedNs = changedNsOf(misfit.round);
-    return firstFault === Infinity || this.echoOf(misfit) !== undefined ? changedNs : Math.max(finalNs, changedNs);
+    const echo = this.echoOf(misfit);
+    if (firstFault === Infinity) return changedNs;
+    if (echo === undefined) return Math.max(finalNs, changedNs);
+    return firstFaultNs - changedNs >= this.#waitNsOf(misfit) ? changedNs : changedNsOf(echo.round);
   }
 
   /** The time from which a misfit can no longer be waiting for a job. */
   dueNsOf(misfit: Misfit): number {
+    return this.calmSinceNsOf(misfit) + this.#waitNsOf(misfit);
+  }
+
+  #waitNsOf(misfit: Misfit): number {
     const { settleNs, stepping } = this.course;
     const withoutKillsNs = Math.min(settleNs, (stepping.summary?.settleMs ?? Infinity) * NS_PER_MS);
-    return this.calmSinceNsOf(misfit) + WAITED_SHARE * (this.echoOf(misfit) === undefined ? settleNs : withoutKillsNs);
+    return WAITED_SHARE * (this.echoOf(misfit) === undefined ? settleNs : withoutKillsNs);
   }
 
   /** A crash delays jobs as a kill does. */

@@ -59,6 +59,7 @@ export function referenceIn(round: Round, course: Course): Reference | undefined
   const read = lateReadsOf(round).findLast((one) => isUntouched || endOf(one) < course.firstFault);
   if (read === undefined || isHeldKey(read.invoke.key) || !isSerial(round)) return undefined;
   const calls = orderedCallsOf(round);
+  if (calls.some((call) => isInDoubt(call) && course.stepping.mayHaveDisturbed(call))) return undefined;
   return { round, calls, name: nameOf(sequenceOf(calls)), read, isUntouched };
 }
 

@@ -84,7 +84,7 @@ function merged(first: readonly string[], second: readonly string[]): readonly s
   return [...first, ...second.filter((f) => !first.includes(f))];
 }
 
-function doubleClick(before: readonly string[], f: string): Scenario {
+export function doubleClick(before: readonly string[], f: string): Scenario {
   const call = { f, value: before.length + 1 };
   return { prefix: numbered(before), pair: [call, call] };
 }

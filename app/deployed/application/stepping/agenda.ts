@@ -1,13 +1,16 @@
 /** Shares the time of stepping among the tests, and among the kinds of interruption. */
+import type { SteppingPlan } from '../../../../src/history/holds.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { plural } from '../../../shared/text.js';
-import type { Player } from './player.js';
+import type { Solo } from './solo.js';
 import type { TestStepper, Work } from './test-stepper.js';
 
 /** The shares of the time after which the holds give way to the cuts, and those to the leases. */
 const SHARES = { holds: 0.6, cuts: 0.85 };
-/** Each crash costs a restart, and the next would show nothing new. */
-const MAX_CRASHES = 2;
+/** A restart takes long, and the next would show nothing new. */
+const MAX_RESTARTS = 2;
+/** A slow application gets more than the usual time, until it has had this many interruptions. */
+const ENOUGH = { perTest: 20, most: 150 };
 
 /** What a test has left to do of one kind, and how long its next round will wait for a lease. */
 interface Task {
@@ -19,15 +22,18 @@ interface Task {
 
 export class Agenda {
   readonly #startNs: number;
+  /** The interruptions that were played before this agenda. */
+  readonly #earlier: number;
   /** The tasks that must be done before a test counts as fully stepped. */
   readonly #owed: Task[] = [];
 
   constructor(
     private readonly steppers: readonly TestStepper[],
-    private readonly player: Player,
-    private readonly timeMs: number,
+    private readonly solo: Solo,
+    private readonly time: Pick<SteppingPlan, 'timeMs' | 'usualMs'>,
   ) {
-    this.#startNs = player.caller.run.clock.now();
+    this.#startNs = solo.caller.run.clock.now();
+    this.#earlier = solo.memory.interruptions;
   }
 
   /** The tests that have neither failed nor been fully stepped. */
@@ -38,13 +44,11 @@ export class Agenda {
   /** The holds come first, because a lost reply excuses the errors that follow it. */
   async stepAll(hasFaults: boolean): Promise<void> {
     const holds = this.#owe((stepper) => stepper.holds());
-    if (hasFaults) {
-      await this.#takeTurns(holds, SHARES.holds);
-      const cuts = this.#owe((stepper) => stepper.cuts());
-      await this.#takeTurns(cuts, SHARES.cuts);
-      await this.play((stepper) => stepper.leases());
-    }
+    await this.#takeTurns(holds, hasFaults ? SHARES.holds : 1);
+    if (hasFaults) await this.#playFaults(SHARES.cuts);
     await this.#takeTurns(this.#owed);
+    // The later holds may have found further actions that work, and further leases.
+    if (hasFaults) await this.#playFaults(1);
     await this.#takeTurns(this.#tasksOf((stepper) => stepper.unlikelyHolds()));
   }
 
@@ -62,21 +66,37 @@ export class Agenda {
     return this.steppers.map((stepper) => ({ stepper, work: workOf(stepper), waitMs: 0, isDone: false }));
   }
 
-  /** Gives each task a round in turn, until this share of the time is over. */
+  async #playFaults(shareOfCuts: number): Promise<void> {
+    const cuts = this.#owe((stepper) => stepper.cuts());
+    await this.#takeTurns(cuts, shareOfCuts);
+    await this.play((stepper) => stepper.leases());
+  }
+
+  /** Gives each task a round in turn, until this share of the time is spent. */
   async #takeTurns(tasks: readonly Task[], share = 1): Promise<void> {
-    const { player } = this;
-    const { clock, showProgress } = player.caller.run;
-    const endNs = this.#startNs + share * this.timeMs * NS_PER_MS;
-    const isDue = (task: Task): boolean =>
-      isOpen(task) && player.crashes < MAX_CRASHES && clock.now() + task.waitMs * NS_PER_MS < endNs;
+    const { memory, caller } = this.solo;
+    const fits = ({ waitMs }: Task): boolean => this.#spent < share && this.#elapsedMs + waitMs < this.time.timeMs;
+    const isDue = (task: Task): boolean => isOpen(task) && fits(task) && memory.restarts < MAX_RESTARTS;
     while (tasks.some(isDue)) {
       for (const task of tasks) {
         if (!isDue(task)) continue;
         const { done = false, value = 0 } = await task.work.next();
         Object.assign(task, { isDone: done, waitMs: value });
-        showProgress?.(`${plural(player.interruptions, 'interruption')} played`);
+        caller.run.showProgress?.(`${plural(memory.interruptions, 'interruption')} played`);
       }
     }
+  }
+
+  /** The share of the time that has been spent. */
+  get #spent(): number {
+    const { timeMs, usualMs = timeMs } = this.time;
+    const enough = Math.min(ENOUGH.most, ENOUGH.perTest * this.steppers.length);
+    const ofEnough = (this.solo.memory.interruptions - this.#earlier) / enough;
+    return Math.max(this.#elapsedMs / timeMs, Math.min(this.#elapsedMs / usualMs, ofEnough));
+  }
+
+  get #elapsedMs(): number {
+    return (this.solo.caller.run.clock.now() - this.#startNs) / NS_PER_MS;
   }
 }
 

@@ -11,6 +11,11 @@ export const STEPPED = 'stepped';
 /** A pool may hand out a broken connection once more, so errors are to be expected for this long after a cut. */
 export const AFTERMATH_NS = 2000 * NS_PER_MS;
 
+/** A round that takes this long may run into the application's timeouts, as it would in a pause. */
+const LONG_NS = 1500 * NS_PER_MS;
+/** A job that is not done this long after an interruption, without any fault, is taken to be missing because of it. */
+export const JOB_NS = 3000 * NS_PER_MS;
+
 /** The note `held`, which follows each round that was to be interrupted. */
 export interface HeldNote {
   readonly key: string;
@@ -23,6 +28,8 @@ export interface HeldNote {
   readonly trace?: Trace;
   /** The services that had to be restarted afterward. */
   readonly crashed?: readonly string[];
+  /** Set if that was because they kept failing, although they had not exited. */
+  readonly isStuck?: true;
 }
 
 /** The note `stepped`, which ends the stepping before the load. */
@@ -74,7 +81,7 @@ export class SteppingNotes {
     const notes = this.ofTest(name);
     const isCutShort = this.summary?.cutShort.includes(name) === true;
     const isChanged = this.summary?.changed.includes(name) === true;
-    if (notes.length === 0 && !isChanged) return undefined;
+    if (notes.length === 0 && !isChanged && !isCutShort) return undefined;
     const cuts = notes.filter(({ kind }) => kind === 'cut').length;
     const missed = notes.filter(({ trace }) => trace === undefined).length;
     return {
@@ -87,8 +94,8 @@ export class SteppingNotes {
   }
 }
 
-export function isDisturbance({ kind, crashed }: HeldNote): boolean {
-  return kind !== 'hold' || crashed !== undefined;
+export function isDisturbance({ kind, crashed, fromNs, toNs }: HeldNote): boolean {
+  return kind !== 'hold' || crashed !== undefined || toNs - fromNs > LONG_NS;
 }
 
 /** Of several failures, the one to show has the lowest rank. Statements say most, and a plain hold needs no fault. */

@@ -1,6 +1,6 @@
 /** What has been learned about which steps belong to their call, and which to a quick job that it has started. */
 import type { Hold } from '../../../../src/history/holds.js';
-import { nameOfPoint, type Profile } from './points.js';
+import { nameOfPoint, type Step } from './points.js';
 
 export class Ownership {
   /** The shapes that calls send when they run alone. */
@@ -9,7 +9,7 @@ export class Ownership {
   readonly #delays = new Map<string, boolean>();
   readonly #ofJobs = new Set<string>();
 
-  learnProfile({ steps }: Profile): void {
+  learnSteps(steps: readonly Step[]): void {
     for (const { shape } of steps) if (!this.#ofJobs.has(shape)) this.shapes.add(shape);
   }
 

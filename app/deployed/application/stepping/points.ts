@@ -1,4 +1,5 @@
 /** Chooses the statements at which a call is interrupted. */
+import type { Operation } from '../../../../src/history/op.js';
 import type { Point, Sent } from './scene.js';
 
 /** A statement that a call sends whenever it runs alone. */
@@ -10,6 +11,8 @@ export interface Step extends Point {
 export interface Profile {
   readonly steps: readonly Step[];
   readonly usualMs: number;
+  /** One of the rounds in which it was watched. */
+  readonly round: readonly Operation[];
 }
 
 /** Takes the statements of two runs. Those that only one has are due to a job, a cache or a new connection. */
@@ -42,8 +45,8 @@ export function choresIn(read: Profile): readonly string[] {
 }
 
 /**
- * The steps on data that both calls use and one writes. After its last write, a call can change only its answer, but
- * one without writes may still fill a cache in its memory.
+ * The steps on data that both calls use and one writes, the likeliest first. After its last write, a call can change
+ * only its answer, but one without writes may still fill a cache in its memory.
  */
 export function likelySteps(first: Profile, second: Profile, chores: readonly string[]): readonly Step[] {
   const lastWrite = first.steps.findLastIndex(isWrite);
@@ -52,9 +55,20 @@ export function likelySteps(first: Profile, second: Profile, chores: readonly st
     second.steps.some(({ sent: { reading } }) =>
       (writes.includes(table) ? reading.tables : reading.writes).includes(table),
     );
-  return early.filter(({ sent: { reading } }) =>
+  const shared = early.filter(({ sent: { reading } }) =>
     reading.tables.some((table) => !chores.includes(table) && isShared(table, reading.writes)),
   );
+  if (lastWrite < 0) return shared;
+  const checks = shared.filter((step) => isLastCheck(step, first));
+  return [...new Set([...checks, ...shared.filter(isWrite), ...shared])];
+}
+
+/** Whether a step reads a table, and the next one on that table writes it. Most races lie between such steps. */
+function isLastCheck(step: Step, { steps }: Profile): boolean {
+  const later = steps.slice(steps.indexOf(step) + 1).map(({ sent }) => sent.reading);
+  const isWrittenNext = (table: string): boolean =>
+    later.find(({ tables }) => tables.includes(table))?.writes.includes(table) === true;
+  return step.sent.reading.verb === 'select' && step.sent.reading.tables.some(isWrittenNext);
 }
 
 /**
@@ -66,9 +80,9 @@ export function pointAfter(step: Step, { steps }: Profile): Step {
   return isRedis(step) && next !== undefined && !isRedis(next) ? { ...next, isBefore: true } : step;
 }
 
-/** The length of the lease that the call has taken before this step, if any. */
-export function leaseBefore(step: Step, { steps }: Profile): number | undefined {
-  const earlier = steps.slice(0, steps.indexOf(step));
+/** The length of the lease that the call has taken by this point, if any. */
+export function leaseBefore(point: Point, { steps }: Profile): number | undefined {
+  const earlier = steps.slice(0, steps.findIndex((step) => nameOfPoint(step) === nameOfPoint(point)) + 1);
   return earlier.map(({ sent }) => sent.reading.leaseMs).findLast((ms) => ms !== undefined);
 }
 

@@ -37,6 +37,9 @@ export class Scene {
   #running: Role | undefined = 'first';
   #parked: readonly Parked[] = [];
   #occurrences = 0;
+  /** Set while the first call is stopped and the second has not begun, so that only jobs can send anything. */
+  #isStill = false;
+  readonly #ended = new Set<Role | undefined>();
 
   /** `nodes` are the replicas that get the calls. */
   constructor(
@@ -50,11 +53,6 @@ export class Scene {
 
   sentBy(role: Role): readonly Sent[] {
     return [...this.senders].flatMap(([sent, sender]) => (sender === role ? [sent] : []));
-  }
-
-  /** Whether anything of this call is being held. */
-  isParked(role: Role): boolean {
-    return this.#parked.some(({ sent }) => this.senders.get(sent) === role);
   }
 
   /** Whether a statement shares its connection with one of the other call that is being held. */
@@ -79,16 +77,16 @@ export class Scene {
     if (this.#occurrences++ !== this.point.occurrence) return;
     this.found = sent;
     if (this.point.isBefore !== true) return;
-    this.isReached = true;
+    this.#reach();
     await this.#park(sent);
     this.senders.delete(sent);
     this.senders.set(sent, sender);
   }
 
   async onAnswered(sent: Sent): Promise<Fate> {
-    if (this.#running === undefined) return 'pass';
+    if (this.#running === undefined || this.#ended.has(this.senders.get(sent))) return 'pass';
     const isPoint = sent === this.found && !this.isReached;
-    this.isReached ||= isPoint;
+    if (isPoint) this.#reach();
     const mustWait = isPoint || this.senders.get(sent) !== this.#running || this.isBehindOther(sent);
     return mustWait ? await this.#park(sent) : 'pass';
   }
@@ -96,6 +94,22 @@ export class Scene {
   /** Lets this call go on, and stops the other at its next reply. Without a call, both go on. */
   run(role: Role | undefined, fate: Fate = 'pass'): void {
     this.#running = role;
+    this.#isStill = false;
+    this.#release(role, fate);
+  }
+
+  /** A call may end without waiting for all its replies, and those must not hold up a shared connection. */
+  end(role: Role): void {
+    this.#ended.add(role);
+    this.#release(role, 'pass');
+  }
+
+  #reach(): void {
+    this.isReached = true;
+    this.#isStill = true;
+  }
+
+  #release(role: Role | undefined, fate: Fate): void {
     const released = this.#parked.filter(({ sent }) => role === undefined || this.senders.get(sent) === role);
     this.#parked = this.#parked.filter((parked) => !released.includes(parked));
     for (const { sent, release } of released) release(sent === this.found ? fate : 'pass');
@@ -104,6 +118,7 @@ export class Scene {
   /** A transaction keeps its owner. While both calls run, only their replicas can tell other statements apart. */
   #senderOf({ opener, statement: { node } }: Sent): Role | undefined {
     if (opener !== undefined) return this.senders.get(opener);
+    if (this.#isStill) return undefined;
     const { first, second } = this.nodes;
     if (this.#running !== undefined || first === second) return this.#running;
     if (node === first) return 'first';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Hold } from '../../../../src/history/holds.js';
-import type { HeldNote } from './notes.js';
+import { isDisturbance, type HeldNote } from './notes.js';
 import { Lock, World } from './testing/simulated.js';
 
 interface Counter {
@@ -46,7 +46,7 @@ describe('a hold', () => {
 
   it('gives each call of a test with rules its own n', async () => {
     const world = new World();
-    const { held } = await world.step(counting(world, increment(world)));
+    const { held } = await world.step({ actions: { add: increment(world) }, noErrors: true });
     const holds = held.flatMap(({ trace }) => trace?.hold ?? []).filter(({ second }) => second?.f === 'add');
     expect(holds).not.toEqual([]);
     expect(holds.filter(({ first, second }) => first.value === second?.value)).toEqual([]);
@@ -99,6 +99,32 @@ describe('a hold', () => {
     const { hasFailed, held } = await world.step(counting(world, add));
     expect(hasFailed).toBe(true);
     expect(linesOf(held[0])?.slice(0, 2)).toEqual(['first select held', 'second select waited']);
+  });
+
+  it('releases a reply that the second call has not waited for', async () => {
+    const world = new World();
+    const redis = world.connect('redis');
+    const add = async (counter: Counter) => {
+      await increment(world)(counter);
+      await increment(world)(counter);
+      await redis.send('INCR calls');
+      void redis.send('INCR unawaited');
+    };
+    const { held } = await world.step(counting(world, add), { hasFaults: false });
+    expect(held).not.toEqual([]);
+    expect(held.filter(isDisturbance)).toEqual([]);
+  });
+
+  it('is first tried between a read and the write that depends on it', async () => {
+    const world = new World();
+    const add = async (counter: Counter) => {
+      await world.sql('SELECT name FROM counters');
+      await world.sql('UPDATE visits SET count = count + 1');
+      await readThenWrite(world)(counter);
+    };
+    const { hasFailed, held } = await world.step(counting(world, add));
+    expect(hasFailed).toBe(true);
+    expect(held).toHaveLength(1);
   });
 
   it('outlasts a lease, unless the run has no faults', async () => {

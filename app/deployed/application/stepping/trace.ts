@@ -5,6 +5,7 @@ import { defined } from '../../../shared/defined.js';
 import type { Trace, Traced } from '../../../store/stepping.js';
 import { requestsOf } from '../round.js';
 import { Shown } from '../statements/shown.js';
+import type { Memory } from './memory.js';
 import { isWrite, nameOfPoint, type Profile } from './points.js';
 import type { Role, Scene, Sent } from './scene.js';
 
@@ -17,9 +18,7 @@ export interface Interrupted {
   /** That of its first call. */
   readonly profile: Profile;
   readonly round: readonly Operation[];
-  /** The shapes that calls send when they run alone, and those that were seen while no call was running. */
-  readonly ownShapes: ReadonlySet<string>;
-  readonly idleShapes: ReadonlySet<string>;
+  readonly memory: Memory;
 }
 
 export function traceOf(interrupted: Interrupted): Trace {
@@ -56,9 +55,9 @@ export function traceOf(interrupted: Interrupted): Trace {
  * A call may take another path than when it runs alone. So an unusual statement counts as its own if it is in one of
  * its transactions, or if it uses the same tables and no job is known to send it.
  */
-function withoutJobs({ scene, ownShapes, idleShapes }: Interrupted): readonly Sent[] {
+function withoutJobs({ scene, memory: { ownership, idleShapes } }: Interrupted): readonly Sent[] {
   const all = [...scene.senders.keys()];
-  const usual = all.filter((sent) => sent === scene.found || ownShapes.has(sent.reading.shape));
+  const usual = all.filter((sent) => sent === scene.found || ownership.shapes.has(sent.reading.shape));
   const tables = new Set(usual.flatMap(({ reading }) => reading.tables));
   const isNear = ({ reading }: Sent): boolean =>
     !idleShapes.has(reading.shape) && reading.tables.some((table) => tables.has(table));
@@ -97,10 +96,10 @@ function markOf(sent: Sent, { hold, scene }: Interrupted): Traced['mark'] {
   return scene.waited.has(sent) ? 'waited' : undefined;
 }
 
-function unsentWrites({ hold, scene, profile: { steps }, idleShapes }: Interrupted): readonly Sent[] {
+function unsentWrites({ hold, scene, profile: { steps }, memory }: Interrupted): readonly Sent[] {
   const later = steps.slice(steps.findIndex((step) => nameOfPoint(step) === nameOfPoint(hold)) + 1);
   const shapes = scene.sentBy('first').map(({ reading }) => reading.shape);
   const countOf = (shape: string): number => shapes.filter((other) => other === shape).length;
-  const writes = later.filter((step) => isWrite(step) && !idleShapes.has(step.shape));
+  const writes = later.filter((step) => isWrite(step) && !memory.idleShapes.has(step.shape));
   return writes.filter(({ shape, occurrence }) => countOf(shape) <= occurrence).map(({ sent }) => sent);
 }

@@ -23,22 +23,23 @@ interface Transaction {
 }
 
 export class Traffic implements StatementGate {
-  /** The number of statements so far. */
+  /** The number of statements and replies so far. */
   count = 0;
-  /** The shapes that were seen while no call was running. A call may use them too. */
-  readonly idleShapes = new Set<string>();
   /** Whether jobs kept sending statements when the latest scene began. */
   isBusy = false;
   readonly #unanswered = new Map<string, Sent>();
   readonly #transactions = new Map<string, Transaction>();
   #scene: Scene | undefined;
   #isIdle = false;
-  #lastNs = 0;
   /** While jobs are frozen, the functions that release their replies. */
   #frozen: (() => void)[] | undefined;
   #mayFreeze = true;
 
-  constructor(private readonly caller: Caller) {}
+  /** It adds to `idleShapes` what it sees while no call is running. */
+  constructor(
+    private readonly caller: Caller,
+    private readonly idleShapes: Set<string>,
+  ) {}
 
   /** Waits for the jobs to end. Those of a backlog are frozen instead, by holding their replies, until `end`. */
   async begin(scene: Scene): Promise<void> {
@@ -66,7 +67,7 @@ export class Traffic implements StatementGate {
     do {
       count = this.count;
       await this.caller.sleep(QUIET_MS);
-    } while (count < this.count && this.#lastNs < endNs);
+    } while (count < this.count && clock.now() < endNs);
     this.#isIdle = false;
     return count === this.count;
   }
@@ -93,9 +94,9 @@ export class Traffic implements StatementGate {
     const transaction = this.#transactions.get(statement.connection);
     const reading = readingIn(transaction, readingOf(statement));
     this.count++;
-    this.#lastNs = this.caller.run.clock.now();
+    const sentNs = this.caller.run.clock.now();
     if (this.#isIdle) this.idleShapes.add(reading.shape);
-    const sent: Sent = { statement, reading, sentNs: this.#lastNs, ...(transaction && { opener: transaction.opener }) };
+    const sent: Sent = { statement, reading, sentNs, ...(transaction && { opener: transaction.opener }) };
     this.#unanswered.set(statement.id, sent);
     await this.#scene?.onSent(sent);
   }
@@ -104,6 +105,7 @@ export class Traffic implements StatementGate {
     const sent = this.#unanswered.get(id);
     if (sent === undefined) return 'pass';
     this.#unanswered.delete(id);
+    this.count++;
     sent.reply = reply;
     if (reply.inTransaction) this.#transactions.set(connection, extended(this.#transactions.get(connection), sent));
     else this.#transactions.delete(connection);

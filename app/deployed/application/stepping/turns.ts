@@ -24,6 +24,17 @@ interface Actor {
 
 const otherThan = (role: Role): Role => (role === 'first' ? 'second' : 'first');
 
+/** Whatever becomes of `work`, no reply stays held. */
+export async function inTurns<T>(scene: Scene, traffic: Traffic, caller: Caller, work: (turns: Turns) => Promise<T>) {
+  await traffic.begin(scene);
+  try {
+    return await work(new Turns(scene, traffic, caller));
+  } finally {
+    scene.run(undefined);
+    traffic.end();
+  }
+}
+
 export class Turns {
   readonly #actors = new Map<Role, Actor>();
 
@@ -38,7 +49,10 @@ export class Turns {
     this.scene.run(role);
     const call = makeCall();
     const actor = { beganNs: this.#now, usualMs, call, hasEnded: false };
-    const end = (): void => void (actor.hasEnded = true);
+    const end = (): void => {
+      actor.hasEnded = true;
+      this.scene.end(role);
+    };
     call.then(end, end);
     this.#actors.set(role, actor);
   }
@@ -60,17 +74,18 @@ export class Turns {
 
   /**
    * Runs the second call until it ends or waits for the first, then the first in the same way, and so on. Returns
-   * false if the second has hung in its first turn.
+   * false if the second has hung in its first turn. No turn is longer than `mostMs`.
    */
-  async alternate(): Promise<boolean> {
+  async alternate(mostMs: number): Promise<boolean> {
     let role: Role = 'second';
     for (let turn = 0; turn < MAX_TURNS && !this.#hasEnded(role); turn++) {
       const running = role;
       this.scene.run(running);
+      if (this.#hasEnded(otherThan(running))) return true;
       const sinceNs = this.#now;
       const isOver = (): boolean => this.#hasEnded(running) || this.#blockedIn(running, sinceNs).length > 0;
-      if (!(await this.#until(isOver, this.#hangingMsOf(running)))) {
-        if (!this.#hasEnded(otherThan(running))) this.scene.run(undefined);
+      if (!(await this.#until(isOver, Math.min(mostMs, this.#hangingMsOf(running))))) {
+        this.scene.run(undefined);
         return turn > 0;
       }
       if (!this.#hasEnded(running)) for (const sent of this.#blockedIn(running, sinceNs)) this.scene.waited.add(sent);
@@ -92,7 +107,6 @@ export class Turns {
   /** The statements of the running call that seem to wait for the other one. */
   #blockedIn(role: Role, sinceNs: number): readonly Sent[] {
     const { scene } = this;
-    if (this.#hasEnded(otherThan(role))) return [];
     const hasLocks = scene.sentBy(otherThan(role)).some(mayHoldLock);
     const patienceNs = Math.max(LOCK_MS, this.#actorOf(role).usualMs) * NS_PER_MS;
     const waitsForLock = ({ statement, reading, sentNs }: Sent): boolean =>

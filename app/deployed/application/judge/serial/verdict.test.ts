@@ -302,7 +302,9 @@ describe('a stepped round', () => {
     ['cut', 'valid'],
   ] as const)('that gets a 500 at a %s is %s with noErrors', async (kind, verdict) => {
     const erring = race('a1|a1=500', count(1), { held: { kind } });
-    expect((await judged(COUNTER, [erring], { noErrors: true })).verdict).toBe(verdict);
+    expect((await judged(COUNTER, [erring, race('a1|a1', count(2), { atS: 100 })], { noErrors: true })).verdict).toBe(
+      verdict,
+    );
   });
 });
 

@@ -11,7 +11,7 @@ import { isAction, isWrite, requestsOf } from '../../round.js';
 import { disturbedIn, type Comparison, type Finding } from '../../serial/comparison.js';
 import type { Misfit } from '../../serial/fit.js';
 import { orderedCallsOf } from '../../serial/orders.js';
-import { earlierReadsOf, lateReadsOf, stateOf, type References } from '../../serial/references.js';
+import { earlierReadsOf, isAfterLoad, lateReadsOf, stateOf, type References } from '../../serial/references.js';
 import { scenarioNamesIn } from '../../serial/scenarios.js';
 import { isWhole } from '../../serial/variation.js';
 import type { Failure } from '../failure.js';
@@ -43,6 +43,9 @@ export function wrongStateOf(finding: Finding, comparison: Comparison): WrongSta
   const waitedNs = read.invoke.time - comparison.calmSinceNsOf(shown);
   const waited = formatDuration(1000 * Math.floor(waitedNs / NS_PER_MS / 1000));
   const brief = wordsOfMisfit(shown);
+  // A fault may have lost a job that was only slow, unless the same hold has lost it again.
+  const hasMetFault = comparison.course.firstFault < Infinity && !isAfterLoad(round, comparison.course);
+  const mayBeFault = isStalled && hasMetFault && comparison.echoOf(shown) === undefined;
   const telling = [...orderedCallsOf(round), reads[lastOther], wrong];
   const rounds = misfits.map((misfit) => misfit.round);
   return {
@@ -53,7 +56,7 @@ export function wrongStateOf(finding: Finding, comparison: Comparison): WrongSta
     brief,
     contrasts: candidates.slice(0, 1).map(({ reference }) => stateOf(reference.read)),
     states: tableOf(shown, references),
-    ...defined({ trace: comparison.traceOf(shown) }),
+    ...defined({ trace: mayBeFault ? undefined : comparison.traceOf(shown) }),
     rounds,
     scenarios: scenarioNamesIn(rounds).size,
   };

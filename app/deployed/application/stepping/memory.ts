@@ -1,0 +1,29 @@
+/** What stepping has learned and done so far in a run. It outlasts the load, so that no round is played twice. */
+import { Ownership } from './ownership.js';
+import type { Profile } from './points.js';
+
+export class Memory {
+  readonly ownership = new Ownership();
+  /** The shapes that were seen while no call was running. A call may use them too. */
+  readonly idleShapes = new Set<string>();
+  readonly profiles = new Map<string, Profile>();
+  /** The rounds that were to be interrupted, and those after which a service had to be restarted. */
+  interruptions = 0;
+  restarts = 0;
+  /** Until this time, errors may be due to an interruption. */
+  disturbedUntilNs = 0;
+  readonly #played = new Set<string>();
+  #rounds = 0;
+
+  /** Numbers the rounds. */
+  nextSerial(): number {
+    return ++this.#rounds;
+  }
+
+  /** Returns false if a round of this name has been claimed before. */
+  claim(name: string): boolean {
+    const isNew = !this.#played.has(name);
+    this.#played.add(name);
+    return isNew;
+  }
+}
