@@ -159,8 +159,8 @@ describe('a cut', () => {
     const { held } = await world.step({ actions: { add }, read, eventually });
     const cuts = held.filter(({ kind }) => kind === 'cut');
     expect(cuts.map(linesOf)).toEqual([
-      ['first update cut', 'first insert unsent'],
       ['first update', 'first insert cut'],
+      ['first update cut', 'first insert unsent'],
     ]);
   });
 });
@@ -176,8 +176,9 @@ describe('the statements of jobs', () => {
     };
     const { held, notes } = await world.step(counting(world, add));
     expect(losses).toBe(0);
-    expect(held.filter(({ kind, trace }) => kind === 'cut' && trace !== undefined)).toHaveLength(1);
-    expect(notes.countsOf('test')).toMatchObject({ cuts: 2 });
+    const cuts = held.filter(({ kind, trace }) => kind === 'cut' && trace !== undefined);
+    expect(cuts.map(linesOf)).toEqual([['first update cut']]);
+    expect(notes.countsOf('test')).toMatchObject({ missed: 1 });
   });
 
   it('cost no hold and stay out of the trace, although a backlog sends the same ones as the call', async () => {

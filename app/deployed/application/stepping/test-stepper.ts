@@ -157,7 +157,8 @@ export class TestStepper {
   async *#cutsOf(prefix: Sequence, first: PlannedCall): Work {
     yield 0;
     const { steps = [] } = (await this.solo.profile(this.test, prefix, first)) ?? {};
-    for (const step of steps.filter(isWrite)) {
+    // The last comes first, so that each cut knows which of the later writes are really those of the call.
+    for (const step of steps.filter(isWrite).toReversed()) {
       yield 0;
       await this.#playOnce(this.#holdOf('cut', { prefix, first }, step));
     }

@@ -100,6 +100,6 @@ function unsentWrites({ hold, scene, profile: { steps }, memory }: Interrupted):
   const later = steps.slice(steps.findIndex((step) => nameOfPoint(step) === nameOfPoint(hold)) + 1);
   const shapes = scene.sentBy('first').map(({ reading }) => reading.shape);
   const countOf = (shape: string): number => shapes.filter((other) => other === shape).length;
-  const writes = later.filter((step) => isWrite(step) && !memory.idleShapes.has(step.shape));
+  const writes = later.filter((step) => isWrite(step) && !memory.ownership.isOfJob({ ...hold, ...step }));
   return writes.filter(({ shape, occurrence }) => countOf(shape) <= occurrence).map(({ sent }) => sent);
 }
