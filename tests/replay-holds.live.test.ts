@@ -29,7 +29,8 @@ async function faultline(argv: readonly string[], env: Record<string, string>) {
   const stored = join(cwd, 'results/latest/results.json');
   expect(existsSync(stored), all).toBe(true);
   const { tests: [votes] = [] } = JSON.parse(readFileSync(stored, 'utf8')) as StoredResults;
-  return { exitCode, text: all.replace(/\s+/g, ' '), votes };
+  // A long command is continued after a backslash.
+  return { exitCode, text: all.replace(/\\$/gm, '').replace(/\s+/g, ' '), votes };
 }
 
 it.skipIf(!hasPostgres)(
