@@ -12,7 +12,7 @@ describe('a failed run', () => {
     withReplayWords({ ...USUAL, tests }, { stepping: STEPPING }, { verdict: 'invalid', checkers: [] });
 
   it('recommends a replay if every failure has a hold', () => {
-    expect(answerTo(failedAt(STOCK)).advice).toMatch(/faultline replay.* The usual advice\.$/);
+    expect(answerTo(failedAt(STOCK)).advice).toMatch(/^To check a fix .*replay.* The usual advice\.$/);
   });
 
   it('promises no exact replay if a failure has none', () => {
