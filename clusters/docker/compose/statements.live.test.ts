@@ -185,6 +185,8 @@ describe.skipIf(obstacle !== undefined)(`faults on the connections to a proxy${s
   );
 
   it('refuse connections while the database is down, and leave the proxy in the path after restarts', async () => {
+    // The name of a dead node does not resolve, so this replica must know the address.
+    expect(await send('n2', 'PING')).toBe('+PONG');
     const victims = [nodeOf('n1'), nodeOf('n3')];
     await Promise.all(victims.map((victim) => victim.signal('SIGKILL')));
     await expect
