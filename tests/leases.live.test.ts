@@ -21,7 +21,7 @@ const app = file('cart.mjs', `${textOf(`${CASE}/cart.faultline.mjs`)}export cons
 async function test(compose: string) {
   const env = { ...(await imageVariables(redis, redlock)), LEASE_MS, FAULTLINE_PULL: 'never' };
   const node = execa({ cwd: join(ROOT, CASE), env, reject: false, all: true });
-  const options = ['--compose', compose, '--app', app, '--results', folder];
+  const options = ['--compose', compose, '--app', app, '--results', folder, '--stepping', 'off'];
   return node`node ${BIN} test ${options} --schedule longest-pause --seed 1`;
 }
 

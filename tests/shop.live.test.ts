@@ -32,23 +32,40 @@ async function test({ compose, images }: typeof NODE_SHOP, fixed: string, option
   const { tests = [], faults } = JSON.parse(
     readFileSync(join(results, 'latest/results.json'), 'utf8'),
   ) as StoredResults;
-  return { exitCode, all, faults, failed: tests.filter(({ verdict }) => verdict === 'invalid') };
+  const failed = tests.filter(({ verdict }) => verdict === 'invalid');
+  const traces = Object.fromEntries(failed.flatMap(({ name, trace }) => (trace === undefined ? [] : [[name, trace]])));
+  return { exitCode, all, faults, failed, traces };
 }
 
 describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout: 600_000 }, () => {
   it('passes under faults once it is fixed', { tags: 'essential' }, async () => {
-    const { exitCode, all, faults } = await test(NODE_SHOP, 'all', '--time 20s --seed 1');
+    const { exitCode, all, faults } = await test(NODE_SHOP, 'all', '--time 15s --seed 1');
     expect(exitCode, all).toBe(EXIT.valid);
     expect(all).toContain('7 tests passed');
     expect(faults.map(({ nemesis }) => nemesis)).toContain('request');
+  });
+
+  it('shows the statements behind its bugs', { tags: 'essential' }, async () => {
+    // A lost job shows only after the load, which ends at once if all tests have failed before it.
+    const bugs = BUGS.filter((bug) => bug !== 'orders');
+    const { traces, all } = await test(NODE_SHOP, '', `--tests ${bugs.join()} --nemesis request/cut --seed 1`);
+    expect(Object.keys(traces), all).toEqual(bugs);
+    expect(traces).toMatchObject({
+      cart: { hold: { kind: 'hold' } },
+      invoices: { hold: { kind: 'lease' } },
+      charges: { hold: { kind: 'cut' } },
+    });
+    const databases = traces['prices']?.statements.map(({ database }) => database);
+    expect(new Set(databases)).toEqual(new Set(['db', 'redis']));
   });
 
   it(
     'oversells without faults, and loses a job when a connection to its database breaks',
     { tags: 'essential' },
     async () => {
-      // About one round in twenty loses a job. A load of the default length has hundreds of rounds.
-      const options = '--tests stock,orders --nemesis request/cut --liveness-bound 6s --seed 1';
+      // About one round in twenty loses a job, and the load has hundreds of rounds.
+      const options =
+        '--tests stock,orders --stepping off --nemesis request/cut --time 30s --liveness-bound 6s --seed 1';
       const { failed, all } = await test(NODE_SHOP, '', options);
       const [stock, orders] = failed;
       expect(stock?.text, all).toContain('breaks always');
@@ -58,15 +75,28 @@ describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout:
   );
 
   it('passes under faults without its rules too, once it is fixed', async () => {
-    const options = '--tests stock,transfers,orders,charges --time 20s --seed 1';
+    const options = '--tests stock,transfers,orders,charges --stepping off --time 20s --seed 1';
     const { exitCode, all, faults } = await test(NODE_SHOP, 'all', options, WITHOUT_RULES);
     expect(exitCode, all).toBe(EXIT.valid);
     expect(all).not.toContain('Not compared');
     expect(faults.map(({ nemesis }) => nemesis)).toContain('request');
   });
 
-  it('shows races and a half-done transfer without its rules', { tags: 'long' }, async () => {
-    const { failed, all } = await test(NODE_SHOP, '', '--seed 1', WITHOUT_RULES);
+  it.each([
+    ['with', SHOP_TESTS],
+    ['without', WITHOUT_RULES],
+  ])('shows the statements behind all seven bugs %s its rules', { tags: 'long' }, async (_, app) => {
+    const { traces, all } = await test(NODE_SHOP, '', '--seed 1', app);
+    expect(Object.keys(traces), all).toEqual(BUGS);
+  });
+
+  it('passes a default run without its rules, once it is fixed', { tags: 'long' }, async () => {
+    const { exitCode, all } = await test(NODE_SHOP, 'all', '--seed 1', WITHOUT_RULES);
+    expect(exitCode, all).toBe(EXIT.valid);
+  });
+
+  it('shows races and a half-done transfer without its rules or stepping', { tags: 'long' }, async () => {
+    const { failed, all } = await test(NODE_SHOP, '', '--stepping off --seed 1', WITHOUT_RULES);
     const names = failed.map(({ name }) => name);
     expect(names, all).toEqual(expect.arrayContaining(['stock', 'cart', 'transfers', 'charges']));
   });
@@ -75,10 +105,10 @@ describe.skipIf(obstacle !== undefined)(`the example shop${skipped}`, { timeout:
     ['Node.js', NODE_SHOP],
     ['Python', PYTHON_SHOP],
   ])('the shop in %s', { tags: 'long', timeout: 3_000_000 }, (_, shop) => {
-    it('shows each of its seven bugs in at least two of three default runs', async () => {
+    it('shows each of its seven bugs in at least two of three runs without stepping', async () => {
       const finds: string[] = [];
       for (const seed of [1, 2, 3]) {
-        const { failed } = await test(shop, '', `--seed ${seed}`);
+        const { failed } = await test(shop, '', `--stepping off --seed ${seed}`);
         finds.push(...failed.map(({ name }) => name));
       }
       const rare = BUGS.filter((bug) => finds.filter((name) => name === bug).length < 2);
