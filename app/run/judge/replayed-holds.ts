@@ -8,7 +8,7 @@ import type { Headline } from './evidence.js';
 
 type Answer = Headline & Pick<StoredResults, 'tests'>;
 
-const TO_CHECK_FIX = 'To check a fix in seconds, use the replay below, which repeats exactly what failed.';
+const TO_CHECK_FIX = 'To check a fix in seconds, use faultline replay on this run, which repeats exactly what failed.';
 const AFTER_PASS = 'Nothing else was tested, so other races may remain. A full run looks for them.';
 
 /** A failure at a hold gets a pointer to `replay`. A replay of only the holds claims no more than it has played. */
