@@ -27,7 +27,7 @@ interface Parked {
 export class Scene {
   /** The statements of the calls, in the order in which the databases got them. */
   readonly senders = new Map<Sent, Role>();
-  /** The statements that got no reply until the other call went on. */
+  /** The statements that got no reply from their database until the other call went on. */
   readonly waited = new Set<Sent>();
   /** The statement of the point. */
   found: Sent | undefined;

@@ -98,7 +98,7 @@ describe('a hold', () => {
     };
     const { hasFailed, held } = await world.step(counting(world, add));
     expect(hasFailed).toBe(true);
-    expect(linesOf(held[0])?.slice(0, 2)).toEqual(['first select held', 'second select waited']);
+    expect(linesOf(held[0])).toEqual(['first select held', 'second select', 'first update', 'second update']);
   });
 
   it('releases a reply that the second call has not waited for', async () => {

@@ -83,12 +83,15 @@ export class Turns {
       this.scene.run(running);
       if (this.#hasEnded(otherThan(running))) return true;
       const sinceNs = this.#now;
-      const isOver = (): boolean => this.#hasEnded(running) || this.#blockedIn(running, sinceNs).length > 0;
+      const isOver = (): boolean =>
+        this.#hasEnded(running) || this.#isBehindOther(running) || this.#lockedIn(running, sinceNs).length > 0;
       if (!(await this.#until(isOver, Math.min(mostMs, this.#hangingMsOf(running))))) {
         this.scene.run(undefined);
         return turn > 0;
       }
-      if (!this.#hasEnded(running)) for (const sent of this.#blockedIn(running, sinceNs)) this.scene.waited.add(sent);
+      // Waiting behind a held reply is only an effect of the hold.
+      const locked = this.#hasEnded(running) ? [] : this.#lockedIn(running, sinceNs);
+      for (const sent of locked) this.scene.waited.add(sent);
       role = otherThan(running);
     }
     const open = [...this.#actors.keys()].filter((one) => !this.#hasEnded(one));
@@ -104,8 +107,12 @@ export class Turns {
     return await Promise.all(actors.map(({ call }) => call));
   }
 
-  /** The statements of the running call that seem to wait for the other one. */
-  #blockedIn(role: Role, sinceNs: number): readonly Sent[] {
+  #isBehindOther(role: Role): boolean {
+    return this.scene.awaitedBy(role).some((sent) => this.scene.isBehindOther(sent));
+  }
+
+  /** The statements of the running call that seem to wait for a lock of the other one. */
+  #lockedIn(role: Role, sinceNs: number): readonly Sent[] {
     const { scene } = this;
     const hasLocks = scene.sentBy(otherThan(role)).some(mayHoldLock);
     const patienceNs = Math.max(LOCK_MS, this.#actorOf(role).usualMs) * NS_PER_MS;
@@ -114,7 +121,7 @@ export class Turns {
       statement.protocol !== 'redis' &&
       reading.verb !== 'commit' &&
       this.#now - Math.max(sentNs, sinceNs) > patienceNs;
-    return scene.awaitedBy(role).filter((sent) => scene.isBehindOther(sent) || waitsForLock(sent));
+    return scene.awaitedBy(role).filter(waitsForLock);
   }
 
   /** Returns whether the condition came to hold in time. */
