@@ -66,11 +66,13 @@ function holdRemark({ leaseMs }: Explained): string {
 /** What a reader needs to know besides the rows. It may be empty. */
 export function traceCaption({ statements, total, isSecondLate }: Explained): string {
   const shown = statements.filter(({ mark }) => mark !== 'unsent').length;
+  const hasUnsent = shown < statements.length;
   const hasStandIns = statements.some(({ text, result = '' }) => `${text} ${result}`.includes('<a>'));
   const sentences = [
-    shown < total && `This shows ${showCount(shown)} of ${plural(total, 'statement')}.`,
+    shown < total &&
+      `This shows ${showCount(shown)} of ${plural(total, 'statement')}${hasUnsent ? ' that were sent' : ''}.`,
     hasStandIns && 'Values that the test did not send or read appear as <a>, <b> and so on.',
-    shown < statements.length && 'What was never sent has the values of an earlier round.',
+    hasUnsent && 'What was never sent has the values of an earlier round.',
     isSecondLate && 'B did not end while A was held, although none of its statements was waiting.',
   ];
   return sentences.filter(Boolean).join(' ');

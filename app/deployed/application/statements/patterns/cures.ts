@@ -7,8 +7,8 @@ export const CURES = {
     'Add a unique constraint on the number and retry when it is violated, or lock the parent row with ' +
     'SELECT … FOR UPDATE before the read, in one transaction with the INSERT.',
   parentLock:
-    'In one transaction, first lock a row that both calls need, such as the parent row, with SELECT … FOR UPDATE, ' +
-    'and only then read and write.',
+    'In one transaction at READ COMMITTED, first lock a row that both calls need, such as the parent row, with ' +
+    'SELECT … FOR UPDATE, and only then read and write; or use SERIALIZABLE and retry.',
   conditional:
     "Repeat the check in the write's WHERE and see whether it changed a row, or read with SELECT … FOR UPDATE in one " +
     'transaction with the write.',

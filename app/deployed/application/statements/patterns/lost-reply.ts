@@ -49,7 +49,7 @@ export function unsentWrite(timeline: Timeline): Account | undefined {
   const unsent = all.filter((one) => !timeline.isOnLock(one));
   const lost = unsent.find((one) => one.database === done?.database) ?? unsent.find(isJob) ?? unsent[0];
   if (done === undefined || lost === undefined) return undefined;
-  const name = nameOf(lost) === nameOf(done) ? 'the second one' : `its ${nameOf(lost)}`;
+  const name = nameOf(lost) === nameOf(done) ? `its next ${nameOf(lost)}` : `its ${nameOf(lost)}`;
   return {
     story: `A's ${nameOf(done)} took effect, but a reply was lost, and A never sent ${name}.`,
     ...cureOfUnsent(done, lost),

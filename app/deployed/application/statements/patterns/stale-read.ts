@@ -34,13 +34,14 @@ export function staleRead(timeline: Timeline): Account | undefined {
   const twin = timeline.sent.findLast(
     (one) => one.by === missed.by && isRead(one) && timeline.inOrder(one, missed) && hasMissed(timeline, one, write),
   );
+  const sameRead = timeline.sent.find(({ by, text }) => by !== read.by && text === read.text);
   const story =
     twin !== undefined && sharedTable(write, read) === table
       ? `A and B both read ${table} without seeing the other's write, and then both ${deedOf(missed, write)}.`
       : `${callOf(read)} read ${table} without seeing ${callOf(missed)}'s ${nameOf(missed)}, and then wrote ` +
         `${tableOf(write)}.`;
   const cure = cureOf(stale);
-  return { story, ...(cure !== undefined && { cure }), core: [read, missed, write, twin] };
+  return { story, ...(cure !== undefined && { cure }), core: [read, missed, write, twin ?? sameRead] };
 }
 
 function candidatesIn(timeline: Timeline): Stale[] {
