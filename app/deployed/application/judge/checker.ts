@@ -16,7 +16,7 @@ import { endOf, isAction, isAnswered, isHeldKey, isLost, isSerialKey, readsOf, t
 import { isAfterLoad } from '../serial/references.js';
 import { explain } from '../statements/explain.js';
 import { rankOfKind } from '../stepping/notes.js';
-import { gapInReplay, traceOf, warningAboutHeldError, warningAboutRestart } from './stepped.js';
+import { gapInReplay, traceOf, warningAboutHeldError, warningAboutRestart, withoutSameHold } from './stepped.js';
 import { serialVerdict, wordsOfPass } from './serial/verdict.js';
 import type { WrongState } from './serial/wrong-state.js';
 import { holds } from './rules.js';
@@ -145,7 +145,7 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   ];
   const serial = isCompared(test) ? serialVerdict(test, rounds, course) : undefined;
   const states = serial?.failures ?? [];
-  const [wrongState, ...otherStates] = states;
+  const [wrongState, ...otherStates] = withoutSameHold(states);
   const failures = kinds.find(({ length }) => length > 0) ?? [];
   const tracer: Tracer = (one) => traceOf(one, test, rounds, course);
   const failure = wrongState ?? simplestOf(failures, course, tracer);

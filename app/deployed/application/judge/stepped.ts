@@ -1,4 +1,5 @@
 /** What stepping adds to the result of a test. */
+import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
 import { andList } from '../../../shared/text.js';
 import type { Test } from '../file.js';
@@ -24,6 +25,14 @@ export function traceOf(failure: Failure | WrongState, test: Test, rounds: reado
   const beforeFaults = round.filter((call) => endOf(call) < course.firstFault);
   const lastCalmNs = unsettledIn(test, beforeFaults)?.wrong.invoke.time ?? 0;
   return lastCalmNs >= note.toNs + JOB_NS ? note.trace : undefined;
+}
+
+/** One race often damages several fields. It is shown once. */
+export function withoutSameHold(states: readonly WrongState[]): readonly WrongState[] {
+  const placeOf = ({ trace }: WrongState): string | undefined =>
+    trace && jsonOf([trace.hold.kind, trace.hold.first.f, trace.hold.second?.f, trace.hold.shape]);
+  const places = states.map(placeOf);
+  return states.filter((_, i) => places[i] === undefined || places.indexOf(places[i]) === i);
 }
 
 /** A replay of some holds has tested nothing unless one of them was reached. */
