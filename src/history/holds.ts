@@ -31,7 +31,7 @@ export interface Hold {
 export interface SteppingPlan {
   /** The limit of the time for it, which comes before the time of the load. */
   readonly timeMs: number;
-  /** If set, it ends after this time already, unless the application is so slow that it has had few holds. */
+  /** If set, the holds that seldom show anything end after this time already. */
   readonly usualMs?: number;
   /** Whether replies may be lost and leases may expire. */
   readonly hasFaults: boolean;

@@ -5,7 +5,7 @@ import type { Test } from '../../deployed/application/file.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { meansAll, nemesisOfFault, REQUEST } from './names.js';
 
-/** The time without --time, and how far a slow application may stretch it. */
+/** The time without --time. The likely holds may take up to three times as long. */
 const USUAL = { perActionMs: 4000, leastMs: 30_000, mostMs: 120_000 };
 const STRETCH = 3;
 /** The limit with --time. */

@@ -25,8 +25,8 @@ function racesOf(comparison: Comparison): Race {
 }
 
 /**
- * Each two calls that have overlapped, after all that came before them or only after its end. A short prefix comes first,
- * and two actions come before an action and a read.
+ * Each two calls that have overlapped, after all that came before them or only after its end. A short prefix comes
+ * first, and two actions come before an action and a read.
  */
 export function scenariosIn(script: Script): readonly Scenario[] {
   const scenarios = script.flatMap((volley, position) => {

@@ -9,21 +9,18 @@ import type { TestStepper, Work } from './test-stepper.js';
 const SHARES = { holds: 0.6, cuts: 0.85 };
 /** A restart takes long, and the next would show nothing new. */
 const MAX_RESTARTS = 2;
-/** A slow application gets more than the usual time, until it has had this many interruptions. */
-const ENOUGH = { perTest: 20, most: 150 };
 
 /** What a test has left to do of one kind, and how long its next round will wait for a lease. */
 interface Task {
   readonly stepper: TestStepper;
   readonly work: Work;
   waitMs: number;
+  spentMs: number;
   isDone: boolean;
 }
 
 export class Agenda {
   readonly #startNs: number;
-  /** The interruptions that were played before this agenda. */
-  readonly #earlier: number;
   /** The tasks that must be done before a test counts as fully stepped. */
   readonly #owed: Task[] = [];
 
@@ -33,7 +30,6 @@ export class Agenda {
     private readonly time: Pick<SteppingPlan, 'timeMs' | 'usualMs'>,
   ) {
     this.#startNs = solo.caller.run.clock.now();
-    this.#earlier = solo.memory.interruptions;
   }
 
   /** The tests that have neither failed nor been fully stepped. */
@@ -49,7 +45,9 @@ export class Agenda {
     await this.#takeTurns(this.#owed);
     // The later holds may have found further actions that work, and further leases.
     if (hasFaults) await this.#playFaults(1);
-    await this.#takeTurns(this.#tasksOf((stepper) => stepper.unlikelyHolds()));
+    const { timeMs, usualMs = timeMs } = this.time;
+    const further = this.#tasksOf((stepper) => stepper.furtherHolds());
+    await this.#takeTurns(further, usualMs / timeMs);
   }
 
   async play(workOf: (stepper: TestStepper) => Work): Promise<void> {
@@ -63,7 +61,7 @@ export class Agenda {
   }
 
   #tasksOf(workOf: (stepper: TestStepper) => Work): readonly Task[] {
-    return this.steppers.map((stepper) => ({ stepper, work: workOf(stepper), waitMs: 0, isDone: false }));
+    return this.steppers.map((stepper) => ({ stepper, work: workOf(stepper), waitMs: 0, spentMs: 0, isDone: false }));
   }
 
   async #playFaults(shareOfCuts: number): Promise<void> {
@@ -72,27 +70,18 @@ export class Agenda {
     await this.play((stepper) => stepper.leases());
   }
 
-  /** Gives each task a round in turn, until this share of the time is spent. */
+  /** Gives the next round to the task that has had the least time, until this share of all time is over. */
   async #takeTurns(tasks: readonly Task[], share = 1): Promise<void> {
     const { memory, caller } = this.solo;
-    const fits = ({ waitMs }: Task): boolean => this.#spent < share && this.#elapsedMs + waitMs < this.time.timeMs;
-    const isDue = (task: Task): boolean => isOpen(task) && fits(task) && memory.restarts < MAX_RESTARTS;
-    while (tasks.some(isDue)) {
-      for (const task of tasks) {
-        if (!isDue(task)) continue;
-        const { done = false, value = 0 } = await task.work.next();
-        Object.assign(task, { isDone: done, waitMs: value });
-        caller.run.showProgress?.(`${plural(memory.interruptions, 'interruption')} played`);
-      }
+    const isDue = (task: Task): boolean => isOpen(task) && this.#elapsedMs + task.waitMs < share * this.time.timeMs;
+    while (memory.restarts < MAX_RESTARTS) {
+      const [task] = tasks.filter(isDue).sort((a, b) => a.spentMs - b.spentMs);
+      if (task === undefined) return;
+      const beganMs = this.#elapsedMs;
+      const { done = false, value = 0 } = await task.work.next();
+      Object.assign(task, { isDone: done, waitMs: value, spentMs: task.spentMs + this.#elapsedMs - beganMs });
+      caller.run.showProgress?.(`${plural(memory.interruptions, 'interruption')} played`);
     }
-  }
-
-  /** The share of the time that has been spent. */
-  get #spent(): number {
-    const { timeMs, usualMs = timeMs } = this.time;
-    const enough = Math.min(ENOUGH.most, ENOUGH.perTest * this.steppers.length);
-    const ofEnough = (this.solo.memory.interruptions - this.#earlier) / enough;
-    return Math.max(this.#elapsedMs / timeMs, Math.min(this.#elapsedMs / usualMs, ofEnough));
   }
 
   get #elapsedMs(): number {

@@ -48,7 +48,13 @@ export class Scout {
       yield scenariosOf(this.test, this.#traits).repeats;
     }
     const { twins, neighbors, pairs, sequels } = scenariosOf(this.test, this.#traits);
-    yield [...twins, ...sequels.filter(mayFillCache), ...neighbors, ...pairs, ...sequels];
+    const withRead = pairs.filter(({ pair: [, b] }) => b.f === READ);
+    yield [...twins, ...neighbors, ...withRead, ...sequels.filter(mayFillCache), ...pairs];
+  }
+
+  /** All pairs after each action. There are many, and they seldom show anything new. */
+  get sequels(): readonly Scenario[] {
+    return scenariosOf(this.test, this.#traits).sequels;
   }
 
   async #learn(actions: readonly string[]): Promise<void> {

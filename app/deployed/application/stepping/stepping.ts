@@ -14,7 +14,7 @@ import { TestStepper } from './test-stepper.js';
 import { Traffic } from './traffic.js';
 
 /** The share of the time that explanations get once more after the load. */
-const EXPLAINING_SHARE = 0.5;
+const EXPLAINING_SHARE = 1 / 3;
 /** Without `leaseMs`, longer leases are not waited for. */
 const LONGEST_LEASE_MS = 30_000;
 
@@ -74,11 +74,10 @@ export class Stepping {
   /** Looks for holds that bring about what random rounds have found. Returns whether it could. */
   async explain(caller: Caller, races: readonly Race[]): Promise<boolean> {
     if (!this.#isInPath || races.length === 0) return false;
-    const { timeMs, usualMs = timeMs } = this.plan;
     const scenariosOf = (test: Test): readonly Scenario[] => races.find((race) => race.test === test)?.scenarios ?? [];
     await this.#watching(caller, async (solo) => {
       const steppers = races.map(({ test }) => this.#stepperOf(test, solo));
-      const time = { timeMs: EXPLAINING_SHARE * timeMs, usualMs: EXPLAINING_SHARE * usualMs };
+      const time = { timeMs: EXPLAINING_SHARE * this.plan.timeMs };
       await new Agenda(steppers, solo, time).play((stepper) => stepper.races(scenariosOf(stepper.test)));
     });
     return true;

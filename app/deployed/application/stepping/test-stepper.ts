@@ -42,7 +42,7 @@ export class TestStepper {
     this.#scout = new Scout(test, solo, survey);
   }
 
-  /** Holds the likely steps of all scenarios, the likeliest scenarios first. */
+  /** Holds the likely steps of the scenarios, the likeliest scenarios first. */
   async *holds(): Work {
     for await (const scenarios of this.#scout.scenarios()) {
       yield 0;
@@ -59,8 +59,14 @@ export class TestStepper {
     }
   }
 
+  /** The holds for which there may be time left. */
+  async *furtherHolds(): Work {
+    yield* this.#unlikelyHolds();
+    yield* this.races(this.#scout.sequels);
+  }
+
   /** Holds the other steps of the pairs so far. */
-  async *unlikelyHolds(): Work {
+  async *#unlikelyHolds(): Work {
     for (const pair of this.#pairs.values()) yield* this.#step(pair, 'unlikely');
   }
 
@@ -106,7 +112,7 @@ export class TestStepper {
       else yield* this.races([scenarioOf(prefix, first, second)]);
       if (kind === 'lease') yield* this.leases();
     }
-    if (this.isChanged) yield* this.unlikelyHolds();
+    if (this.isChanged) yield* this.#unlikelyHolds();
   }
 
   /** Plays a hold, and judges its round. Returns undefined if it cannot be played. */
