@@ -5,7 +5,7 @@ import { KernelLinks, tryPackets } from '../links/kernel-links.js';
 import { whyNoRawSockets } from '../links/queues.js';
 import { NodeTap } from '../tap/node-tap.js';
 import { AgentError } from './run-tool.js';
-import { dispatcher, serveStandardInput, type Dispatcher, type Failure } from './requests.js';
+import { dispatcher, lineOf, serveStandardInput, type Dispatcher, type Failure } from './requests.js';
 import { AGENT_REQUESTS, configSchema } from './agent-requests.js';
 import { copyFaketime, findFaketime } from '../clocks/faketime.js';
 
@@ -16,7 +16,7 @@ import { copyFaketime, findFaketime } from '../clocks/faketime.js';
  */
 async function main(): Promise<void> {
   const config = configSchema.parse(JSON.parse(process.argv[2] ?? '{}'));
-  const write = (value: unknown): void => void process.stdout.write(`${JSON.stringify(value)}\n`);
+  const write = (value: unknown): void => void process.stdout.write(lineOf(value));
   const links = new KernelLinks(config, write);
   const tap = new NodeTap(config.self, write);
   const perform = dispatcherOf(links, tap, new Volume(config.root, config.mountedData));

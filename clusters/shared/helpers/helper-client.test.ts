@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { remoteFiles } from '../disks/remote-files.js';
 import { AGENT_REQUESTS, type AgentClient } from './agent-requests.js';
 import { connectHelper } from './helper-client.js';
-import { dispatcher } from './requests.js';
+import { dispatcher, lineOf } from './requests.js';
 
 describe('the helper client', () => {
   let [input, output, events]: [PassThrough, PassThrough, unknown[]] = [new PassThrough(), new PassThrough(), []];
@@ -27,7 +27,7 @@ describe('the helper client', () => {
     new Promise((resolve) =>
       input.once('data', (chunk: Buffer) => resolve(JSON.parse(chunk.toString()) as Record<string, unknown>)),
     );
-  const say = (value: unknown): void => void output.write(`${JSON.stringify(value)}\n`);
+  const say = (value: unknown): void => void output.write(lineOf(value));
 
   test("sends a valid request and returns the reply's result", async () => {
     const heard = request();
@@ -59,6 +59,13 @@ describe('the helper client', () => {
 
   test('a request without a reply times out', async () => {
     await expect(client.heal({}, 1)).rejects.toMatchObject({ code: 'agent-timeout' });
+  });
+
+  test("an event with Unicode's separators stays one line", async () => {
+    const event = { event: 'tap', text: 'a\u2028b\u2029c' };
+    expect(lineOf(event)).toMatch(/^.*\n$/);
+    say(event);
+    await expect.poll(() => events).toEqual([event]);
   });
 
   test('events and unreadable lines are reported', async () => {

@@ -98,6 +98,11 @@ export async function replyTo(
   }
 }
 
+/** A message as one line. JSON leaves two separators as they are, at which readline splits since Node.js 24. */
+export function lineOf(message: unknown): string {
+  return `${JSON.stringify(message).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
+}
+
 /** The JSON object on a line, or undefined if the line holds anything else. */
 export function parseMessage(line: string): Message | undefined {
   return line.trimStart().startsWith('{') ? tryOr(() => JSON.parse(line) as Message, undefined) : undefined;
