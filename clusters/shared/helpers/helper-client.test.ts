@@ -68,6 +68,11 @@ describe('the helper client', () => {
     await expect.poll(() => events).toEqual([event]);
   });
 
+  test('an event that is cut off is reported without its content', async () => {
+    output.end('{"event":"tap","values":["letmein');
+    await expect.poll(() => events).toEqual([{ event: 'unreadable', line: '{"event":"tap"' }]);
+  });
+
   test('events and unreadable lines are reported', async () => {
     say({ event: 'ready' });
     output.write('nonsense\n');

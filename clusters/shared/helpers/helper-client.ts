@@ -101,7 +101,7 @@ class Connection {
       return this.#options.onEvent(message);
     }
     const reply = replySchema.safeParse(message).data;
-    if (reply === undefined) this.#options.onEvent({ event: 'unreadable', line: line.slice(0, 500) });
+    if (reply === undefined) this.#options.onEvent({ event: 'unreadable', line: quoteOf(line) });
     else if (reply.ok) this.#pending.get(reply.id)?.resolve(reply.result);
     else this.#pending.get(reply.id)?.reject(errorOf(this.#options.name, reply.error));
   }
@@ -118,6 +118,11 @@ class Connection {
     this.#pending.clear();
     if (!expected) this.#options.onGone?.(gone);
   }
+}
+
+/** An event that was cut off may be a statement with its values, so only its kind is kept. */
+function quoteOf(line: string): string {
+  return /^\{"event":"\w+"/.exec(line)?.[0] ?? line.slice(0, 500);
 }
 
 function errorOf(node: string, { code, message, hint, ours }: Failure): FaultlineError {
