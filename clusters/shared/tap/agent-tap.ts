@@ -34,7 +34,7 @@ export class AgentTap implements StatementTap {
     const event = tapEventSchema.parse(message);
     const statementId = event.step === 'sent' ? event.statement.id : event.statementId;
     void decide(event, watch)
-      .then((fate) => agent.release({ statementId, fate }))
+      .then((fate) => agent.release({ step: event.step, statementId, fate }))
       // The loss of an agent ends the run anyway.
       .catch(() => undefined);
   }

@@ -7,13 +7,14 @@ import { PROXY_PORT, redirectRules } from './redirect.js';
 import type { TAP_REQUESTS, TapEvent, TapSetup } from './requests.js';
 
 type Fate = Awaited<ReturnType<StatementGate['answered']>>;
+type Release = (fate: Fate) => void;
 
 /** The agent's side of a tap: the proxy in front of its node's database, with a gate that asks the controller. */
 export class NodeTap {
   readonly #proxy: StatementProxy;
   readonly #tell: (event: TapEvent) => void;
-  /** By the statement's ID. A statement and its reply never wait at the same time. */
-  readonly #waiting = new Map<string, (fate: Fate) => void>();
+  /** By the statement's ID. Both can wait at once, because an error also answers the rest of a pipeline. */
+  readonly #waiting = { sent: new Map<string, Release>(), answered: new Map<string, Release>() };
   #watch: AsyncDisposable | undefined;
 
   constructor(node: string, tell: (event: TapEvent) => void) {
@@ -28,9 +29,9 @@ export class NodeTap {
       this.#watch = await this.#proxy.watch(this.#gate);
     },
     unwatchStatements: () => this.unwatch(),
-    release: ({ statementId, fate }) => {
-      this.#waiting.get(statementId)?.(fate);
-      this.#waiting.delete(statementId);
+    release: ({ step, statementId, fate }) => {
+      this.#waiting[step].get(statementId)?.(fate);
+      this.#waiting[step].delete(statementId);
     },
   };
 
@@ -39,7 +40,8 @@ export class NodeTap {
     const watch = this.#watch;
     this.#watch = undefined;
     await watch?.[Symbol.asyncDispose]();
-    this.#waiting.clear();
+    this.#waiting.sent.clear();
+    this.#waiting.answered.clear();
   }
 
   readonly #gate: StatementGate = {
@@ -51,7 +53,7 @@ export class NodeTap {
 
   #ask(statementId: string, event: TapEvent): Promise<Fate> {
     this.#tell(event);
-    return new Promise((resolve) => this.#waiting.set(statementId, resolve));
+    return new Promise((resolve) => this.#waiting[event.step].set(statementId, resolve));
   }
 
   /** The rules come last and in one transaction, so after a failure the clients still reach the database itself. */

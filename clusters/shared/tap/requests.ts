@@ -26,7 +26,10 @@ export const TAP_REQUESTS = {
   watchStatements: request({}, DONE),
   /** Releases all that still waits. */
   unwatchStatements: request({}, DONE),
-  release: request({ statementId: z.string(), fate: z.enum(['pass', 'cut']) }, DONE),
+  release: request(
+    { step: z.enum(['sent', 'answered']), statementId: z.string(), fate: z.enum(['pass', 'cut']) },
+    DONE,
+  ),
 };
 
 const statement = z.object({
