@@ -107,6 +107,14 @@ describe('a setting of the environment', () => {
     expect(obstacles).toEqual([expect.stringContaining('password file')]);
   });
 
+  it('is left alone if another host may use its port', () => {
+    const environment = { DB_HOST: 'localhost', DB_PORT: '5432', DB_HOST_PORT: '5432', DB_READ_HOST: 'replica' };
+    const { changes, obstacles } = choose({ environment });
+    expect(changes).toEqual({});
+    expect(obstacles).toContain('DB_READ_HOST may use DB_PORT too');
+    expect(choose({ environment: { ...environment, DB_READ_PORT: '5432' } }).obstacles).toEqual([]);
+  });
+
   it('is left alone if Compose may read its port', () => {
     const files = { 'package.json': '{ "scripts": { "prestart": "docker compose up -d" } }' };
     const { obstacles } = choose({ environment: { DB_HOST: 'localhost', DB_PORT: '5432' }, files });

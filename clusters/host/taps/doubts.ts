@@ -24,13 +24,21 @@ export function doubtAbout(mention: Mention): string | undefined {
   return doubtAboutPair(mention) ?? doubtAboutAddress(mention) ?? doubtAboutConnection(mention);
 }
 
-function doubtAboutPair({ setting, portName, portSetting }: Mention): string | undefined {
+function doubtAboutPair({ setting, portName, portSetting, context }: Mention): string | undefined {
   const { name, value, source } = setting;
   if (portName === undefined || SOCKET.test(value)) return undefined;
   if (value.includes(',')) return `${name} names several hosts`;
   if (!portSetting?.value) return `${name} has no ${portName} beside it`;
   if (portSetting.source !== source) return `${name} is set in ${source}, but ${portName} in ${portSetting.source}`;
-  return undefined;
+  const prefix = portName.slice(0, -'PORT'.length);
+  const other = hostsWithoutPort(context).find((host) => host !== name && host.startsWith(prefix));
+  return other && `${other} may use ${portName} too`;
+}
+
+/** Such as DB_READ_HOST without DB_READ_PORT. */
+function hostsWithoutPort(context: string): readonly string[] {
+  const hosts = context.match(/^\w*HOST\w*(?<!PORT)(?==[\w.,-]+$)/gm) ?? [];
+  return hosts.filter((host) => !context.includes(`\n${host.replace(/HOST(NAME)?/, 'PORT')}=`));
 }
 
 function doubtAboutAddress({ setting: { name, value }, addresses, context, protocol }: Mention): string | undefined {
