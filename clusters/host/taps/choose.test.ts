@@ -87,6 +87,8 @@ describe('a setting of the environment', () => {
     [{ REDIS_URL: 'redis://localhost:7000', REDIS_CLUSTER_MODE: 'true' }, 'Cluster'],
     [{ DATABASE_URL: `${URL}?sslmode=verify-full` }, 'certificate'],
     [{ DATABASE_URL: `${URL}?channel_binding=require` }, 'channel binding'],
+    [{ DATABASE_URL: `${URL}?ssl=true` }, 'certificate'],
+    [{ DATABASE_URL: URL, DATABASE_SSL: '{"rejectUnauthorized":true}' }, 'certificate'],
     [{ DATABASE_URL: URL, PGSSLROOTCERT: 'ca.pem' }, 'certificate'],
     [{ DB_HOST: 'localhost', DB_PORT: '3306', MYSQL_ATTR_SSL_CA: 'ca.pem' }, 'certificate'],
     [{ DATABASE_URL: 'postgres://db.example.com/shop?sslmode=require' }, 'another machine'],
