@@ -95,6 +95,7 @@ describe('a setting of the environment', () => {
     [{ DB_HOST: 'localhost' }, 'no DB_PORT'],
     [{ STORE: 'Host=localhost;Database=shop' }, 'no plain host and port'],
     [{ STORE: 'dbname=shop password=tiger:12' }, 'no plain host and port'],
+    [{ REDIS_URL: 'redis://localhost:6379?password=p@ss' }, 'no plain host and port'],
     [{ DB_HOST: 'localhost', DB_PORT: 'usual' }, 'no plain host and port'],
     [{ DATABASE_URL: 'postgres://localhost/shop', PGPORT: '5433' }, 'has no port'],
   ])('is left alone in %j', (environment, why) => {

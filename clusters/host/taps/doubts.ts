@@ -15,8 +15,8 @@ const REDIRECTION = /^\w*(sentinel|cluster)\w*=(?!(false|no|off|0|redis)$)|[+-](
 const DEFAULT_PORT = /^(?:PGPORT|MYSQL_TCP_PORT)=(.*)/m;
 /** The shell or the application fills these in. */
 const REFERENCE = /[$`{][^@]*$/;
-/** A part of it could pass for the address, which would then be looked up and printed. */
-const PASSWORD_LIKE_ADDRESS = /(password|pwd)=[^\s;&]*:\d/i;
+/** A part of such a password could pass for the address, which would then be looked up and printed. */
+const PASSWORD_LIKE_ADDRESS = /(password|pwd)=[^\s;&]*:\d|:\/\/[^\s/]*\?[^\s/]*=[^\s/]*@/i;
 const PASSWORD = /:\/\/[^\s/]*:[^\s/]+@|(pass(word)?|pwd)=/i;
 
 /** If it returns undefined, the mention has exactly one address, with a valid port. */
