@@ -34,7 +34,9 @@ export function partsOfKey(key: string): readonly KeyPart[] {
 /** In a piece such as `price_list_7f3a`, the words at the start are constant. An id may have words and hyphens. */
 function partsOfPiece(piece: string, before: string): readonly KeyPart[] {
   if (SEPARATOR.test(piece)) return [{ text: piece, isConstant: true }];
-  const length = SECRET_LABEL.test(before) || hide(piece) !== piece ? 0 : constantLength(piece);
+  // An email address may begin with a word, as in `mary.smith@`.
+  const isPrivate = SECRET_LABEL.test(before) || hide(piece) !== piece || piece.includes('@');
+  const length = isPrivate ? 0 : constantLength(piece);
   const parts = [
     { text: piece.slice(0, length), isConstant: true },
     { text: piece.slice(length), isConstant: false },

@@ -58,6 +58,7 @@ describe('the text of a statement', () => {
       sql('SELECT coalesce(sum(payments.amount_in_cents), $1::INTEGER) AS coalesce_1 FROM payments', '0'),
       'SELECT coalesce(sum(amount_in_cents), 0::INTEGER) FROM payments',
     ],
+    [redis('INCR', 'logins:mary.smith@example.com'), 'INCR logins:<a>'],
     [redis('GET', 'session:letmein'), 'GET session:<a>'],
     [redis('EVALSHA', '0a1b', '3', 'jobs:1', 'jobs:2', 'jobs:3', 'x'), 'EVALSHA (script) jobs:1 jobs:2 …'],
   ])('%#', (sent, text) => {
