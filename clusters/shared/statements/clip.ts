@@ -7,9 +7,10 @@ const MAX_VALUE_CHARACTERS = 200;
 export const MAX_VALUE_BYTES = 4 * (MAX_VALUE_CHARACTERS + 1);
 const MAX_HEX_BYTES = 32;
 
-/** Readers give up on a connection that exceeds these, so that their memory stays bounded. */
+/** Readers give up on a connection that exceeds this, so that their memory stays bounded. */
 export const MAX_UNANSWERED = 100_000;
-export const MAX_PREPARED = 10_000;
+/** Prepared statements are forgotten beyond this, because a client may never close them, or do so in SQL. */
+export const MAX_REMEMBERED_BYTES = 512 * MAX_TEXT_BYTES;
 
 export function clipText(bytes: Buffer, start = 0, end = bytes.length): string {
   if (end - start <= MAX_TEXT_BYTES) return bytes.toString('utf8', start, end);

@@ -108,7 +108,7 @@ export function readCommand(payload: Buffer, session: Session): Command {
 
 function execute(fields: Fields, session: Session, isBulk: boolean): Command {
   const prepared = session.prepared.get(fields.integer(4));
-  // The server does not know the statement either, and refuses it.
+  // It has been forgotten, or never existed.
   if (prepared === undefined) return other(results(session, {}));
   if (isBulk) return execution(prepared, readBulk(fields, prepared), false);
   const wantsCursor = (fields.integer(1) & CURSOR) !== 0;

@@ -1,9 +1,7 @@
 /** Remembers the prepared statements of a connection, which are later executed only by their ids. */
-import { MAX_TEXT_BYTES } from '../clip.js';
+import { MAX_REMEMBERED_BYTES } from '../clip.js';
 import { Recent } from '../recent.js';
 
-/** An application may never close its statements. The executions of those that are forgotten are not reported. */
-const MAX_REMEMBERED_BYTES = 512 * MAX_TEXT_BYTES;
 const ENTRY_BYTES = 256;
 const TYPE_BYTES = 8;
 /** With this id, a client of MariaDB executes its latest statement before it has got the real id. */

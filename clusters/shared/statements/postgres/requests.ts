@@ -1,4 +1,4 @@
-import { MAX_TEXT_BYTES } from '../clip.js';
+import { MAX_REMEMBERED_BYTES } from '../clip.js';
 import type { Framing } from '../frames.js';
 import type { Conversation } from '../reader.js';
 import { Recent } from '../recent.js';
@@ -8,8 +8,6 @@ import { Fields } from './fields.js';
 import { bodyBytes, HEADER_BYTES, MAX_HEAD_BYTES, typeOf } from './header.js';
 import { readValues } from './values.js';
 
-/** Names are forgotten beyond this, because SQL can drop them without a message that says so. */
-const MAX_REMEMBERED_BYTES = 512 * MAX_TEXT_BYTES;
 const ENTRY_BYTES = 512;
 
 /** Reads the messages of a client after its first one. */
