@@ -38,6 +38,10 @@ export function courseOf(events: readonly Op[], settleMs: number): Course {
   };
 }
 
+export function beforeFaults(round: readonly Operation[], { firstFault }: Course): readonly Operation[] {
+  return round.filter((call) => endOf(call) < firstFault);
+}
+
 /** Whether a call has met neither a fault nor what a lost reply may leave behind. */
 export function isCalm(call: Operation, { firstFault, stepping }: Course): boolean {
   return endOf(call) < firstFault && !stepping.mayHaveDisturbed(call);

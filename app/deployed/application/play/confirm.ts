@@ -33,7 +33,7 @@ type Round = readonly Operation[];
 /** What a test needs next. The references are read before the suspects. */
 interface Needs {
   readonly test: Test;
-  /** The suspects whose hold is played again. */
+  /** The rounds whose hold is played again. */
   readonly traces: readonly Trace[];
   readonly repeats: readonly Sequence[];
   readonly unplayed: readonly Sequence[];
@@ -114,14 +114,15 @@ export class Confirmation {
     const open = hasTime ? fits.filter(({ verdict }) => verdict === 'open') : [];
     const unplayed = distinct(likeliestFirst(open).flatMap((fit) => comparison.unplayedOf(fit))).filter(isPlayable);
     const waiting = lagging.map(({ round }) => round).filter(isReadable);
-    if (suspects.length + unplayed.length + waiting.length === 0) return undefined;
+    const mended = findings.length === 0 ? leadersOf(comparison.mendedByFaults) : [];
+    const traces = [...leaders, ...mended].flatMap((misfit) => this.#traceToRepeat(misfit, comparison) ?? []);
+    if (suspects.length + unplayed.length + waiting.length + traces.length === 0) return undefined;
     const shown = findings.map((finding) => finding.shown);
     // One of its references shows whether shared data or a clock has moved on since they were read.
     const models = [...leaders, ...shown].flatMap(
       ({ candidates }) => candidates.find(({ reference }) => reference.isUntouched)?.reference ?? [],
     );
     const echoes = shown.flatMap((misfit) => comparison.echoOf(misfit) ?? []);
-    const traces = leaders.flatMap((leader) => this.#traceToRepeat(leader, comparison) ?? []);
     const repeats = withoutOverlap(leaders.map((leader) => comparison.repeatsFor(leader)));
     const onlyWaits = leaders.length > 0 && traces.length + repeats.length + unplayed.length === 0;
     return {
@@ -135,7 +136,7 @@ export class Confirmation {
     };
   }
 
-  /** If its hold leaves the same state after the faults, a suspect need not wait as if a kill had delayed its jobs. */
+  /** Repeating a hold after the faults shows what it leaves if no kill delays its jobs or empties a cache. */
   #traceToRepeat(suspect: Misfit, comparison: Comparison): Trace | undefined {
     const { course } = comparison;
     const hasMetFault = course.firstFault < Infinity && !isAfterLoad(suspect.round, course);

@@ -4,10 +4,10 @@ import type { Operation } from '../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { Trace } from '../../../store/stepping.js';
 import type { Test } from '../file.js';
-import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
+import { beforeFaults, WAITED_SHARE, type Course } from '../judge/unreadable.js';
 import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
 import { rankOfKind } from '../stepping/notes.js';
-import { fitOf, type Fit, type Misfit } from './fit.js';
+import { awaitsJob, fitOf, type Fit, type Misfit } from './fit.js';
 import { laggardsIn } from './lag.js';
 import { isInDoubt, nameOf, orderedCallsOf, type Sequence } from './orders.js';
 import { changedNsOf, isAfterLoad, lateReadsOf, referenceIn, References, type Reference } from './references.js';
@@ -90,16 +90,24 @@ export class Comparison {
   }
 
   /**
-   * The round in which the same hold has left the same state again, after the faults. Then no kill can have caused
-   * that state by delaying a job.
+   * The round in which its hold has left this state after the faults, which may be the misfit itself. No kill can have
+   * caused that state by delaying a job.
    */
   echoOf(misfit: Misfit): Misfit | undefined {
     const hold = this.#calmHoldOf(misfit);
-    if (hold === undefined || this.course.firstFault === Infinity || isAfterLoad(misfit.round, this.course))
-      return undefined;
+    if (hold === undefined || this.course.firstFault === Infinity) return undefined;
+    if (isAfterLoad(misfit.round, this.course)) return misfit;
     const isEcho = (late: Misfit): boolean =>
       isDeepStrictEqual(this.#calmHoldOf(late), hold) && this.references.areAlike(late.read, misfit.read);
     return this.#lateMisfits.find(isEcho);
+  }
+
+  /** The stepped rounds that fit now, as they were before the faults. A restart may only have emptied a cache. */
+  get mendedByFaults(): readonly Misfit[] {
+    const { course, references } = this;
+    const stepped = this.fits.filter(({ verdict, round }) => verdict === 'fits' && course.stepping.of(round));
+    const earlier = stepped.flatMap(({ round }) => fitOf(beforeFaults(round, course), references) ?? []);
+    return earlier.filter((fit) => fit.verdict === 'misfit').filter((misfit) => !awaitsJob(misfit, references));
   }
 
   /** Since when nothing has kept the jobs of a round from being done. */

@@ -5,7 +5,7 @@ import { isRefusal } from '../../../../src/history/requests.js';
 import { hasSucceeded, isAction, isAnswered, requestsOf, statusOf } from '../round.js';
 import { differingFields } from './fields.js';
 import { distinct, orderedCallsOf, ordersOf, sequenceOf, type Order, type Sequence } from './orders.js';
-import { lateReadsOf, type Reference, type References } from './references.js';
+import { earlierReadsOf, lateReadsOf, type Reference, type References } from './references.js';
 import { fieldOf, isObject } from './variation.js';
 
 type Round = readonly Operation[];
@@ -62,6 +62,12 @@ export function fitOf(round: Round, references: References): Fit | undefined {
   const [objection] = objections;
   if (objection !== undefined) return { ...judged, verdict: 'misfit', fields: [answersOf(objection.call)], objection };
   return { ...judged, verdict: 'misfit', fields: fewestDifferences(read, candidates, references) };
+}
+
+/** Whether the serial rounds were in this state too, until a job moved them on. */
+export function awaitsJob({ read, candidates, objection }: Misfit, references: References): boolean {
+  const earlierReads = candidates.flatMap(({ reference }) => earlierReadsOf(reference));
+  return objection === undefined && earlierReads.some((one) => references.areAlike(one, read));
 }
 
 /** The name by which `ignore` leaves out the answers of an action. */

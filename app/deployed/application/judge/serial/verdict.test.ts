@@ -280,6 +280,13 @@ describe('a stepped round', () => {
     expect(result).toMatchObject({ verdict: 'invalid', failedRounds: 2, trace: { hold: { kind: 'hold' } } });
   });
 
+  it('fails if a restart has only hidden its state, and its repeat after the faults leaves that again', async () => {
+    const mended = { calls: 'a1|a1', states: [count(1), count(2)], ...hold };
+    const repeat = race('a1|a1', count(1), { ...hold, atS: FINAL_S });
+    const result = await judged(COUNTER, [mended, repeat], { hasFault: true, waitS: 10 });
+    expect(result).toMatchObject({ verdict: 'invalid', failedRounds: 1, trace: { hold: { kind: 'hold' } } });
+  });
+
   it('is not blamed for what a later fault has done to it', async () => {
     const damaged = { calls: 'a1|a1', states: [count(2), count(0)], ...hold };
     const result = await judged(COUNTER, [damaged], { hasFault: true });

@@ -7,6 +7,7 @@ import type { Test } from '../../file.js';
 import { Comparison } from '../../serial/comparison.js';
 import { nameOfScenario, scenarioNamesIn, scenariosOf } from '../../serial/scenarios.js';
 import { Traits } from '../../serial/traits.js';
+import { explain } from '../../statements/explain.js';
 import type { Gap } from '../gaps.js';
 import type { Course } from '../unreadable.js';
 import { blindnessOf, doubtAbout, outageIn, warningsAboutComparison } from './gaps.js';
@@ -26,9 +27,11 @@ export interface SerialVerdict {
 export function serialVerdict(test: Test, rounds: readonly (readonly Operation[])[], course: Course): SerialVerdict {
   const comparison = new Comparison(test, rounds, course);
   const findings = comparison.findings.filter(({ isAtomic }) => isAtomic);
+  const failures = findings.map((finding) => wrongStateOf(finding, comparison));
+  const hasCure = ({ trace }: WrongState): boolean => trace !== undefined && explain(trace).cure !== undefined;
   const verdict = {
-    failures: findings.map((finding) => wrongStateOf(finding, comparison)),
-    advice: adviceAboutStates(findings),
+    failures,
+    advice: adviceAboutStates(findings, !failures.every(hasCure)),
     warnings: warningsAboutComparison(comparison),
     compared: course.stepping.isAll ? undefined : extentOf(comparison),
   };

@@ -9,9 +9,9 @@ import { READ } from '../../file.js';
 import { hasOtherStatus, tableOf, wordsOfMisfit } from '../../proof/states.js';
 import { isAction, isWrite, requestsOf } from '../../round.js';
 import { disturbedIn, type Comparison, type Finding } from '../../serial/comparison.js';
-import type { Misfit } from '../../serial/fit.js';
+import { awaitsJob, type Misfit } from '../../serial/fit.js';
 import { orderedCallsOf } from '../../serial/orders.js';
-import { earlierReadsOf, isAfterLoad, lateReadsOf, stateOf, type References } from '../../serial/references.js';
+import { isAfterLoad, lateReadsOf, stateOf } from '../../serial/references.js';
 import { scenarioNamesIn } from '../../serial/scenarios.js';
 import { isWhole } from '../../serial/variation.js';
 import type { Failure } from '../failure.js';
@@ -34,7 +34,7 @@ export interface WrongState extends Failure {
 export function wrongStateOf(finding: Finding, comparison: Comparison): WrongState {
   const { references } = comparison;
   const { misfits } = finding;
-  const isStalled = hasStalled(finding.shown, references);
+  const isStalled = awaitsJob(finding.shown, references);
   const shown = isStalled ? finding.shown : (steppedIn(finding, comparison) ?? finding.shown);
   const { round, read, candidates } = shown;
   const reads = lateReadsOf(round);
@@ -69,13 +69,8 @@ export function steppedIn({ shown, misfits }: Finding, comparison: Comparison): 
   return [shown, ...misfits.filter(isAlike)].find((misfit) => comparison.traceOf(misfit) !== undefined);
 }
 
-/** Whether the serial rounds were in this state too, until a job moved them on. */
-function hasStalled({ read, candidates, objection }: Misfit, references: References): boolean {
-  const earlierReads = candidates.flatMap(({ reference }) => earlierReadsOf(reference));
-  return objection === undefined && earlierReads.some((one) => references.areAlike(one, read));
-}
-
-export function adviceAboutStates(findings: readonly Finding[]): string | undefined {
+/** A race that has a well-known cure is hardly intended. */
+export function adviceAboutStates(findings: readonly Finding[], mayBeIntended: boolean): string | undefined {
   const ignorable = findings.filter(({ shown }) => !hasOtherStatus(shown));
   const fields = [...new Set(ignorable.flatMap(({ shown }) => shown.fields))].filter((field) => !isWhole(field));
   const names = fields.slice(0, MAX_FIELDS).map((field) => JSON.stringify(field));
@@ -83,7 +78,7 @@ export function adviceAboutStates(findings: readonly Finding[]): string | undefi
   const sentences = [
     requests.some((ofCall) => !ofCall.every(isWrite)) && READS_FIRST,
     requests.some((ofCall) => ofCall.length === 0) && UNSEEN,
-    fields.length > 0 && `If this is intended, add ignore: [${names.join(', ')}] to the test.`,
+    mayBeIntended && fields.length > 0 && `If this is intended, add ignore: [${names.join(', ')}] to the test.`,
   ];
   return sentences.filter(Boolean).join(' ') || undefined;
 }
