@@ -91,7 +91,7 @@ export const steppedSchema = z.object({
   cuts: z.int(),
   /** Those of both whose statement did not come. */
   missed: z.int(),
-  /** Set if the time ended before all scenarios were stepped. */
+  /** Set if stepping ended before all its likely holds were played. */
   isCutShort: z.literal(true).exactOptional(),
   /** Set in a replay if the statement of its hold is gone, so that its calls were stepped from the start. */
   isChanged: z.literal(true).exactOptional(),

@@ -5,11 +5,12 @@ import { andList } from '../../../shared/text.js';
 import type { Test } from '../file.js';
 import { endOf, statusOf } from '../round.js';
 import { isAfterLoad } from '../serial/references.js';
+import { nameOf } from '../statements/patterns/timeline.js';
 import { JOB_NS } from '../stepping/notes.js';
 import { unsettledIn, type Failure } from './failure.js';
 import type { Gap } from './gaps.js';
 import type { WrongState } from './serial/wrong-state.js';
-import { isCalm, type Course } from './unreadable.js';
+import { beforeFaults, isCalm, type Course } from './unreadable.js';
 
 type Round = readonly Operation[];
 
@@ -22,8 +23,7 @@ export function traceOf(failure: Failure | WrongState, test: Test, rounds: reado
   if (endOf(wrong) < course.firstFault || isAfterLoad(calls, course)) return note.trace;
   if (broken !== 'eventually') return undefined;
   const round = rounds.find(([first]) => first?.invoke.key === note.key) ?? [];
-  const beforeFaults = round.filter((call) => endOf(call) < course.firstFault);
-  const lastCalmNs = unsettledIn(test, beforeFaults)?.wrong.invoke.time ?? 0;
+  const lastCalmNs = unsettledIn(test, beforeFaults(round, course))?.wrong.invoke.time ?? 0;
   return lastCalmNs >= note.toNs + JOB_NS ? note.trace : undefined;
 }
 
@@ -44,11 +44,13 @@ export function gapInReplay({ name }: Test, { stepping }: Course): Gap | undefin
 }
 
 export function warningAboutRestart({ name }: Test, { stepping }: Course): string | undefined {
-  const { crashed, isStuck, trace, kind } = stepping.ofTest(name).find((note) => note.crashed !== undefined) ?? {};
+  const { crashed, isStuck, trace } = stepping.ofTest(name).find((note) => note.crashed !== undefined) ?? {};
   if (crashed === undefined) return undefined;
-  const statement = trace?.statements.find(({ mark }) => mark === 'cut' || mark === 'held')?.text ?? 'a statement';
-  const when = kind === 'cut' ? `the reply to ${statement} was lost` : `a call was held at ${statement}`;
-  return `${andList(crashed)} ${isStuck ? 'kept failing' : 'crashed'} after ${when}, and was started again`;
+  const what = `${andList(crashed)} ${isStuck ? 'stopped working' : 'exited'}`;
+  const marked = trace?.statements.find(({ mark }) => mark === 'cut' || mark === 'held');
+  if (trace === undefined || marked === undefined) return `${what} during stepping, and was started again`;
+  const how = marked.mark === 'cut' ? 'had lost the reply to' : 'had been held at';
+  return `${what} after ${trace.hold.first.f} ${how} its ${nameOf(marked)}, and was started again`;
 }
 
 /** A deadlock or a violated constraint often ends in a 500, which fails only a test with `noErrors`. */

@@ -37,6 +37,10 @@ export class Agenda {
     return this.steppers.filter((stepper) => this.#owed.some((task) => task.stepper === stepper && isOpen(task)));
   }
 
+  get isStopped(): boolean {
+    return this.solo.memory.restarts >= MAX_RESTARTS;
+  }
+
   /** The holds come first, because a lost reply excuses the errors that follow it. */
   async stepAll(hasFaults: boolean): Promise<void> {
     const holds = this.#owe((stepper) => stepper.holds());
@@ -74,7 +78,7 @@ export class Agenda {
   async #takeTurns(tasks: readonly Task[], share = 1): Promise<void> {
     const { memory, caller } = this.solo;
     const isDue = (task: Task): boolean => isOpen(task) && this.#elapsedMs + task.waitMs < share * this.time.timeMs;
-    while (memory.restarts < MAX_RESTARTS) {
+    while (!this.isStopped) {
       const [task] = tasks.filter(isDue).sort((a, b) => a.spentMs - b.spentMs);
       if (task === undefined) return;
       const beganMs = this.#elapsedMs;

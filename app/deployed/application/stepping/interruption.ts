@@ -26,6 +26,8 @@ export interface Script {
   readonly profile: Profile;
   /** The usual length of the second call. */
   readonly secondMs: number;
+  /** The tables that only serve bookkeeping. */
+  readonly chores: readonly string[];
   /** The lease that the first call has at that point, if any. */
   readonly leaseMs: number | undefined;
 }
@@ -56,7 +58,7 @@ export class Interruption {
   async play(): Promise<Played | undefined> {
     const { solo } = this;
     const { caller, traffic, memory } = solo;
-    const { test, hold, profile } = this.script;
+    const { test, hold, profile, chores } = this.script;
     const key = this.#key;
     const scene = this.#scene;
     const before = await solo.begin(test, key, hold.prefix, 2);
@@ -70,7 +72,7 @@ export class Interruption {
     const round = [...before, ...calls, ...(await solo.read(test, key))];
     const toNs = caller.run.clock.now();
 
-    const trace = facts && { ...traceOf({ hold, scene, profile, round, memory }), ...facts };
+    const trace = facts && { ...traceOf({ hold, scene, profile, chores, round, memory }), ...facts };
     const note: HeldNote = { key, test: test.name, kind: hold.kind, fromNs, toNs, ...defined({ trace }), ...restarts };
     caller.director.note(HELD, note);
     memory.interruptions++;

@@ -34,9 +34,9 @@ export interface HeldNote {
 
 /** The note `stepped`, which ends the stepping before the load. */
 export interface SteppedNote {
-  /** Why statements could not be seen. See `StatementTap.obstacles`. */
+  /** Why statements could not be stepped. See `StatementTap.obstacles`. */
   readonly obstacles: readonly string[];
-  /** The tests for which the time was too short, and those whose replayed statement is gone. */
+  /** The tests that it has not finished, and those whose replayed statement is gone. */
   readonly cutShort: readonly string[];
   readonly changed: readonly string[];
   /** The time for the jobs of a round that no kill has met. */

@@ -39,6 +39,10 @@ export function isWrite({ sent }: Step): boolean {
   return sent.reading.writes.length > 0;
 }
 
+export function changesData({ sent }: Step, chores: readonly string[]): boolean {
+  return sent.reading.writes.some((table) => !chores.includes(table));
+}
+
 /** The tables that even a read writes to are bookkeeping, such as the last use of a token. A cache is not. */
 export function choresIn(read: Profile): readonly string[] {
   return read.steps.filter((step) => !isRedis(step)).flatMap(({ sent }) => sent.reading.writes);
@@ -49,7 +53,7 @@ export function choresIn(read: Profile): readonly string[] {
  * only its answer, but one without writes may still fill a cache in its memory.
  */
 export function likelySteps(first: Profile, second: Profile, chores: readonly string[]): readonly Step[] {
-  const lastWrite = first.steps.findLastIndex(isWrite);
+  const lastWrite = first.steps.findLastIndex((step) => changesData(step, chores));
   const early = lastWrite < 0 ? first.steps : first.steps.slice(0, lastWrite);
   const isShared = (table: string, writes: readonly string[]): boolean =>
     second.steps.some(({ sent: { reading } }) =>

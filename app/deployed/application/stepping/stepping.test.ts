@@ -127,6 +127,21 @@ describe('a hold', () => {
     expect(held).toHaveLength(1);
   });
 
+  it('spoils a cache in memory, although each read also writes when it was last seen', async () => {
+    const world = new World();
+    const add = async (counter: Counter) => {
+      await increment(world)(counter);
+      delete counter.copy;
+    };
+    const read = async (counter: Counter) => {
+      await world.sql('UPDATE users SET seen = now()');
+      return (counter.copy ??= await world.sql(SELECT, () => counter.count ?? 0));
+    };
+    const { hasFailed, held } = await world.step({ ...counting(world, add), read }, { usualMs: 0 });
+    expect(hasFailed).toBe(true);
+    expect(linesOf(held.at(-1))).toEqual(['first select held', 'second update']);
+  });
+
   it('outlasts a lease, unless the run has no faults', async () => {
     const step = (hasFaults: boolean) => {
       const world = new World();

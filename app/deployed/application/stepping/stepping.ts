@@ -20,6 +20,7 @@ const LONGEST_LEASE_MS = 30_000;
 
 const NOT_STARTED = 'that needs --start or --compose';
 const BYPASSED = 'the calls sent no statement through the proxy';
+const RESTARTED = 'two interruptions have broken the application';
 const ONE_CLIENT = 'the run has only one client';
 
 /** A failure whose round was not stepped, and the scenarios in which its calls may have raced. */
@@ -57,12 +58,12 @@ export class Stepping {
       caller.director.note(STEPPED, { ...usual, ...note } satisfies SteppedNote);
     if (cluster.statements === undefined) return finish({ obstacles: [NOT_STARTED] });
     if (concurrency < 2) return finish({ obstacles: [ONE_CLIENT] });
-    const outcome = await this.#watching(caller, async (solo) => {
+    const outcome = await this.#watching(caller, async (solo): Promise<Partial<SteppedNote>> => {
       this.#isInPath = await this.#seesStatements(solo);
       return this.#isInPath ? await this.#stepAll(solo) : {};
     });
     this.unprepared = caller.unprepared;
-    const obstacles = await cluster.statements.obstacles();
+    const obstacles = [...(await cluster.statements.obstacles()), ...(outcome.obstacles ?? [])];
     finish({ ...outcome, obstacles: this.#isInPath || obstacles.length > 0 ? obstacles : [BYPASSED] });
   }
 
@@ -98,7 +99,7 @@ export class Stepping {
     return false;
   }
 
-  async #stepAll(solo: Solo): Promise<Pick<SteppedNote, 'cutShort' | 'changed'>> {
+  async #stepAll(solo: Solo): Promise<Partial<SteppedNote>> {
     const { hasFaults, holds = [], isAll } = this.plan;
     const steppers = this.file.tests.map((test) => this.#stepperOf(test, solo));
     const agenda = new Agenda(steppers, solo, this.plan);
@@ -111,7 +112,11 @@ export class Stepping {
       solo.caller.run.announce?.(`${test.name} has failed`);
     }
     const changed = steppers.filter(({ isChanged }) => isChanged);
-    return { cutShort: agenda.unfinished.map(nameOf), changed: changed.map(nameOf) };
+    return {
+      cutShort: agenda.unfinished.map(nameOf),
+      changed: changed.map(nameOf),
+      obstacles: agenda.isStopped ? [RESTARTED] : [],
+    };
   }
 
   #stepperOf(test: Test, solo: Solo): TestStepper {

@@ -10,7 +10,7 @@ import { nameOf, type Sequence } from '../serial/orders.js';
 import { numbered, sequencesOf, type Scenario } from '../serial/scenarios.js';
 import { Interruption, type Played } from './interruption.js';
 import { pairsOf, scenarioOf, Scout, type Pair } from './pairs.js';
-import { choresIn, isWrite, leaseBefore, likelySteps, nameOfPoint, pointAfter } from './points.js';
+import { changesData, choresIn, isWrite, leaseBefore, likelySteps, nameOfPoint, pointAfter } from './points.js';
 import type { Point, Sent } from './scene.js';
 import type { Solo } from './solo.js';
 
@@ -123,7 +123,7 @@ export class TestStepper {
     if (profile === undefined || solo.memory.ownership.isOfJob(hold)) return undefined;
     const { usualMs: secondMs = 0 } = (second && (await solo.profile(test, prefix, second))) ?? {};
     if (isCompared(test)) await this.#playOrders(hold);
-    const script = { test, hold, profile, secondMs, leaseMs: leaseBefore(hold, profile) };
+    const script = { test, hold, profile, secondMs, chores: await this.#chores(), leaseMs: leaseBefore(hold, profile) };
     const played = await new Interruption(solo, script).play();
     if (played !== undefined && hasRules(test)) this.#judge(played);
     return played;
@@ -190,11 +190,17 @@ export class TestStepper {
     const profile = await solo.profile(test, prefix, first);
     const other = await solo.profile(test, prefix, second);
     if (profile === undefined || other === undefined) return undefined;
-    const ofRead = test.read === undefined ? undefined : await solo.profile(test, [], A_READ);
-    const conflicting = likelySteps(profile, other, ofRead === undefined ? [] : choresIn(ofRead));
+    const chores = await this.#chores();
+    const conflicting = likelySteps(profile, other, chores);
+    const onlyReads = !profile.steps.some((step) => changesData(step, chores));
     // Without rules, only the state counts. A call without writes can spoil it only by caching what it has read.
-    const likely = isCompared(test) && !profile.steps.some(isWrite) ? conflicting.slice(-1) : conflicting;
+    const likely = isCompared(test) && onlyReads ? conflicting.slice(-1) : conflicting;
     return { profile, steps: choice === 'likely' ? likely : profile.steps.filter((step) => !likely.includes(step)) };
+  }
+
+  async #chores(): Promise<readonly string[]> {
+    const ofRead = this.test.read === undefined ? undefined : await this.solo.profile(this.test, [], A_READ);
+    return ofRead === undefined ? [] : choresIn(ofRead);
   }
 
   #holdOf(kind: Hold['kind'], calls: Pick<Hold, 'prefix' | 'first' | 'second'>, point: Point): Hold {

@@ -4,6 +4,7 @@ import type { Operation } from '../../../../src/history/op.js';
 import { defined } from '../../../shared/defined.js';
 import type { Trace, Traced } from '../../../store/stepping.js';
 import { requestsOf } from '../round.js';
+import type { Reading } from '../statements/reading.js';
 import { Shown } from '../statements/shown.js';
 import type { Memory } from './memory.js';
 import { isWrite, nameOfPoint, type Profile } from './points.js';
@@ -17,6 +18,7 @@ export interface Interrupted {
   readonly scene: Scene;
   /** That of its first call. */
   readonly profile: Profile;
+  readonly chores: readonly string[];
   readonly round: readonly Operation[];
   readonly memory: Memory;
 }
@@ -41,7 +43,7 @@ export function traceOf(interrupted: Interrupted): Trace {
     };
   };
   const own = withoutJobs(interrupted);
-  const sent = around(scene.found, telling(own, scene));
+  const sent = around(scene.found, telling(own, interrupted));
   const unsent = hold.kind === 'cut' ? unsentWrites(interrupted) : [];
   const statements = [
     ...sent.map((one) => traced(one, scene.senders.get(one) as Role, markOf(one, interrupted))),
@@ -71,13 +73,15 @@ function valuesOf(call: Operation): readonly unknown[] {
   return [call.invoke.value, call.completion?.value, ...texts];
 }
 
-/** Leaves out the reads of what neither call has written. */
-function telling(statements: readonly Sent[], scene: Scene): readonly Sent[] {
+/** Leaves out bookkeeping, and the reads of what neither call has written. */
+function telling(statements: readonly Sent[], { scene, chores }: Interrupted): readonly Sent[] {
   const written = new Set(statements.flatMap(({ reading }) => reading.writes));
-  const isMarked = (sent: Sent): boolean => sent === scene.found || scene.waited.has(sent);
-  const isIdle = ({ reading, reply }: Sent): boolean =>
-    reading.verb === 'select' && reply?.error === undefined && !reading.tables.some((table) => written.has(table));
-  return statements.filter((sent) => isMarked(sent) || !isIdle(sent));
+  const isMarked = (sent: Sent): boolean =>
+    sent === scene.found || scene.waited.has(sent) || sent.reply?.error !== undefined;
+  const isIdle = ({ verb, tables }: Reading): boolean => verb === 'select' && !tables.some((one) => written.has(one));
+  const isChore = ({ verb, tables }: Reading): boolean =>
+    verb !== 'commit' && tables.length > 0 && tables.every((one) => chores.includes(one));
+  return statements.filter((sent) => isMarked(sent) || !(isIdle(sent.reading) || isChore(sent.reading)));
 }
 
 /** Of too many statements, the writes are kept first, and then those nearest to the point. */
