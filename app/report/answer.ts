@@ -54,11 +54,17 @@ export function answerOf(stored: StoredResults): Answer {
     ...remarksOf(results),
     plural(operationCount(results), 'operation'),
     ...(results.verdict === 'unknown' ? writesOf(results) : []),
-    faults.length === 0 ? 'no faults' : `${plural(effective, 'fault')} took effect`,
+    faults.length === 0 ? withoutNemeses(results) : `${plural(effective, 'fault')} took effect`,
     ...legendOf(results, `${sentence} ${cause} ${advice}`),
   ];
   const verdict = results.verdict === 'invalid' && results.kind === 'liveness' ? 'stuck' : results.verdict;
   return { verdict, sentence, extent, cause, calls, advice };
+}
+
+/** The faults of stepping are those of no nemesis. */
+function withoutNemeses({ tests = [] }: StoredResults): string {
+  const hasLease = tests.some(({ trace }) => trace?.leaseMs !== undefined);
+  return hasLease || tests.some(({ stepped }) => stepped?.cuts) ? 'no faults but those of stepping' : 'no faults';
 }
 
 /** If sequences are left, the command that plays them is the advice. */

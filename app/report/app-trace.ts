@@ -54,13 +54,15 @@ function remarksBefore(statement: Traced, trace: Explained): readonly TraceRow[]
 
 function remarksAfter({ by, mark }: Traced, trace: Explained): readonly string[] {
   if (mark === 'held') return trace.hold.isBefore ? [] : [holdRemark(trace)];
-  if (mark === 'waited') return [`waits until ${by === 'first' ? 'B' : 'A'} goes on`];
+  if (mark === 'waited') return [`this reply came only after ${by === 'first' ? 'B' : 'A'} went on`];
   if (mark !== 'cut') return [];
   return ['executed, but the reply is lost', ...(trace.isRepeated ? ['the client repeats its request'] : [])];
 }
 
 function holdRemark({ leaseMs }: Explained): string {
-  return leaseMs === undefined ? 'held while B runs' : `held past its lease of ${formatDuration(leaseMs)}`;
+  return leaseMs === undefined
+    ? 'faultline holds A while B runs'
+    : `faultline holds A past its lease of ${formatDuration(leaseMs)}`;
 }
 
 /** What a reader needs to know besides the rows. It may be empty. */
@@ -98,8 +100,8 @@ export function steppingNote({ verdict, stepped, trace }: TestResult): string | 
 function steppedWords(stepped: Stepped | undefined): string | undefined {
   if (stepped === undefined) return undefined;
   const { holds, cuts, missed, isCutShort } = stepped;
-  if (holds + cuts === 0) return isCutShort ? 'no time for a hold' : 'no statement to hold';
+  if (holds + cuts === 0) return isCutShort ? 'not stepped' : 'no statement to hold';
   const played = holdsText(holds, cuts);
-  const limits = [missed > 0 && `${showCount(missed)} not reached`, isCutShort && 'no time for more'].filter(Boolean);
+  const limits = [missed > 0 && `${showCount(missed)} not reached`, isCutShort && 'unfinished'].filter(Boolean);
   return limits.length === 0 ? played : `${played} (${limits.join(', ')})`;
 }

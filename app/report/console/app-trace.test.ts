@@ -16,7 +16,7 @@ describe('the statements of a round', () => {
             A: buy                              │ B: buy
             SELECT stock FROM products          │
               WHERE id = <a> → 1                │
-            (held while B runs)                 │
+            (faultline holds A while B runs)    │
                                                 │ SELECT stock FROM products
                                                 │   WHERE id = <a> → 1
                                                 │ UPDATE products
@@ -40,7 +40,9 @@ describe('the statements of a round', () => {
     const statements: Traced[] = [read, { ...OTHER_WRITE, mark: 'waited' }, { ...WRITE, mark: 'held' }];
     const trace = stockTrace();
     const text = textOf({ ...trace, statements, hold: { ...trace.hold, isBefore: true }, leaseMs: 1000 });
-    expect(text).toMatch(/SELECT.*\(held past its lease of 1 s\).*│ UPDATE.*│ \(waits until A goes on\)\n +UPDATE/s);
+    expect(text).toMatch(
+      /SELECT.*holds A past its lease.*│ UPDATE.*│ \(this reply came only after.*went on\)\n +UPDATE/s,
+    );
   });
 
   it('have one column after a lost reply, and name a database besides the one for SQL', () => {
@@ -66,7 +68,7 @@ describe('how far a test was stepped', () => {
 
   it.each([
     [{ holds: 6, cuts: 5, missed: 0 }, 'rounds; 6 holds and 5 lost replies'],
-    [{ holds: 3, cuts: 0, missed: 2, isCutShort: true }, 'rounds; 3 holds (2 not reached, no time for more)'],
+    [{ holds: 3, cuts: 0, missed: 2, isCutShort: true }, 'rounds; 3 holds (2 not reached, unfinished)'],
     [{ holds: 0, cuts: 0, missed: 0 }, 'rounds; no statement to hold'],
     [{ holds: 1, cuts: 0, missed: 0, isChanged: true }, '1 hold The call no longer sends the statement'],
   ] as const)('is in the line of a pass: %o', (stepped, words) => {

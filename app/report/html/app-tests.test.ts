@@ -36,7 +36,7 @@ describe('the report of an application', () => {
     const trace = stockTrace('<img>');
     const tests = parts.results.tests!.map((test) => ({ ...test, stepped, ...(test.steps && { trace }) }));
     const page = bodyOf({ ...parts, results: { ...parts.results, tests } });
-    expect(page).toMatch(/held while B runs<\/td><td><\/td><\/tr><tr><td><\/td><td class="sent"><code>SELECT stock/);
+    expect(page).toMatch(/holds A while B runs<\/td><td><\/td><\/tr><tr><td><\/td><td class="sent"><code>SELECT stock/);
     expect(page).toMatch(/Both read it.*Usual cure:.*Lock the row.*90 answers in 9 rounds; 6 holds/s);
     expect(page).not.toContain('<img>');
   });

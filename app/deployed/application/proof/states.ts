@@ -2,7 +2,7 @@
 import type { Operation } from '../../../../src/history/op.js';
 import { andList } from '../../../shared/text.js';
 import type { StateTable } from '../../../store/app-tests.js';
-import { racesIn, requestsOf, statusOf } from '../round.js';
+import { isAction, racesIn, requestsOf, statusOf } from '../round.js';
 import { disturbedIn } from '../serial/comparison.js';
 import { cellsOf, differingFields } from '../serial/fields.js';
 import { idOf, type Candidate, type Misfit, type Objection } from '../serial/fit.js';
@@ -84,7 +84,10 @@ function labelOfOrder(order: Order, shown: readonly Operation[]): string {
     const hasNamesake = shown.some(({ invoke }) => invoke.f === f && invoke.value !== value);
     return hasNamesake ? `${f} ${String(value)}` : f;
   };
-  const names = order.filter((call) => shown.includes(call)).map(nameOfCall);
+  // An order leaves out a read at its end.
+  const lastReads = shown.filter((call) => !isAction(call) && !order.includes(call));
+  const inOrder = order.filter((call) => shown.includes(call));
+  const names = (inOrder.length === 0 ? [] : [...inOrder, ...lastReads]).map(nameOfCall);
   if (shown.length === 0) return 'without faults';
   if (names.length === 0) return `without ${andList([...new Set(shown.map(nameOfCall))])}`;
   return names.length === 1 ? `${names.join()} alone` : names.join(', then ');

@@ -1,6 +1,6 @@
 /** Explains the trace of a round that has failed, by the first pattern that fits it. */
 import type { Explained, Trace, Traced } from '../../../store/stepping.js';
-import { staleCache } from './patterns/cache.js';
+import { overtakenRead, staleCache } from './patterns/cache.js';
 import { deadlock, serializationFailure, uniqueViolation } from './patterns/errors.js';
 import { betweenCommits, betweenReads } from './patterns/halves.js';
 import { expiredLease, staleRecount, staleSnapshot } from './patterns/locks.js';
@@ -23,6 +23,7 @@ const PATTERNS_OF_HOLDS: readonly Pattern[] = [
   staleRead,
   betweenCommits,
   betweenReads,
+  overtakenRead,
 ];
 const PATTERNS_OF_CUTS: readonly Pattern[] = [repeatedWrite, unsentWrite];
 

@@ -1,7 +1,8 @@
 /** A cache that is filled with what the database no longer has. */
 import type { Traced } from '../../../../store/stepping.js';
+import { READ } from '../../file.js';
 import { CURES } from './cures.js';
-import { callOf, isRedis, pairsOf, sharedTable, tableOf, type Account, type Timeline } from './timeline.js';
+import { callOf, isRedis, nameOf, pairsOf, sharedTable, tableOf, type Account, type Timeline } from './timeline.js';
 
 export function fillsCache(statement: Traced): boolean {
   return isRedis(statement) && /^(P?SETEX|[HM]?SET|HMSET)\b/.test(statement.text);
@@ -33,4 +34,18 @@ export function staleCache(timeline: Timeline): Account | undefined {
     };
   }
   return undefined;
+}
+
+/** The same race with a cache in memory, of which the statements show only the read and the write. */
+export function overtakenRead(timeline: Timeline): Account | undefined {
+  const { marked: read, changes, trace } = timeline;
+  if (read?.verb !== 'select' || trace.hold.first.f !== READ || changes.some(({ by }) => by === 'first'))
+    return undefined;
+  const missed = changes.find((write) => sharedTable(write, read) !== undefined);
+  if (missed === undefined) return undefined;
+  return {
+    story: `A read ${tableOf(read)} before B's ${nameOf(missed)}, and went on with the old value after it.`,
+    cure: CURES.checkedFill,
+    core: [read, missed],
+  };
 }

@@ -38,8 +38,11 @@ export const CURES = {
     'Let the database guard its own data, with a unique constraint or a lock that lasts as long as the transaction, ' +
     'because any lease can expire too early.',
   versionedKey:
-    'Keep a version in the row and make it part of the cache key, so that no reader finds an old entry and none ' +
-    'has to be deleted.',
+    'Keep a version in the row, let each reader fetch it first, and make it part of the cache key, so that nobody ' +
+    'finds an old entry; or do without the cache.',
+  checkedFill:
+    'If A keeps what it has read in a cache, store it only if no write has come since the read began, for example ' +
+    'by comparing a counter that each write raises.',
   lockOrder: 'Take the locks in the same order in every transaction, or retry the transaction after a deadlock.',
   violation:
     'Expect that error: catch it and then use the existing row or refuse the request, or make the INSERT an upsert.',
