@@ -28,6 +28,7 @@ const columns = (write: (i: number) => string): string => Array.from({ length: 3
 
 describe('the text of a statement', () => {
   it.each([
+    [sql(`SELECT data->'new'->>'name' FROM a`), `SELECT data->'new'->>'name' FROM a`],
     [
       sql('SELECT "carts".* FROM "carts" WHERE "carts"."id" = $1 LIMIT $2 /*action=add*/', 'r7k2-104', '1'),
       "SELECT * FROM carts WHERE id = 'r7k2-104' LIMIT 1",

@@ -24,7 +24,8 @@ export class Shown {
 
   #textOf({ protocol, text, values }: Statement): string {
     if (protocol === 'redis') return textOfCommand(text, values, this.#values);
-    return textOfSql(placed(untilDoubt(tokensOf(text, protocol))), values, this.#values);
+    const tokens = tokensOf(text, protocol);
+    return textOfSql(placed(text.includes('\\') ? untilDoubt(tokens) : tokens), values, this.#values);
   }
 
   #resultOf(statement: Statement, reply: Reply): string | undefined {
