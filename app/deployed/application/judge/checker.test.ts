@@ -6,10 +6,19 @@ import type { CheckContext } from '../../../../src/plugin/checker.js';
 import { NS_PER_S } from '../../../../src/time/clock.js';
 import type { TestResult } from '../../../store/app-tests.js';
 import { checkerOf } from './checker.js';
+import { holdIn } from '../../../store/testing/stepped-tests.js';
 import { readAppFile } from '../file.js';
+import { HELD } from '../stepping/notes.js';
 
 /** A call from one second to another. Its outcome is a result, a status with a result, or one of the words. */
-type Call = readonly [f: string, n: number | null, from: number, to: number, outcome?: unknown, round?: number];
+type Call = readonly [
+  f: string,
+  n: number | null,
+  from: number,
+  to: number,
+  outcome?: unknown,
+  round?: number | string,
+];
 
 const FINAL_S = 100;
 const SETTLE_S = 30;
@@ -24,11 +33,11 @@ function eventsOf([f, value, from, to, outcome = null, round = 1]: Call, process
   ];
 }
 
-async function judged(test: Partial<AppTest>, calls: readonly Call[]): Promise<TestResult | undefined> {
+async function judged(test: Partial<AppTest>, calls: readonly Call[], notes: readonly Omit<Op, 'index'>[] = []) {
   const nothing = (): undefined => undefined;
   const file = readAppFile('app.mjs', { tests: { test: { actions: { add: nothing }, read: nothing, ...test } } });
   const final = { process: 'runner', type: 'info', f: 'phase', value: 'final', time: FINAL_S * NS_PER_S } as const;
-  const ops = [...calls.flatMap(eventsOf), final]
+  const ops = [...calls.flatMap(eventsOf), ...notes, final]
     .sort((a, b) => a.time - b.time)
     .map((op, index) => ({ ...op, index }));
   const context = { livenessBoundMs: SETTLE_S * 1000 } as CheckContext;
@@ -121,5 +130,33 @@ describe('eventually', () => {
     ],
   ])('that %s', async (_, reads, verdict) => {
     expect((await judged({ eventually }, [...TOGETHER, ...reads]))?.verdict).toBe(verdict);
+  });
+});
+
+describe('the statements of a stepped round', () => {
+  const trace = { hold: holdIn('test'), statements: [], total: 0 };
+  const held = { key: 'test-h1', test: 'test', kind: 'hold', fromNs: 10 * NS_PER_S, toNs: 14 * NS_PER_S, trace };
+  const NOTES: readonly Omit<Op, 'index'>[] = [
+    { process: 'runner', type: 'info', f: HELD, value: held, time: held.toNs },
+    { process: 'nemesis/kill', type: 'invoke', f: 'start', value: null, time: 50 * NS_PER_S },
+  ];
+  const isRight = (answer: boolean): boolean => answer;
+  const readAt = (s: number, answer: boolean, round = 'h1'): Call => ['read', null, s, s + 0.1, answer, round];
+  const HELD_CALLS: readonly Call[] = [
+    ['add', 1, 10, 13, null, 'h1'],
+    ['add', 2, 11, 12, null, 'h1'],
+  ];
+
+  it.each<[string, keyof AppTest, readonly Call[], boolean]>([
+    ['a wrong read right after it', 'always', [readAt(13.5, false)], true],
+    ['a read that was wrong before it', 'always', [readAt(9, false), readAt(13.5, false)], false],
+    ['a read that is wrong only after a kill', 'always', [readAt(13.5, true), readAt(60, false)], false],
+    ['a rule that serial calls break too', 'always', [readAt(13.5, false), readAt(1, false, 'sh1')], false],
+    ['a job that was missing before the kill', 'eventually', [readAt(20, false), readAt(140, false)], true],
+    ['a job that was done before the kill', 'eventually', [readAt(20, true), readAt(140, false)], false],
+    ['a job that had no time before the kill', 'eventually', [readAt(13.5, false), readAt(140, false)], false],
+  ])('and %s', async (_, rule, reads, isShown) => {
+    const result = await judged({ [rule]: isRight }, [...HELD_CALLS, ...reads], NOTES);
+    expect([result?.verdict, result?.trace !== undefined]).toEqual(['invalid', isShown]);
   });
 });

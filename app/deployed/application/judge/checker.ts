@@ -1,26 +1,22 @@
 /** The final check of an application's tests. Each test gets its own verdict. */
 import type { History } from '../../../../src/history/history.js';
 import type { Key, Operation } from '../../../../src/history/op.js';
-import type { Anomaly, CheckContext, Checker, CheckResult } from '../../../../src/plugin/checker.js';
+import type { CheckContext, Checker, CheckResult } from '../../../../src/plugin/checker.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { defined } from '../../../shared/defined.js';
 import { MAX_SENTENCE } from '../../../shared/findings.js';
-import { andList, clip, formatDuration, plural, showCount } from '../../../shared/text.js';
-import { APP_WORKLOAD, lineOf, type TestProof, type TestResult } from '../../../store/app-tests.js';
-import type { Trace } from '../../../store/stepping.js';
-import { failureIn, serverErrorIn, sizeOfFailure, unreadable, unsettledIn, type Failure } from './failure.js';
+import { andList, clip, formatDuration, plural } from '../../../shared/text.js';
+import { APP_WORKLOAD, type TestResult } from '../../../store/app-tests.js';
+import { failureIn, serverErrorIn, unreadable, unsettledIn, type Failure } from './failure.js';
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { adviceAbout, gapIn, warningsAbout } from './gaps.js';
 import { SecretNeeded } from './originals.js';
 import { endOf, isAction, isAnswered, isHeldKey, isLost, isSerialKey, readsOf, testOf } from '../round.js';
 import { isAfterLoad } from '../serial/references.js';
-import { explain } from '../statements/explain.js';
-import { rankOfKind } from '../stepping/notes.js';
+import { anomalyOf, lastActionOf, proofOf, simplestOf, type Failures, type Tracer } from './proofs.js';
 import { gapInReplay, traceOf, warningAboutHeldError, warningAboutRestart, withoutSameHold } from './stepped.js';
 import { serialVerdict, wordsOfPass } from './serial/verdict.js';
-import type { WrongState } from './serial/wrong-state.js';
 import { holds } from './rules.js';
-import { stepsOf } from '../proof/steps.js';
 import { courseOf, haveLasted, isCalm, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
 
 const ROUND_CHECK_MS = 2000;
@@ -29,12 +25,6 @@ const FEW_ROUNDS = 40;
 const BUSY_SHARE = 1 / 3;
 
 type Round = readonly Operation[];
-
-/** Only a test without rules has more than one. */
-type Failures = readonly [Failure, ...Failure[]];
-
-/** Returns the statements that explain a failure, if there are any. */
-type Tracer = (failure: Failure) => Trace | undefined;
 
 interface Judged {
   readonly result: TestResult;
@@ -192,20 +182,6 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   return { result: { ...common, verdict: 'valid', text, ...thin } };
 }
 
-function proofOf(failure: Failure | WrongState, tracer: Tracer): TestProof {
-  const { broken, text, calls, wrong, contrasts } = failure;
-  const trace = tracer(failure);
-  const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts), ...(trace && { trace: explain(trace) }) };
-  if (!('states' in failure)) return proof;
-  const { states, rounds, scenarios } = failure;
-  return { ...proof, states, alike: { rounds: rounds.length, scenarios } };
-}
-
-/** The event that ended the last action of a round. */
-function lastActionOf(round: Round): number {
-  return Math.max(...round.filter(isAction).map(endOf));
-}
-
 /** Keeps the unsettled rounds that have had their time. */
 function overdue(unsettled: readonly Failure[], test: Test, rounds: readonly Round[], course: Course): Failure[] {
   const { finalNs, settleNs } = course;
@@ -225,43 +201,4 @@ function lastSettlingNs(test: Test, round: Round): number {
   const reads = readsOf(round);
   const unsettled = reads.findLastIndex((read) => !holds(test, 'eventually', read, round));
   return unsettled < 0 ? 0 : (reads[unsettled + 1]?.invoke.time ?? 0);
-}
-
-/** A failure with statements says more, even if it has more calls, and so does one without faults. */
-function simplestOf(failures: readonly Failure[], course: Course, tracer: Tracer): Failure | undefined {
-  // The read that breaks `eventually` always comes after the faults.
-  const lastEventOf = ({ broken, wrong, calls }: Failure): number =>
-    broken === 'eventually' ? lastActionOf(calls) : endOf(wrong);
-  const needsFault = (failure: Failure): number => Number(lastEventOf(failure) > course.firstFault);
-  const kindOf = (failure: Failure): number => rankOfKind(tracer(failure));
-  return failures.toSorted(
-    (a, b) => kindOf(a) - kindOf(b) || needsFault(a) - needsFault(b) || sizeOfFailure(a) - sizeOfFailure(b),
-  )[0];
-}
-
-function anomalyOf(
-  { name, text, steps = [], rounds, failedRounds }: TestResult,
-  [failure, ...others]: Failures,
-  rank: number,
-): Anomaly {
-  const { calls, wrong } = failure;
-  const shown = [...calls, ...others.flatMap((other) => other.calls)];
-  const events = shown.flatMap(({ invoke, completion = invoke }) => [invoke.index, completion.index]);
-  return {
-    kind: name,
-    title: name,
-    rank,
-    brief: clip(`${name}: ${failure.brief}.`, MAX_SENTENCE),
-    message: `${name}: ${text}`,
-    ops: [...new Set(events)].sort((a, b) => a - b),
-    ...defined({ key: wrong.invoke.key }),
-    culprit: wrong.invoke.index,
-    tally: `${showCount(failedRounds)} of ${plural(rounds, 'round')}`,
-    story: steps.map((step) => ({
-      text: lineOf(step),
-      time: step.startNs,
-      event: step.event,
-      ...defined({ node: step.node, wrong: step.isWrong }),
-    })),
-  };
 }

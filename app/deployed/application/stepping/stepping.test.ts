@@ -255,6 +255,19 @@ describe('a replay', () => {
 });
 
 describe('stepping', () => {
+  it('explains a race of a random round, in a state that it has not tried by itself', async () => {
+    const world = new World();
+    const add = async (counter: Counter) => {
+      await (counter.count === 3 ? readThenWrite : increment)(world)(counter);
+    };
+    const call = (value: number) => ({ f: 'add', value });
+    const race = [[call(1)], [call(2)], [call(3), call(4), call(5)]];
+    const { hasFailed, held } = await world.step(counting(world, add), {}, race);
+    expect(hasFailed).toBe(false);
+    expect(held.at(-1)?.trace?.hold.prefix).toHaveLength(3);
+    expect(linesOf(held.at(-1))).toEqual(LOST_UPDATE);
+  });
+
   it('says so if the calls bypass the proxy', async () => {
     const world = new World();
     const { held, notes } = await world.step({ actions: { add: () => 1 }, read: () => 1 });

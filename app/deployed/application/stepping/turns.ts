@@ -68,8 +68,9 @@ export class Turns {
   /** A statement is that of the call only if holding it delays the answer. Otherwise a job has sent it. */
   async isDelayed(): Promise<boolean> {
     const { beganNs, usualMs } = this.#actorOf('first');
-    const sinceMs = ((this.scene.found?.sentNs ?? beganNs) - this.#now) / NS_PER_MS;
-    return !(await this.#until(() => this.#hasEnded('first'), sinceMs + UNSTOPPED.multiple * usualMs + UNSTOPPED.ms));
+    const heldMs = (this.#now - (this.scene.found?.sentNs ?? beganNs)) / NS_PER_MS;
+    const unstoppedMs = UNSTOPPED.multiple * usualMs + UNSTOPPED.ms;
+    return !(await this.#until(() => this.#hasEnded('first'), unstoppedMs - heldMs));
   }
 
   /**

@@ -7,6 +7,8 @@ import type { Director } from '../../../../../src/plugin/director.js';
 import type { Run } from '../../../../../src/plugin/system.js';
 import { readAppFile, SETUP } from '../../file.js';
 import { Caller } from '../../play/caller.js';
+import { scenariosIn } from '../../play/closing.js';
+import type { Script } from '../../play/script.js';
 import { Survey } from '../../play/survey.js';
 import { HELD, SteppingNotes, type HeldNote } from '../notes.js';
 import { Stepping } from '../stepping.js';
@@ -99,8 +101,11 @@ export class World implements StatementTap {
     return { [Symbol.asyncDispose]: async () => void (this.gate = undefined) };
   }
 
-  /** Steps one test. Its functions get a state of their round's own in place of `api`, and no `id`. */
-  async step(draft: object, plan: Partial<SteppingPlan> = {}) {
+  /**
+   * Steps one test. Its functions get a state of their round's own in place of `api`, and no `id`. `race` is
+   * explained afterward.
+   */
+  async step(draft: object, plan: Partial<SteppingPlan> = {}, race?: Script) {
     const file = readAppFile('app.mjs', { tests: { test: draft } });
     const [test] = file.tests;
     if (test === undefined) throw new Error('there is no test');
@@ -115,7 +120,13 @@ export class World implements StatementTap {
     });
     const run = { clock: this.clock, rate: 0, concurrency: 2, cluster: { nodes: [], statements: this } };
     const stepping = new Stepping(file, survey, { timeMs: 30_000, hasFaults: true, ...plan });
-    await stepping.open(new Caller(run as unknown as Run, director)).finally(() => (this.isOver = true));
+    const caller = new Caller(run as unknown as Run, director);
+    try {
+      await stepping.open(caller);
+      if (race !== undefined) await stepping.explain(caller, [{ test, scenarios: scenariosIn(race) }]);
+    } finally {
+      this.isOver = true;
+    }
     const held = this.events.filter(({ f }) => f === HELD).map(({ value }) => value as HeldNote);
     return { hasFailed: stepping.failed.has(test), held, notes: new SteppingNotes(this.events) };
   }
