@@ -133,6 +133,12 @@ describe('eventually', () => {
   });
 });
 
+it('passes no test of a run that ended during stepping', async () => {
+  const began = { process: 'runner', type: 'info', f: 'phase', value: 'step', time: 0 } as const;
+  const result = await judged({ always: () => true }, [...TOGETHER, ['read', null, 4, 5]], [began]);
+  expect(result).toMatchObject({ verdict: 'unknown', text: 'the run ended during stepping' });
+});
+
 describe('the statements of a stepped round', () => {
   const trace = { hold: holdIn('test'), statements: [], total: 0 };
   const held = { key: 'test-h1', test: 'test', kind: 'hold', fromNs: 10 * NS_PER_S, toNs: 14 * NS_PER_S, trace };

@@ -14,7 +14,7 @@ import { SecretNeeded } from './originals.js';
 import { endOf, isAction, isAnswered, isHeldKey, isLost, isSerialKey, readsOf, testOf } from '../round.js';
 import { isAfterLoad } from '../serial/references.js';
 import { anomalyOf, lastActionOf, proofOf, simplestOf, type Failures, type Tracer } from './proofs.js';
-import { gapInReplay, traceOf, warningAboutHeldError, warningAboutRestart, withoutSameHold } from './stepped.js';
+import { gapInStepping, traceOf, warningAboutHeldError, warningAboutRestart, withoutSameHold } from './stepped.js';
 import { serialVerdict, wordsOfPass } from './serial/verdict.js';
 import { holds } from './rules.js';
 import { courseOf, haveLasted, isCalm, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
@@ -172,7 +172,7 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   }
   const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
   const doubts = { undecided, unsettled: unsettled.length, course };
-  const gap = gapInReplay(test, course) ?? gapIn(test, races, doubts) ?? serial?.gap;
+  const gap = gapInStepping(test, course) ?? gapIn(test, races, doubts) ?? serial?.gap;
   if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
   const answers = `${plural(races.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
   const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, played.length);

@@ -35,8 +35,9 @@ export function withoutSameHold(states: readonly WrongState[]): readonly WrongSt
   return states.filter((_, i) => places[i] === undefined || places.indexOf(places[i]) === i);
 }
 
-/** A replay of some holds has tested nothing unless one of them was reached. */
-export function gapInReplay({ name }: Test, { stepping }: Course): Gap | undefined {
+/** Stepping alone proves too little, except in a replay of some holds, if one of them was reached. */
+export function gapInStepping({ name }: Test, { stepping }: Course): Gap | undefined {
+  if (stepping.wasInterrupted) return { text: 'the run ended during stepping', advice: 'Let the run finish.' };
   if (!stepping.isAll || stepping.ofTest(name).some(({ trace }) => trace !== undefined)) return undefined;
   const [obstacle] = stepping.summary?.obstacles ?? [];
   const text = obstacle === undefined ? 'no hold was reached' : `no hold was reached, because ${obstacle}`;

@@ -1,6 +1,6 @@
 /** What the history says about stepping, beside the calls of its rounds. */
 import { HOLD_KINDS } from '../../../../src/history/holds.js';
-import { isRunnerNote } from '../../../../src/history/notes.js';
+import { isRunnerNote, phaseStart } from '../../../../src/history/notes.js';
 import type { Key, Op, Operation } from '../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { Stepped, Trace } from '../../../store/stepping.js';
@@ -47,12 +47,15 @@ export interface SteppedNote {
 
 export class SteppingNotes {
   readonly summary: SteppedNote | undefined;
+  /** Whether the run ended before its stepping did. */
+  readonly wasInterrupted: boolean;
   readonly #byKey: ReadonlyMap<Key | undefined, HeldNote>;
   readonly #disturbances: readonly HeldNote[];
 
   constructor(events: readonly Op[]) {
     const held = events.filter((op) => isRunnerNote(op, HELD)).map(({ value }) => value as HeldNote);
     this.summary = events.find((op) => isRunnerNote(op, STEPPED))?.value as SteppedNote | undefined;
+    this.wasInterrupted = this.summary === undefined && phaseStart(events, 'step') !== undefined;
     this.#byKey = new Map(held.map((note) => [note.key, note]));
     this.#disturbances = held.filter(isDisturbance);
   }
