@@ -109,7 +109,8 @@ export class Interruption {
     const { ownership, idleShapes } = this.solo.memory;
     const isReached = await turns.reach();
     if (isReached && hold.kind === 'hold' && !isBusy && ownership.isProven(hold)) return true;
-    const isDelayed = isReached && (await turns.isDelayed());
+    const isDoubtful = idleShapes.has(hold.shape) && (hold.kind === 'cut' || !ownership.isProven(hold));
+    const isDelayed = isReached && (await turns.isDelayed(isDoubtful));
     // Amid a backlog, a job may have come first by chance. A call that has not sent it may have taken another path.
     const isTelling = isDelayed || (!isBusy && (isReached || idleShapes.has(hold.shape)));
     if (isTelling) ownership.learnDelay(hold, isDelayed);

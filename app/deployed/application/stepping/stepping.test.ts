@@ -204,6 +204,21 @@ describe('the statements of jobs', () => {
     expect(held.map(linesOf)).toEqual([LOST_UPDATE]);
   });
 
+  it('are frozen, although a backlog on a busy machine pauses between them', async () => {
+    const world = new World();
+    const job = async () => {
+      await world.clock.sleep(20);
+      await readThenWrite(world)({});
+    };
+    for (let worker = 0; worker < 4; worker++) world.keepDoing(job);
+    const add = async (counter: Counter) => {
+      await world.clock.sleep(25);
+      await readThenWrite(world)(counter);
+    };
+    const { held } = await world.step(counting(world, add));
+    expect(held.map(linesOf)).toEqual([LOST_UPDATE]);
+  });
+
   it('go on if a call needs what a frozen job has', async () => {
     const world = new World();
     const pool = new Lock();

@@ -103,7 +103,7 @@ export class Stepping {
     const { hasFaults, holds = [], isAll } = this.plan;
     const steppers = this.file.tests.map((test) => this.#stepperOf(test, solo));
     const agenda = new Agenda(steppers, solo, this.plan);
-    await solo.traffic.watchIdle();
+    await solo.traffic.learnJobs();
     await agenda.play((stepper) => stepper.replay(holds));
     if (isAll !== true) await agenda.stepAll(hasFaults);
     await awaitJobs(steppers, solo.caller);

@@ -9,12 +9,19 @@ import type { Caller } from '../play/caller.js';
 import { readingOf, type Reading } from '../statements/reading.js';
 import type { Fate, Scene, Sent } from './scene.js';
 
-/** The application is quiet once it has sent nothing for this long. */
-const QUIET_MS = 5;
-/** The time that quick jobs get to end. An application that was busy the last time gets less. */
-const PATIENCE_MS = { usual: 150, busy: 20 };
-/** A job that polls less often seldom gets into a scene. */
-const POLLING_MS = 300;
+/** The application is quiet once it has sent nothing for `ms`. That is waited for at most `mostMs`. */
+type Quiet = Readonly<Record<'ms' | 'mostMs', number>>;
+
+/** Quick jobs get time to end, but those of a backlog will not. All of those must be frozen, even on a busy machine. */
+const QUIET = {
+  usual: { ms: 5, mostMs: 150 },
+  inBacklog: { ms: 5, mostMs: 20 },
+  frozen: { ms: 30, mostMs: 300 },
+};
+/** The first look at the idle application, and the number of statements and replies in it that show a backlog. */
+const IDLE = { ms: 300, backlog: 30 };
+/** A statement that is unanswered for longer waits for something, and does not show that a job is at work. */
+const EXECUTING_NS = 100 * NS_PER_MS;
 
 interface Transaction {
   readonly opener: Sent;
@@ -25,7 +32,7 @@ interface Transaction {
 export class Traffic implements StatementGate {
   /** The number of statements and replies so far. */
   count = 0;
-  /** Whether jobs kept sending statements when the latest scene began. */
+  /** Whether the jobs had a backlog at the latest look. */
   isBusy = false;
   readonly #unanswered = new Map<string, Sent>();
   readonly #transactions = new Map<string, Transaction>();
@@ -43,11 +50,13 @@ export class Traffic implements StatementGate {
 
   /** Waits for the jobs to end. Those of a backlog are frozen instead, by holding their replies, until `end`. */
   async begin(scene: Scene): Promise<void> {
-    this.isBusy = !(await this.awaitQuiet());
-    if (this.isBusy && this.#mayFreeze) {
+    const isQuiet = await this.awaitQuiet();
+    if ((this.isBusy || !isQuiet) && this.#mayFreeze) {
       this.#frozen = [];
-      await this.awaitQuiet();
+      await this.awaitQuiet(QUIET.frozen);
     }
+    // A backlog may seem quiet for a moment, but then several of its jobs come back and are frozen.
+    this.isBusy = !isQuiet || (this.#frozen?.length ?? 0) > 1;
     // An application may leave a transaction open after a read, and go on with it in the next call.
     if (!this.isBusy) this.#transactions.clear();
     this.#scene = scene;
@@ -59,24 +68,33 @@ export class Traffic implements StatementGate {
   }
 
   /** Returns whether it has become quiet. Call it only while no call is running. */
-  async awaitQuiet(): Promise<boolean> {
+  async awaitQuiet({ ms, mostMs }: Quiet = this.isBusy ? QUIET.inBacklog : QUIET.usual): Promise<boolean> {
     const { clock } = this.caller.run;
-    const endNs = clock.now() + (this.isBusy ? PATIENCE_MS.busy : PATIENCE_MS.usual) * NS_PER_MS;
-    this.#isIdle = true;
-    let count: number;
-    do {
-      count = this.count;
-      await this.caller.sleep(QUIET_MS);
-    } while (count < this.count && clock.now() < endNs);
-    this.#isIdle = false;
-    return count === this.count;
+    const endNs = clock.now() + mostMs * NS_PER_MS;
+    for (;;) {
+      const isQuiet = (await this.#watchIdle(ms)) === 0 && !this.#isExecuting;
+      if (isQuiet || clock.now() >= endNs) return isQuiet;
+    }
   }
 
-  /** Learns the statements with which jobs poll. Call it only while no call is running. */
-  async watchIdle(): Promise<void> {
+  /** Learns how jobs poll, and whether they have a backlog. Call it only while no call is running. */
+  async learnJobs(): Promise<void> {
+    this.isBusy = (await this.#watchIdle(IDLE.ms)) >= IDLE.backlog;
+  }
+
+  /** Returns the number of statements and replies in that time. */
+  async #watchIdle(ms: number): Promise<number> {
+    const { count } = this;
     this.#isIdle = true;
-    await this.caller.sleep(POLLING_MS);
+    await this.caller.sleep(ms);
     this.#isIdle = false;
+    return this.count - count;
+  }
+
+  get #isExecuting(): boolean {
+    const sinceNs = this.caller.run.clock.now() - EXECUTING_NS;
+    const isRecentSql = ({ statement, sentNs }: Sent): boolean => statement.protocol !== 'redis' && sentNs > sinceNs;
+    return [...this.#unanswered.values()].some(isRecentSql);
   }
 
   thaw(): void {

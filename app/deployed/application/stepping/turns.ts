@@ -6,8 +6,8 @@ import type { Role, Scene, Sent } from './scene.js';
 import type { Traffic } from './traffic.js';
 
 const POLL_MS = 1;
-/** A call that was not stopped would have ended after this multiple of its usual time, and this much more. */
-const UNSTOPPED = { multiple: 2, ms: 10 };
+/** A call that was not stopped would have ended after this multiple of its usual time, and a margin. */
+const UNSTOPPED = { multiple: 2, ms: 10, doubtfulMs: 300 };
 /** After this time without a reply, or that of a whole call, a statement is taken to wait for a lock. */
 const LOCK_MS = 150;
 /** After this time, or this multiple of its usual one, a call is taken to wait for something unseen, like a mutex. */
@@ -65,11 +65,14 @@ export class Turns {
     return !this.#hasEnded('first');
   }
 
-  /** A statement is that of the call only if holding it delays the answer. Otherwise a job has sent it. */
-  async isDelayed(): Promise<boolean> {
+  /**
+   * A statement is that of the call only if holding it delays the answer. Otherwise a job has sent it. If jobs
+   * are known to send such statements, a call that is merely slow must not pass for one that is delayed.
+   */
+  async isDelayed(isDoubtful: boolean): Promise<boolean> {
     const { beganNs, usualMs } = this.#actorOf('first');
     const heldMs = (this.#now - (this.scene.found?.sentNs ?? beganNs)) / NS_PER_MS;
-    const unstoppedMs = UNSTOPPED.multiple * usualMs + UNSTOPPED.ms;
+    const unstoppedMs = UNSTOPPED.multiple * usualMs + (isDoubtful ? UNSTOPPED.doubtfulMs : UNSTOPPED.ms);
     return !(await this.#until(() => this.#hasEnded('first'), unstoppedMs - heldMs));
   }
 
