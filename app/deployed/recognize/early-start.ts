@@ -35,6 +35,8 @@ export class EarlyStart {
       runId: this.runId,
       runDir: this.#folder.path,
       needs: [],
+      // A proxy cannot get between programs that are already connected.
+      ...(request.deployment?.tapsStatements === true && { tapsStatements: true }),
       clock: this.clock,
       random: Random.fromSeed(0),
       log: this.log,

@@ -26,6 +26,15 @@ async function kept(state: Partial<Cluster> = {}) {
   return { copy, request, remove, handOver, said: () => err.mock.calls.join('') };
 }
 
+it('starts the copy with the proxies that its run will want', async () => {
+  const provision = vi.fn(async (_: ProvisionRequest) => ({ [Symbol.asyncDispose]: vi.fn() }) as unknown as Cluster);
+  const start = new EarlyStart();
+  const request = { nodeCount: 1, deployment: { tapsStatements: true }, signal: new AbortController().signal };
+  await start.provision({ provision } as unknown as ClusterProvider, request);
+  await start.remove();
+  expect(provision).toHaveBeenCalledWith(expect.objectContaining({ tapsStatements: true }));
+});
+
 it('gives the copy to one run, with its ID, clock and log', async () => {
   const { copy, request, remove, handOver } = await kept();
   const offered = await copy.offer(INSTANCES, ['kill']);
