@@ -35,7 +35,8 @@ export function isWhole(path: string): boolean {
 }
 
 export function labelOf(path: string): string {
-  return isWhole(path) ? 'the result of read' : path;
+  if (path === '') return 'the result of read';
+  return isWhole(path) ? 'the items of read' : path;
 }
 
 export function isInside(path: string, outer: string): boolean {

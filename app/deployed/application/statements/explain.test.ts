@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../../../src/control/statements.js';
 import type { Explained, Trace, Traced } from '../../../store/stepping.js';
+import { A_READ } from '../round.js';
 import { explain } from './explain.js';
 import { CURES } from './patterns/cures.js';
 import { readingOf } from './reading.js';
@@ -264,6 +265,13 @@ describe('a lost reply', () => {
     expect(found.story).toBe('A got no reply to its INSERT into a, which the database had executed.');
     expect(found.cure).toBeUndefined();
   });
+
+  it('can end the second of two transactions', () => {
+    const update = (id: number): string => `UPDATE a SET n = n + 1 WHERE id = ${id} → 1 row`;
+    const found = explained(`A: BEGIN\nA: ${update(1)}\nA: COMMIT\nA: BEGIN\nA cut: ${update(2)}\nA unsent: COMMIT`);
+    expect(found.story).toContain('its next UPDATE of a was in another transaction, which never committed');
+    expect(found.cure).toBe(CURES.transaction);
+  });
 });
 
 it('shows at most ten statements, and always the one that was held', () => {
@@ -271,4 +279,9 @@ it('shows at most ten statements, and always the one that was held', () => {
   const { statements } = explained([...writes, 'A held: SELECT n FROM a → 29'].join('\n'));
   expect(statements).toHaveLength(10);
   expect(statements.at(-1)?.mark).toBe('held');
+});
+
+it('names a cache as the possible cause if a write has overtaken a read', () => {
+  const hold = { test: 'test', kind: 'hold', prefix: [], first: A_READ, shape: '', occurrence: 0 } as const;
+  expect(explained('A held: SELECT n FROM a → 1\nB: UPDATE a SET n = 2', { hold }).cure).toBe(CURES.checkedFill);
 });

@@ -4,7 +4,7 @@ import { overtakenRead, staleCache } from './patterns/cache.js';
 import { deadlock, serializationFailure, uniqueViolation } from './patterns/errors.js';
 import { betweenCommits, betweenReads } from './patterns/halves.js';
 import { expiredLease, staleRecount, staleSnapshot } from './patterns/locks.js';
-import { repeatedWrite, unsentWrite } from './patterns/lost-reply.js';
+import { repeatedWrite, undoneWrite, unsentWrite } from './patterns/lost-reply.js';
 import { staleRead } from './patterns/stale-read.js';
 import { isChange, nameOf, sharedTable, Timeline, type Account, type Pattern } from './patterns/timeline.js';
 import { standInAt } from './values.js';
@@ -25,7 +25,7 @@ const PATTERNS_OF_HOLDS: readonly Pattern[] = [
   betweenReads,
   overtakenRead,
 ];
-const PATTERNS_OF_CUTS: readonly Pattern[] = [repeatedWrite, unsentWrite];
+const PATTERNS_OF_CUTS: readonly Pattern[] = [repeatedWrite, unsentWrite, undoneWrite];
 
 export function explain(trace: Trace): Explained {
   const timeline = new Timeline(trace);

@@ -57,6 +57,20 @@ export function unsentWrite(timeline: Timeline): Account | undefined {
   };
 }
 
+/** A lost reply also ends the transaction of its statement. */
+export function undoneWrite(timeline: Timeline): Account | undefined {
+  const done = committedBeforeCut(timeline).at(-1);
+  const { marked, changes } = timeline;
+  if (done === undefined || marked === undefined || !isChange(marked) || !marked.inTransaction) return undefined;
+  if (changes.some((one) => timeline.inOrder(marked, one))) return undefined;
+  const name = nameOf(marked) === nameOf(done) ? `next ${nameOf(marked)}` : nameOf(marked);
+  return {
+    story: `A had committed its ${nameOf(done)}, but its ${name} was in another transaction, which never committed.`,
+    ...cureOfHalves(done, marked),
+    core: [done, marked],
+  };
+}
+
 function isJob(statement: Traced): boolean {
   return isRedis(statement) && ENQUEUES.test(statement.text);
 }
