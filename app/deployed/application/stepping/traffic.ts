@@ -22,6 +22,8 @@ const QUIET = {
 const IDLE = { ms: 300, backlog: 30 };
 /** A statement that is unanswered for longer waits for something, and does not show that a job is at work. */
 const EXECUTING_NS = 100 * NS_PER_MS;
+/** Jobs are no longer frozen once this many calls have hung beside them. One may only be due to a busy machine. */
+const MAX_HANGS = 3;
 
 interface Transaction {
   readonly opener: Sent;
@@ -40,7 +42,7 @@ export class Traffic implements StatementGate {
   #isIdle = false;
   /** While jobs are frozen, the functions that release their replies. */
   #frozen: (() => void)[] | undefined;
-  #mayFreeze = true;
+  #hangs = 0;
 
   /** It adds to `idleShapes` what it sees while no call is running. */
   constructor(
@@ -51,7 +53,7 @@ export class Traffic implements StatementGate {
   /** Waits for the jobs to end. Those of a backlog are frozen instead, by holding their replies, until `end`. */
   async begin(scene: Scene): Promise<void> {
     const isQuiet = await this.awaitQuiet();
-    if ((this.isBusy || !isQuiet) && this.#mayFreeze) {
+    if ((this.isBusy || !isQuiet) && this.#hangs < MAX_HANGS) {
       this.#frozen = [];
       await this.awaitQuiet(QUIET.frozen);
     }
@@ -103,8 +105,8 @@ export class Traffic implements StatementGate {
   }
 
   /** Call it if a call hangs. It may need what a frozen job has, such as the last connection of a pool. */
-  stopFreezing(): void {
-    if (this.#frozen !== undefined && this.#frozen.length > 0) this.#mayFreeze = false;
+  noteHang(): void {
+    if (this.#frozen !== undefined && this.#frozen.length > 0) this.#hangs++;
     this.thaw();
   }
 

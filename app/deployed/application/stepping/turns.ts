@@ -60,7 +60,7 @@ export class Turns {
   /** Runs the first call until it is stopped at the point, or ends. Returns whether it was stopped. */
   async reach(): Promise<boolean> {
     const isOver = (): boolean => this.scene.isReached || this.#hasEnded('first');
-    if (!(await this.#until(isOver, this.#hangingMsOf('first')))) this.traffic.stopFreezing();
+    if (!(await this.#until(isOver, this.#hangingMsOf('first')))) this.traffic.noteHang();
     await this.#until(isOver);
     return !this.#hasEnded('first');
   }
