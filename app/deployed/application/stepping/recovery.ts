@@ -1,5 +1,5 @@
 /** Makes sure that an application works again after an interruption, so that no later round suffers from it. */
-import { clientNodes, labelOf, type Node } from '../../../../src/control/cluster.js';
+import { clientNodes, labelOf, type Cluster, type Node } from '../../../../src/control/cluster.js';
 import { messageOf } from '../../../../src/errors.js';
 import type { Hold } from '../../../../src/history/holds.js';
 import type { Operation } from '../../../../src/history/op.js';
@@ -42,7 +42,7 @@ export async function recover(solo: Solo, test: Test, { prefix, first }: Hold, p
     const stopped = await stoppedOf(cluster.nodes);
     const isDue = stopped.length + restarted.size === 0 && hasWaited(PATIENCE_MS);
     isStuck ||= isDue;
-    for (const node of isDue ? clientNodes(cluster).slice(0, 1) : stopped) {
+    for (const node of isDue ? serversOf(cluster) : stopped) {
       restarted.add(node);
       await restart(node, caller);
     }
@@ -50,6 +50,12 @@ export async function recover(solo: Solo, test: Test, { prefix, first }: Hold, p
     await caller.sleep(PAUSE_MS);
   }
   return { ...(restarted.size > 0 && { crashed: [...restarted].map(labelOf) }), ...(isStuck && { isStuck: true }) };
+}
+
+/** The nodes that may have got the interrupted call. Behind a load balancer, that is any of its servers. */
+function serversOf(cluster: Cluster): readonly Node[] {
+  const balanced = cluster.nodes.filter(({ instance }) => instance?.isBehindProxy);
+  return balanced.length > 0 ? balanced : clientNodes(cluster).slice(0, 1);
 }
 
 async function stoppedOf(nodes: readonly Node[]): Promise<readonly Node[]> {

@@ -180,6 +180,26 @@ describe('a cut', () => {
   });
 });
 
+describe('an application that does not survive a cut', () => {
+  it.each([
+    ['stopped', {}],
+    ['broken', { isStuck: true }],
+  ] as const)('is started again if it is %s, and the second time ends the stepping', async (state, more) => {
+    const world = new World();
+    const add = async (counter: Counter) => {
+      for (let i = 0; i < 3; i++) {
+        if (world.state !== 'running') throw new Error('the application is down');
+        await increment(world)(counter).catch(() => (world.state = state));
+      }
+    };
+    const { held, notes } = await world.step(counting(world, add));
+    const restart = { crashed: ['app'], ...more };
+    expect(held.filter(({ kind }) => kind === 'cut')).toMatchObject([restart, restart]);
+    expect(world.state).toBe('running');
+    expect(notes.summary?.obstacles).toEqual(['two interruptions have broken the application']);
+  });
+});
+
 describe('the statements of jobs', () => {
   it('are never cut, although a quick job sends them before its call ends', async () => {
     const world = new World();

@@ -69,6 +69,8 @@ export class World implements StatementTap {
   readonly events: Op[] = [];
   gate: StatementGate | undefined;
   isOver = false;
+  /** The state of the application's process. An application that needs a restart sets it. */
+  state: 'running' | 'broken' | 'stopped' = 'running';
   #ids = 0;
 
   newId(): string {
@@ -118,7 +120,14 @@ export class World implements StatementTap {
       const work = test.actions[f] ?? (f === SETUP ? test.setup : test.read);
       return await work?.(state, '', Number(n));
     });
-    const run = { clock: this.clock, rate: 0, concurrency: 2, cluster: { nodes: [], statements: this } };
+    const node = {
+      name: 'app',
+      state: async () => (this.state === 'stopped' ? 'stopped' : 'running'),
+      signal: async () => void (this.state = 'stopped'),
+      restart: async () => void (this.state = 'running'),
+    };
+    const system = { ready: async () => undefined };
+    const run = { clock: this.clock, rate: 0, concurrency: 2, system, cluster: { nodes: [node], statements: this } };
     const stepping = new Stepping(file, survey, { timeMs: 30_000, hasFaults: true, ...plan });
     const caller = new Caller(run as unknown as Run, director);
     try {
