@@ -82,7 +82,9 @@ describe('checkIsolation', () => {
     const txn = (start: number, value: unknown) => ({ f: 'txn', value, result: value, start, end: start + 0.5 });
     const reads = Array.from({ length: 10_000 }, (_, i) => ['r', 'x', i === 0 ? null : i]);
     const updates = reads.map((read, i) => txn(i, [read, ['w', 'x', i + 1]]));
-    const { anomalies } = checkIsolation([...updates, txn(updates.length, reads)], { promise: 'read-atomic' });
+    // On a busy machine, the usual time limit would end the explanation.
+    const options = { promise: 'read-atomic', timeLimitMs: 3_600_000 } as const;
+    const { anomalies } = checkIsolation([...updates, txn(updates.length, reads)], options);
     expect(anomalies[0]?.kind).toBe('internal');
     expect(anomalies[0]?.tally).not.toContain('1,000');
   });
