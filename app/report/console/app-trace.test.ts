@@ -75,7 +75,7 @@ describe('how far a test was stepped', () => {
     expect(lineOf({ ...PASSED, stepped })).toContain(words);
   });
 
-  it('is told of a failure only if that has no statements', () => {
+  it('is mentioned for a failure only if the failure has no statements', () => {
     const failed = { ...failedAppRun().results.tests![1]!, stepped: { holds: 6, cuts: 0, missed: 0 } };
     expect(lineOf(failed)).toContain('6 holds');
     expect(lineOf({ ...failed, trace: stockTrace() })).not.toContain('6 holds');

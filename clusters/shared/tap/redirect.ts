@@ -7,7 +7,7 @@ export const PROXY_PORT = 61_999;
 const PRIORITY = { input: 400, output: -400 };
 
 /**
- * The nftables rules that lead these clients from the database's port to the proxy, which nobody else can reach.
+ * The nftables rules that lead these clients from the database's port to the proxy. Others cannot reach it.
  *
  * They rewrite the port of each packet right next to the socket. NAT would do that before the filters, so the rules and
  * the queues of faults would see the proxy's port, and the packets that a queue injects would confuse its state.

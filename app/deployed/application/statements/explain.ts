@@ -60,7 +60,7 @@ function byImportance(timeline: Timeline, core: Account['core']): readonly Trace
   return [...new Set(all.filter((one) => one !== undefined))];
 }
 
-/** Names the stand-ins anew, so that those which are left begin with `<a>`. Text in quotes is the user's. */
+/** Renames the remaining stand-ins, so that they begin with `<a>`. Text in quotes is the user's. */
 function relettered(statements: readonly Traced[]): readonly Traced[] {
   const names = new Map<string, string>();
   const renamed = (text: string): string =>

@@ -42,7 +42,7 @@ function startsPart({ startsClause, depth, clause }: Placed, last: Clause): bool
   return startsClause && (depth === 0 || last.keyword !== 'select' || clause === 'from');
 }
 
-/** The text of each token. In a batch, the numbers of the parameters begin anew with each statement. */
+/** The text of each token. In a batch, each statement numbers its parameters from 1. */
 function textsOf(tokens: readonly Placed[], parameters: readonly StatementValue[], values: Values): string[] {
   let offset = 0;
   let used = 0;

@@ -137,7 +137,7 @@ export class Traffic implements StatementGate {
   }
 }
 
-/** A commit stands for the writes of its transaction, and is told from other commits by the statement before it. */
+/** A commit stands for the writes of its transaction. The statement before it distinguishes it from others. */
 function readingIn(transaction: Transaction | undefined, reading: Reading): Reading {
   if (transaction === undefined || reading.verb !== 'commit') return reading;
   const { writes, lastShape } = transaction;

@@ -38,7 +38,7 @@ export function repeatedWrite(timeline: Timeline): Account | undefined {
   };
 }
 
-/** The text without the values that a second attempt makes anew. */
+/** The text without the values that may differ in a second attempt. */
 function outlineOf({ text }: Traced): string {
   return text.replace(/<[a-z]+>|\d+/g, '?');
 }
