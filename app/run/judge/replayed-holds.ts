@@ -30,7 +30,9 @@ export function withReplayWords(
 function passedText(tests: readonly TestResult[]): string {
   const sumOf = (name: 'holds' | 'cuts' | 'missed'): number =>
     tests.reduce((sum, { stepped }) => sum + (stepped?.[name] ?? 0), 0);
-  const [holds, cuts, missed] = [sumOf('holds'), sumOf('cuts'), sumOf('missed')];
+  const holds = sumOf('holds');
+  const cuts = sumOf('cuts');
+  const missed = sumOf('missed');
   const played = holdsText(holds, cuts);
   if (missed === 0) return `The replay passed ${played}.`;
   return `Of ${played}, ${showCount(holds + cuts - missed)} passed and ${plural(missed, 'was', 'were')} not reached.`;

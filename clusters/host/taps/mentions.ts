@@ -82,7 +82,9 @@ function looksLikeDatabase({ name, value }: Setting, protocol: Protocol | undefi
 function contextOf(setting: Setting, protocol: Protocol | undefined, all: readonly Setting[]): string {
   const own = setting.name === ARGUMENT ? '' : setting.name.replace(LAST_WORD, '');
   // The drivers of PostgreSQL read their variables whichever setting has the address.
-  const prefixes = [own, protocol === 'postgres' ? 'PG' : '', protocol === 'mysql' ? 'MYSQL_' : ''].filter(Boolean);
+  const prefixes = [own].filter(Boolean);
+  if (protocol === 'postgres') prefixes.push('PG');
+  if (protocol === 'mysql') prefixes.push('MYSQL_');
   const related = all.filter(({ name }) => name !== setting.name && prefixes.some((one) => name.startsWith(one)));
   const filled = [setting, ...related].filter(({ value }) => value !== '');
   return filled.map(({ name, value }) => `${name}=${value}`).join('\n');

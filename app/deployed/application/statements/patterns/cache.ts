@@ -23,7 +23,8 @@ export function staleCache(timeline: Timeline): Account | undefined {
         ([one, other]) => sharedTable(other, one) !== undefined && timeline.inOrder(one, timeline.commitOf(other)),
       ) ?? [];
     if (source === undefined || write === undefined) continue;
-    const [filler, writer] = [callOf(fill), callOf(write)];
+    const filler = callOf(fill);
+    const writer = callOf(write);
     return {
       story:
         `${filler} ${source.verb === 'select' ? 'read' : 'wrote'} ${tableOf(write)} before ${writer}'s change was ` +
