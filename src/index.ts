@@ -4,6 +4,7 @@
  */
 export * from './history/op.js';
 export { History } from './history/history.js';
+export type { OperationList } from './history/operation-list.js';
 export { isAnswered, isRefusal } from './history/answered.js';
 export { changesData, type ReadOnlyOperations } from './history/changes.js';
 export * from './history/is-record.js';

@@ -2,6 +2,7 @@ import { faultsOf, type RecordedFault } from '../../src/history/faults.js';
 import type { TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';
+import type { OperationList } from '../../src/history/operation-list.js';
 import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredPlan } from '../store/schema.js';
 import { powerCutsOf, type NodeCut } from './power-cuts.js';
@@ -9,7 +10,7 @@ import { spansOf, type Spans } from './spans.js';
 
 /** The history of a run with what judging and reports derive from it. Each part is derived once, at its first use. */
 export class AnalyzedHistory {
-  readonly #history: History;
+  readonly recorded: History;
   readonly #traits: TraitsByNemesis | undefined;
   readonly #names: NodeNames;
   #byKey: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
@@ -19,7 +20,7 @@ export class AnalyzedHistory {
 
   /** `traits` comes from the run's plan. Reports pass `names` for the labels of the spans. */
   constructor(history: History, traits: TraitsByNemesis | undefined, names = PLAIN_NAMES) {
-    this.#history = history;
+    this.recorded = history;
     this.#traits = traits;
     this.#names = names;
   }
@@ -34,29 +35,38 @@ export class AnalyzedHistory {
     return new AnalyzedHistory(History.from(ops), plan.nemesisTraits, NodeNames.ofPlan(plan));
   }
 
+  /** The events of the nemeses, the monitor and the runner. */
+  get notes(): readonly Op[] {
+    return this.recorded.notes;
+  }
+
+  get clients(): OperationList {
+    return this.recorded.clients;
+  }
+
   get ops(): readonly Op[] {
-    return this.#history.ops;
+    return this.recorded.ops;
   }
 
   /** All operations of the clients, the nemeses and the runner, in order of invocation. */
   get operations(): readonly Operation[] {
-    return this.#history.operations;
+    return this.recorded.operations;
   }
 
   /** In order of invocation. */
   get clientOperations(): readonly Operation[] {
-    return this.#history.clientOperations();
+    return this.recorded.clientOperations();
   }
 
   /** The client operations on each key, in order of invocation. */
   get byKey(): ReadonlyMap<Key | undefined, readonly Operation[]> {
-    this.#byKey ??= this.#history.byKey();
+    this.#byKey ??= this.recorded.byKey();
     return this.#byKey;
   }
 
   /** In the order in which they began. */
   get faults(): readonly RecordedFault[] {
-    this.#faults ??= faultsOf(this.#history, this.#traits).faults;
+    this.#faults ??= faultsOf(this.recorded, this.#traits).faults;
     return this.#faults;
   }
 

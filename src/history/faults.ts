@@ -118,7 +118,7 @@ export function faultsOf(
   history: History,
   traits?: TraitsByNemesis,
 ): { readonly faults: readonly RecordedFault[]; readonly failed: readonly FailedFault[] } {
-  const { faults, failed } = trackFaults(history.operations);
+  const { faults, failed } = trackFaults(history.noteOperations);
   return { faults: faults.flatMap((fault) => recordedFault(fault, traits) ?? []), failed: failed.map(failedFault) };
 }
 

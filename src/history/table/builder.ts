@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.js';
 import type { Invoked } from '../completions.js';
-import { pairingError } from '../history.js';
+import { pairingError } from '../pairing.js';
 import { isRunnerNote } from '../notes.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import { doubled } from '../transactions/pairs.js';

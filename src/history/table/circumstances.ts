@@ -58,6 +58,10 @@ export class Circumstances {
       const where = end > 0 ? end : (this.#places[table.invoked[row] as number] as number);
       return where > 1 ? nodes[(where >> 1) - 1] : undefined;
     };
-    return { ...table, operation, answeredBy, times: this.#times, notes: this.#notes };
+    const sentTo = (row: number): string | undefined => {
+      const where = this.#places[table.invoked[row] as number] as number;
+      return where > 1 ? nodes[(where >> 1) - 1] : undefined;
+    };
+    return { ...table, operation, answeredBy, sentTo, times: this.#times, notes: this.#notes };
   }
 }

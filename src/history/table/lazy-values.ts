@@ -1,8 +1,11 @@
-import type { Operation } from '../op.js';
-import { tableOf } from './builder.js';
+import type { Op, Operation } from '../op.js';
+import { TableBuilder } from './builder.js';
 import type { OpTable } from './op-table.js';
 
 const VALUE_COLUMNS = ['values', 'argument', 'argument2', 'result', 'result2'] as const;
+
+/** The tables whose columns of values are computed on first use. */
+const LAZY = new WeakSet<OpTable>();
 
 /**
  * Completes a table that was built without its values. `valueAt` rebuilds the value of an invocation, or of a
@@ -16,9 +19,37 @@ export function withLazyValues(bare: OpTable, valueAt: (event: number) => unknow
     const result = completion.type === 'ok' ? valueAt(2 * row + 1) : value;
     return { invoke: { ...invoke, value }, completion: { ...completion, value: result } };
   };
-  const table: OpTable = { ...bare, operation };
+  return withLazyColumns({ ...bare, operation });
+}
+
+/** Makes a table compute its columns of values from its operations, when they are first used. */
+export function withLazyColumns(table: OpTable): OpTable {
   let whole: OpTable | undefined;
-  const all = (): OpTable => (whole ??= tableOf(Array.from(table.f, (_, row) => table.operation(row))));
+  const all = (): OpTable => (whole ??= rebuilt(table, new TableBuilder(table.size)));
   for (const column of VALUE_COLUMNS) Object.defineProperty(table, column, { get: () => all()[column] });
+  LAZY.add(table);
   return table;
+}
+
+/** Whether it is cheaper to read the values of a table from its operations than from its columns. */
+export function hasLazyColumns(table: OpTable): boolean {
+  return LAZY.has(table);
+}
+
+/** The same rows in another kind of table. It never holds more operations as objects than were open at once. */
+export function rebuilt(table: OpTable, builder: TableBuilder): OpTable {
+  const completions = new Map<number, Op | undefined>();
+  for (const event of table.events) {
+    // Each row is a process of its own, because in a partial history one process may have several open operations.
+    const row = event >> 1;
+    if (event % 2 === 0) {
+      const { invoke, completion } = table.operation(row);
+      completions.set(row, completion);
+      builder.add(invoke, row);
+    } else {
+      builder.add(completions.get(row) as Op, row);
+      completions.delete(row);
+    }
+  }
+  return Object.assign(builder.build(), { process: table.process, operation: table.operation });
 }

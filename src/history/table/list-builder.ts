@@ -1,7 +1,7 @@
 import type { Op, Operation } from '../op.js';
 import { doubled } from '../transactions/pairs.js';
 import { TableBuilder, tableBy } from './builder.js';
-import { withLazyValues } from './lazy-values.js';
+import { rebuilt, withLazyValues } from './lazy-values.js';
 import { OUTCOME, type OpTable } from './op-table.js';
 
 /** On the tape, in place of a length: the value is no list, and its ID follows. */
@@ -86,10 +86,7 @@ export class ListBuilder extends TableBuilder {
 
 /** The values of a table as lists of interned items, at no cost if it was built that way. */
 export function listsOf(table: OpTable): ListBuilder {
-  const built = BUILDERS.get(table);
-  if (built !== undefined) return built;
-  const operations = Array.from(table.f, (_, row) => table.operation(row));
-  return BUILDERS.get(listTable(operations)) as ListBuilder;
+  return BUILDERS.get(table) ?? (BUILDERS.get(rebuilt(table, new ListBuilder(table.size))) as ListBuilder);
 }
 
 /** Like `tableOf`, but faster for operations that go to `listsOf`. */

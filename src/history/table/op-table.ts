@@ -54,8 +54,18 @@ export interface OpTable {
   readonly notes?: readonly Op[];
   /** The node that answered a completed row, if `operation` would have to build the row to tell. */
   readonly answeredBy?: (row: number) => string | undefined;
+  /** The node that a row's process was given. Only together with `times`. */
+  readonly sentTo?: (row: number) => string | undefined;
   /** Returns a row as an Operation, for display. */
   operation(row: number): Operation;
+}
+
+/** A table with all that a run has recorded. */
+export interface TimedTable extends OpTable {
+  readonly times: Float64Array;
+  readonly notes: readonly Op[];
+  readonly answeredBy: (row: number) => string | undefined;
+  readonly sentTo: (row: number) => string | undefined;
 }
 
 /** Decodes a value from its two columns. */

@@ -1,6 +1,6 @@
 import type { Op, Operation } from '../op.js';
 import { OUTCOME, tableBy, TableBuilder, valueOf, type IsOperation, type OpTable } from '../table/index.js';
-import { withLazyValues } from '../table/lazy-values.js';
+import { hasLazyColumns, rebuilt, withLazyValues } from '../table/lazy-values.js';
 import { answer, ask, refusal } from './micro-ops.js';
 import { Steps, type TransactionOptions } from './steps.js';
 import type { Transactions } from './transactions.js';
@@ -78,6 +78,12 @@ export function transactionsOf(table: OpTable, options: TransactionOptions): Tra
   if (built?.options.hasLists === options.hasLists && (built.options.initial ?? null) === (options.initial ?? null)) {
     for (const [event, { complaint }] of built.malformed) check(event >> 1, complaint);
     return built.steps.of(table);
+  }
+  if (hasLazyColumns(table)) {
+    const builder = new TransactionBuilder(options, table.size);
+    rebuilt(table, builder);
+    BUILDERS.set(table, builder);
+    return transactionsOf(table, options);
   }
   const steps = new Steps(options);
   const { names, f, key, outcome, values, argument, argument2, result, result2 } = table;
