@@ -20,6 +20,7 @@ export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js'
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
 export { holdsData, isJournal } from './history/data-files.js';
 export { ask, tell, withKey, withRest, withThread } from './generator/ask.js';
+export { inForce } from './history/faults.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';
 export { isReadStep, stepsOf, expectedValue, writtenValue } from './history/changes.js';
@@ -35,6 +36,7 @@ export * from './history/ranges.js';
 export { isRace, scenesOf, type FaultScene } from './history/race-scenes.js';
 export type * from './history/reach.js';
 export { needsNoNoun, scopedWord, scopeIn, type ScopedFault } from './history/scope.js';
+export { SpanIndex, type Span } from './history/spans.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';
 export { noteForwarder } from './control/forwarders.js';

@@ -5,6 +5,7 @@ import { hitsIn, type RecordedHit } from './hits.js';
 import { isRecord } from './is-record.js';
 import type { Op, Operation } from './op.js';
 import { raceIn, type RaceRecord } from './race.js';
+import { SpanIndex } from './spans.js';
 
 /** Whether something was observed, with a description of the evidence. */
 export interface Observation {
@@ -127,6 +128,11 @@ export function anyInForce(faults: readonly RecordedFault[], time: number): bool
   return faults.some(({ from, to }) => from <= time && time <= to);
 }
 
+/** Tells which of the faults were active at a time or during a span. Prefer it to `anyInForce` in a loop. */
+export function inForce<Fault extends Pick<RecordedFault, 'from' | 'to'>>(faults: readonly Fault[]): SpanIndex<Fault> {
+  return new SpanIndex(faults, ({ from, to }) => [from, to]);
+}
+
 /** Reads the value of a completed start or stop. Undefined if it does not describe a fault. */
 export function faultNote(value: unknown): FaultNote | undefined {
   if (!isRecord(value)) return undefined;
@@ -161,15 +167,18 @@ interface TrackedFault extends FaultPair {
 function trackFaults(operations: readonly Operation[]): { faults: TrackedFault[]; failed: Operation[] } {
   const faults: TrackedFault[] = [];
   const failed: Operation[] = [];
+  const latestOf = new Map<string, TrackedFault>();
   for (const operation of operations) {
     const nemesis = nemesisOf(operation);
     if (nemesis === undefined || isAdminEvent(operation.invoke)) continue;
     const { invoke, completion } = operation;
     if (completion?.error !== undefined) failed.push(operation);
     if (startsFault(operation)) {
-      faults.push({ nemesis, start: operation, stop: undefined, undoing: Infinity });
+      const fault = { nemesis, start: operation, stop: undefined, undoing: Infinity };
+      faults.push(fault);
+      latestOf.set(nemesis, fault);
     } else if (invoke.f === 'stop') {
-      const latest = faults.findLast((fault) => fault.nemesis === nemesis);
+      const latest = latestOf.get(nemesis);
       if (latest !== undefined) noteStop(latest, operation);
     }
   }

@@ -1,0 +1,78 @@
+import { firstPosition } from './operation-list.js';
+
+/** A stretch of times or of event indices. Both ends belong to it. */
+export type Span = readonly [from: number, to: number];
+
+/** Finds the items whose spans touch a given one, without visiting the others. A night's run has 16,000 faults. */
+export class SpanIndex<Item> {
+  readonly #items: readonly Item[];
+  /** The positions of the items in order of their starts. The other arrays follow this order. */
+  readonly #order: readonly number[];
+  readonly #starts: Float64Array;
+  /** The latest end of an item and of all before it. */
+  readonly #reach: Float64Array;
+  /** A binary tree of the latest ends. Its root is at 1, and its second half has a leaf for each item. */
+  readonly #tree: Float64Array;
+  /** The last result of `#startedBy`. Callers mostly ask in order of time. */
+  #started = 0;
+
+  constructor(items: readonly Item[], spanOf: (item: Item) => Span) {
+    const spans = items.map((item) => spanOf(item));
+    const startOf = (position: number): number => (spans[position] as Span)[0];
+    // The difference of two infinite starts is NaN, which counts as a tie.
+    const order = [...spans.keys()].sort((a, b) => startOf(a) - startOf(b));
+    const ends = Float64Array.from(order, (position) => (spans[position] as Span)[1]);
+    let latest = -Infinity;
+    this.#items = items;
+    this.#order = order;
+    this.#starts = Float64Array.from(order, startOf);
+    this.#reach = ends.map((end) => (latest = Math.max(latest, end)));
+    this.#tree = treeOfMaxima(ends);
+  }
+
+  /** Whether any span touches the one given. Without `to`, whether any contains `from`. */
+  any(from: number, to = from): boolean {
+    const count = this.#startedBy(to);
+    return count > 0 && (this.#reach[count - 1] as number) >= from;
+  }
+
+  /** The items whose spans touch the one given, in their original order. Without `to`, those that contain `from`. */
+  touching(from: number, to = from): Item[] {
+    const count = this.#startedBy(to);
+    const found: number[] = [];
+    const visit = (node: number, first: number, width: number): void => {
+      if (first >= count || (this.#tree[node] as number) < from) return;
+      if (width === 1) {
+        found.push(this.#order[first] as number);
+        return;
+      }
+      visit(2 * node, first, width / 2);
+      visit(2 * node + 1, first + width / 2, width / 2);
+    };
+    visit(1, 0, this.#tree.length / 2);
+    return found.sort((a, b) => a - b).map((position) => this.#items[position] as Item);
+  }
+
+  /** How many spans start at this point or before it. */
+  #startedBy(point: number): number {
+    const starts = this.#starts;
+    const count = this.#started;
+    const isAfterLast = count === 0 || (starts[count - 1] as number) <= point;
+    const isBeforeNext = count === starts.length || (starts[count] as number) > point;
+    if (!isAfterLast || !isBeforeNext) {
+      this.#started = firstPosition(starts.length, (position) => (starts[position] as number) > point);
+    }
+    return this.#started;
+  }
+}
+
+function treeOfMaxima(values: Float64Array): Float64Array {
+  let leaves = 1;
+  while (leaves < values.length) leaves *= 2;
+  const tree = new Float64Array(2 * leaves).fill(-Infinity);
+  tree.set(values, leaves);
+  for (let node = leaves - 1; node > 0; node--) {
+    tree[node] = Math.max(tree[2 * node] as number, tree[2 * node + 1] as number);
+  }
+  return tree;
+}
