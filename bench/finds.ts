@@ -1,5 +1,6 @@
 // Gives each bug of a system default runs, and prints how many find it and how soon: npm run finds -- [BUG...]
 import { program } from 'commander';
+import { History } from '../src/history/history.js';
 import { decisiveFindings } from '../app/analysis/results.js';
 import { clusters, systems } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
@@ -70,7 +71,7 @@ async function simulate(plan: StoredPlan): Promise<Ran> {
   };
   const parts = { ...checkedParts(plan), interim: { observe: () => undefined, check } };
   const outcome = await recordRun(plan, parts, { runId: 'sim', runDir: '/run', event: (op) => ops.push(op) }, signal);
-  return { ops, results: await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 }) };
+  return { ops, results: await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 }) };
 }
 
 /** Returns the seconds of load until the first wrong answer, or Infinity if there was none. */

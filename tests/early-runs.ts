@@ -1,4 +1,5 @@
 /** Simulated runs that end early as real ones do. Their interim checks run on this thread, in virtual time. */
+import { History } from '../src/history/history.js';
 import { checkedParts } from '../app/run/controller/record-task.js';
 import { judgeInterim } from '../app/run/judge/interim.js';
 import { judgeRun } from '../app/run/judge/judge.js';
@@ -27,7 +28,7 @@ export async function earlyRun(
   const parts = { ...checkedParts(plan), interim };
   const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
   const outcome = await recordRun(plan, { ...parts, ...change(parts, ops) }, sinks, new AbortController().signal);
-  const results = await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 });
+  const results = await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 });
   const kinds = results.checkers.flatMap(({ valid, anomalies }) => (valid === false ? anomalies : []));
   return {
     ...results,

@@ -1,6 +1,7 @@
 // @module-tag own-process
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { History } from '../src/history/history.js';
 import { clusters } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
 import { answerOf } from '../app/report/answer.js';
@@ -232,7 +233,7 @@ describe('the plan', () => {
     const { ops, results } = await runInMemory(older, signal);
     const again = await judgeRun(
       planOf({ kind: 'leaderless' }, { time: 20_000, nemesis: ['partition'] }),
-      ops,
+      History.from(ops),
       results,
     );
     expect([results.verdict, again.verdict]).toEqual(['valid', 'unknown']);

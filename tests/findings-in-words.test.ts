@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../src/history/history.js';
 import { resultOf } from '../app/batch/batch-item.js';
 import { junitXml } from '../app/report/ci/junit.js';
 import { stepSummary } from '../app/report/ci/step-summary.js';
@@ -21,7 +22,7 @@ const STEPS = [
 
 const historyOf = (options: StoreOptions) => storeHistory({ transactions: 500, finalReads: true, ...options });
 const judged = (options: StoreOptions, plan: Partial<StoredPlan>) =>
-  judgeRun({ ...PLAN, progress: false, ...plan }, historyOf(options), FACTS);
+  judgeRun({ ...PLAN, progress: false, ...plan }, History.from(historyOf(options)), FACTS);
 const lastScreen = (text: string): string => text.trimEnd().split('\n').slice(-24).join(' ').replace(/ +/g, ' ');
 
 describe.each([

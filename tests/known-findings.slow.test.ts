@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { History } from '../src/history/history.js';
 import { verdictWords } from '../app/report/verdict.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { findingsSection } from '../app/server/pages/findings.js';
@@ -20,7 +21,13 @@ describe('a run with a known finding', async () => {
   const plan = { ...unaware, known: ['stale-read'] };
   const [short, whole] = [await earlyRun(unaware), await earlyRun(plan)];
   const judged = (ops: readonly Op[], changes: Partial<StoredPlan> = {}, interrupted = false) =>
-    judgeRun({ ...plan, ...changes }, ops, { runId: 'r', nodes: [], troubles: [], durationMs: 1, interrupted });
+    judgeRun({ ...plan, ...changes }, History.from(ops), {
+      runId: 'r',
+      nodes: [],
+      troubles: [],
+      durationMs: 1,
+      interrupted,
+    });
 
   it('runs its whole load, also with --fail-fast, and stays invalid', async () => {
     expect(short.shortenedToMs).toBeLessThan(6000);

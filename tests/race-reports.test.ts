@@ -36,7 +36,7 @@ const restart = race.scenes.find(({ text }) => text.includes('restarted')) as Ra
 const finale = race.scenes.at(-1) as RaceScene;
 
 const judged = (events: readonly Op[], changes: Partial<StoredPlan> = {}): Promise<StoredResults> =>
-  judgeRun({ ...plan, ...changes }, events, {
+  judgeRun({ ...plan, ...changes }, History.from(events), {
     runId: 'sim',
     durationMs: 0,
     nodes: [],

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../src/history/history.js';
 import { AnalyzedHistory } from '../app/analysis/analyzed-history.js';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
@@ -33,7 +34,10 @@ const { ops, results } = await runInMemory(plan, signal);
 
 async function summaryOf(events: readonly Op[], changes: Partial<StoredPlan> = {}): Promise<string> {
   const facts = { runId: 'sim', durationMs: 0, nodes: [], troubles: [], interrupted: false };
-  return summaryText(await judgeRun({ ...plan, ...changes }, events, facts), [], { columns: 100, color: false });
+  return summaryText(await judgeRun({ ...plan, ...changes }, History.from(events), facts), [], {
+    columns: 100,
+    color: false,
+  });
 }
 
 function changed(matches: (op: Op) => boolean, fields: object, events = ops): readonly Op[] {

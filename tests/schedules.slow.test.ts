@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { History } from '../src/history/history.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { partsOf } from '../app/run/plan/target.js';
@@ -26,7 +27,7 @@ async function play(options: Partial<TestOptions>, adapter: object = {}, more: P
   const ops: Op[] = [];
   const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
   const outcome = await recordRun(plan, { ...parts, system, ...more }, sinks, new AbortController().signal);
-  return judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 });
+  return judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 });
 }
 
 describe('planning', () => {

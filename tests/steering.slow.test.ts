@@ -38,7 +38,7 @@ async function play(plan: StoredPlan, change: (system: System) => Partial<System
     sinks,
     never,
   );
-  return { ops, results: await judgeRun(plan, ops, { ...outcome, runId: 'sim', durationMs: 0 }) };
+  return { ops, results: await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 }) };
 }
 
 describe('the correct service', () => {

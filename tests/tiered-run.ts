@@ -1,4 +1,5 @@
 /** Small runs of systems with tiers and groups, judged as real ones are. Times are in seconds. */
+import { History } from '../src/history/history.js';
 import type { ReportInput } from '../app/report/html/render.js';
 import { syntheticRun } from '../app/report/testing/synthetic-run.js';
 import { judgeRun } from '../app/run/judge/judge.js';
@@ -45,7 +46,7 @@ export async function judgedRun(
   const { ops } = historyOf(events);
   const states = Array.from({ length: plan.nodes }, (_, i) => ({ name: `n${i + 1}`, unexpectedExits: [] }));
   const facts = { runId: 'r', nodes: states, troubles: [], interrupted: false, durationMs: 1, zeroWallMs: 0 };
-  return { plan, run, ops, results: await judgeRun(plan, ops, facts) };
+  return { plan, run, ops, results: await judgeRun(plan, History.from(ops), facts) };
 }
 
 function round(from: number, to: number, sequence: string, start = {}, end = {}): readonly Event[] {

@@ -53,7 +53,7 @@ const GOOD = call(8, 'n2', 'read', 1);
 
 it('blames the abandoned write, and not the partition under which the lost one was acknowledged', async () => {
   const ops = historyOf(...BEGINNING, GOOD, abandoned(10, 2), ...GONE);
-  const results = await judgeRun(PLAN, ops, FACTS);
+  const results = await judgeRun(PLAN, History.from(ops), FACTS);
   expect(results.cause).toBe(
     'A client abandoned a write to k: write 2 at n2 (#10). ' +
       'No other fault was in force between the last good answer (#6) and the first wrong one (#14).',
@@ -68,7 +68,7 @@ it('blames the abandoned write, and not the partition under which the lost one w
 
 it('blames a write that was abandoned just before the last good answer', async () => {
   const ops = historyOf(...BEGINNING, abandoned(10, 2), call(10.1, 'n1', 'read', 1), ...GONE);
-  expect((await judgeRun(PLAN, ops, FACTS)).cause).toContain('abandoned a write to k');
+  expect((await judgeRun(PLAN, History.from(ops), FACTS)).cause).toContain('abandoned a write to k');
 });
 
 it.each<[string, Event[][]]>([
@@ -77,7 +77,11 @@ it.each<[string, Event[][]]>([
   ['another fault came after the last good answer', [GOOD, fault('partition', 11.2, 11.5), ...GONE]],
   ['the only wrong node may have lagged since the partition', [GOOD, call(12, 'n1', 'read', null)]],
 ])('only mentions the abandoned write if %s', async (_, events) => {
-  const { cause = '', calls } = await judgeRun(PLAN, historyOf(...BEGINNING, abandoned(10, 2), ...events), FACTS);
+  const { cause = '', calls } = await judgeRun(
+    PLAN,
+    History.from(historyOf(...BEGINNING, abandoned(10, 2), ...events)),
+    FACTS,
+  );
   expect(cause).not.toContain('abandon');
   expect(calls).toMatch(/^A client abandoned a write to k: write 2 at n2 \(#\d+\)\.$/);
 });
@@ -86,7 +90,11 @@ it.each<[string, Event[][]]>([
   ['is about another key', [abandoned(10, 2, 'other')]],
   ['came after the first wrong answer', [call(9.5, 'n1', 'read', null), abandoned(10, 2)]],
 ])('does not blame an abandoned write that %s', async (_, events) => {
-  const { verdict, cause = '' } = await judgeRun(PLAN, historyOf(...BEGINNING, GOOD, ...events, ...GONE), FACTS);
+  const { verdict, cause = '' } = await judgeRun(
+    PLAN,
+    History.from(historyOf(...BEGINNING, GOOD, ...events, ...GONE)),
+    FACTS,
+  );
   expect(verdict).toBe('invalid');
   expect(cause).not.toContain('abandon');
 });

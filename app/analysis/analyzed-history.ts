@@ -31,8 +31,8 @@ export class AnalyzedHistory {
   }
 
   /** The history of a run for a report, which calls the nodes by the user's names. */
-  static forReport(ops: readonly Op[], plan: StoredPlan): AnalyzedHistory {
-    return new AnalyzedHistory(History.from(ops), plan.nemesisTraits, NodeNames.ofPlan(plan));
+  static forReport(history: History, plan: StoredPlan): AnalyzedHistory {
+    return new AnalyzedHistory(history, plan.nemesisTraits, NodeNames.ofPlan(plan));
   }
 
   /** The events of the nemeses, the monitor and the runner. */

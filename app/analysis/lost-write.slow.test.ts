@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { History } from '../../src/history/history.js';
 import { checkerOf } from '../../checkers/index.js';
 import { nemesis, type Event } from '../../checkers/testing/run-events.js';
 import { CONTEXT, history } from '../../checkers/testing/script.js';
@@ -51,7 +52,7 @@ async function pagesOf(model: 'set' | 'cas-register', events: readonly Event[], 
   writeFileSync(path('nodes/n1/log/db.log'), log.join('\n'));
   const write = (name: string, text: string): void => writeFileSync(path(name), text);
   const folder = { dir, path, write, has: (name: string) => existsSync(path(name)) } as unknown as RunFolder;
-  await writePages(folder, { ...base, results, ops: recorded.ops, trace: [] });
+  await writePages(folder, { ...base, results, history: History.from(recorded.ops), trace: [] });
   const [page = '', explain = ''] = ['report.html', 'explain.html'].map((name) => readFileSync(path(name), 'utf8'));
   const part = (pattern: RegExp, of = page): string => (pattern.exec(of)?.[0] ?? '').replace(/(<[^>]*>|\s)+/g, ' ');
   return {

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import yazl from 'yazl';
+import { History } from '../../src/history/history.js';
 import { messageOf } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hide } from '../../src/secrets/hide.js';
@@ -42,7 +43,13 @@ export async function writeBundle(folder: RunFolder, out: string, asIs: boolean,
   using scratch = temporaryFolder('faultline-bundle-');
   const copy = await copyRun(folder, scratch.path, project, sources);
   const { ops } = await readHistory(copy.path(FILES.history));
-  const judged = { plan: copy.plan(), run: copy.run(), results: namedResults(copy.results()), ops, trace: [] };
+  const judged = {
+    plan: copy.plan(),
+    run: copy.run(),
+    results: namedResults(copy.results()),
+    history: History.from(ops),
+    trace: [],
+  };
   // The stored report has the logs in compressed form, where nothing can be replaced.
   await writePages(copy, judged);
   const excerpt = await excerptOf(copy, judged);

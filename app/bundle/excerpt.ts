@@ -39,10 +39,10 @@ export interface Excerpt {
 /** Returns undefined if the run has no finding. */
 export async function excerptOf(
   folder: RunFolder,
-  { plan, run, results, ops }: JudgedRun,
+  { plan, run, results, history: recorded }: JudgedRun,
 ): Promise<Excerpt | undefined> {
   const [anomaly] = decisiveFindings(results);
-  const history = AnalyzedHistory.forReport(ops, plan);
+  const history = AnalyzedHistory.forReport(recorded, plan);
   const { spans } = history;
   const { names } = spans;
   const finding = anomaly && findingsOf(results, history, operationsOf(history)).get(anomaly);
@@ -51,7 +51,7 @@ export async function excerptOf(
   const isNear = ({ time }: LogLine): boolean => windows.some(([from, to]) => from <= time && time <= to);
   const zeroMs = results.zeroWallMs ?? Date.parse(run.started);
   const files = (await readLogs(folder, nearness(windows.flat(), zeroMs))).filter(({ node }) => node !== undefined);
-  const { lines, undated } = placeLines(files, ops, zeroMs, true);
+  const { lines, undated } = placeLines(files, recorded.ops, zeroMs, true);
   const logged = lines.filter(isNear);
   const faults = spans.faults
     .flatMap(({ from, to, label, ended }) => [

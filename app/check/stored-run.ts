@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
+import { History } from '../../src/history/history.js';
 import { phaseStart } from '../../src/history/notes.js';
 import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
@@ -78,7 +79,7 @@ export async function checkRun(
   const fresh =
     read === undefined
       ? unjudgedRun(facts, unreadResult(timer))
-      : await judgeRun(plan, ops, facts, { ...limits, deadline });
+      : await judgeRun(plan, History.from(ops), facts, { ...limits, deadline });
   const ofRun = earlier.isIntact && earlier.results !== undefined ? folder.results() : undefined;
   const isSameQuestion = (): boolean => options.level === undefined && !hasCodeChanged(stored, found, earlier);
   const results = hideInRecord(unlessDueToHiding(fresh, ofRun, isSameQuestion, context));
@@ -168,7 +169,12 @@ async function writeMissingReport(
   const mayBeRunning = goesOn(controllerOf(folder.dir), folder.path(FILES.history));
   if (mayBeRunning)
     notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
-  else await reportRun(folder, { plan, run: folder.run(), results, ops: ops.map(hideInEvent), trace: [] }, context);
+  else
+    await reportRun(
+      folder,
+      { plan, run: folder.run(), results, history: History.from(ops.map(hideInEvent)), trace: [] },
+      context,
+    );
 }
 
 function printResults(

@@ -1,3 +1,4 @@
+import type { History } from '../../src/history/history.js';
 import { answeredBy } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { hideInRecord } from '../../src/secrets/hide.js';
@@ -28,7 +29,8 @@ import { namedResults } from '../report/named-results.js';
 import { explainOptionsOf } from './explain-options.js';
 
 /** The input for a run's report pages. */
-export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results' | 'ops'> {
+export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results'> {
+  readonly history: History;
   readonly trace: readonly TraceEvent[];
 }
 
@@ -40,8 +42,9 @@ export async function writePages(folder: RunFolder, stored: JudgedRun): Promise<
     run: hideInRecord(stored.run),
     results: namedResults(stored.results),
   };
-  const { plan, run, results, ops } = judged;
-  const history = AnalyzedHistory.forReport(ops, plan);
+  const { plan, run, results } = judged;
+  const { ops } = judged.history;
+  const history = AnalyzedHistory.forReport(judged.history, plan);
   writeCharts(folder, history);
   const findings = decisiveReportFindings(results, history);
   const messages = messagesLink(folder, judged);
@@ -109,8 +112,9 @@ function withLoss(explained: Explained, findings: readonly ReportFinding[]): Exp
 }
 
 /** The trace is not stored, so a run that is checked again keeps the diagram that it has. */
-function writeMessages(folder: RunFolder, { plan, results, ops, trace }: JudgedRun, history: AnalyzedHistory): void {
+function writeMessages(folder: RunFolder, { plan, results, trace }: JudgedRun, history: AnalyzedHistory): void {
   if (trace.length === 0) return;
+  const { ops } = history;
   const input = { trace: hideInRecord(trace), ops, anomalies: decisiveFindings(results), nodes: nodeNames(results) };
   const options = { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined };
   writeIfMissing(folder, MESSAGES_FILE, messagesHtml(input, options, history));

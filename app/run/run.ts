@@ -2,6 +2,7 @@ import { appendFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { History } from '../../src/history/history.js';
 import { messageOf } from '../../src/errors.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
@@ -128,7 +129,12 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
     // The checkers see what really happened, so that hiding cannot change the verdict.
-    const judged = await judgeRun(plan, filter.restore(ops), { ...recorded.outcome, runId, durationMs, ...logs });
+    const judged = await judgeRun(plan, History.from(filter.restore(ops)), {
+      ...recorded.outcome,
+      runId,
+      durationMs,
+      ...logs,
+    });
     const wereLogsMasked = hideLogs(folder, context);
     const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(judged), ...(sawSecrets && { sawSecrets }) };
@@ -146,7 +152,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     throw error;
   }
 
-  await reportRun(folder, { plan, run, results, ops, trace }, context);
+  await reportRun(folder, { plan, run, results, history: History.from(ops), trace }, context);
   const finished = { folder, plan, results };
   // The summary mentions the leftovers itself.
   const showsSummary = !silent && (results.besidesKnown ?? verdictOf(results)) !== quietIf;
@@ -301,7 +307,12 @@ export async function runInMemory(
     const outcome = await record({ ...plan, failFast: false }, sinks, disk?.signal ?? signal);
     disk?.confirm();
     const durationMs = clock.now() / NS_PER_MS;
-    const results = await judgeRun(plan, ops, { ...outcome, runId: sinks.runId, durationMs, nodeLogs: logs.all });
+    const results = await judgeRun(plan, History.from(ops), {
+      ...outcome,
+      runId: sinks.runId,
+      durationMs,
+      nodeLogs: logs.all,
+    });
     return { ops, results, trace, states: [...states] };
   } catch (error) {
     throw disk?.blame(error) ?? error;

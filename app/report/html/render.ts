@@ -1,3 +1,4 @@
+import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
@@ -53,7 +54,10 @@ export interface ReportInput {
  * styles and script, by their hashes. Throws FaultlineError `history-pairing` for a malformed history, and `no-viewer`
  * if the build is incomplete. A caller that has already analyzed the history passes it as `history`.
  */
-export function renderHtml(input: ReportInput, history = AnalyzedHistory.forReport(input.ops, input.plan)): string {
+export function renderHtml(
+  input: ReportInput,
+  history = AnalyzedHistory.forReport(History.from(input.ops), input.plan),
+): string {
   const { plan, run, ops, logs = [], explanation, messages } = input;
   const results = namedResults(input.results);
   const operations = operationsOf(history);

@@ -1,5 +1,6 @@
 // Each history has a known cause, and the first lines about it must not point to another.
 import { describe, expect, it } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import { nemesis, phase, type Event } from '../../../checkers/testing/run-events.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
@@ -36,7 +37,7 @@ async function judged(calls: Record<number, string>, plan: Partial<StoredPlan> =
     phase(70_000, 'done'),
   ];
   const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
-  const results = await judgeRun({ ...PLAN, workload: 'register', ...plan }, ops, FACTS);
+  const results = await judgeRun({ ...PLAN, workload: 'register', ...plan }, History.from(ops), FACTS);
   return { ...results, lead: decisiveFindings(results)[0] };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { answerOf } from '../../report/answer.js';
@@ -32,7 +33,7 @@ function call(s: number, f: string, error?: string, node = 'n1'): Event[] {
 
 async function judged(events: Event[], facts: Partial<RunFacts> = {}, plan: Partial<StoredPlan> = {}) {
   const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
-  const results = await judgeRun({ ...PLAN, ...plan }, ops, { ...FACTS, ...facts });
+  const results = await judgeRun({ ...PLAN, ...plan }, History.from(ops), { ...FACTS, ...facts });
   expect(results.headline.length).toBeLessThanOrEqual(120);
   expect(results.headline).toMatch(/\.$/);
   expect(results.advice).toBeDefined();
@@ -188,7 +189,7 @@ describe('an unknown run', () => {
     const events = [1, 2].flatMap((s) => call(s, 'write').map((event) => ({ ...event, value: 7 })));
     const read = call(3, 'read').map((event) => ({ ...event, value: event.type === 'ok' ? 7 : null }));
     const ops = [...events, ...read].map((event, index) => ({ ...event, index }));
-    const results = await judgeRun(PLAN, ops, FACTS, { timeLimitMs: 0, memoryLimitBytes: 2 ** 30 });
+    const results = await judgeRun(PLAN, History.from(ops), FACTS, { timeLimitMs: 0, memoryLimitBytes: 2 ** 30 });
     expect(results).toMatchObject({
       headline: 'The check ran out of time.',
       advice: expect.stringContaining('--time-limit') as string,
@@ -259,7 +260,7 @@ describe('a tmpfs that may hold data', () => {
     ['if there is none', [...STUCK, ...fault(2, 'kill')], planWith({})],
   ])('is not named %s', async (_, events, plan) => {
     const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
-    const { verdict, cause = '' } = await judgeRun({ ...PLAN, ...plan }, ops, FACTS);
+    const { verdict, cause = '' } = await judgeRun({ ...PLAN, ...plan }, History.from(ops), FACTS);
     expect(verdict).toBe('invalid');
     expect(cause).not.toContain('tmpfs');
   });

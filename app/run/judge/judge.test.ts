@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import { EXIT } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
 import { answerOf } from '../../report/answer.js';
@@ -46,7 +47,7 @@ async function judged(
   const outcome = { nodes: [], troubles: [], interrupted: false };
   return judgeRun(
     { ...PLAN, ...over },
-    ops,
+    History.from(ops),
     { runId: 'r', ...outcome, durationMs: 1 },
     { timeLimitMs: 60_000, memoryLimitBytes: 2 ** 28 },
   );

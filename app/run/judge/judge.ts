@@ -1,5 +1,5 @@
 import { EXIT } from '../../../src/errors.js';
-import { History } from '../../../src/history/history.js';
+import type { History } from '../../../src/history/history.js';
 import { limitsIn } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
@@ -63,19 +63,19 @@ interface Checked extends Pick<Evidence, 'faultFree' | 'cleanStart' | 'onlyLags'
  */
 export async function judgeRun(
   plan: StoredPlan,
-  ops: readonly Op[],
+  recorded: History,
   facts: RunFacts,
   limits: JudgeLimits = DEFAULT_LIMITS,
 ): Promise<StoredResults> {
   const clock = realClock();
-  const checked = await runCheckers(plan, ops, facts, limits);
+  const checked = await runCheckers(plan, recorded, facts, limits);
   if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
   const results = { ...resultsOf(plan, facts, checked, limits.deadline), checkMs: Math.round(clock.now() / NS_PER_MS) };
   const { history, faultFree, cleanStart, onlyLags } = checked;
   const evidence = { results, history, readLogs: facts.readLogs, faultFree, cleanStart, onlyLags };
   const usual = await headlineOf(plan, evidence, limits.deadline);
   const headline = withReplayWords(applicationAnswer(plan, evidence, usual), plan, results);
-  const known = besidesKnown({ ...results, ...headline }, goneIn(ops));
+  const known = besidesKnown({ ...results, ...headline }, goneIn(recorded.notes));
   // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;
   return { format, runId, verdict, ...headline, ...known, ...details };
@@ -84,18 +84,18 @@ export async function judgeRun(
 /** Undefined if the deadline passes before the checkers can begin. */
 async function runCheckers(
   plan: StoredPlan,
-  ops: readonly Op[],
+  paired: History,
   facts: LogFacts,
   limits: JudgeLimits,
 ): Promise<Checked | undefined> {
   const { deadline } = limits;
+  const { ops } = paired;
   const prepared = until(deadline, () => {
-    const paired = History.from(ops);
     const history = new AnalyzedHistory(paired, plan.nemesisTraits);
-    return { paired, history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
+    return { history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
   });
   if (prepared === undefined) return undefined;
-  const { paired, history, round, optional } = prepared;
+  const { history, round, optional } = prepared;
   const workload = workloadIn(plan);
   const promised = promisedCheckers(workload, plan.promise);
   const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];

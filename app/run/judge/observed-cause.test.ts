@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import { nemesis, phase, unseen, type Event } from '../../../checkers/testing/run-events.js';
 import { summaryText } from '../../report/console/summary.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
@@ -33,7 +34,13 @@ async function judged(parts: readonly (readonly Event[])[], changes: Partial<Sto
   const events = [...phases, ...note(0, 'leader', { node: 'n1', term: '1' }), ...parts.flat()];
   const ops = events.toSorted((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
   const nodes = NODES.slice(0, plan.nodes).map((name) => ({ name, unexpectedExits: [] }));
-  const results = await judgeRun(plan, ops, { runId: 'r', nodes, troubles: [], interrupted: false, durationMs: 1 });
+  const results = await judgeRun(plan, History.from(ops), {
+    runId: 'r',
+    nodes,
+    troubles: [],
+    interrupted: false,
+    durationMs: 1,
+  });
   return { ...results, printed: summaryText(results, [], { columns: 100, color: false }).replace(/\s+/g, ' ') };
 }
 

@@ -76,7 +76,7 @@ const opsOf = (events: readonly (Event | Event[])[]): Op[] =>
   [...events.flat(), FINAL].sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index }));
 
 function judged(events: readonly (Event | Event[])[], plan: Partial<StoredPlan> = {}, facts: Partial<RunFacts> = {}) {
-  return judgeRun({ ...PLAN, ...plan }, opsOf(events), { ...FACTS, ...facts });
+  return judgeRun({ ...PLAN, ...plan }, History.from(opsOf(events)), { ...FACTS, ...facts });
 }
 
 const AOF = { files: [file('appendonly.aof', 500)] };

@@ -1,5 +1,6 @@
 // @module-tag own-process
 import { describe, expect, it, vi } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type * as Registry from '../../registry/built-ins.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
@@ -35,7 +36,7 @@ function call(s: number, f: 'read' | 'write', type: 'ok' | 'fail'): Event[] {
 
 function judged(events: readonly Event[], plan: Partial<StoredPlan> = {}) {
   const ops = events.map((event, index) => ({ ...event, index }));
-  return judgeRun({ ...PLAN, ...plan }, ops, FACTS);
+  return judgeRun({ ...PLAN, ...plan }, History.from(ops), FACTS);
 }
 
 describe('a run that is stuck while only a quorum is healthy', () => {

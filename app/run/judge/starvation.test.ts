@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { History } from '../../../src/history/history.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -25,7 +26,7 @@ async function simulate(options: TargetOptions, seed: number, change = (ops: rea
     const time = finalNs + final * (endNs - finalNs);
     const note = { process: 'monitor', type: 'info', f: 'overload', value: { ms, parallel: 4 }, time } as const;
     const all = [...ops, note].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }));
-    return judgeRun(plan, all, FACTS);
+    return judgeRun(plan, History.from(all), FACTS);
   };
 }
 
