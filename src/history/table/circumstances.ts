@@ -1,10 +1,12 @@
-import type { Op, Operation } from '../op.js';
-import type { OpTable } from './op-table.js';
+import { isLongReader, type Op, type Operation, type OpError } from '../op.js';
+import { OUTCOME, type OpTable, type TimedTable } from './op-table.js';
 
 /** What a table leaves out unless a checker asks for it: the time and node of each event, and what else happened. */
 export class Circumstances {
   readonly #notes: Op[] = [];
   readonly #nodeIds = new Map<string, number>();
+  /** The indices of the events of long readers. */
+  readonly #ofLongReaders = new Set<number>();
   #times = new Float64Array(32);
   /** By event: twice the ID of the node, or 0 for none, plus 1 if the client picks its nodes. */
   #places = new Int32Array(32);
@@ -35,10 +37,11 @@ export class Circumstances {
   add(op: Op, isClient: boolean): void {
     if (isClient) this.record(op.index, op.time, op.node === undefined ? 0 : this.nodeId(op.node), op.routed);
     else this.#notes.push(op);
+    if (isLongReader(op)) this.#ofLongReaders.add(op.index);
   }
 
   /** The same table, with all that was recorded. */
-  around(table: OpTable): OpTable {
+  around(table: OpTable): TimedTable {
     const nodes = [...this.#nodeIds.keys()];
     // The table makes new events for each call. To copy them would take longer than to make them.
     const place = (op: { index: number; time: number; node?: string; routed?: true }): void => {
@@ -62,6 +65,24 @@ export class Circumstances {
       const where = this.#places[table.invoked[row] as number] as number;
       return where > 1 ? nodes[(where >> 1) - 1] : undefined;
     };
-    return { ...table, operation, answeredBy, sentTo, times: this.#times, notes: this.#notes };
+    return {
+      ...table,
+      operation,
+      answeredBy,
+      sentTo,
+      isRouted: (row) => (this.#places[table.invoked[row] as number] as number) % 2 === 1,
+      isLongReader: (row) => this.#ofLongReaders.has(table.invoked[row] as number),
+      errorOf: (row) => errorIn(table, row),
+      times: this.#times,
+      notes: this.#notes,
+    };
   }
+}
+
+function errorIn({ outcome, values, result, result2 }: OpTable, row: number): OpError | undefined {
+  const codeId = result[row] as number;
+  if (outcome[row] === OUTCOME.ok || codeId < 0) return undefined;
+  const code = values.value(codeId) as string;
+  const messageId = result2[row] as number;
+  return messageId < 0 ? { code } : { code, message: values.value(messageId) as string };
 }

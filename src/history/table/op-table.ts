@@ -1,4 +1,4 @@
-import type { Key, Op, Operation } from '../op.js';
+import type { Key, Op, Operation, OpError } from '../op.js';
 import type { SetUse } from '../unordered.js';
 import type { PassedOver } from './named-clients.js';
 import type { ValueTable } from './values.js';
@@ -66,6 +66,12 @@ export interface TimedTable extends OpTable {
   readonly notes: readonly Op[];
   readonly answeredBy: (row: number) => string | undefined;
   readonly sentTo: (row: number) => string | undefined;
+  /** Whether a row's client picks its nodes by itself. */
+  readonly isRouted: (row: number) => boolean;
+  /** Whether a row belongs to a long reader, whose duration says nothing about the system. */
+  readonly isLongReader: (row: number) => boolean;
+  /** The error with which a row ended as `fail` or `info`. */
+  readonly errorOf: (row: number) => OpError | undefined;
 }
 
 /** Decodes a value from its two columns. */
