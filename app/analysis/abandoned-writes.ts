@@ -1,13 +1,13 @@
 /** The writes that clients abandoned around a finding, and whether the run leaves any other fault to blame. */
 import { abandonedWithin, disappearanceOf, hadNoOtherFault } from '../../src/history/abandoned-damage.js';
 import { ABANDON, abandonsWrites } from '../../src/history/abandoned.js';
-import { recordedCalls } from '../../src/history/admin.js';
 import { stepKey } from '../../src/history/call-text.js';
 import { canonical } from '../../src/history/canonical.js';
 import { changesData, hasSteps, isReadStep, stepsOf } from '../../src/history/changes.js';
 import { groupBy } from '../../src/history/group-by.js';
 import { isFaultEvent, nemesisIn } from '../../src/history/faults.js';
 import type { Operation } from '../../src/history/op.js';
+import type { OperationList } from '../../src/history/operation-list.js';
 import { isInWords, operationAt, type Anomaly } from '../shared/findings.js';
 import type { AnalyzedHistory } from './analyzed-history.js';
 import { proofOf } from './incident.js';
@@ -33,12 +33,13 @@ export function abandonmentOf(finding: Anomaly, history: AnalyzedHistory): Aband
   const proof = proofOf(finding, history);
   const [first] = proof;
   if (first === undefined) return undefined;
-  const ofKey = history.byKey.get(finding.key ?? first.invoke.key) ?? [];
+  const key = finding.key ?? first.invoke.key;
+  const ofKey = history.onKey(key);
   const missing = missingIn(finding, proof, ofKey);
   // A single wrong answer does not say when all was still well.
-  const earliest = proof.length > 1 ? first : (ofKey[0] ?? first);
+  const earliest = proof.length > 1 ? first : (ofKey.at(0) ?? first);
   const bounds = missing ? [missing.good, missing.bad] : [earliest, ...proof];
-  const writes = missing?.abandoned ?? relatedWrites(finding, proof, bounds, ofKey);
+  const writes = missing?.abandoned ?? relatedWrites(finding, proof, bounds, history.abandonedOn(key));
   const suspect = writes.at(-1);
   if (suspect === undefined) return undefined;
   const isOnlyFault = isUndisturbed([...bounds, suspect], history);
@@ -55,12 +56,12 @@ export function abandonmentWords({ writes, suspect }: Abandonment): string {
 }
 
 /** Undefined unless the finding is about a plain write that a plain answer lacks. */
-function missingIn(finding: Anomaly, proof: readonly Operation[], ofKey: readonly Operation[]) {
+function missingIn(finding: Anomaly, proof: readonly Operation[], ofKey: OperationList) {
   const wrong = operationAt(proof, finding.culprit) ?? proof.at(-1);
   const isPlain = !isInWords(finding) && proof.every(({ invoke }) => !hasSteps(invoke));
   if (wrong === undefined || !isPlain) return undefined;
   const write = writeMissedBy(finding, proof, wrong, ofKey);
-  return write && disappearanceOf(write, wrong, ofKey);
+  return write && disappearanceOf(write, wrong, [...ofKey]);
 }
 
 /** The abandoned writes that a proof names or shows. If there are none, those that changed its data meanwhile. */
@@ -68,14 +69,14 @@ function relatedWrites(
   finding: Anomaly,
   proof: readonly Operation[],
   bounds: readonly Operation[],
-  ofKey: readonly Operation[],
+  abandoned: readonly Operation[],
 ): readonly Operation[] {
   const from = Math.min(...bounds.map(({ invoke }) => invoke.time));
   const to = Math.max(...bounds.map(({ invoke, completion = invoke }) => completion.time));
   const inProof = abandonedWithin(proof, from, to);
   if (inProof.length > 0) return inProof;
   const shown = shownBy(proof);
-  const meanwhile = abandonedWithin(ofKey, from, to);
+  const meanwhile = abandonedWithin(abandoned, from, to);
   // The reads of a story show whole logs.
   const seen = finding.story === undefined ? meanwhile.filter((write) => shown.includes(write)) : [];
   if (seen.length > 0) return seen;
@@ -101,17 +102,18 @@ function sameDataTest(finding: Anomaly, proof: readonly Operation[]): (write: Op
 }
 
 /** A fault that failed to start may still have done harm, and so does the phase that leaves only a quorum alone. */
-function isUndisturbed(operations: readonly Operation[], { ops, faults, spans }: AnalyzedHistory): boolean {
+function isUndisturbed(operations: readonly Operation[], history: AnalyzedHistory): boolean {
+  const { faults, spans, adminCalls } = history;
   const events = operations.flatMap(({ invoke, completion = invoke }) => [invoke, completion]);
   const from = Math.min(...events.map(({ time }) => time));
   const to = Math.max(...events.map(({ time }) => time));
   const meetsCore = spans.phases.some((phase) => phase.label === 'core' && phase.from <= to && phase.to >= from);
   if (meetsCore || !hadNoOtherFault(operations, faults)) return false;
-  const meetsAdminCall = recordedCalls(ops).some(
+  const meetsAdminCall = adminCalls.some(
     ({ invoke, completion }) => invoke.time <= to && (completion?.time ?? Infinity) >= from,
   );
   if (meetsAdminCall) return false;
   const indices = events.map(({ index }) => index);
-  const during = ops.slice(Math.min(...indices), Math.max(...indices));
+  const during = history.notesBetween(Math.min(...indices), Math.max(...indices));
   return !during.some((op) => isFaultEvent(op) && nemesisIn(op) !== ABANDON);
 }

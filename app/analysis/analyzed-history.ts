@@ -1,8 +1,13 @@
+import { isAbandoned } from '../../src/history/abandoned.js';
+import { recordedCalls, type RecordedCall } from '../../src/history/admin.js';
 import { faultsOf, type RecordedFault } from '../../src/history/faults.js';
+import { groupBy } from '../../src/history/group-by.js';
 import type { TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';
-import type { OperationList } from '../../src/history/operation-list.js';
+import { firstPosition, type OperationList } from '../../src/history/operation-list.js';
+import { SpanIndex } from '../../src/history/spans.js';
+import { OUTCOME } from '../../src/history/table/index.js';
 import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredPlan } from '../store/schema.js';
 import { powerCutsOf, type NodeCut } from './power-cuts.js';
@@ -15,6 +20,10 @@ export class AnalyzedHistory {
   readonly #names: NodeNames;
   #byKey: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
   #faults: readonly RecordedFault[] | undefined;
+  #faultIndex: SpanIndex<RecordedFault> | undefined;
+  #adminCalls: readonly RecordedCall[] | undefined;
+  #abandoned: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
+  #unknownOutcomes: OperationList | undefined;
   #spans: Spans | undefined;
   #powerCuts: readonly NodeCut[] | undefined;
 
@@ -44,6 +53,32 @@ export class AnalyzedHistory {
     return this.recorded.clients;
   }
 
+  /** The client operations on each key, which is undefined for those without one. */
+  get clientsByKey(): ReadonlyMap<Key | undefined, OperationList> {
+    return this.recorded.clientsByKey;
+  }
+
+  /** The client operations on one key. For a queue or a bank, that is all of a run. */
+  onKey(key: Key | undefined): OperationList {
+    return this.clientsByKey.get(key) ?? this.clients.slice(0, 0);
+  }
+
+  /** The client operations that these events invoke or complete, in order of invocation. */
+  operationsAt(events: readonly number[]): readonly Operation[] {
+    const rows = new Set(events.flatMap((event) => this.recorded.rowOf(event) ?? []));
+    return [...rows].sort((a, b) => a - b).map((row) => this.recorded.table.operation(row));
+  }
+
+  /** When the start of a fault was invoked. It may have its effect before that start is complete. */
+  onsetOf({ startIndex }: Pick<RecordedFault, 'startIndex'>): number {
+    return this.notes[this.#notesBefore(startIndex)]?.time ?? 0;
+  }
+
+  /** The notes from the event with the index `first` up to the one before `end`. */
+  notesBetween(first: number, end: number): readonly Op[] {
+    return this.notes.slice(this.#notesBefore(first), this.#notesBefore(end));
+  }
+
   get ops(): readonly Op[] {
     return this.recorded.ops;
   }
@@ -71,12 +106,45 @@ export class AnalyzedHistory {
   }
 
   get spans(): Spans {
-    this.#spans ??= spansOf(this.ops, this.faults, this.#names);
+    this.#spans ??= spansOf(this.recorded, this.faults, this.#names);
     return this.#spans;
   }
 
   get powerCuts(): readonly NodeCut[] {
-    this.#powerCuts ??= powerCutsOf(this.ops, this.faults);
+    this.#powerCuts ??= powerCutsOf(this.recorded, this.faults);
     return this.#powerCuts;
+  }
+
+  /** The faults that were active at some time of a span, counted from their onset. */
+  faultsDuring(from: number, to: number): readonly RecordedFault[] {
+    this.#faultIndex ??= new SpanIndex(this.faults, (fault) => [this.onsetOf(fault), fault.to]);
+    return this.#faultIndex.touching(from, to);
+  }
+
+  /** The administrative calls, in order. */
+  get adminCalls(): readonly RecordedCall[] {
+    this.#adminCalls ??= recordedCalls(this.notes);
+    return this.#adminCalls;
+  }
+
+  /** The writes to a key that clients gave up on purpose. */
+  abandonedOn(key: Key | undefined): readonly Operation[] {
+    this.#abandoned ??= groupBy(
+      this.unknownOutcomes.filter(({ completion }) => isAbandoned(completion)),
+      ({ invoke }) => invoke.key,
+    );
+    return this.#abandoned.get(key) ?? [];
+  }
+
+  /** The client operations that ended as `info`, or never. */
+  get unknownOutcomes(): OperationList {
+    const { outcome } = this.recorded.table;
+    this.#unknownOutcomes ??= this.clients.where((row) => outcome[row] === OUTCOME.info);
+    return this.#unknownOutcomes;
+  }
+
+  #notesBefore(index: number): number {
+    const { notes } = this;
+    return firstPosition(notes.length, (position) => (notes[position] as Op).index >= index);
   }
 }

@@ -41,8 +41,8 @@ function historyWith(...hits: readonly RecordedHit[]): AnalyzedHistory {
 }
 
 it('lists the write that the proof shows, then the proof, then other writes to its key', () => {
-  const { clientOperations, byKey, spans } = historyWith(hit(15), hit(35), hit(55), hit(65, { holdMs: 10 }), hit(85));
-  const calls = hitCalls(FINDING, clientOperations.slice(-1), byKey, spans.hits);
+  const { clients, clientsByKey, spans } = historyWith(hit(15), hit(35), hit(55), hit(65, { holdMs: 10 }), hit(85));
+  const calls = hitCalls(FINDING, [...clients.slice(-1)], clientsByKey, spans.hits);
   expect(calls.map(({ operation, hits }) => [operation.invoke.index, hits.length])).toEqual([
     [2, 1],
     [8, 1],
@@ -68,8 +68,8 @@ it('lists only the transactions that the proof shows, since they have no key in 
     ...call(30, { f: 'txn', value: [['append', 'b', 2]] }),
     ...call(50, { f: 'txn', value: [['r', 'a', null]] }, { value: [['r', 'a', [1, 1]]] }),
   ];
-  const { clientOperations, byKey, spans } = historyOf(transactions, [hit(15), hit(35)]);
+  const { clients, clientsByKey, spans } = historyOf(transactions, [hit(15), hit(35)]);
   const finding = { kind: 'duplicate', message: 'twice', ops: [6, 7] };
-  const calls = hitCalls(finding, clientOperations.slice(-1), byKey, spans.hits);
+  const calls = hitCalls(finding, [...clients.slice(-1)], clientsByKey, spans.hits);
   expect(calls.map(({ operation }) => operation.invoke.value)).toEqual([[['append', 'a', 1]]]);
 });

@@ -4,6 +4,7 @@ import { changesData } from '../../src/history/changes.js';
 import type { RecordedFault } from '../../src/history/faults.js';
 import type { RecordedHit } from '../../src/history/hits.js';
 import type { Key, Operation } from '../../src/history/op.js';
+import type { OperationList } from '../../src/history/operation-list.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { eventsNamed, type Anomaly } from '../shared/findings.js';
 import { formatDuration, plural } from '../shared/text.js';
@@ -31,9 +32,9 @@ export interface HitCall {
 }
 
 interface HistoryParts {
-  readonly clientOperations: readonly Operation[];
-  readonly byKey: ReadonlyMap<Key | undefined, readonly Operation[]>;
+  readonly clientsByKey: ReadonlyMap<Key | undefined, OperationList>;
   readonly faults: readonly RecordedFault[];
+  operationsAt(events: readonly number[]): readonly Operation[];
 }
 
 export function hitSpans(faults: readonly RecordedFault[]): readonly HitSpan[] {
@@ -59,29 +60,31 @@ export function fateWords({ holdMs }: RecordedHit): string {
 export function hitCalls(
   finding: Anomaly,
   proof: readonly Operation[],
-  byKey: HistoryParts['byKey'],
+  byKey: HistoryParts['clientsByKey'],
   hits: readonly HitSpan[],
 ): readonly HitCall[] {
   const [first] = proof;
   if (first === undefined || hits.length === 0) return [];
   const end = proof.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.index), 0);
   const key = finding.key ?? first.invoke.key;
-  const ofKey = byKey.get(key) ?? [];
-  const latest = ofKey.filter(({ invoke }) => invoke.index < end && changesData(invoke)).slice(-MAX_WRITES);
-  const inProof = new Set(proof);
+  const proofEvents = new Set(proof.map(({ invoke }) => invoke.index));
+  const isInProof = ({ invoke }: Operation): boolean => proofEvents.has(invoke.index);
+  const latest = latestWrites(byKey.get(key), end).filter((write) => !isInProof(write));
   const shown = shownBy(proof);
   // Transactions have no key, so most of them have nothing to do with the finding.
   const writes = key === undefined ? latest.filter((write) => shown.includes(write)) : latest;
-  const calls = [...new Set([...proof, ...writes])].flatMap((operation): HitCall[] => {
-    const [nearest, ...others] = hitsDuring(operation, hits);
+  const operations = [...new Set(proof), ...writes];
+  const meanwhile = hitsAround(operations, hits);
+  const calls = operations.flatMap((operation): HitCall[] => {
+    const [nearest, ...others] = hitsDuring(operation, meanwhile);
     if (nearest === undefined) return [];
-    return [{ operation, isInvolved: inProof.has(operation) || shown.includes(operation), hits: [nearest, ...others] }];
+    return [{ operation, isInvolved: isInProof(operation) || shown.includes(operation), hits: [nearest, ...others] }];
   });
   const isWrite = ({ operation }: HitCall): boolean => changesData(operation.invoke);
   // An operation whose own message was hit usually takes long.
   return calls
     .sort((a, b) => lengthOf(b.operation) - lengthOf(a.operation))
-    .sort(preferring(({ operation }) => inProof.has(operation)))
+    .sort(preferring(({ operation }) => isInProof(operation)))
     .sort(preferring(isWrite))
     .sort(preferring(({ isInvolved }) => isInvolved));
 }
@@ -90,11 +93,7 @@ export function hitCalls(
 export function hitsText(finding: Anomaly, history: HistoryParts): string | undefined {
   const hits = hitSpans(history.faults);
   if (hits.length === 0) return undefined;
-  const events = new Set(eventsNamed(finding));
-  const proof = history.clientOperations.filter(
-    ({ invoke, completion = invoke }) => events.has(invoke.index) || events.has(completion.index),
-  );
-  const [call] = hitCalls(finding, proof, history.byKey, hits);
+  const [call] = hitCalls(finding, history.operationsAt(eventsNamed(finding)), history.clientsByKey, hits);
   if (call?.isInvolved !== true) return undefined;
   const { invoke } = call.operation;
   const [{ hit }, ...others] = call.hits;
@@ -103,6 +102,25 @@ export function hitsText(finding: Anomaly, history: HistoryParts): string | unde
   if (others.length === 0) return `${sentence}. It may have belonged to another call.`;
   const more = `${plural(others.length, 'other')} ${others.length === 1 ? 'was' : 'were'} cut or held too`;
   return `${sentence}, and ${more}. They may have belonged to other calls.`;
+}
+
+/** The last writes that began before the event with the index `end`. */
+function latestWrites(ofKey: OperationList | undefined, end: number): readonly Operation[] {
+  if (ofKey === undefined) return [];
+  const earlier = ofKey.invokedBefore(end);
+  const writes: Operation[] = [];
+  for (let position = earlier.length - 1; position >= 0 && writes.length < MAX_WRITES; position--) {
+    const operation = earlier.at(position) as Operation;
+    if (changesData(operation.invoke)) writes.push(operation);
+  }
+  return writes.reverse();
+}
+
+/** The hits from the first of some operations to the end of the last. */
+function hitsAround(operations: readonly Operation[], hits: readonly HitSpan[]): readonly HitSpan[] {
+  const start = operations.reduce((first, { invoke }) => Math.min(first, invoke.time), Infinity);
+  const end = operations.reduce((last, { completion }) => Math.max(last, completion?.time ?? Infinity), 0);
+  return hits.filter(({ from, to }) => from <= end && to >= start);
 }
 
 /** First come the hits at the operation's node, and among them those that began while it was open. */

@@ -56,11 +56,8 @@ export function leadingIncident(
 }
 
 /** The operations that a finding names, in order of invocation. */
-export function proofOf(finding: Anomaly, { clientOperations }: AnalyzedHistory): readonly Operation[] {
-  const events = new Set(eventsNamed(finding));
-  return clientOperations.filter(
-    ({ invoke, completion = invoke }) => events.has(invoke.index) || events.has(completion.index),
-  );
+export function proofOf(finding: Anomaly, history: AnalyzedHistory): readonly Operation[] {
+  return history.operationsAt(eventsNamed(finding));
 }
 
 /** Where and when an operation ended. */
@@ -74,7 +71,7 @@ function ofAnswers(finding: Anomaly, history: AnalyzedHistory, nodes: readonly s
   if (first === undefined) return undefined;
   const last = lastToSucceed(proof) ?? first;
   const wrong = operationAt(proof, finding.culprit) ?? last;
-  const miss = missOf(finding, proof, wrong, { byKey: history.byKey, nodes });
+  const miss = missOf(finding, proof, wrong, { byKey: history.clientsByKey, nodes });
   if (miss !== undefined) {
     const places = { from: placeOf(miss.lastRight), at: placeOf(miss.firstWrong) };
     return { sign: 'answer', ...places, proof, wrong, miss, ...(miss.fate.is === 'lost' && { lost: miss.write }) };
@@ -96,13 +93,14 @@ function lastToSucceed(operations: readonly Operation[]): Operation | undefined 
 }
 
 /** The same node's previous answer about the same key. */
-function answerBefore(wrong: Operation, { byKey }: AnalyzedHistory): Operation | undefined {
-  return byKey.get(wrong.invoke.key)?.findLast((one) => precedes(one, wrong) && answeredBy(one) === answeredBy(wrong));
+function answerBefore(wrong: Operation, history: AnalyzedHistory): Operation | undefined {
+  const earlier = history.onKey(wrong.invoke.key).invokedBefore(wrong.invoke.index);
+  return earlier.findLast((one) => precedes(one, wrong) && answeredBy(one) === answeredBy(wrong));
 }
 
-function ofClaims(finding: Anomaly, { ops }: AnalyzedHistory): Extent | undefined {
+function ofClaims(finding: Anomaly, { recorded }: AnalyzedHistory): Extent | undefined {
   const [from, at] = finding.ops.flatMap((index) => {
-    const op = ops[index];
+    const op = recorded.event(index);
     const claim = op && claimNote(op);
     return op && claim ? { node: claim.node, time: op.time } : [];
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Op } from '../../src/history/op.js';
+import { History } from '../../src/history/history.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { placeLines, withYear } from './log-lines.js';
 
@@ -7,8 +7,8 @@ const ZERO = Date.parse('2026-12-18T01:00:00.000Z');
 const iso = (ms: number): string => new Date(ZERO + ms).toISOString();
 
 /** A 20 s history in which the monitor reads the clocks every 200 ms. */
-function watched(offsetAt: (ms: number) => number | undefined): readonly Op[] {
-  return Array.from({ length: 101 }, (_, index) => {
+function watched(offsetAt: (ms: number) => number | undefined): History {
+  const notes = Array.from({ length: 101 }, (_, index) => {
     const offset = offsetAt(index * 200);
     return {
       index,
@@ -19,16 +19,17 @@ function watched(offsetAt: (ms: number) => number | undefined): readonly Op[] {
       value: offset === undefined ? {} : { n1: offset },
     };
   });
+  return History.from(notes);
 }
 
 function placed(
   lines: readonly string[],
-  ops = watched(() => 0),
+  history = watched(() => 0),
   node: string | undefined = 'n1',
 ): readonly (readonly [number, string])[] {
   return placeLines(
     [{ source: node ?? 'runner', ...(node === undefined ? {} : { node }), lines, omitted: 0 }],
-    ops,
+    history,
     ZERO,
   ).lines.map(({ time, text }) => [Math.round(time / NS_PER_MS), text]);
 }

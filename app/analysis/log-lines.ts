@@ -1,5 +1,6 @@
+import type { History } from '../../src/history/history.js';
 import { clocksNote } from '../../src/history/notes.js';
-import type { Op } from '../../src/history/op.js';
+import { SpanIndex, type Span } from '../../src/history/spans.js';
 import type { Distance, LogFile } from '../store/node-logs.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { readLine, type ReadLine } from '../shared/log-text.js';
@@ -37,16 +38,12 @@ export interface PlacedLines {
  */
 export function placeLines(
   files: readonly LogFile[],
-  ops: readonly Op[],
+  history: History,
   zeroWallMs: number,
   isVerbatim = false,
 ): PlacedLines {
-  const clocks = ops.flatMap((op) => {
-    const note = clocksNote(op);
-    return note === undefined ? [] : [{ atMs: op.time / NS_PER_MS, note }];
-  });
-  const endMs = (ops.at(-1)?.time ?? 0) / NS_PER_MS;
-  const placed = files.map((file) => ({ file, lines: placeFile(file, clocks, zeroWallMs, endMs, isVerbatim) }));
+  const times = new LogTimes(history, zeroWallMs);
+  const placed = files.map((file) => ({ file, lines: times.place(file, isVerbatim) }));
   return {
     lines: placed.flatMap(({ lines }) => lines ?? []).sort((a, b) => a.time - b.time),
     undated: placed.flatMap(({ file: { source, lines }, lines: dated }) =>
@@ -57,51 +54,78 @@ export function placeLines(
   };
 }
 
-type Clocks = readonly { readonly atMs: number; readonly note: Readonly<Record<string, number>> }[];
+/** Gives the lines of logs their times in a run. It reads the history once, however many logs it places. */
+export class LogTimes {
+  readonly #history: History;
+  readonly #zeroWallMs: number;
+  readonly #endMs: number;
+  readonly #offsets = new Map<string | undefined, Offsets>();
 
-/** Returns undefined if no line has a timestamp. */
-function placeFile(
-  { source, node, lines }: LogFile,
-  clocks: Clocks,
-  zeroWallMs: number,
-  endMs: number,
-  isVerbatim: boolean,
-): readonly LogLine[] | undefined {
-  const clock = new LogClock(offsetsOf(node, clocks), zeroWallMs, endMs);
-  /** How far a wall clock time lies outside the run. Used to guess its time zone. */
-  const outside = (wallMs: number): number => Math.max(0, zeroWallMs - wallMs, wallMs - zeroWallMs - endMs);
-  const parsed = lines.map((line) => ({ line, parts: readLine(line, outside) }));
-  const placed = parsed.map(({ line, parts }): LogLine => {
-    const text = isVerbatim ? line : clip(parts.text, MAX_LINE_CHARS);
-    return { time: clock.advanceTo(parts) * NS_PER_MS, source, text };
-  });
-  const firstDated = parsed.findIndex(({ parts }) => parts.wallMs !== undefined || parts.runMs !== undefined);
-  const firstTime = placed[firstDated]?.time;
-  if (firstTime === undefined) return undefined;
-  return placed.map((line, i) => (i < firstDated ? { ...line, time: firstTime } : line));
+  constructor(history: History, zeroWallMs: number) {
+    this.#history = history;
+    this.#zeroWallMs = zeroWallMs;
+    this.#endMs = (history.lastEvent?.time ?? 0) / NS_PER_MS;
+  }
+
+  /** See `placeLines`. Returns undefined if no line has a timestamp. */
+  place({ source, node, lines }: Omit<LogFile, 'omitted'>, isVerbatim = false): readonly LogLine[] | undefined {
+    const zeroWallMs = this.#zeroWallMs;
+    const clock = new LogClock(this.#offsetsOf(node), zeroWallMs, this.#endMs);
+    /** How far a wall clock time lies outside the run. Used to guess its time zone. */
+    const outside = (wallMs: number): number => Math.max(0, zeroWallMs - wallMs, wallMs - zeroWallMs - this.#endMs);
+    const parsed = lines.map((line) => ({ line, parts: readLine(line, outside) }));
+    const placed = parsed.map(({ line, parts }): LogLine => {
+      const text = isVerbatim ? line : clip(parts.text, MAX_LINE_CHARS);
+      return { time: clock.advanceTo(parts) * NS_PER_MS, source, text };
+    });
+    const firstDated = parsed.findIndex(({ parts }) => parts.wallMs !== undefined || parts.runMs !== undefined);
+    const firstTime = placed[firstDated]?.time;
+    if (firstTime === undefined) return undefined;
+    return placed.map((line, i) => (i < firstDated ? { ...line, time: firstTime } : line));
+  }
+
+  #offsetsOf(node: string | undefined): Offsets {
+    if (!this.#offsets.has(node)) this.#offsets.set(node, offsetsOf(node, this.#history));
+    return this.#offsets.get(node);
+  }
 }
 
-/** How far a node's clock was ahead of the controller's, as measured at some time of the run. */
+/** How far a node's clock was ahead of the controller's in one measurement. */
 interface Offset {
-  readonly atMs: number;
+  /** Counts the measurements of the node. */
+  readonly position: number;
   readonly offsetMs: number;
 }
 
-function offsetsOf(node: string | undefined, clocks: Clocks): readonly Offset[] {
-  if (node === undefined) return [];
-  return clocks.flatMap(({ atMs, note }) => (note[node] === undefined ? [] : [{ atMs, offsetMs: note[node] }]));
+/** A node's offsets by the timestamps that they may apply to, in milliseconds. Undefined if none was measured. */
+type Offsets = SpanIndex<Offset> | undefined;
+
+/** An offset may apply from the measurement before it to the one after it. */
+function offsetsOf(node: string | undefined, { notes }: History): Offsets {
+  if (node === undefined) return undefined;
+  const measured = notes.flatMap((op) => {
+    const offsetMs = clocksNote(op)?.[node];
+    return offsetMs === undefined ? [] : { atMs: op.time / NS_PER_MS, offsetMs };
+  });
+  if (measured.length === 0) return undefined;
+  const offsets = measured.map(({ offsetMs }, position) => ({ position, offsetMs }));
+  return new SpanIndex(offsets, ({ position, offsetMs }): Span => {
+    const previousMs = measured[position - 1]?.atMs ?? 0;
+    const nextMs = measured[position + 1]?.atMs ?? Infinity;
+    return [previousMs - SLACK_MS + offsetMs, nextMs + SLACK_MS + offsetMs];
+  });
 }
 
 /** Follows the timestamps of one log, and translates them into times of the run. */
 class LogClock {
-  readonly #offsets: readonly Offset[];
+  readonly #offsets: Offsets;
   readonly #zeroWallMs: number;
   readonly #endMs: number;
   /** The time of the previous line, and the position of the offset that applied to it. */
   #lastMs = 0;
   #lastOffset = 0;
 
-  constructor(offsets: readonly Offset[], zeroWallMs: number, endMs: number) {
+  constructor(offsets: Offsets, zeroWallMs: number, endMs: number) {
     this.#offsets = offsets;
     this.#zeroWallMs = zeroWallMs;
     this.#endMs = endMs;
@@ -116,23 +140,13 @@ class LogClock {
 
   /** The clock may have changed since the previous line, so this uses the next offset that fits, if any. */
   #corrected(shownMs: number): number | undefined {
-    if (this.#offsets.length === 0) return shownMs;
-    for (let position = this.#lastOffset; position < this.#offsets.length; position++) {
-      const ms = shownMs - (this.#offsets[position] as Offset).offsetMs;
-      const runsForward = ms >= this.#lastMs - SLACK_MS;
-      if (runsForward && this.#wasMeasuredNear(position, ms)) {
-        this.#lastOffset = position;
-        return ms;
-      }
-    }
-    return undefined;
-  }
-
-  /** Whether a time lies between the measurements before and after an offset. */
-  #wasMeasuredNear(position: number, ms: number): boolean {
-    const previousMs = this.#offsets[position - 1]?.atMs ?? 0;
-    const nextMs = this.#offsets[position + 1]?.atMs ?? Infinity;
-    return ms >= previousMs - SLACK_MS && ms <= nextMs + SLACK_MS;
+    if (this.#offsets === undefined) return shownMs;
+    const runsForward = ({ position, offsetMs }: Offset): boolean =>
+      position >= this.#lastOffset && shownMs - offsetMs >= this.#lastMs - SLACK_MS;
+    const offset = this.#offsets.touching(shownMs).find(runsForward);
+    if (offset === undefined) return undefined;
+    this.#lastOffset = offset.position;
+    return shownMs - offset.offsetMs;
   }
 }
 

@@ -1,8 +1,8 @@
 /** Follows the write that a wrong answer lacks: where it was last seen, and whether it was seen again. */
 import { canonical } from '../../src/history/canonical.js';
 import { changesData, hasSteps, isAddition } from '../../src/history/changes.js';
-import { groupBy } from '../../src/history/group-by.js';
-import { answeredBy, type Key, type Operation } from '../../src/history/op.js';
+import { answeredBy, isSameOperation, type Key, type Operation } from '../../src/history/op.js';
+import type { OperationList } from '../../src/history/operation-list.js';
 import type { Anomaly } from '../shared/findings.js';
 import { holds, shownBy, valuesFound, valuesWritten, type ShownWrites } from './shown-writes.js';
 
@@ -15,7 +15,7 @@ const MISSES = ['lost-element', 'lost-append', 'stale-read', 'stale-cas', 'read-
 /** The parts of a run that tell a lost write from a late one. */
 export interface Course {
   /** The client operations on each key, in order of invocation. */
-  readonly byKey: ReadonlyMap<Key | undefined, readonly Operation[]>;
+  readonly byKey: ReadonlyMap<Key | undefined, OperationList>;
   readonly nodes: readonly string[];
 }
 
@@ -70,7 +70,8 @@ export function lostWriteOf(
 
 /** Undefined unless the finding is about a value that an answer lacks. */
 export function missOf(finding: Kind, proof: readonly Operation[], wrong: Operation, course: Course): Miss | undefined {
-  const ofKey = course.byKey.get(wrong.invoke.key) ?? [];
+  const ofKey = course.byKey.get(wrong.invoke.key);
+  if (ofKey === undefined) return undefined;
   const missed = missedValue(finding, proof, wrong, ofKey);
   if (missed === undefined) return undefined;
   const { write, name, value, witness } = missed;
@@ -92,7 +93,7 @@ export function writeMissedBy(
   finding: Kind,
   proof: readonly Operation[],
   wrong: Operation,
-  ofKey: readonly Operation[],
+  ofKey: OperationList,
 ): Operation | undefined {
   if (finding.kind === LOST) return proof[0];
   const write = missedValue(finding, proof, wrong, ofKey)?.write;
@@ -119,12 +120,7 @@ export function precedes(earlier: Operation, later: Operation): boolean {
 }
 
 /** The `witness` is the operation of the proof that wrote or read the value before the wrong answer began. */
-function missedValue(
-  { kind, story }: Kind,
-  proof: readonly Operation[],
-  wrong: Operation,
-  ofKey: readonly Operation[],
-) {
+function missedValue({ kind, story }: Kind, proof: readonly Operation[], wrong: Operation, ofKey: OperationList) {
   if (kind !== LOST && !MISSES.includes(kind)) return undefined;
   // The reads of a queue or a log return only some of its messages.
   if (story !== undefined) return undefined;
@@ -143,10 +139,10 @@ function writtenBy(write: Operation): readonly Written[] {
   return valuesWritten(write.invoke).map(([name, value]) => ({ write, name, value }));
 }
 
-function readBy(read: Operation, ofKey: readonly Operation[]): readonly Written[] {
+function readBy(read: Operation, ofKey: OperationList): readonly Written[] {
   const shown = shownBy([read]);
-  const writes = ofKey.filter((write) => write.invoke.index < endOf(read) && shown.includes(write));
-  return writes.flatMap(writtenBy).filter(({ name, value }) => holds(foundIn(read, name), value));
+  const writes = ofKey.invokedBefore(endOf(read)).filter((write) => shown.includes(write));
+  return [...writes].flatMap(writtenBy).filter(({ name, value }) => holds(foundIn(read, name), value));
 }
 
 /** What an operation first found in a list or register. Undefined if it did not look. */
@@ -154,8 +150,14 @@ function foundIn(read: Operation, name: unknown): unknown {
   return valuesFound(read).find(([each]) => each === name)?.[1];
 }
 
-function sightTest(wrong: Operation, ofKey: readonly Operation[]) {
-  const writers = groupBy(ofKey.flatMap(writtenBy), ({ name, value }) => canonical([name, value]));
+function sightTest(wrong: Operation, ofKey: OperationList) {
+  /** By the invocation of a write. */
+  const newerValues = new Map<number, ReadonlySet<string>>();
+  const mayBeNewer = (write: Operation, name: unknown, value: unknown): boolean => {
+    const values = newerValues.get(write.invoke.index) ?? valuesNotBefore(write, ofKey);
+    newerValues.set(write.invoke.index, values);
+    return values.has(canonical([name, value]));
+  };
   return (read: Operation, { write, name, value }: Written): Sight | undefined => {
     const found = foundIn(read, name);
     // A total does not show which additions it includes.
@@ -164,18 +166,25 @@ function sightTest(wrong: Operation, ofKey: readonly Operation[]) {
     if (Array.isArray(found)) return 'absent';
     // Only one of a transaction's reads needs to be wrong.
     const isKnownStale = !hasSteps(wrong.invoke) && holds(found, foundIn(wrong, name));
-    const isOlder = (writers.get(canonical([name, found])) ?? []).every((other) => precedes(other.write, write));
-    return isKnownStale || isOlder ? 'absent' : 'overwritten';
+    return isKnownStale || !mayBeNewer(write, name, found) ? 'absent' : 'overwritten';
   };
 }
 
-function sightingsOf(written: Written, wrong: Operation, ofKey: readonly Operation[]): readonly Sighting[] {
+/** The names and values of the writes that had not succeeded before this one began. */
+function valuesNotBefore(write: Operation, ofKey: OperationList): ReadonlySet<string> {
+  const others = [...ofKey.filter((other) => !precedes(other, write))];
+  return new Set(others.flatMap(writtenBy).map(({ name, value }) => canonical([name, value])));
+}
+
+function sightingsOf(written: Written, wrong: Operation, ofKey: OperationList): readonly Sighting[] {
   const sightOf = sightTest(wrong, ofKey);
-  return ofKey.flatMap((read) => {
-    const isLater = read !== written.write && endOf(read) > written.write.invoke.index;
+  const sightings: Sighting[] = [];
+  for (const read of ofKey) {
+    const isLater = !isSameOperation(read, written.write) && endOf(read) > written.write.invoke.index;
     const sight = isLater ? sightOf(read, written) : undefined;
-    return sight === undefined ? [] : { read, sight };
-  });
+    if (sight !== undefined) sightings.push({ read, sight });
+  }
+  return sightings;
 }
 
 function fateOf(write: Operation, wrong: Operation, sightings: readonly Sighting[], course: Course): Fate {

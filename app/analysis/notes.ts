@@ -48,8 +48,8 @@ export interface Reading {
 }
 
 /** The readings by node, sorted by name. A node that is missing from a note did not answer. */
-export function clockReadings(ops: readonly Op[]): ReadonlyMap<string, readonly Reading[]> {
-  const notes = ops.flatMap((op) => {
+export function clockReadings(events: readonly Op[]): ReadonlyMap<string, readonly Reading[]> {
+  const notes = events.flatMap((op) => {
     const offsets = clocksNote(op);
     return offsets === undefined ? [] : [{ time: op.time, offsets }];
   });

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { shorten } from '../../src/history/call-text.js';
 import type { RecordedFault } from '../../src/history/faults.js';
+import type { History } from '../../src/history/history.js';
 import { isRecord } from '../../src/history/is-record.js';
-import { isClientOp, type Op } from '../../src/history/op.js';
 import { UPDATE_STEPS, type FileStep } from '../../src/history/power.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { nameStep } from '../../src/history/step-words.js';
@@ -76,12 +76,11 @@ export interface NodeCut extends Pick<
 }
 
 /** The power failures that recorded what they took back, in order. */
-export function powerCutsOf(ops: readonly Op[], faults: readonly RecordedFault[]): readonly NodeCut[] {
-  const notes = ops.filter((op) => !isClientOp(op));
+export function powerCutsOf(history: History, faults: readonly RecordedFault[]): readonly NodeCut[] {
   return faults.flatMap((fault) => {
     const { power } = fault.details;
     if (!isRecord(power)) return [];
-    const began = notes.find(({ index }) => index === fault.startIndex)?.time ?? 0;
+    const began = history.event(fault.startIndex)?.time ?? 0;
     return Object.entries(power).flatMap(([node, value]) => {
       const { data } = record.safeParse(value);
       if (data === undefined) return [];

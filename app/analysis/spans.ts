@@ -1,13 +1,15 @@
 import { adminWords, recordedCalls } from '../../src/history/admin.js';
 import type { RecordedFault } from '../../src/history/faults.js';
 import type { Harm } from '../../src/history/harm.js';
+import type { History } from '../../src/history/history.js';
 import { leaderNote, leadingNote, phaseOf, phaseStart } from '../../src/history/notes.js';
-import { isClientOp, type Op } from '../../src/history/op.js';
+import type { Op } from '../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../src/history/race-scenes.js';
 import { groupBy } from '../../src/history/group-by.js';
 import { scopeIn } from '../../src/history/scope.js';
 import type { NodeNames } from '../store/node-names.js';
 import { hitSpans, type HitSpan } from './hits.js';
+import { begunBetween, lastBegun } from './in-order.js';
 import { faultWords, termWords } from './notes.js';
 
 /** An interval, in nanoseconds since the run began. One that never ended lasts until the end of the history. */
@@ -62,9 +64,9 @@ export interface Spans {
 }
 
 /** Extracts the faults, leaders and phases from a history. `AnalyzedHistory` calls it once and keeps the result. */
-export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFault[], names: NodeNames): Spans {
-  const end = ops.at(-1)?.time ?? 0;
-  const notes = ops.filter((op) => !isClientOp(op));
+export function spansOf(history: History, recordedFaults: readonly RecordedFault[], names: NodeNames): Spans {
+  const { notes } = history;
+  const end = history.lastEvent?.time ?? 0;
   const faults = faultSpans(recordedFaults, end, names);
   const byGroup = groupBy(notes, (op) => (leadingNote(op) ?? leaderNote(op))?.group);
   const ofGroup = (group?: string): readonly LeaderSpan[] =>
@@ -85,6 +87,12 @@ export function spansOf(ops: readonly Op[], recordedFaults: readonly RecordedFau
 /** The leaders of a group, or of the whole system. */
 export function leadersOf({ leaders, groups }: Spans, group: string | undefined): readonly LeaderSpan[] {
   return group === undefined ? leaders : (groups.find(({ name }) => name === group)?.leaders ?? []);
+}
+
+/** The one among successive leaders who was in office at a time. */
+export function leaderAt(leaders: readonly LeaderSpan[], time: number): LeaderSpan | undefined {
+  const leader = lastBegun(leaders, time);
+  return leader !== undefined && time <= leader.to ? leader : undefined;
 }
 
 function leaderSpans(notes: readonly Op[], end: number, names: NodeNames): readonly LeaderSpan[] {
@@ -112,23 +120,28 @@ function phaseSpans(notes: readonly Op[], end: number): readonly Span[] {
 
 /** A fault without a stop lasts until the next one of its nemesis, or to the end. */
 function faultSpans(faults: readonly RecordedFault[], end: number, names: NodeNames): readonly FaultSpan[] {
+  const successions = successionsOf(faults);
   return faults
     .flatMap(scenesOf)
     .toSorted((a, b) => a.from - b.from || (a.endIndex ?? Infinity) - (b.endIndex ?? Infinity))
     .map((note) => {
       const { nemesis, harm, from, startIndex } = note;
       const ended = note.endIndex !== undefined;
-      const to = ended
-        ? note.to
-        : faults.find((next) => next.nemesis === nemesis && next.startIndex > startIndex)?.from;
+      const to = ended ? note.to : successions.get(startIndex);
       const ending = Math.min(note.undoing, end);
       return { nemesis, harm, note, from, to: to ?? end, ending, ended, label: faultWords(nemesis, note, names) };
     });
 }
 
+/** By the start index of each fault, when the next one of its nemesis began. */
+function successionsOf(faults: readonly RecordedFault[]): ReadonlyMap<number, number | undefined> {
+  const byNemesis = [...groupBy(faults, ({ nemesis }) => nemesis).values()];
+  return new Map(byNemesis.flatMap((own) => own.map(({ startIndex }, i) => [startIndex, own[i + 1]?.from] as const)));
+}
+
 /** Ends a leader's span when a fault kills the node, which the monitor notices only later. */
 function untilDown(leader: LeaderSpan, faults: readonly FaultSpan[]): LeaderSpan {
-  const down = faults.find((fault) => fault.from > leader.from && fault.from < leader.to && isDown(fault, leader.node));
+  const down = begunBetween(faults, leader.from, leader.to).find((fault) => isDown(fault, leader.node));
   return down === undefined ? leader : { ...leader, to: down.from };
 }
 

@@ -22,12 +22,11 @@ interface UnsuccessfulCalls {
   readonly unknown: readonly Operation[];
 }
 
-/** `operations` must include those of the proof and those with an unknown outcome, in order of invocation. */
-export function unsuccessfulCalls(finding: Anomaly, operations: readonly Operation[]): UnsuccessfulCalls {
+export function unsuccessfulCalls(finding: Anomaly, table: OpTable): UnsuccessfulCalls {
+  const { invoked, completed, outcome } = table;
   const events = new Set(eventsNamed(finding));
-  const proof = operations.filter(
-    ({ invoke, completion = invoke }) => events.has(invoke.index) || events.has(completion.index),
-  );
+  const isNamed = (row: number): boolean => events.has(invoked[row] as number) || events.has(completed[row] as number);
+  const proof = operationsWhere(table, isNamed);
   const failed = proof.filter(({ completion }) => completion?.type === 'fail' && completion.error !== undefined);
   const [first] = proof;
   // The key of a transaction or a message stands for many objects, and most of its calls are about others.
@@ -35,33 +34,25 @@ export function unsuccessfulCalls(finding: Anomaly, operations: readonly Operati
 
   const key = finding.key ?? first.invoke.key;
   const end = proof.reduce((last, { invoke, completion = invoke }) => Math.max(last, completion.index), 0);
-  const unknown = operations.filter((operation) => {
-    const { invoke, completion } = operation;
-    if (invoke.key !== key || !hasUnknownOutcome(operation) || !changesData(invoke)) return false;
-    return invoke.index < end && (completion?.index ?? Infinity) > first.invoke.index;
-  });
-  return { failed, unknown };
+  const isMeanwhile = (row: number): boolean => {
+    const completion = completed[row] as number;
+    return (invoked[row] as number) < end && (completion < 0 || completion > first.invoke.index);
+  };
+  const meanwhile = operationsWhere(table, (row) => outcome[row] === OUTCOME.info && isMeanwhile(row));
+  return { failed, unknown: meanwhile.filter(({ invoke }) => invoke.key === key && changesData(invoke)) };
 }
 
-/** The operations of a table that `unsuccessfulCalls` needs. */
-export function candidatesIn(table: OpTable, finding: Anomaly): readonly Operation[] {
-  const events = new Set(eventsNamed(finding));
+function operationsWhere(table: OpTable, test: (row: number) => boolean): readonly Operation[] {
   const operations: Operation[] = [];
-  for (let row = 0; row < table.size; row++) {
-    const isNamed = events.has(table.invoked[row] as number) || events.has(table.completed[row] as number);
-    if (isNamed || table.outcome[row] === OUTCOME.info) operations.push(table.operation(row));
-  }
+  for (let row = 0; row < table.size; row++) if (test(row)) operations.push(table.operation(row));
   return operations;
 }
 
 /** Describes the `unsuccessfulCalls` of a finding, except those that are `mentioned`. Undefined if none is left. */
-export function callsText(
-  finding: Anomaly,
-  operations: readonly Operation[],
-  mentioned: readonly Operation[] = [],
-): string | undefined {
-  const { failed, unknown: all } = unsuccessfulCalls(finding, operations);
-  const unknown = all.filter((operation) => !mentioned.includes(operation));
+export function callsText(finding: Anomaly, table: OpTable, mentioned: readonly Operation[] = []): string | undefined {
+  const { failed, unknown: all } = unsuccessfulCalls(finding, table);
+  const mentionedEvents = new Set(mentioned.map(({ invoke }) => invoke.index));
+  const unknown = all.filter(({ invoke }) => !mentionedEvents.has(invoke.index));
   const sentences = failed.slice(0, MAX_NAMED).map(failureSentence);
   if (failed.length > 0 && finding.kind.startsWith('aborted-')) sentences.push(WHO_IS_WRONG);
   if (unknown.length > 0) sentences.push(unknownSentence(unknown, mentioned.length > 0 ? 'other write' : 'write'));
@@ -99,8 +90,4 @@ function errorText({ completion }: Operation, room: number): string {
 export function named({ invoke }: Operation): string {
   const call = callText({ invoke }, CALL_LENGTH);
   return invoke.node === undefined || invoke.routed === true ? call : `${call} at ${invoke.node}`;
-}
-
-function hasUnknownOutcome({ completion }: Operation): boolean {
-  return completion === undefined || completion.type === 'info';
 }

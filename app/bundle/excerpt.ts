@@ -12,7 +12,7 @@ import { AnalyzedHistory } from '../analysis/analyzed-history.js';
 import type { Spans } from '../analysis/spans.js';
 import { unsuccessfulCalls } from '../analysis/unsuccessful-calls.js';
 import type { JudgedRun } from '../run/report-pages.js';
-import { storyTimes } from '../shared/findings.js';
+import { operationAt, storyTimes } from '../shared/findings.js';
 import { clip, printable } from '../shared/text.js';
 import { readLogs } from '../store/node-logs.js';
 import type { RunFolder } from '../store/run-folder.js';
@@ -51,7 +51,7 @@ export async function excerptOf(
   const isNear = ({ time }: LogLine): boolean => windows.some(([from, to]) => from <= time && time <= to);
   const zeroMs = results.zeroWallMs ?? Date.parse(run.started);
   const files = (await readLogs(folder, nearness(windows.flat(), zeroMs))).filter(({ node }) => node !== undefined);
-  const { lines, undated } = placeLines(files, recorded.ops, zeroMs, true);
+  const { lines, undated } = placeLines(files, recorded, zeroMs, true);
   const logged = lines.filter(isNear);
   const faults = spans.faults
     .flatMap(({ from, to, label, ended }) => [
@@ -61,11 +61,11 @@ export async function excerptOf(
     .filter(isNear);
   const admin = spans.calls.map(({ to, label }) => ({ time: to, source: 'admin', text: label })).filter(isNear);
   const differentCalls = [...groupBy(admin, ({ text }) => text).values()].map(([first]) => first);
-  const { unknown } = unsuccessfulCalls(finding.anomaly, history.clientOperations);
+  const { unknown } = unsuccessfulCalls(finding.anomaly, recorded.table);
   const proof = [...new Set([...finding.operations, ...(finding.lost ? [finding.lost] : [])])];
   const calls = callLines(proof, finding, names);
   const doubts = callLines(
-    unknown.filter((operation) => !proof.includes(operation)),
+    unknown.filter((operation) => operationAt(proof, operation.invoke.index) === undefined),
     finding,
     names,
   );

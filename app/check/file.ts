@@ -4,7 +4,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { ifLate, until, untilAsync } from '../../src/time/deadline.js';
-import { callsText, candidatesIn } from '../analysis/unsuccessful-calls.js';
+import { callsText } from '../analysis/unsuccessful-calls.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import {
   beforePrinting,
@@ -233,7 +233,7 @@ async function advised<T>(
 function callsOf({ result, table }: Judgement, { deadline }: TimedLimits): string | undefined {
   const [lead] = result.valid === false ? simplestFirst(result.anomalies) : [];
   if (lead === undefined || table === undefined) return undefined;
-  return until(deadline, () => callsText(lead, candidatesIn(table, lead)));
+  return until(deadline, () => callsText(lead, table));
 }
 
 /** What the verdict does not cover, for `--json`. */

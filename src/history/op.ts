@@ -72,6 +72,11 @@ export interface Operation {
   readonly recorded?: Operation;
 }
 
+/** Whether two objects stand for the same operation. A history builds new ones each time that it is asked. */
+export function isSameOperation(one: Operation | undefined, other: Operation | undefined): boolean {
+  return one?.invoke.index === other?.invoke.index;
+}
+
 /** Returns the node that an operation is known to have gone to. A client that routes may have used any node. */
 export function answeredBy({ invoke, completion }: Operation): string | undefined {
   return completion?.node ?? ((completion ?? invoke).routed === true ? undefined : invoke.node);

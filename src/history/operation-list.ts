@@ -103,6 +103,21 @@ export class OperationList implements Iterable<Operation> {
     const end = firstPosition(this.length, (position) => timeAt(position) > to);
     return this.slice(first, end);
   }
+
+  /** Those that were invoked before the event with this index. */
+  invokedBefore(index: number): OperationList {
+    return this.slice(0, this.#countBefore(index));
+  }
+
+  /** Those that were invoked after the event with this index. */
+  invokedAfter(index: number): OperationList {
+    return this.slice(this.#countBefore(index + 1));
+  }
+
+  #countBefore(index: number): number {
+    const { invoked } = this.#table;
+    return firstPosition(this.length, (position) => (invoked[this.rows[position] as number] as number) >= index);
+  }
 }
 
 /** The first of `count` positions that passes a test which all later ones pass too, or `count` if none does. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../src/history/group-by.js';
 import type { Operation } from '../../../src/history/op.js';
 import { operationAt, type Anomaly } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
@@ -39,7 +40,7 @@ export function findingsOf(
   page?: string,
 ): Findings {
   const nodes = results.nodes.map(({ name }) => name);
-  const course: Course = { byKey: history.byKey, nodes };
+  const course: Course = { byKey: history.clientsByKey, nodes };
   const explained = parseExplained(results).slice(0, MOST_KEYS);
   const blocked = new Set(explained.map((one) => one.operations.find(({ id }) => id === one.blocked)?.begin));
   const walked = explained.length > 0 ? [] : walkedOf(decisiveFindings(results));
@@ -52,7 +53,8 @@ export function findingsOf(
       const key = anomaly.key ?? culprit?.invoke.key;
       const keyPosition = isViolation ? explained.findIndex((one) => one.key === key) : -1;
       const explanation = explanationLink(page, walked.indexOf(anomaly), keyPosition);
-      const lost = isViolation ? lostWriteOf(anomaly, proof, culprit, course) : undefined;
+      const lostWrite = isViolation ? lostWriteOf(anomaly, proof, culprit, course) : undefined;
+      const lost = operationAt(proof, lostWrite?.invoke.index) ?? lostWrite;
       const abandonment = isViolation ? abandonmentOf(anomaly, history) : undefined;
       const operations = withAbandoned(proof, abandonment);
       findings.set(anomaly, { anomaly, number: findings.size, operations, culprit, lost, abandonment, explanation });
@@ -65,8 +67,8 @@ export function findingsOf(
 function withAbandoned(proof: readonly Operation[], abandonment: Abandonment | undefined): readonly Operation[] {
   if (abandonment === undefined) return proof;
   const { writes, between = [] } = abandonment;
-  const all = new Set([...proof, ...writes.slice(-MAX_ABANDONED), ...between]);
-  return [...all].sort((a, b) => a.invoke.index - b.invoke.index);
+  const all = groupBy([...proof, ...writes.slice(-MAX_ABANDONED), ...between], ({ invoke }) => invoke.index);
+  return [...all.values()].map(([first]) => first).sort((a, b) => a.invoke.index - b.invoke.index);
 }
 
 /** The page explains either findings or keys. A position is -1 if it does not explain this one. */

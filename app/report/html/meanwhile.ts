@@ -1,4 +1,5 @@
 import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
+import type { OperationList } from '../../../src/history/operation-list.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { lastMessages } from '../../../src/log-tail.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
@@ -35,7 +36,7 @@ export interface Circumstances {
   readonly nodes: readonly string[];
   readonly log: readonly LogLine[];
   /** The client operations on each key. */
-  readonly byKey?: ReadonlyMap<Key | undefined, readonly Operation[]>;
+  readonly byKey?: ReadonlyMap<Key | undefined, OperationList>;
 }
 
 /** A fault with a description of its effect: `partition halves: n1, n2 | n3, n4, n5`. */

@@ -3,7 +3,7 @@ import { callText } from '../../../src/history/call-text.js';
 import { changesData, stepsOf } from '../../../src/history/changes.js';
 import { rangeStepsOf } from '../../../src/history/ranges.js';
 import { answeredBy, type Operation } from '../../../src/history/op.js';
-import { briefOf, type Anomaly } from '../../shared/findings.js';
+import { briefOf, operationAt, type Anomaly } from '../../shared/findings.js';
 import { clip, plural, showTime, showValue } from '../../shared/text.js';
 import type { NodeNames } from '../../store/node-names.js';
 import {
@@ -104,7 +104,7 @@ function pictureOf(finding: Drawn): Picture {
 export function abridged({ operations, culprit, lost, abandonment }: Drawn, limit: number): readonly Operation[] {
   if (operations.length <= limit) return operations;
   const half = Math.floor((limit - 1) / 2);
-  const kept = [culprit, lost, abandonment?.suspect];
+  const kept = [culprit, lost, operationAt(operations, abandonment?.suspect.invoke.index)];
   return operations.filter((operation, i) => i < half || i >= operations.length - half || kept.includes(operation));
 }
 

@@ -64,12 +64,12 @@ export function renderHtml(
   const { spans } = history;
   const zeroWallMs = results.zeroWallMs ?? Date.parse(run.started);
   const dated = logs.map((log) => ({ ...log, lines: log.lines.map((line) => withYear(line, zeroWallMs)) }));
-  const { lines, undated } = placeLines(dated, ops, zeroWallMs);
+  const { lines, undated } = placeLines(dated, history.recorded, zeroWallMs);
   const shortened = logs.filter((log) => log.omitted > 0);
   const omitted = Object.fromEntries(shortened.map((log) => [spans.names.source(log.source), log.omitted]));
   const data = pageData(ops, operations, spans, results, { lines, omitted });
   const troubles = listItems(troublesOf(results));
-  const circumstances = { spans, nodes: data.nodes, log: lines, byKey: history.byKey };
+  const circumstances = { spans, nodes: data.nodes, log: lines, byKey: history.clientsByKey };
   const findings = findingsOf(results, history, operations, explanation);
   const { tests, rounds } = results;
   const [ofTests, besidesTests] = splitFindings(results, findings);

@@ -97,7 +97,7 @@ export function storyOf(
     nodes,
     sent,
     culprit,
-    lost: anomaly && lostWriteOf(anomaly, named, culprit, { byKey: history.byKey, nodes }),
+    lost: anomaly && lostWriteOf(anomaly, named, culprit, { byKey: history.clientsByKey, nodes }),
     folded: false,
     messages: messages.shown,
     notes: nearest(notes, MAX_NOTES, ({ atNs }) => distance(atNs, moments)),

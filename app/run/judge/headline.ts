@@ -114,7 +114,7 @@ async function invalidHeadline(
 
 /** The calls around a finding that did not succeed, and the messages that were cut or held meanwhile. */
 function callsAround(finding: StoredAnomaly, { history, abandonment }: Evidence): string | undefined {
-  const unsuccessful = callsText(finding, history.clientOperations, abandonment?.writes);
+  const unsuccessful = callsText(finding, history.recorded.table, abandonment?.writes);
   // The cause has named the abandoned writes, and no message was hit when the damage was done.
   if (abandonment?.isOnlyFault === true) return unsuccessful;
   const texts = [abandonment && `${abandonmentWords(abandonment)}.`, unsuccessful, hitsText(finding, history)];

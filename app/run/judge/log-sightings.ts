@@ -1,10 +1,11 @@
 /** Places the matching lines of a log in the run, and finds their excuses. */
 import { soundsDeliberate } from '../../../src/crash-lines.js';
-import { clocksNote, exitNote, phaseStart } from '../../../src/history/notes.js';
-import type { Op } from '../../../src/history/op.js';
+import { groupBy } from '../../../src/history/group-by.js';
+import { exitNote, phaseStart } from '../../../src/history/notes.js';
+import { SpanIndex } from '../../../src/history/spans.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { placeLines } from '../../analysis/log-lines.js';
+import { LogTimes } from '../../analysis/log-lines.js';
 import { logMessage } from '../../shared/log-text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
 import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
@@ -38,10 +39,18 @@ export interface LogSearch {
   /** The events at which the load began and the run was done. */
   readonly loadEvent: number;
   readonly doneEvent: number;
-  /** The readings of the clocks and the last event, which is all that `placeLines` needs of the history. */
-  readonly clockEvents: readonly Op[];
-  readonly exitEvents: readonly Op[];
-  readonly zeroWallMs: number | undefined;
+  /** Undefined if the run does not say when it began. */
+  readonly times: LogTimes | undefined;
+  /** By node, if it ever exited unexpectedly. */
+  readonly exits: ReadonlyMap<string, Exits>;
+}
+
+/** The unexpected exits of one node. */
+interface Exits {
+  /** Their times, with the margin in which the last lines lie. */
+  readonly times: SpanIndex<unknown>;
+  /** The different lines that say why. */
+  readonly lines: readonly string[];
 }
 
 export function logSearchOf(
@@ -50,17 +59,29 @@ export function logSearchOf(
   history: AnalyzedHistory,
   zeroWallMs: number | undefined,
 ): LogSearch {
-  const { ops } = history;
+  const { notes } = history;
   return {
     patterns,
     excuses: new LogExcuses(plan, history),
     isDeployed: plan.deployed !== undefined,
-    loadEvent: phaseStart(ops, 'load')?.index ?? 0,
-    doneEvent: phaseStart(ops, 'done')?.index ?? Infinity,
-    clockEvents: [...ops.filter((op) => clocksNote(op) !== undefined), ...ops.slice(-1)],
-    exitEvents: ops.filter((op) => exitNote(op) !== undefined),
-    zeroWallMs,
+    loadEvent: phaseStart(notes, 'load')?.index ?? 0,
+    doneEvent: phaseStart(notes, 'done')?.index ?? Infinity,
+    times: zeroWallMs === undefined ? undefined : new LogTimes(history.recorded, zeroWallMs),
+    exits: exitsIn(history),
   };
+}
+
+function exitsIn({ notes }: AnalyzedHistory): LogSearch['exits'] {
+  const all = notes.flatMap((op) => {
+    const exit = exitNote(op);
+    return exit === undefined ? [] : { ...exit, time: op.time };
+  });
+  const exits = new Map<string, Exits>();
+  for (const [node, ofNode] of groupBy(all, (exit) => exit.node)) {
+    const times = new SpanIndex(ofNode, ({ time }) => [time - EXIT_NS, time + EXIT_NS]);
+    exits.set(node, { times, lines: [...new Set(ofNode.flatMap(({ line }) => line ?? []))] });
+  }
+  return exits;
 }
 
 /** Yields the matches of a log, each with its place in the run and its excuse. */
@@ -73,11 +94,12 @@ export async function* sightingsIn(log: NodeLog, search: LogSearch): AsyncGenera
 }
 
 /** The checker of crashes judges such a line. The healing may repeat a crash without a note of its own. */
-function endedProgram({ node, time, text }: Sighting, { exitEvents }: LogSearch): boolean {
+function endedProgram({ node, time, text }: Sighting, search: LogSearch): boolean {
+  const exits = search.exits.get(node);
+  if (exits === undefined) return false;
+  if (time === undefined || exits.times.any(time)) return true;
   const message = logMessage(text).replace(/\.$/, '');
-  const ofNode = exitEvents.filter((op) => exitNote(op)?.node === node);
-  const isAtExit = ofNode.some((op) => Math.abs(op.time - (time ?? op.time)) <= EXIT_NS);
-  return isAtExit || ofNode.some((op) => exitNote(op)?.line?.startsWith(message));
+  return exits.lines.some((line) => line.startsWith(message));
 }
 
 /** Takes the matches of one log in order, because an earlier line can excuse a later one. */
@@ -139,11 +161,10 @@ class LogReader {
     return soundsDeliberate(text) ? 'deliberate' : this.#search.excuses.excuseForCrash(this.#log.node, text, time);
   }
 
-  /** The time of the last of some lines, by their timestamps. */
+  /** The latest time of some lines, by their timestamps. */
   #timestampOf(lines: readonly string[]): number | undefined {
     const { node } = this.#log;
-    const { clockEvents, zeroWallMs } = this.#search;
-    if (zeroWallMs === undefined) return undefined;
-    return placeLines([{ source: node, node, lines, omitted: 0 }], clockEvents, zeroWallMs).lines.at(-1)?.time;
+    const placed = this.#search.times?.place({ source: node, node, lines });
+    return placed && Math.max(...placed.map(({ time }) => time));
   }
 }

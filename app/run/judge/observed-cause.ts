@@ -1,7 +1,7 @@
 /** Tells what the run saw around a finding: the last right answer, what changed, and whether the value came back. */
 import { callText } from '../../../src/history/call-text.js';
 import { changesData, hasSteps, isAddition } from '../../../src/history/changes.js';
-import type { Operation } from '../../../src/history/op.js';
+import { isSameOperation, type Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { leadingIncident, placeOf, type Incident, type Place } from '../../analysis/incident.js';
 import { precedes, type Miss } from '../../analysis/lost-write.js';
@@ -38,7 +38,7 @@ function answersSentence({ from, at, miss, lost, proof }: Incident): string {
   const first = from.node ?? 'The system';
   const second = at.node ?? 'the system';
   if (miss !== undefined) {
-    const verb = miss.lastRight === miss.write ? 'acknowledged' : 'still had';
+    const verb = isSameOperation(miss.lastRight, miss.write) ? 'acknowledged' : 'still had';
     const wrong = `${at.node === from.node ? '' : `${second} `}answered ${lackWords(miss)} at ${moment(at.time)}`;
     return `${first} ${verb} ${valueWords(miss)} at ${moment(from.time)}, and ${wrong}.`;
   }

@@ -287,7 +287,7 @@ async function tellingLine(standstill: Standstill): Promise<string | undefined> 
 /** Reads the nodes' logs up to the end of the standstill. A line that also came before the first fault is routine. */
 async function unusualLogs({ readLogs, history, results, to }: Standstill): Promise<UnusualLogs> {
   const logs = (await readLogs?.())?.filter(({ node }) => node !== undefined) ?? [];
-  const { lines, undated } = placeLines(logs, history.ops, results.zeroWallMs ?? 0);
+  const { lines, undated } = placeLines(logs, history.recorded, results.zeroWallMs ?? 0);
   const firstFaultNs = history.faults[0]?.from ?? -Infinity;
   const routine = new Set(lines.filter(({ time }) => time < firstFaultNs).map(shapeOf));
   return {
