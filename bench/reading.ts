@@ -20,6 +20,7 @@ interface Form {
   /** Its records, if they are not plain events. */
   readonly records?: (events: Iterable<Op>) => Iterable<Item>;
   readonly line?: (record: Item) => string;
+  readonly isKeyed?: true;
   readonly isPacked?: true;
   readonly isPiped?: true;
 }
@@ -58,6 +59,7 @@ const edn = (record: Item): string =>
     .join(', ')}}`;
 
 const plain = ({ process, type, f, value }: Op): Item => ({ process, type, f, value });
+const paired = (op: Op): Item => ({ ...plain(op), value: [op.key, op.value] });
 
 function each(recordOf: (op: Op) => Item): (events: Iterable<Op>) => Iterable<Item> {
   return function* (events) {
@@ -163,6 +165,16 @@ const PARTS: Readonly<Record<string, Part>> = {
       { label: '  EDN with gzip, on standard input', line: edn, isPacked: true, isPiped: true },
     ],
   },
+  keyed: {
+    model: 'register',
+    events: (operations) => generate({ kind: 'uniq', clients: 10, operations, keys: 100, valid: true }),
+    share: 1,
+    forms: [
+      { label: 'plain NDJSON events of 100 keys', records: each((op) => ({ ...plain(op), key: op.key })) },
+      { label: '  keys in the values, with --keyed', records: each(paired), isKeyed: true },
+      { label: '  the same in EDN', records: each(paired), line: edn, isKeyed: true },
+    ],
+  },
   transactions: {
     model: 'list-append',
     events: (transactions) => storeEvents({ ...STORE, hasLists: true, transactions }),
@@ -198,8 +210,8 @@ async function measure({ model, events, share, forms }: Part, length: number, di
     await writeHistory(records(events(operations)), fileOf(n), line);
     if (isPacked) writeFileSync(fileOf(n), gzipSync(readFileSync(fileOf(n))));
   }
-  const runs = forms.map(({ isPiped }, n) => () => {
-    const args = ['check', isPiped ? '-' : fileOf(n), '--model', model];
+  const runs = forms.map(({ isKeyed, isPiped }, n) => () => {
+    const args = ['check', isPiped ? '-' : fileOf(n), '--model', model, ...(isKeyed ? ['--keyed'] : [])];
     return runCommand(args, isPiped && fileOf(n));
   });
   const all = await inTurn(Number(optionOf('rounds') ?? 3), runs);

@@ -62,8 +62,7 @@ export async function readTable(
     const list = await sessions.read(text.chunks, { ...opening, source: opening.name });
     return { table: step(options.timer, Infinity, 'events', () => list.table(initial)), torn: undefined, initial };
   }
-  const needsParser = !mayScan || (format === 'ndjson' && options.keyed === true);
-  if (needsParser || !canScan(format)) return parseTable(await eventsIn(text, opening), source, options, row, events);
+  if (!mayScan || !canScan(format)) return parseTable(await eventsIn(text, opening), source, options, row, events);
   return scanTable(text, format, {
     ...opening,
     source: opening.name,

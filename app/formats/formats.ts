@@ -120,8 +120,9 @@ const EVENT_FORMATS = {
     example: '{"process":0,"type":"invoke","f":"write","value":3}, one per line',
     looksLike: isNdjson,
     open: async (chunks, options, onTorn) => {
-      const batches = readBatches(chunks, options.source, onTorn, options);
-      return options.keyed === true ? withKeys(batches, options) : batches;
+      if (options.keyed !== true) return readBatches(chunks, options.source, onTorn, options);
+      const { keySplitter } = await import('./import/keyed-lines.js');
+      return readBatches(chunks, options.source, onTorn, options, keySplitter(options));
     },
     writer: async () => ndjsonLine,
   },
@@ -262,14 +263,6 @@ export function ndjsonLine(op: Op): string {
   const { index, time, process, type, f, value, key, node, routed, readOnly, final, pauseMs, error } = op;
   const marks = { routed, readOnly, final, pauseMs };
   return jsonOf({ index, time, process, type, f, value, key, node, ...marks, error, requests: op.requests });
-}
-
-/** Splits [key, value] tuples into key and value. */
-async function* withKeys(batches: Batches, options: ImportOptions): Batches {
-  const { Assembler } = await import('./import/assemble.js');
-  // The reader has already checked the order.
-  const assembler = new Assembler({ ...options, onStamp: () => undefined });
-  for await (const batch of batches) yield batch.map((op) => assembler.add({ ...op, place: { line: op.index + 1 } }));
 }
 
 async function* linewise(

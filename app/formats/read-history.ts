@@ -2,6 +2,7 @@ import { closeSync, constants, createReadStream, openSync, readSync, statSync } 
 import { Socket } from 'node:net';
 import type { Key, Op, ProcessId } from '../../src/history/op.js';
 import { eachLine, readLines, unreadableError, type Line } from './lines.js';
+import type { SplitKey } from './import/keyed-lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
 import type { ReadTimer } from './read-timer.js';
@@ -45,8 +46,10 @@ export async function* readBatches(
   name: string,
   onTorn: (torn: ReadResult['torn']) => void,
   watch?: OrderWatch & { readonly timer?: ReadTimer | undefined },
+  splitKey?: SplitKey,
 ): AsyncGenerator<readonly Op[]> {
   const reader = new OpReader(name, new Map(), new EventOrder(watch));
+  reader.splitKey = splitKey;
   yield* reader.batches(chunks, watch?.timer);
   onTorn(reader.torn);
 }
@@ -107,6 +110,8 @@ function streamOf(path: string, mayGiveUp: boolean): AsyncIterable<Buffer> {
 class OpReader {
   torn: ReadResult['torn'];
   renumbered = false;
+  /** Set for `--keyed`. */
+  splitKey: SplitKey | undefined;
   readonly #file: string;
   readonly #names = new Map<unknown, Key>();
   #count = 0;
@@ -139,7 +144,8 @@ class OpReader {
     this.#pair(line, place, text);
     const index = this.#count++;
     if (line.index !== index) this.renumbered = true;
-    return this.#op(line, index, this.#order.timeFor(line.time));
+    const op = this.#op(line, index, this.#order.timeFor(line.time));
+    return this.splitKey?.(op, place.line) ?? op;
   }
 
   #pair(line: OpLine, place: LinePlace, text: string): void {

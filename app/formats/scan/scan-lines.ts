@@ -5,10 +5,12 @@ import { EventOrder } from '../event-order.js';
 import type { Fields } from '../fields.js';
 import { tornLine } from '../json-error.js';
 import { bareLine, longLineError, MAX_EVENT_BYTES } from '../lines.js';
-import { assertCompletes, assertInOrder, opLineOf, parseOpLine, type OpLine } from '../parse-op.js';
+import { assertCompletes, assertInOrder, opLineOf, parseOpLine } from '../parse-op.js';
 import type { ReadResult } from '../read-history.js';
 import { step, type ReadTimer } from '../read-timer.js';
 import type { EventScanner } from './event-scanner.js';
+import type { SampleEvent } from './layouts.js';
+import type { KeyedLines } from './scan-keys.js';
 import type { ScanOptions, TableReader } from './table-reader.js';
 import { scannerOf } from './stepped.js';
 
@@ -20,17 +22,19 @@ export class LineReader implements TableReader {
   readonly #timer: ReadTimer | undefined;
   readonly #builder: TableBuilder;
   readonly #scanner: EventScanner;
+  readonly #keyed: KeyedLines | undefined;
   /** How many of the bytes that have not been used are known to have no newline. */
   #searched = 0;
 
-  constructor(builder: TableBuilder, options: ScanOptions) {
+  constructor(builder: TableBuilder, options: ScanOptions, keyed?: KeyedLines) {
     this.#file = options.source;
     this.#timer = options.timer;
     this.#builder = builder;
+    this.#keyed = keyed;
     this.#scanner = scannerOf(builder, {
       order: new EventOrder(options),
       syntax: 'ndjson',
-      isKeyed: false,
+      isKeyed: keyed !== undefined,
       parseValue: jsonValue,
       eventOf: (fields) => this.#sampleLine(fields),
     });
@@ -67,10 +71,11 @@ export class LineReader implements TableReader {
   }
 
   /** The scanner has no field for the mark of a client that picks its nodes. */
-  #sampleLine(fields: Fields): OpLine | undefined {
+  #sampleLine(fields: Fields): SampleEvent | undefined {
     const line = opLineOf(fields);
     const needsMark = line?.routed === true && this.#builder.circumstances !== undefined;
-    return needsMark ? undefined : line;
+    if (line === undefined || needsMark) return undefined;
+    return this.#keyed === undefined ? line : this.#keyed.sample(line);
   }
 
   #parseLine(written: string, terminated: boolean): void {
@@ -83,9 +88,9 @@ export class LineReader implements TableReader {
     const { order } = this.#scanner;
     assertInOrder(line, order, place, text);
     const { process, type, f, value, key, node, routed, error, ignored } = line;
-    if (type !== 'invoke') assertCompletes(line, this.#builder.invocationOf(process), place, text);
+    if (type !== 'invoke') assertCompletes(line, (this.#keyed ?? this.#builder).invocationOf(process), place, text);
     const index = this.#scanner.events++;
-    this.#builder.add({
+    const op = {
       index,
       time: order.timeFor(line.time),
       process,
@@ -97,7 +102,9 @@ export class LineReader implements TableReader {
       ...(routed === undefined ? {} : { routed }),
       ...(error === undefined ? {} : { error }),
       ...(ignored === undefined ? {} : { ignored }),
-    });
+    };
+    if (this.#keyed === undefined) this.#builder.add(op);
+    else this.#keyed.add(op, this.line);
   }
 }
 

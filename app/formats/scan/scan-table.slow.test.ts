@@ -85,6 +85,7 @@ it.each<[keyof typeof KINDS, Content, Syntax]>([
   ['events', 'registers', 'ndjson'],
   ['events', 'registers', 'json'],
   ['events', 'registers', 'edn'],
+  ['events', 'keyed', 'ndjson'],
   ['events', 'keyed', 'json'],
   ['events', 'keyed', 'edn'],
   ['events', 'transactions', 'ndjson'],

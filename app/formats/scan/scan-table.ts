@@ -65,7 +65,11 @@ async function readerOf(
   rows: number,
   options: ScanOptions,
 ): Promise<TableReader> {
-  if (syntax === 'ndjson') return new LineReader(builder, options);
-  const { MapReader } = await import('./scan-maps.js');
-  return new MapReader(builder, syntax, rows, options);
+  if (syntax !== 'ndjson') {
+    const { MapReader } = await import('./scan-maps.js');
+    return new MapReader(builder, syntax, rows, options);
+  }
+  if (options.keyed !== true) return new LineReader(builder, options);
+  const { KeyedLines } = await import('./scan-keys.js');
+  return new LineReader(builder, options, new KeyedLines(builder, options));
 }
