@@ -5,6 +5,7 @@ import { canonical } from './canonical.js';
 import { changesData, writtenValue } from './changes.js';
 import type { RecordedFault } from './faults.js';
 import { answeredBy, type Op, type Operation } from './op.js';
+import { SpanIndex } from './spans.js';
 
 /** A server may go on with a request for this long after its client has left, or react this late to a fault. */
 const AFTERMATH_NS = NS_PER_S;
@@ -35,8 +36,20 @@ export function abandonedWithin(operations: readonly Operation[], from: number, 
 export function hadNoOtherFault(operations: readonly Operation[], faults: readonly RecordedFault[]): boolean {
   const firstNs = Math.min(...operations.map(({ invoke }) => invoke.time));
   const last = Math.max(...operations.map((operation) => endOf(operation).index));
+  return !otherFaultsIn(faults).any(firstNs, last);
+}
+
+/** Thousands of lost writes may ask about the same faults. */
+const OTHER_FAULTS = new WeakMap<readonly RecordedFault[], SpanIndex<RecordedFault>>();
+
+/** Each span begins with the index of an event, and ends with a time. */
+function otherFaultsIn(faults: readonly RecordedFault[]): SpanIndex<RecordedFault> {
+  const known = OTHER_FAULTS.get(faults);
+  if (known !== undefined) return known;
   const others = faults.filter((fault) => !abandonsWrites(fault));
-  return others.every(({ startIndex, to }) => startIndex > last || to + AFTERMATH_NS < firstNs);
+  const index = new SpanIndex(others, ({ startIndex, to }) => [startIndex, to + AFTERMATH_NS]);
+  OTHER_FAULTS.set(faults, index);
+  return index;
 }
 
 function narrowed(write: Operation, wrong: Operation, ofKey: readonly Operation[]): Omit<Disappearance, 'abandoned'> {

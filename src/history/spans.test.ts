@@ -13,6 +13,8 @@ it('finds the same spans as a scan, in their original order', () => {
         const expected = spans.filter(([start, end]) => start <= to && end >= from);
         expect(index.touching(from, to)).toEqual(expected);
         expect(index.any(from, to)).toBe(expected.length > 0);
+        expect(index.firstAfter(from)).toBe(spans.find(([start]) => start > from));
+        expect(index.lastBefore(from)).toBe(spans.findLast(([, end]) => end < from));
       }
     }),
   );

@@ -13,6 +13,9 @@ export class SpanIndex<Item> {
   readonly #reach: Float64Array;
   /** A binary tree of the latest ends. Its root is at 1, and its second half has a leaf for each item. */
   readonly #tree: Float64Array;
+  /** In the original order: the latest start of an item and all before it, and the earliest end of it and all after. */
+  readonly #latestStarts: Float64Array;
+  readonly #earliestEnds: Float64Array;
   /** The last result of `#startedBy`. Callers mostly ask in order of time. */
   #started = 0;
 
@@ -22,12 +25,15 @@ export class SpanIndex<Item> {
     // The difference of two infinite starts is NaN, which counts as a tie.
     const order = [...spans.keys()].sort((a, b) => startOf(a) - startOf(b));
     const ends = Float64Array.from(order, (position) => (spans[position] as Span)[1]);
-    let latest = -Infinity;
     this.#items = items;
     this.#order = order;
     this.#starts = Float64Array.from(order, startOf);
-    this.#reach = ends.map((end) => (latest = Math.max(latest, end)));
+    this.#reach = running(ends, Math.max);
     this.#tree = treeOfMaxima(ends);
+    const startsInOrder = Float64Array.from(spans, ([from]) => from);
+    const endsInOrder = Float64Array.from(spans, ([, to]) => to);
+    this.#latestStarts = running(startsInOrder, Math.max);
+    this.#earliestEnds = running(endsInOrder.reverse(), Math.min).reverse();
   }
 
   /** Whether any span touches the one given. Without `to`, whether any contains `from`. */
@@ -53,6 +59,18 @@ export class SpanIndex<Item> {
     return found.sort((a, b) => a - b).map((position) => this.#items[position] as Item);
   }
 
+  /** The first item that starts after a point. */
+  firstAfter(point: number): Item | undefined {
+    const items = this.#items;
+    return items[firstPosition(items.length, (position) => (this.#latestStarts[position] as number) > point)];
+  }
+
+  /** The last item that ends before a point. */
+  lastBefore(point: number): Item | undefined {
+    const items = this.#items;
+    return items[firstPosition(items.length, (position) => (this.#earliestEnds[position] as number) >= point) - 1];
+  }
+
   /** How many spans start at this point or before it. */
   #startedBy(point: number): number {
     const starts = this.#starts;
@@ -64,6 +82,12 @@ export class SpanIndex<Item> {
     }
     return this.#started;
   }
+}
+
+/** For each value, the one that `choose` prefers among it and all before it. */
+function running(values: Float64Array, choose: (a: number, b: number) => number): Float64Array {
+  let chosen = values[0] as number;
+  return values.map((value) => (chosen = choose(chosen, value)));
 }
 
 function treeOfMaxima(values: Float64Array): Float64Array {
