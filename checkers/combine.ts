@@ -57,7 +57,7 @@ export async function judge(checkers: readonly Checker[], history: History, cont
   for (const [i, checker] of checkers.entries()) {
     const end = context.deadline ?? { ...deadlineIn(context.timeLimitMs), graceMs: Infinity };
     const isShared = end === context.deadline && i < checkers.length - 1;
-    const deadline = isShared ? leavingTime(end, history.ops.length, KEPT_SHARE) : end;
+    const deadline = isShared ? leavingTime(end, history.length, KEPT_SHARE) : end;
     // A plug-in may pass it on to the library, which refuses 0.
     const timeLimitMs = Math.max(1, Math.ceil(msLeft(deadline)));
     outcomes.push(await outcomeOf(checker, history, { ...context, models, timeLimitMs, deadline }));

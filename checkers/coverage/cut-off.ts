@@ -1,7 +1,7 @@
 /** Decides who needs a majority, and which cuts took it away. */
 import type { RecordedFault } from '../../src/index.js';
 import { peersOf, replicasOf, type Layout } from '../shared/layout.js';
-import { successionsOf, type Reign } from './failovers.js';
+import { reignAt, successionsOf, type Reign } from './failovers.js';
 import { isBetweenNamed } from './fault-aim.js';
 
 /** The sets of nodes that elect a leader. If none is known, every replicated tier may do so. */
@@ -32,6 +32,6 @@ export function leaderCuts(
   const successions = successionsOf(reigns);
   // The monitor may note the first leader only after the first fault has begun.
   const leadersAt = (ns: number): readonly Reign[] =>
-    successions.flatMap((succession) => succession.findLast(({ time }) => time <= ns) ?? succession.slice(0, 1));
+    successions.flatMap((succession) => reignAt(succession, ns) ?? succession.slice(0, 1));
   return cuts.filter((cut) => leadersAt(cut.from).some((leader) => isolates(cut, leader, layout)));
 }

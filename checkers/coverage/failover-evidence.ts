@@ -1,19 +1,12 @@
-import {
-  anyInForce,
-  NS_PER_MS,
-  type Anomaly,
-  type CheckContext,
-  type RecordedFault,
-  type Timing,
-} from '../../src/index.js';
-import { namesNodes, plural, STEERED } from '../../src/internal.js';
+import { NS_PER_MS, type Anomaly, type CheckContext, type RecordedFault, type Timing } from '../../src/index.js';
+import { namesNodes, plural, SpanIndex, STEERED } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { emptyGroups, isDivided, peersOf, replicasOf, type Layout } from '../shared/layout.js';
 import { listOf, showShards } from '../shared/words.js';
 import { electoratesOf, isolates, leaderCuts } from './cut-off.js';
 import { isAimed, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
-import { isCut, isPause, successionsOf, type Failover, type Reign } from './failovers.js';
+import { isCut, isPause, reignAt, successionsOf, type Failover, type Reign } from './failovers.js';
 
 /** What a run did, as far as it bears on failover. `faults` are those that took effect. */
 export interface Course {
@@ -75,7 +68,9 @@ export function failoverEvidence(course: Course, timing: Timing, context: CheckC
 function missingFailover(course: Course, trial: Trial | undefined): Anomaly | undefined {
   const { faults, reigns, layout } = course;
   const cuts = trial === undefined || sparesLeader(trial) ? [] : trial.cuts;
-  const hits = [...leaderCuts(cuts, reigns, layout), ...faults.filter((fault) => stopsLeader(fault, course))];
+  const successions = successionsOf(reigns);
+  const stops = faults.filter((fault) => stopsLeader(fault, successions, layout));
+  const hits = [...leaderCuts(cuts, reigns, layout), ...stops];
   if (cuts.length === 0 && hits.length === 0) return undefined;
   const finding = {
     kind: 'failover-missing',
@@ -88,9 +83,9 @@ function missingFailover(course: Course, trial: Trial | undefined): Anomaly | un
 }
 
 /** Whether a fault has paused or stopped a leader, and has left enough of its peers to replace it. */
-function stopsLeader(fault: RecordedFault, { reigns, layout }: Course): boolean {
+function stopsLeader(fault: RecordedFault, successions: readonly (readonly Reign[])[], layout: Layout): boolean {
   if (!isPause(fault) && fault.harm.state !== 'killed') return false;
-  const leaders = successionsOf(reigns).flatMap((all) => all.findLast(({ time }) => time <= fault.from) ?? []);
+  const leaders = successions.flatMap((succession) => reignAt(succession, fault.from) ?? []);
   return leaders.some(({ node, group }) => {
     const peers = peersOf(layout, node, group);
     const stopped = peers.filter((peer) => fault.targets.includes(peer));
@@ -218,9 +213,10 @@ function lacksGrudge({ faults, reigns }: Course, timing: Timing, context: CheckC
   const changes = successionsOf(reigns).flatMap((succession) =>
     succession.filter(({ node }, i) => i > 0 && node !== succession[i - 1]?.node),
   );
+  const changeTimes = new SpanIndex(changes, ({ time }) => [time, time]);
   const neededMs = timing.declared?.ms ?? (reigns.length === 0 ? 1 : 2) * timing.quietMs;
   const mayBeEvidence = (fault: RecordedFault): boolean =>
-    !isCut(fault) || lasted(fault, neededMs) || changes.some(({ time }) => anyInForce([fault], time));
+    !isCut(fault) || lasted(fault, neededMs) || changeTimes.any(fault.from, fault.to);
   const suspects = faults.filter((fault) => isUndescribed(fault) && mayBeEvidence(fault));
   const [first] = suspects;
   if (first === undefined) return undefined;
@@ -263,5 +259,5 @@ function whyTooShort(trial: Trial, timing: Timing): string {
 }
 
 function showLongest(cuts: readonly RecordedFault[]): string {
-  return showSeconds(Math.max(...cuts.map(lengthMs)));
+  return showSeconds(cuts.reduce((longest, cut) => Math.max(longest, lengthMs(cut)), -Infinity));
 }

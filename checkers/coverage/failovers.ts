@@ -1,5 +1,15 @@
 import { NS_PER_MS, type History, type RecordedFault } from '../../src/index.js';
-import { groupBy, isRace, leaderNote, roundEndNote, roundStartNote, scopeIn } from '../../src/internal.js';
+import {
+  firstPosition,
+  groupBy,
+  inForce,
+  isRace,
+  leaderNote,
+  roundEndNote,
+  roundStartNote,
+  scopeIn,
+  type SpanIndex,
+} from '../../src/internal.js';
 import { mayHit } from './fault-aim.js';
 import { tookEffect } from './fault-words.js';
 import { peersOf, replicasOf, type Layout } from '../shared/layout.js';
@@ -38,7 +48,7 @@ export const isPause = ({ harm }: RecordedFault): boolean => harm.state === 'pau
 
 /** Who led when, according to the monitor and the rounds. Empty if the system names no leader. */
 export function reignsOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Reign[] {
-  const monitored = history.ops.flatMap((op): readonly Reign[] => {
+  const monitored = history.notes.flatMap((op): readonly Reign[] => {
     const note = leaderNote(op);
     return note === undefined ? [] : [{ time: op.time, ...note }];
   });
@@ -50,20 +60,25 @@ export function reignsOf(history: History, faults: readonly RecordedFault[], lay
 }
 
 /** The leaders that the rounds found at their start, and the successors that they waited for. */
-function reignsInRounds({ ops }: History, faults: readonly RecordedFault[]): readonly Reign[] {
+function reignsInRounds({ notes }: History, faults: readonly RecordedFault[]): readonly Reign[] {
+  const started = byStartIndex(faults);
   const reigns: Reign[] = [];
   let groupOfRound: string | undefined;
-  for (const op of ops) {
+  for (const op of notes) {
     const start = roundStartNote(op);
     if (start !== undefined) groupOfRound = groupIn(start);
     if (typeof start?.leader === 'string') reigns.push({ node: start.leader, group: groupOfRound, time: op.time });
     for (const { fault: index, to, ms } of roundEndNote(op)?.elections ?? []) {
-      const fault = faults.find(({ startIndex }) => startIndex === index);
+      const fault = started.get(index);
       const time = (fault?.from ?? op.time) + ms * NS_PER_MS;
       if (typeof to === 'string') reigns.push({ node: to, group: groupIn(fault?.details) ?? groupOfRound, time });
     }
   }
   return reigns;
+}
+
+function byStartIndex(faults: readonly RecordedFault[]): ReadonlyMap<number, RecordedFault> {
+  return new Map(faults.map((fault) => [fault.startIndex, fault]));
 }
 
 function groupIn(value: unknown): string | undefined {
@@ -76,21 +91,27 @@ export function successionsOf(reigns: readonly Reign[]): readonly (readonly Reig
   return [...groupBy(reigns, ({ group }) => group).values()];
 }
 
+/** The reign of a succession at a time. Undefined if none had begun. */
+export function reignAt(succession: readonly Reign[], time: number): Reign | undefined {
+  return succession[firstPosition(succession.length, (position) => (succession[position] as Reign).time > time) - 1];
+}
+
 /** The times at which another node took over from a leader that a fault had hit, in any group. */
 export function failoversOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
   const reigns = reignsOf(history, faults, layout);
   if (reigns.length === 0) return inferred(history, faults, replicasOf(layout));
-  const failovers = successionsOf(reigns).flatMap((succession) => failoversIn(succession, faults, layout));
+  const active = inForce(faults);
+  const failovers = successionsOf(reigns).flatMap((succession) => failoversIn(succession, active, layout));
   return failovers.sort((a, b) => a.time - b.time);
 }
 
-function failoversIn(reigns: readonly Reign[], faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
+function failoversIn(reigns: readonly Reign[], faults: SpanIndex<RecordedFault>, layout: Layout): readonly Failover[] {
   return reigns.flatMap((reign, i) => {
     const before = reigns[i - 1];
     if (before === undefined || before.node === reign.node) return [];
-    const hits = faults.filter(
-      (fault) => fault.from <= reign.time && fault.to > before.time && affects(fault, before, layout),
-    );
+    const hits = faults
+      .touching(before.time, reign.time)
+      .filter((fault) => fault.to > before.time && affects(fault, before, layout));
     return failoverBetween(before, reign, hits) ?? [];
   });
 }
@@ -99,7 +120,7 @@ function failoversIn(reigns: readonly Reign[], faults: readonly RecordedFault[],
 function failoverBetween(before: Reign, after: Reign, hits: readonly RecordedFault[]): Failover | undefined {
   if (hits.length === 0) return undefined;
   const { group, time, since = time } = after;
-  const lastHitNs = Math.max(...hits.map(({ from }) => from));
+  const lastHitNs = hits.reduce((latest, { from }) => Math.max(latest, from), -Infinity);
   const race = hits.findLast((fault) => isRace(fault) && fault.from === lastHitNs);
   if (race !== undefined) return tookEffect(race) ? { group, time, isInferred: false, forcedBy: undefined } : undefined;
   // A node that led all along, for example another shard, has not taken over.
@@ -135,14 +156,15 @@ function affects({ targets, grudge = {} }: RecordedFault, { node, group }: Reign
 
 /** If writes resume while a gateway is down, the clients have only turned to another one. */
 function inferred(
-  { ops }: History,
+  { notes }: History,
   faults: readonly RecordedFault[],
   replicas: readonly string[],
 ): readonly Failover[] {
-  return ops
+  const started = byStartIndex(faults);
+  return notes
     .flatMap((op) => roundEndNote(op)?.reactions ?? [])
     .flatMap(({ fault: index, writes, ms }) => {
-      const fault = faults.find(({ startIndex }) => startIndex === index);
+      const fault = started.get(index);
       if (fault === undefined || writes !== 'resumed' || !mayHit(fault, replicas)) return [];
       const forcedBy = isCut(fault) || isPause(fault) ? fault : undefined;
       return { time: fault.from + ms * NS_PER_MS, isInferred: true, forcedBy };

@@ -7,7 +7,15 @@ import {
   type Operation,
   type RecordedFault,
 } from '../../src/index.js';
-import { isAbandoned, isAcknowledged, limitsIn, phaseStart, plural, wasDeclined } from '../../src/internal.js';
+import {
+  isAbandoned,
+  isAcknowledged,
+  limitsIn,
+  phaseStart,
+  plural,
+  wasDeclined,
+  type OperationList,
+} from '../../src/internal.js';
 import { reasonOf } from '../shared/figures.js';
 
 /** The writes that must be acknowledged before the last fault ends. A shorter run needs one for each second. */
@@ -18,21 +26,25 @@ const ENOUGH_WRITES = 20;
  * those that count. A workload that never writes needs none.
  */
 export function fewWrites(history: History, faults: readonly RecordedFault[]): Anomaly | undefined {
-  const writes = writesIn(history);
-  if (faults.length === 0 || writes.length === 0) return undefined;
-  const startNs = phaseStart(history.ops, 'load')?.time ?? 0;
-  const endNs = Math.max(...faults.map(({ undoing }) => undoing));
+  if (faults.length === 0) return undefined;
+  const startNs = phaseStart(history.notes, 'load')?.time ?? 0;
+  const endNs = faults.reduce((latest, { undoing }) => Math.max(latest, undoing), -Infinity);
   const seconds = Math.max(1, Math.floor((endNs - startNs) / NS_PER_S));
   const needed = Math.min(ENOUGH_WRITES, seconds);
+  const isWrite = writeTest(history);
+  const isInTime = ({ completion }: Operation): boolean => completion !== undefined && completion.time <= endNs;
+  const counts = (call: Operation): boolean => isWrite(call) && isInTime(call) && isAcknowledged(call);
+  if (hasAtLeast(needed, history.clients, counts)) return undefined;
 
-  const awaited = writes.filter(({ completion }) => !isAbandoned(completion));
-  const completed = awaited.filter(({ completion }) => completion !== undefined && completion.time <= endNs);
+  const writes = history.clients.filter(isWrite);
+  if (writes.length === 0) return undefined;
+  const completed = writes.filter((write) => isInTime(write) && !isAbandoned(write.completion));
   const acknowledged = completed.filter(isAcknowledged).length;
   const unanswered = completed.filter((write) => !isAnswered(write));
   const refused = completed.length - acknowledged - unanswered.length;
   // A lock that is held or a show that is sold out takes no more writes, and each refusal tests an earlier one.
   const isSaturated = acknowledged > 0 && refused >= needed;
-  if (acknowledged >= needed || isSaturated) return undefined;
+  if (isSaturated) return undefined;
   if (refused >= needed) return allRefused(refused, ' before the last fault ended');
 
   const haveMostFailed = 2 * unanswered.length > completed.length;
@@ -48,15 +60,26 @@ export function fewWrites(history: History, faults: readonly RecordedFault[]): A
 
 /** Reports a run in which writes returned false and none was acknowledged. Even without faults, it tested nothing. */
 export function neverAcknowledged(history: History): readonly Anomaly[] {
-  const writes = writesIn(history);
-  const refused = writes.filter(({ completion }) => completion?.type === 'ok').length;
-  return refused < ENOUGH_WRITES || writes.some(isAcknowledged) ? [] : [allRefused(refused)];
+  const isWrite = writeTest(history);
+  if (history.clients.some((call) => isWrite(call) && isAcknowledged(call))) return [];
+  const refused = history.clients.filter((call) => isWrite(call) && call.completion?.type === 'ok').length;
+  return refused < ENOUGH_WRITES ? [] : [allRefused(refused)];
 }
 
 /** An application's refusals are no writes. They counted before runs noted their limits, and such runs keep that. */
-function writesIn(history: History): readonly Operation[] {
-  const writes = history.clientOperations().filter(({ invoke }) => changesData(invoke));
-  return limitsIn(history.ops) === undefined ? writes : writes.filter((write) => !wasDeclined(write));
+function writeTest({ notes }: History): (call: Operation) => boolean {
+  const countsRefusals = limitsIn(notes) === undefined;
+  return (call) => changesData(call.invoke) && (countsRefusals || !wasDeclined(call));
+}
+
+/** Stops as soon as it has found enough. */
+function hasAtLeast(count: number, calls: OperationList, test: (call: Operation) => boolean): boolean {
+  let found = 0;
+  for (const call of calls) {
+    if (test(call)) found++;
+    if (found === count) return true;
+  }
+  return false;
 }
 
 /** More load would not help such a run. */
@@ -73,7 +96,7 @@ function showAcknowledged(count: number): string {
   return count === 0 ? 'No write was acknowledged' : `Only ${plural(count, 'write was', 'writes were')} acknowledged`;
 }
 
-function showErrors(unanswered: readonly Operation[]): string {
+function showErrors(unanswered: OperationList): string {
   const ending = reasonOf(unanswered, 'ended with ');
   return ending === undefined ? '' : `. The ${plural(unanswered.length, 'unanswered write')} ${ending}`;
 }

@@ -202,7 +202,7 @@ function nemesisFailed(nemesis: string, index: number, message: string): Anomaly
  * run unknown: a longer run does not help, the adapter must be corrected.
  */
 function pastLinks(history: History): readonly Anomaly[] {
-  const op = history.ops.findLast((op) => isRunnerNote(op, 'links'));
+  const op = history.notes.findLast((op) => isRunnerNote(op, 'links'));
   const note = linksNote.safeParse(op?.value).data;
   if (op === undefined || note === undefined) return [];
   const { used, detours } = note;
@@ -281,7 +281,7 @@ function countByKind(faults: readonly RecordedFault[]): ReadonlyMap<string, Kind
 
 /** Counts the leader changes that the monitor saw. The first leader of a group is not a change. */
 function leaderChanges(history: History): number {
-  const notes = history.ops.flatMap((op) => leaderNote(op) ?? []);
+  const notes = history.notes.flatMap((op) => leaderNote(op) ?? []);
   const changes = [...groupBy(notes, ({ group }) => group).values()].flatMap((ofGroup) => {
     const terms = ofGroup.map(({ term, node }) => `${term} ${node}`);
     return terms.filter((term, i) => i > 0 && term !== terms[i - 1]);

@@ -91,11 +91,11 @@ function allOf(count: number, nouns: string): string {
 
 /** Warns if several nodes led at once before any fault, although the system reports no groups. */
 export function shardsNotToldApart(
-  { ops }: History,
+  { notes }: History,
   faults: readonly RecordedFault[],
   { groups }: Layout,
 ): readonly Anomaly[] {
-  const op = ops.find((event) => severalLeadersNote(event) !== undefined);
+  const op = notes.find((event) => severalLeadersNote(event) !== undefined);
   const isAfterFault = op !== undefined && faults.some(({ startIndex }) => startIndex < op.index);
   if (op === undefined || isAfterFault || groups.length > 0) return [];
   const leaders = severalLeadersNote(op) ?? [];

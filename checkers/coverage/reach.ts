@@ -28,8 +28,8 @@ function countsOf(faults: readonly RecordedFault[]): FaultCounts {
   return Object.fromEntries([...byNemesis].map(([nemesis, { length }]) => [nemesis, length]));
 }
 
-function talkingPairs({ ops }: History, tiers: readonly Tier[]): readonly (readonly [Tier, Tier])[] {
-  const latest = ops.map(talksNote).findLast((note) => note !== undefined) ?? [];
+function talkingPairs({ notes }: History, tiers: readonly Tier[]): readonly (readonly [Tier, Tier])[] {
+  const latest = notes.map(talksNote).findLast((note) => note !== undefined) ?? [];
   return latest.flatMap((names) => {
     const [a, b] = names.map((name) => tiers.find((tier) => tier.name === name));
     return a === undefined || b === undefined || a === b ? [] : [[a, b] as const];

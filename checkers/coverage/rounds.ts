@@ -2,6 +2,7 @@ import type { Anomaly, History, RecordedFault } from '../../src/index.js';
 import { isRunnerNote, roundEndNote } from '../../src/internal.js';
 import { failoversOf, reignsOf } from './failovers.js';
 import type { Layout } from '../shared/layout.js';
+import { countBelow } from '../shared/sorted.js';
 
 /** What the rounds of a run did to its leader. */
 export interface RoundsReview {
@@ -17,13 +18,14 @@ export function reviewRounds(
   faults: readonly RecordedFault[],
   layout: Layout,
 ): RoundsReview | undefined {
-  const starts = history.ops.filter((op) => isRunnerNote(op, 'round'));
+  const starts = history.notes.filter((op) => isRunnerNote(op, 'round')).map(({ time }) => time);
   if (starts.length === 0) return undefined;
-  const waited = history.ops.some((op) => (roundEndNote(op)?.elections.length ?? 0) > 0);
+  const waited = history.notes.some((op) => (roundEndNote(op)?.elections.length ?? 0) > 0);
   if (reignsOf(history, faults, layout).length === 0) return { withFailover: undefined, waited };
-  const rounds = failoversOf(history, faults, layout).flatMap(
-    (failover) => starts.findLast(({ time }) => time < failover.time) ?? [],
-  );
+  // The rounds are numbered from 1.
+  const rounds = failoversOf(history, faults, layout)
+    .map(({ time }) => countBelow(starts, time))
+    .filter((round) => round > 0);
   return { withFailover: new Set(rounds).size, waited };
 }
 

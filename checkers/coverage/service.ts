@@ -1,7 +1,5 @@
 /** Finds the runs in which the service was not observed under faults. */
 import {
-  anyInForce,
-  isAnswered,
   NS_PER_S,
   type Anomaly,
   type CheckContext,
@@ -9,8 +7,10 @@ import {
   type RecordedFault,
   type Tier,
 } from '../../src/index.js';
-import { phaseStart, plural } from '../../src/internal.js';
+import { inForce, phaseStart, plural } from '../../src/internal.js';
 import { isDivided, type Layout } from '../shared/layout.js';
+import { isAnsweredAt } from '../shared/rows.js';
+import { countBelow } from '../shared/sorted.js';
 import { listOf } from '../shared/words.js';
 import { isBetweenNamed } from './fault-aim.js';
 import { name, tookEffect } from './fault-words.js';
@@ -27,9 +27,9 @@ const UNSERVED = 'No operation succeeded under the faults, so the run tested too
 export function idle(faults: readonly RecordedFault[], history: History, layout: Layout): readonly Anomaly[] {
   const isLong = ({ from, to }: RecordedFault): boolean => to - from >= RECOVERY_NS;
   const bearable = faults.filter((fault) => tookEffect(fault) && isLong(fault) && sparesMajority(fault, layout));
-  const during = (time: number): boolean => anyInForce(bearable, time);
-  const tried = history.clientOperations().filter(({ invoke }) => during(invoke.time));
-  const wasServed = tried.some((call) => isAnswered(call) && during(call.completion?.time ?? Infinity));
+  const during = inForce(bearable);
+  const tried = history.clients.where((row) => during.any(history.invokedAt(row)));
+  const wasServed = tried.rows.some((row) => isAnsweredAt(history.table, row) && during.any(history.completedAt(row)));
   if (tried.length === 0 || wasServed) return [];
   const message =
     `none of ${plural(tried.length, 'operation')} succeeded during the faults that spared a majority ` +
@@ -56,23 +56,24 @@ function sparesMajority(fault: RecordedFault, layout: Layout): boolean {
 export function servedAmid(faults: readonly RecordedFault[], history: History): boolean {
   const from = faults[0]?.from ?? Infinity;
   const to = faults.at(-1)?.to ?? 0;
-  return history
-    .clientOperations()
-    .some((call) => isAnswered(call) && call.invoke.time > from && (call.completion?.time ?? Infinity) < to);
+  return history.clients.rows.some(
+    (row) => history.invokedAt(row) > from && history.completedAt(row) < to && isAnsweredAt(history.table, row),
+  );
 }
 
 /** Reports a run in which nothing succeeded before the final healing, so behavior under faults was not observed. */
 export function unserved(history: History, { nemeses }: CheckContext): readonly Anomaly[] {
-  const heal = phaseStart(history.ops, 'heal')?.index;
+  const heal = phaseStart(history.notes, 'heal')?.index;
   if (heal === undefined || nemeses.length === 0) return [];
-  const load = history.clientOperations().filter(({ invoke }) => invoke.index < heal);
-  if (load.length === 0 || load.some(isAnswered)) return [];
+  const { table, clients } = history;
+  const load = clients.slice(0, countBelow(table.invoked, heal));
+  if (load.length === 0 || load.rows.some((row) => isAnsweredAt(table, row))) return [];
   return [
     {
       kind: 'never-served',
       brief: UNSERVED,
       message: `none of ${plural(load.length, 'operation')} succeeded before everything was healed`,
-      ops: load.slice(0, 3).map(({ invoke }) => invoke.index),
+      ops: [...load.slice(0, 3)].map(({ invoke }) => invoke.index),
     },
   ];
 }

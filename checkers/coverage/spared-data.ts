@@ -64,8 +64,8 @@ export function oneShard(history: History, layout: Layout): Anomaly | undefined 
   const empty = emptyGroups(layout);
   const filled = layout.groups.filter((group) => !empty.includes(group));
   if (empty.length === 0 || filled.length > 1) return undefined;
-  const keys = new Set(history.clientOperations().flatMap(({ invoke }) => invoke.key ?? []));
-  if (keys.size <= 1) return undefined;
+  const keys = [...history.clientsByKey.keys()].filter((key) => key !== undefined);
+  if (keys.length <= 1) return undefined;
   return {
     kind: 'one-shard',
     brief: `Only 1 of ${layout.groups.length} shards got data, so the others were not tested.`,

@@ -99,7 +99,7 @@ function withoutEffect(nemesis: string, started: readonly RecordedFault[], histo
 
 /** Why a nemesis cannot work here, if one of its stops says so. That includes the stop after a failed start. */
 function obstacleOf(nemesis: string, history: History): string | undefined {
-  const stops = history.ops.filter(({ process, f }) => f === 'stop' && process === `nemesis/${nemesis}`);
+  const stops = history.notes.filter(({ process, f }) => f === 'stop' && process === `nemesis/${nemesis}`);
   return stops.flatMap(({ value }) => obstacleNote.safeParse(value).data?.obstacle ?? []).at(-1);
 }
 

@@ -1,8 +1,6 @@
 import {
   faultsOf,
   History,
-  isClientOp,
-  tableOf,
   type CheckContext,
   type Figure,
   type Op,
@@ -10,17 +8,10 @@ import {
   type RecordedFault,
 } from '../../src/index.js';
 import { showMs } from '../../src/internal.js';
+import { quantiles } from '../shared/quantiles.js';
 
 /** Readers count up by one where a file has no times. Real events are further apart than this on average. */
 const MIN_STEP_NS = 100;
-
-/** The table of a run, with what the table of a file has if it was read `inFull`. */
-export function fullTable(history: History, build = tableOf): OpTable {
-  const times = new Float64Array((history.ops.at(-1)?.index ?? 0) + 1);
-  for (const { index, time } of history.ops) times[index] = time;
-  const notes = history.ops.filter((op) => !isClientOp(op));
-  return { ...build(history.operations), times, notes };
-}
 
 /** What happened around the clients, as `lossesOf` needs it. */
 export function sceneOf(
@@ -52,35 +43,8 @@ export function clockOf({ times, invoked, size }: OpTable): Float64Array | undef
 /** The median, the 99th percentile and the longest of the times from a confirmation to the first delivery. */
 export function delayFigures(ns: ArrayLike<number>, label = 'time to first delivery'): readonly Figure[] {
   if (ns.length === 0) return [];
-  const delays = new Float64Array(ns);
-  // Each selection leaves the longer delays after its rank.
-  let shorter = 0;
-  const at = (share: number): string => {
-    const rank = Math.ceil(share * ns.length) - 1;
-    const delay = select(delays.subarray(shorter), rank - shorter);
-    shorter = rank;
-    // A delivery can overtake the confirmation.
-    return showMs(Math.max(0, delay) / 1e6);
-  };
-  return [{ label, value: `median ${at(0.5)}, 99 % ${at(0.99)}, worst ${at(1)}` }];
-}
-
-/** The number that would be at `rank` if they were sorted, in linear time. Changes their order. */
-function select(numbers: Float64Array, rank: number): number {
-  for (let low = 0, high = numbers.length - 1; low < high;) {
-    const pivot = numbers[(low + high) >> 1] as number;
-    let left = low;
-    let right = high;
-    while (left <= right) {
-      while ((numbers[left] as number) < pivot) left++;
-      while ((numbers[right] as number) > pivot) right--;
-      if (left > right) break;
-      const larger = numbers[left] as number;
-      numbers[left++] = numbers[right] as number;
-      numbers[right--] = larger;
-    }
-    if (rank <= right) high = right;
-    else low = rank < left ? high : left;
-  }
-  return numbers[rank] as number;
+  // A delivery can overtake the confirmation.
+  const show = (delay: number): string => showMs(Math.max(0, delay) / 1e6);
+  const [median, p99, worst] = quantiles(new Float64Array(ns), [0.5, 0.99, 1]).map(show);
+  return [{ label, value: `median ${median}, 99 % ${p99}, worst ${worst}` }];
 }

@@ -8,7 +8,9 @@ import {
   type OpTable,
 } from '../../src/index.js';
 import { capitalized, plural, shorten, showCount, showTime, type FaultScene } from '../../src/internal.js';
-import { cutOff, lossesOf, type Loss, type LostElement } from '../lost/losses.js';
+import { cutOff } from '../lost/blame.js';
+import { lossesOf, type Loss } from '../lost/losses.js';
+import type { LostElement } from '../lost/lost-element.js';
 import { successorWords } from '../lost/successor.js';
 import { brief } from '../shared/brief.js';
 import { listOf } from '../shared/words.js';

@@ -1,5 +1,5 @@
 import { answeredBy, NS_PER_MS, type CheckContext, type History, type Op, type Operation } from '../../src/index.js';
-import { groupBy, phaseStart } from '../../src/internal.js';
+import { groupBy, phaseStart, type OperationList } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { healingOf, type Healing } from './healing.js';
 
@@ -33,7 +33,7 @@ export interface Setting {
   readonly tiers: CheckContext['tiers'];
   /** Whether the history marks its final reads. */
   readonly hasMarks: boolean;
-  readonly byProcess: ReadonlyMap<Op['process'], readonly Operation[]>;
+  readonly byProcess: ReadonlyMap<Op['process'], OperationList>;
   /** The number of processes that did not end in doubt. There are at least that many clients. */
   readonly clients: number;
   /** For a run: when its final phase began, and how long the nodes may take to catch up, in nanoseconds. */
@@ -46,8 +46,8 @@ export type Context = Pick<
 >;
 
 export function settingOf(history: History, context: Context): Setting {
-  const operations = history.clientOperations();
-  const byProcess = groupBy(operations, ({ invoke }) => invoke.process);
+  const operations = history.clients;
+  const byProcess = operations.groupBy((row) => history.table.process[row] as number);
   const run = runOf(history, context);
   const nodes = run === undefined ? nodesOfFile(operations, context.nodes) : context.nodes;
   const { withoutData = [] } = context;
@@ -55,23 +55,25 @@ export function settingOf(history: History, context: Context): Setting {
     healing: healingOf(history, context.nemesisTraits),
     nodes: [...new Set(nodes)].filter((node) => !withoutData.includes(node)),
     tiers: context.tiers,
-    hasMarks: operations.some((operation) => operation.invoke.f === 'read' && isMarked(operation)),
+    hasMarks: operations.findLast((operation) => operation.invoke.f === 'read' && isMarked(operation)) !== undefined,
     byProcess,
     clients: [...byProcess.values()].filter((ofProcess) => !endsInDoubt(ofProcess)).length,
     run,
   };
 }
 
-function runOf({ ops }: History, { livenessBoundMs }: Context): Setting['run'] {
-  const finalPhase = phaseStart(ops, 'final');
-  if (finalPhase === undefined && phaseStart(ops, 'load') === undefined) return undefined;
+function runOf({ notes }: History, { livenessBoundMs }: Context): Setting['run'] {
+  const finalPhase = phaseStart(notes, 'final');
+  if (finalPhase === undefined && phaseStart(notes, 'load') === undefined) return undefined;
   return { from: finalPhase?.time ?? Infinity, bound: livenessBoundMs * NS_PER_MS };
 }
 
-function nodesOfFile(operations: readonly Operation[], known: readonly string[]): readonly string[] {
+function nodesOfFile(operations: OperationList, known: readonly string[]): readonly string[] {
   // Clients that pick their nodes themselves cannot be sent to each one.
-  if (operations.some(({ invoke }) => invoke.routed)) return [];
-  return [...known, ...operations.map(answeredBy).filter((node) => node !== undefined)];
+  if (operations.some(({ invoke }) => invoke.routed === true)) return [];
+  const answering = new Set<string | undefined>();
+  for (const operation of operations) answering.add(answeredBy(operation));
+  return [...known, ...answering].filter((node) => node !== undefined);
 }
 
 /** Whether a read is by a process that stands for a node, and whose client has gone on under another number. */
@@ -80,8 +82,8 @@ export function isRetired(read: Operation, { byProcess }: Setting): boolean {
   return (answeredBy(read) ?? node) === undefined && endsInDoubt(byProcess.get(process));
 }
 
-function endsInDoubt(ofProcess: readonly Operation[] = []): boolean {
-  return ofProcess.at(-1)?.completion?.type === 'info';
+function endsInDoubt(ofProcess: OperationList | undefined): boolean {
+  return ofProcess?.at(-1)?.completion?.type === 'info';
 }
 
 /** The last read of each reader of one key. */

@@ -1,5 +1,5 @@
 /** Puts the review of a history into words: findings, remarks and advice. */
-import { answeredBy, NS_PER_MS, tableOf, type CheckResult, type History } from '../../src/index.js';
+import { answeredBy, NS_PER_MS, type CheckResult, type History } from '../../src/index.js';
 import { plural, showMs } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss, type Loss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
@@ -34,7 +34,7 @@ export function findingsOf(review: Review, history: History, initial: unknown): 
     lossFinding(loss, hasTimes),
   );
   const hasImpossibleRead = broken.some(({ subject }) => subject.impossible.length > 0);
-  const withTypeHint = hasImpossibleRead ? typeSlips(tableOf(history.clientOperations()), initial) : undefined;
+  const withTypeHint = hasImpossibleRead ? typeSlips(history.table, initial) : undefined;
   const findingsOfKey = ({ key, subject, findings }: JudgedPart): readonly Finding[] => {
     // A client that returns another type makes every write look lost, so these findings lead.
     const impossible = subject.impossible.map((read) => ({ ...(withTypeHint?.(read) ?? read), rank: IMPOSSIBLE }));

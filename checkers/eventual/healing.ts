@@ -25,13 +25,13 @@ const VERB_AND_OBJECT = /^(start|stop|kill|pause|resume|heal)(?:-(.+))?$/;
 const PROGRAM = /^(node|db|process)/;
 
 export function healingOf(history: History, traits: CheckContext['nemesisTraits']): Healing {
-  const ofNemeses = history.ops.filter(({ process }) => typeof process === 'string' && process.startsWith('nemesis'));
+  const ofNemeses = history.notes.filter(({ process }) => typeof process === 'string' && process.startsWith('nemesis'));
   const events = ofNemeses.filter((op) => !isAdminEvent(op));
   const { faults } = faultsOf(history, traits);
   const open = faults.find(({ endIndex, healed }) => endIndex === undefined || healed?.observed === false);
   const foreign = events.filter(({ process }) => !String(process).startsWith('nemesis/'));
   const { start, ends } = pairedByName(foreign);
-  const unhealed = open === undefined ? start : history.ops[open.startIndex];
+  const unhealed = open === undefined ? start : history.event(open.startIndex);
   const last = events.at(-1);
   const isHealedBy = (event: Op): boolean => (event === last ? unhealed === undefined : ends.has(event));
   const calmBefore = (i: number, from: number): Calm => ({ from, to: events[i]?.time ?? Infinity });

@@ -1,6 +1,6 @@
-import { History, type Call, type Checker, type CheckResult, type Operation } from '../../src/index.js';
-import { phaseStart, plural, withoutAuditMarks } from '../../src/internal.js';
-import { interpretedOperations } from '../meaning/index.js';
+import { History, type Call, type Checker, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import { lastAuditEnd, phaseStart, plural, withoutAuditMark } from '../../src/internal.js';
+import { interpretedWithLag } from '../meaning/index.js';
 import { explainedInTime } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';
 import { settingOf, type Context } from './final-reads.js';
@@ -21,12 +21,11 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
     judges: 'safety',
     stands: ({ rank }) => rank === IMPOSSIBLE,
     needsFinal: true,
-    check: async (recorded, context) => {
-      const history = withoutEarlierMarks(recorded);
-      const isRun = context.nodes.length > 0 || phaseStart(history.ops, 'load') !== undefined;
+    check: async (history, context) => {
+      const isRun = context.nodes.length > 0 || phaseStart(history.notes, 'load') !== undefined;
       const options = { ...context, initial: init ?? context.initial, isRun };
-      return interpretedOperations(history.clientOperations(), model, options, (operations) => {
-        const meant = withMeanings(history, operations);
+      return interpretedWithLag(history, model, options, (table) => {
+        const meant = asMeant(history, table);
         const result = checkEventual(meant, model, options);
         if (result.valid !== 'unknown') return result;
         return byLinearizability(meant, model, options) ?? result;
@@ -36,25 +35,23 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
   };
 }
 
-function withoutEarlierMarks(history: History): History {
-  const ops = withoutAuditMarks(history.ops);
-  return ops === history.ops ? history : History.from(ops);
-}
-
-/**
- * Replaces recorded operations by their interpretations. A failed `remove` stays as it is: it has become a `contains`,
- * which says nothing if reads may lag.
- */
-function withMeanings(history: History, operations: readonly Operation[]): History {
-  const changed = operations.filter(({ invoke, recorded }) => recorded !== undefined && invoke.f !== 'contains');
-  const events = changed.flatMap(({ invoke, completion }) => [invoke, completion ?? invoke]);
-  const byIndex = new Map(events.map((op) => [op.index, op]));
-  return changed.length === 0 ? history : History.from(history.ops.map((op) => byIndex.get(op.index) ?? op));
+/** The history with the operations of an interpreted table, and without the marks of the reads of earlier audits. */
+function asMeant(history: History, table: OpTable): History {
+  const end = lastAuditEnd(history.notes);
+  if (end < 0 && table === history.table) return history;
+  const operation = (row: number): Operation => {
+    const { invoke, completion } = table.operation(row);
+    return {
+      invoke: withoutAuditMark(invoke, end),
+      ...(completion && { completion: withoutAuditMark(completion, end) }),
+    };
+  };
+  return History.ofTable({ ...history.table, ...table, operation });
 }
 
 /** A read of each key whose last reads do not yet show that the nodes agree. */
 function awaitedReads(history: History, model: EventualModel, initial: unknown, nodes: readonly string[]): Call[] {
-  if (refusalOf(history.clientOperations(), model) !== undefined) return [];
+  if (refusalOf(history.clients, model) !== undefined) return [];
   const run = { from: 0, bound: Infinity };
   const setting = { ...settingOf(history, { nodes, livenessBoundMs: Infinity }), nodes, hasMarks: true, run };
   return partsOf(history, model, initial, setting)
@@ -64,7 +61,7 @@ function awaitedReads(history: History, model: EventualModel, initial: unknown, 
 
 /** Checks a history whose operations have been interpreted. */
 export function checkEventual(history: History, model: EventualModel, context: Context): CheckResult {
-  const refusal = refusalOf(history.clientOperations(), model);
+  const refusal = refusalOf(history.clients, model);
   if (refusal !== undefined) return { valid: 'unknown', summary: refusal.message, anomalies: [], reason: refusal };
 
   const review = reviewOf(history, model, context);

@@ -20,7 +20,8 @@ export interface Part {
 
 export function partsOf(history: History, model: EventualModel, initial: unknown, setting: Setting): readonly Part[] {
   const writeNames: readonly string[] = EVENTUAL_WRITES[model];
-  return [...history.byKey()].map(([key, ofKey]): Part => {
+  return [...history.clientsByKey].map(([key, operations]): Part => {
+    const ofKey = [...operations];
     const writes = ofKey.filter(({ invoke }) => writeNames.includes(invoke.f));
     const reads = ofKey.filter(({ invoke }) => invoke.f === 'read');
     const done = reads.filter(isDone);

@@ -21,7 +21,7 @@ const NOT_A_NUMBER: Objection = { why: 'expected a number', advice: FIX_THE_TYPE
 const NOT_A_LIST: Objection = { why: 'expected a list', advice: FIX_THE_TYPE };
 
 /** Reports the first operation that may have taken effect and does not fit the model. */
-export function refusalOf(operations: readonly Operation[], model: EventualModel): StatedReason | undefined {
+export function refusalOf(operations: Iterable<Operation>, model: EventualModel): StatedReason | undefined {
   for (const operation of operations) {
     if (operation.completion?.type === 'fail') continue;
     const isRead = operation.invoke.f === 'read';

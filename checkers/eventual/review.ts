@@ -1,6 +1,6 @@
 /** Judges every key of a history, and sums up what was found. */
 import type { History } from '../../src/index.js';
-import type { LostElement } from '../lost/losses.js';
+import type { LostElement } from '../lost/lost-element.js';
 import { settingOf, type Context, type Setting } from './final-reads.js';
 import { isWrong, judgePart, partsOf, type Part } from './keys.js';
 import { lagsOf, usualLag } from './lags.js';
@@ -59,9 +59,10 @@ export function reviewOf(history: History, model: EventualModel, context: Contex
 }
 
 /** The events of a file without times are read as one nanosecond apart. */
-function hasClockTimes({ ops }: History): boolean {
-  const duration = (ops.at(-1)?.time ?? 0) - (ops[0]?.time ?? 0);
-  return duration > ops.length;
+function hasClockTimes(history: History): boolean {
+  const [first] = history.events();
+  const duration = (history.lastEvent?.time ?? 0) - (first?.time ?? 0);
+  return duration > history.length;
 }
 
 function patienceOf({ run, hasMarks, healing }: Setting, lags: readonly Lag[]): number {

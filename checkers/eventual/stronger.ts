@@ -1,4 +1,4 @@
-import { canonical, isUsageError, tableOf, type CheckResult, type History, type Operation } from '../../src/index.js';
+import { canonical, isUsageError, type CheckResult, type History, type Operation } from '../../src/index.js';
 import { checkTable } from '../linearizable/check.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import { modelOf } from '../linearizable/models/index.js';
@@ -14,13 +14,13 @@ export function byLinearizability(
   model: EventualModel,
   context: Context & CheckOptions,
 ): CheckResult | undefined {
-  const operations = history.clientOperations();
   const setting = settingOf(history, context);
-  const written = [...history.byKey().values()].filter((ofKey) => ofKey.some((one) => isWrite(one) && isDone(one)));
-  if (written.length === 0 || !written.every((ofKey) => endsInAgreement(ofKey, model, setting))) return undefined;
+  const written = [...history.clientsByKey.values()].filter((ofKey) =>
+    ofKey.some((one) => isWrite(one) && isDone(one)),
+  );
+  if (written.length === 0 || !written.every((ofKey) => endsInAgreement([...ofKey], model, setting))) return undefined;
   try {
-    if (checkTable(tableOf(operations), modelOf(model), { ...context, explain: false }).valid !== true)
-      return undefined;
+    if (checkTable(history.table, modelOf(model), { ...context, explain: false }).valid !== true) return undefined;
   } catch (error) {
     if (isUsageError(error)) return undefined;
     throw error;

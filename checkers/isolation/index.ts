@@ -1,5 +1,5 @@
 import { FaultlineError, pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
-import { ifTimeAllows, transactionsOf, transactionTable, type Transactions } from '../../src/internal.js';
+import { ifTimeAllows, transactionsOf, type Transactions } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import { modelOf, type TransactionModel } from '../linearizable/models/index.js';
@@ -37,8 +37,8 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
     stands: ({ kind }) => level === STRICT || kind !== 'never-written',
     check: async (history, { initial, timeLimitMs, memoryLimitBytes, deadline }) => {
       const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes, deadline };
-      const table = transactionTable(history.clientOperations(), { hasLists: model === 'list-append', ...options });
-      const firstFault = pairFaults(history.operations).faults[0]?.start.invoke.index;
+      const { table } = history;
+      const firstFault = pairFaults(history.noteOperations).faults[0]?.start.invoke.index;
       const result = await judged(table, model, level, { ...options, firstFault }, async (error) => {
         const found = await searched(table, model, options);
         if (level === STRICT || found.valid === true) return found;

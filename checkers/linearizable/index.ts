@@ -1,4 +1,4 @@
-import { tableOf, type Checker } from '../../src/index.js';
+import type { Checker } from '../../src/index.js';
 import { checkHistory } from '../check-history.js';
 import type { AnyModel } from './model.js';
 import { usersModelOf } from './models/index.js';
@@ -32,7 +32,7 @@ export function linearizable({ model, init }: LinearizableOptions): Checker {
     // Later events cannot repair a prefix that is not linearizable.
     stands: () => true,
     check: async (history, context) =>
-      checkHistory(tableOf(history.clientOperations()), chosen, {
+      checkHistory(history.table, chosen, {
         initial: init === undefined ? context.initial : init,
         timeLimitMs: context.timeLimitMs,
         deadline: context.deadline,

@@ -4,7 +4,6 @@
  */
 import {
   mergeVerdicts,
-  tableOf,
   type Anomaly,
   type CheckContext,
   type Checker,
@@ -94,10 +93,9 @@ const SHORT_KEY = 500;
 /** Checks one key at a time, smallest first. Keys share few states, and this way each gets all of the memory. */
 function checkKeys(history: History, modelName: string, context: CheckContext): KeyResults {
   const model = modelOf(modelName);
-  const operations = history.clientOperations();
-  const results = resultsOf(tableOf(operations.filter(({ invoke }) => model.echoes?.includes(invoke.f))), model);
+  const results = resultsOf(history.table, model);
   const budget = budgetOf(context);
-  const all = [...history.byKey().values()].sort((a, b) => a.length - b.length);
+  const all = [...history.clientsByKey.values()].sort((a, b) => a.length - b.length);
   const judged: CheckResult[] = [];
   const limitsFor = ({ length }: readonly unknown[]) => ({
     timeLimitMs: remainingMs(budget),
@@ -107,7 +105,7 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
   within(budget, () => {
     for (const ofKey of all) {
       judged.push(
-        interpretedOperations(ofKey, modelName, { ...context, isRun: true }, (meant) =>
+        interpretedOperations([...ofKey], modelName, { ...context, isRun: true }, (meant) =>
           checkOperations(meant, model, { ...context, ...limitsFor(meant), results, draw: false }),
         ),
       );
@@ -125,6 +123,6 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
     keys,
     undecided: open.map(({ summary }) => summary),
     resultsJudged: results === 'judge',
-    size: `${plural(keys.length, 'key')}, ${plural(operations.length, 'operation')}`,
+    size: `${plural(keys.length, 'key')}, ${plural(history.table.size, 'operation')}`,
   };
 }

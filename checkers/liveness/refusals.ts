@@ -1,41 +1,39 @@
 /** A service that rightly refuses, as for a seat that is sold, is not stuck. */
-import { changesData, type Anomaly, type Key, type Operation } from '../../src/index.js';
-import { isDeclaredRefusal } from '../../src/internal.js';
+import { OUTCOME, type Anomaly, type History, type Key } from '../../src/index.js';
+import { isDeclaredRefusal, type OperationList } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
-import { groupByName } from '../shared/figures.js';
+import { failureAt, isOkAt, keyAt, nameAt } from '../shared/rows.js';
+
+/** Whether a row counts as a success. */
+export type IsServed = (row: number) => boolean;
 
 /**
- * Turns a refusal of a plug-in's operation into a success, if a write to its key may explain it. A service that refuses
- * a key which nothing has changed makes no progress. `refused` has the operations that were turned.
+ * The refusal of a plug-in's operation counts as a success, if a write to its key may explain it. A service that
+ * refuses a key which nothing has changed makes no progress.
  */
-export function withRefusalsAsAnswers(recorded: readonly Operation[]): {
-  readonly operations: readonly Operation[];
-  readonly refused: ReadonlySet<Operation>;
-} {
-  const changed = new Set<Key>();
-  for (const { invoke, completion } of recorded)
-    if (invoke.key !== undefined && completion?.type !== 'fail' && changesData(invoke)) changed.add(invoke.key);
-  const refused = new Set<Operation>();
-  const operations = recorded.map((operation) => {
-    const { invoke, completion } = operation;
-    const isExplained = invoke.key !== undefined && changed.has(invoke.key);
-    if (completion?.type !== 'fail' || !isDeclaredRefusal(completion.error) || !isExplained) return operation;
-    const answered: Operation = { invoke, completion: { ...completion, type: 'ok' } };
-    refused.add(answered);
-    return answered;
-  });
-  return { operations, refused };
+export function servedTest(history: History): IsServed {
+  const { table } = history;
+  const mayHaveWritten = (row: number): boolean => table.outcome[row] !== OUTCOME.fail && history.changesData(row);
+  const changed = new Map<Key, boolean>();
+  const isChanged = (key: Key): boolean => {
+    if (!changed.has(key)) changed.set(key, history.clientsByKey.get(key)?.rows.some(mayHaveWritten) === true);
+    return changed.get(key) === true;
+  };
+  return (row) => {
+    if (isOkAt(table, row)) return true;
+    const key = keyAt(table, row);
+    return key !== undefined && isDeclaredRefusal(failureAt(table, row)) && isChanged(key);
+  };
 }
 
-/** Warns of each operation that was answered after healing only by refusals, as a lock that has leaked would be. */
-export function onlyRefused(afterHealing: readonly Operation[], refused: ReadonlySet<Operation>): readonly Anomaly[] {
-  const answered = afterHealing.filter(({ completion }) => completion?.type === 'ok');
-  return [...groupByName(answered, ({ invoke }) => invoke.f)]
-    .filter(([, operations]) => operations.every((operation) => refused.has(operation)))
+/** Warns of each operation that was served after healing only by refusals, as a lock that has leaked would be. */
+export function onlyRefused(served: OperationList, { table }: History): readonly Anomaly[] {
+  return [...served.groupBy((row) => nameAt(table, row))]
+    .filter(([, { rows }]) => !rows.some((row) => isOkAt(table, row)))
     .map(([f, operations]) => ({
       kind: 'only-refused',
       message: `every ${f} in the final phase was refused`,
       brief: `Every ${shorten(f, 28)} in the final phase was refused, so it may not have reached all keys.`,
-      ops: operations.slice(0, 1).map(({ invoke }) => invoke.index),
+      ops: [...operations.slice(0, 1)].map(({ invoke }) => invoke.index),
     }));
 }

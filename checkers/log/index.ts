@@ -8,9 +8,9 @@ import {
   type Figure,
   type OpTable,
 } from '../../src/index.js';
-import { andList, logStepsOf, logTable, plural, showCount } from '../../src/internal.js';
+import { andList, logStepsOf, plural, showCount } from '../../src/internal.js';
 import { parseDelivery, type Delivery } from '../delivery/promises.js';
-import { clockOf, delayFigures, fullTable } from '../delivery/scene.js';
+import { clockOf, delayFigures } from '../delivery/scene.js';
 import { Narrator } from '../delivery/story.js';
 import { explainedInTime } from '../shared/budget.js';
 import type { StatedReason } from '../shared/reasons.js';
@@ -92,7 +92,7 @@ export function log({ promise }: { readonly promise?: string | undefined } = {})
     judges: 'safety',
     stands: ({ kind }) => STANDING.some((standing) => standing === kind),
     needsFinal: delivery.losesNothing,
-    check: async (history, context) => checkLog(fullTable(history, logTable), delivery, context),
+    check: async (history, context) => checkLog(history.table, delivery, context),
   };
 }
 

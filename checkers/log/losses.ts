@@ -1,7 +1,7 @@
 /** Turns the lost records of a log into findings, one for each fault that is to blame. */
 import { answeredBy, type Anomaly, type Key, type Operation } from '../../src/index.js';
 import { orderOf } from '../../src/internal.js';
-import type { LostElement } from '../lost/losses.js';
+import type { LostElement } from '../lost/lost-element.js';
 import type { Ledger } from './ledger.js';
 import type { Words } from './words.js';
 

@@ -1,7 +1,8 @@
 import { NS_PER_MS, type Anomaly, type Checker, type Operation } from '../../src/index.js';
-import { phaseStart, plural } from '../../src/internal.js';
+import { plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
-import { groupByName } from '../shared/figures.js';
+import { finalPhaseOf } from '../shared/final-phase.js';
+import { keyAt } from '../shared/rows.js';
 
 /** The fraction of the liveness bound for which a reader must have got nothing. */
 const STALLED = 0.5;
@@ -15,10 +16,10 @@ export const markers: Checker = {
   description: 'After healing, the readers of a log send records that mark its end, and must then read up to them.',
   judges: 'liveness',
   check: async (history, { livenessBoundMs, concurrency = Infinity }) => {
-    const start = phaseStart(history.ops, 'final')?.index ?? Infinity;
-    const final = history.clientOperations().filter(({ invoke }) => invoke.index > start);
-    const readers = groupByName(final, ({ invoke }) => `${Number(invoke.process) % concurrency} ${invoke.key}`);
-    const anomalies = [...readers.values()].flatMap((operations) => stall(operations, livenessBoundMs) ?? []);
+    const { table } = history;
+    const readerOf = (row: number): string => `${(table.process[row] as number) % concurrency} ${keyAt(table, row)}`;
+    const readers = finalPhaseOf(history).operations.groupBy(readerOf);
+    const anomalies = [...readers.values()].flatMap((operations) => stall([...operations], livenessBoundMs) ?? []);
     const summary =
       anomalies.length === 0
         ? 'no reader stalled before the end of the log'

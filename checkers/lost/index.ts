@@ -1,5 +1,4 @@
 import {
-  tableOf,
   type CheckContext,
   type Anomaly,
   type Checker,
@@ -7,24 +6,17 @@ import {
   type History,
   faultsOf,
 } from '../../src/index.js';
-import { phaseStart, plural, showCount, until } from '../../src/internal.js';
+import { isAddition, phaseStart, plural, showCount, until } from '../../src/internal.js';
 import { explainedOperation, type Explained } from '../linearizable/explanation.js';
 import type { Finding } from '../shared/brief.js';
 import { explainedInTime } from '../shared/budget.js';
 import { afterWaiting, stillBehind } from '../shared/final-phase.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
+import { isOkAt, nameAt } from '../shared/rows.js';
 import { typeSlips } from '../shared/type-slips.js';
-import { isAddition, lostElements } from './elements.js';
-import {
-  FOR_GOOD,
-  groupShares,
-  lossBrief,
-  lossesOf,
-  MAYBE_LATE,
-  tellLoss,
-  type Loss,
-  type LostElement,
-} from './losses.js';
+import { lostElements } from './elements.js';
+import { FOR_GOOD, groupShares, lossBrief, lossesOf, MAYBE_LATE, tellLoss, type Loss } from './losses.js';
+import type { LostElement } from './lost-element.js';
 import { lostInRegisters } from './registers.js';
 import { lostInRestarts } from './restarts.js';
 import { awaitedInTransactions, lostInTransactions, type Survival } from './transactions.js';
@@ -60,8 +52,9 @@ export function withLostWrites(checker: Checker, init: unknown): Checker {
   return withLosses(checker, (history, context) => {
     const initial = init === undefined ? context.initial : init;
     const atTheEnd = lostInRegisters(history, initial);
-    const known = new Set(atTheEnd.map(({ add }) => add));
-    return [...atTheEnd, ...lostInRestarts(history, initial, context).filter(({ add }) => !known.has(add))];
+    const known = new Set(atTheEnd.map(({ add }) => add.invoke.index));
+    const atRestarts = lostInRestarts(history, initial, context);
+    return [...atTheEnd, ...atRestarts.filter(({ add }) => !known.has(add.invoke.index))];
   });
 }
 
@@ -72,7 +65,7 @@ function withLosses(checker: Checker, find: (history: History, context: CheckCon
     stands: (finding) => finding.kind !== LOST && checker.stands?.(finding) === true,
     check: async (history, context) => {
       const result = await checker.check(history, context);
-      if (result.valid !== false || phaseStart(history.ops, 'final') === undefined) return result;
+      if (result.valid !== false || phaseStart(history.notes, 'final') === undefined) return result;
       const losses = until(context.deadline, () => {
         const elements = find(history, context);
         const shares = groupShares(elements, history);
@@ -96,10 +89,8 @@ function withRemarks(result: CheckResult, more: readonly string[]): CheckResult 
 
 function check(history: History, context: CheckContext): CheckResult {
   const { livenessBoundMs } = context;
-  const additions = history
-    .clientOperations()
-    .filter(isAddition)
-    .filter(({ completion }) => completion?.type === 'ok');
+  const { table, clients } = history;
+  const additions = clients.where((row) => isOkAt(table, row) && isAddition({ f: nameAt(table, row) }));
   const transactions = lostInTransactions(history, livenessBoundMs);
   const total = additions.length + transactions.acknowledged;
   const noun = transactions.acknowledged > 0 ? 'write' : 'element';
@@ -149,11 +140,11 @@ function explain(
 ): { readonly findings: readonly Finding[]; readonly largest: Loss | undefined } {
   const inOrder = elements.toSorted((a, b) => (a.add.completion?.index ?? 0) - (b.add.completion?.index ?? 0));
   const losses = lossesOf(inOrder, faultsOf(history, nemesisTraits).faults, history, tiers);
-  const hasAdditions = elements.some(({ add }) => isAddition(add));
-  const withTypeHint = typeSlips(tableOf(hasAdditions ? history.clientOperations() : []), undefined);
+  const hasAdditions = elements.some(({ add }) => isAddition(add.invoke));
+  const withTypeHint = hasAdditions ? typeSlips(history.table, undefined) : undefined;
   const findings = losses.map((loss) => {
     const finding = findingOf(loss, elements.length);
-    const hinted = withTypeHint(finding);
+    const hinted = withTypeHint?.(finding) ?? finding;
     // A client that returns another type makes every write look lost.
     if (hinted !== finding) return hinted;
     return { ...finding, rank: loss.elements.every(({ mayBeLate }) => mayBeLate) ? MAYBE_LATE : FOR_GOOD };
@@ -188,7 +179,7 @@ function explanationOf({ example }: Loss, message: string, history: History): Ex
     model: modelNameOf(example),
     message,
     operations: [add, read].map(explainedOperation),
-    hidden: (history.byKey().get(key)?.length ?? 2) - 2,
+    hidden: (history.clientsByKey.get(key)?.length ?? 2) - 2,
     core: [add.invoke.index, read.invoke.index],
     minimal: false,
     blocked: read.invoke.index,

@@ -1,37 +1,10 @@
-import {
-  answeredBy,
-  NS_PER_S,
-  type History,
-  type Key,
-  type Op,
-  type Operation,
-  type RecordedFault,
-  type Tier,
-} from '../../src/index.js';
-import {
-  abandonsWrites,
-  disappearanceOf,
-  groupBy,
-  groupsNote,
-  hadNoOtherFault,
-  isAbandoned,
-  isRace,
-  plural,
-  scenesOf,
-  showCount,
-  showTime,
-  storingTiers,
-  tierOf,
-} from '../../src/internal.js';
+import { answeredBy, type History, type Op, type RecordedFault, type Tier } from '../../src/index.js';
+import { firstPosition, groupBy, groupsNote, isRace, plural, showCount, showTime } from '../../src/internal.js';
 import { brief, type Brief } from '../shared/brief.js';
 import { eventsOf, listOf, showShards, showValue } from '../shared/words.js';
+import { Blame, cutOff, isStateless, NEAR_NS } from './blame.js';
+import { nodeOf, timeOf, type LostElement } from './lost-element.js';
 import { leaderChangesOf, successorOf, successorWords, type Successor } from './successor.js';
-
-/** Replication lags, and a cut takes hold before it is recorded, so a loss may reach this far beyond its fault. */
-const NEAR_NS = NS_PER_S;
-
-/** A write that no node shows this long after its acknowledgment counts as lost, not as late. */
-const OVERDUE_NS = 5 * NS_PER_S;
 
 /** The ranks of a loss. Only one that is no mere lag comes before the stale reads that it causes. */
 export const FOR_GOOD = -1;
@@ -39,34 +12,6 @@ export const MAYBE_LATE = 1;
 
 /** A name of a list or register that needs no quotes. */
 const SHORT_WORD = /^\w{1,12}$/;
-
-/** An acknowledged addition whose element is in none of the final reads. */
-export interface LostElement {
-  readonly add: Operation;
-  /** When and by which node `add` was acknowledged, if it is costly to build. */
-  readonly acknowledgment?: { readonly time: number; readonly node: string | undefined };
-  readonly key: Key | undefined;
-  /** A final read that is missing the element. */
-  readonly read: Operation;
-  /** Whether an earlier read contained it. */
-  readonly wasRead: boolean;
-  /** For a transaction: the list or register, and what it wrote there. In a table, `value` names the change. */
-  readonly step?: {
-    readonly name: unknown;
-    readonly value: unknown;
-    readonly isList: boolean;
-    readonly isTable?: boolean;
-  };
-  /** For a register that is written on its own: what `add` wrote, and whether `read` is the first after a restart. */
-  readonly register?: { readonly value: unknown; readonly atRestart?: boolean };
-  /** Set if nodes that only lag would have given the same final reads. */
-  readonly mayBeLate?: boolean;
-}
-
-/** Whether a read began at least `OVERDUE_NS` after a write was acknowledged. */
-export function isLongAfter(read: Operation, { invoke, completion = invoke }: Operation): boolean {
-  return read.invoke.time - completion.time >= OVERDUE_NS;
-}
 
 /** The elements that were lost to one fault. */
 export interface Loss {
@@ -90,13 +35,10 @@ export function lossesOf(
   tiers: readonly Tier[] = [],
 ): readonly Loss[] {
   const groups = new Map<number, { fault: RecordedFault | undefined; elements: [LostElement, ...LostElement[]] }>();
-  const scenes = faults.filter((fault) => !abandonsWrites(fault)).flatMap(scenesOf);
-  const byKey = faults.some(abandonsWrites) ? history.byKey() : undefined;
+  const blame = new Blame(faults, history, tiers);
   for (const element of elements) {
     const time = timeOf(element);
-    const ofKey = byKey?.get(element.key);
-    const abandoning = ofKey && abandoningFault(element, ofKey, faults);
-    const fault = abandoning ?? blamed(scenes, time, holdersOf(nodeOf(element), tiers));
+    const fault = blame.faultOf(element);
     // Each fault has two groups, with the IDs `id` and `id + 1`.
     const id = 2 * (fault?.startIndex ?? -1);
     const previous = groups.get(id)?.elements.at(-1);
@@ -202,9 +144,9 @@ function sharesOf(elements: readonly LostElement[]): string {
  * `lost writes acknowledged in shard1 (20) and shard3 (4)`. Empty unless each of their nodes is in exactly one group.
  * A node may pass a write on to another group, so this does not claim where the write was stored.
  */
-export function groupShares(elements: readonly LostElement[], { ops }: Pick<History, 'ops'>): readonly string[] {
+export function groupShares(elements: readonly LostElement[], history: Pick<History, 'notes'>): readonly string[] {
   if (elements.length === 0) return [];
-  const notes = ops.filter((op) => groupsNote(op) !== undefined);
+  const notes = history.notes.filter((op) => groupsNote(op) !== undefined);
   const byGroup = groupBy(elements, (element) => groupOf(element, notes));
   if (byGroup.has(undefined)) return [];
   const shares = [...byGroup].map(([name = '', { length }]) => `${showShards([name])} (${showCount(length)})`);
@@ -213,75 +155,15 @@ export function groupShares(elements: readonly LostElement[], { ops }: Pick<Hist
 
 /** The only group of the acknowledging node at that time. A node may have moved to another since. */
 function groupOf(element: LostElement, notes: readonly Op[]): string | undefined {
-  const note = notes.findLast(({ time }) => time <= timeOf(element)) ?? notes[0];
+  const time = timeOf(element);
+  const note = notes[firstPosition(notes.length, (position) => (notes[position] as Op).time > time) - 1] ?? notes[0];
   const members = Object.entries((note && groupsNote(note)) ?? {});
   const [only, other] = members.filter(([, nodes]) => nodes.includes(nodeOf(element) ?? ''));
   return other === undefined ? only?.[0] : undefined;
 }
 
-function timeOf(element: LostElement): number {
-  return (element.acknowledgment ?? element.add.completion ?? element.add.invoke).time;
-}
-
-function nodeOf(element: LostElement): string | undefined {
-  return element.acknowledgment === undefined ? answeredBy(element.add) : element.acknowledgment.node;
-}
-
 function isActive(fault: RecordedFault | undefined, time: number): boolean {
   return fault !== undefined && fault.from <= time && time <= fault.ending;
-}
-
-function isStateless(node: string | undefined, tiers: readonly Tier[]): boolean {
-  return node !== undefined && tierOf(node, tiers)?.keepsData === false;
-}
-
-/** The nodes that may have held a write. A stateless node passes it on. Undefined if any node may have. */
-type Holders = readonly string[] | undefined;
-
-function holdersOf(node: string | undefined, tiers: readonly Tier[]): Holders {
-  if (node === undefined) return undefined;
-  return isStateless(node, tiers) ? [node, ...storingTiers(tiers).flatMap(({ nodes }) => nodes)] : [node];
-}
-
-/**
- * Picks the fault to blame. Prefers an active fault that cut off or targeted a holder; any cut may have hit an unknown
- * node. Otherwise picks the nearer of the next fault that can lose a holder's data and the last active one.
- */
-function blamed(faults: readonly RecordedFault[], time: number, holders: Holders): RecordedFault | undefined {
-  if (faults.length === 0) return undefined;
-  const active = faults.filter((fault) => isActive(fault, time));
-  const hit = active.findLast((fault) => hits(fault, holders));
-  if (hit !== undefined) return hit;
-  const next = faults.find((fault) => canUndo(fault, time, holders));
-  const last = active.at(-1) ?? faults.findLast(({ ending }) => ending < time);
-  if (next === undefined || last === undefined) return next ?? last;
-  const isNextNearer = next.from - time < time - last.ending;
-  return active.length > 0 || isNextNearer ? next : last;
-}
-
-/** The fault of an abandoned write to the element's key, if nothing else happened when the element went missing. */
-function abandoningFault(
-  { add, read, step }: LostElement,
-  ofKey: readonly Operation[],
-  faults: readonly RecordedFault[],
-): RecordedFault | undefined {
-  if (step !== undefined || !ofKey.some(({ completion }) => isAbandoned(completion))) return undefined;
-  const { good, bad, abandoned } = disappearanceOf(add, read, ofKey);
-  const write = abandoned.at(-1);
-  if (write === undefined || !hadNoOtherFault([good, write, bad], faults)) return undefined;
-  return faults.findLast((fault) => abandonsWrites(fault) && fault.startIndex < write.invoke.index);
-}
-
-function hits(fault: RecordedFault, holders: Holders): boolean {
-  if (holders === undefined) return fault.grudge !== undefined || fault.harm.state === 'partly cut';
-  return holders.some((node) => cutOff(node, fault) !== undefined || fault.targets.includes(node));
-}
-
-/** Whether a later fault can lose what the holders got at this time. */
-function canUndo(fault: RecordedFault, time: number, holders: Holders): boolean {
-  if (fault.from <= time) return false;
-  if (fault.harm.losesData === true) return holders?.some((node) => fault.targets.includes(node)) ?? true;
-  return fault.from < time + NEAR_NS && hits(fault, holders);
 }
 
 function sufferedBy(node: string | undefined, fault: RecordedFault, time: number): string {
@@ -295,16 +177,6 @@ function sufferedBy(node: string | undefined, fault: RecordedFault, time: number
     `while ${cut ?? 'a fault was active'} (${name}, ` +
     `${seconds(fault.from)} ${fault.ending === Infinity ? 'onward' : `to ${seconds(fault.ending)}`})`
   );
-}
-
-/** Describes which peers a fault cut a node off from. Returns undefined if it records no cut for this node. */
-export function cutOff(node: string, { grudge = {} }: RecordedFault, it = 'it'): string | undefined {
-  const unheard = grudge[node] ?? [];
-  const deaf = Object.keys(grudge).filter((other) => grudge[other]?.includes(node) === true);
-  if (unheard.length === 0 && deaf.length === 0) return undefined;
-  if (deaf.length === 0) return `${it} could not receive from ${listOf(unheard)}`;
-  if (unheard.length === 0) return `${listOf(deaf)} could not receive from ${it}`;
-  return `${it} was cut off from ${listOf([...new Set([...unheard, ...deaf])].sort())}`;
 }
 
 const seconds = (ns: number): string => showTime(ns, 1);

@@ -1,15 +1,15 @@
 /** Finds the registers of a run that end with an older value than their last acknowledged write. */
 import { canonical, type History, type Key, type Operation } from '../../src/index.js';
-import { groupBy, writtenValue } from '../../src/internal.js';
+import { groupBy, identity, writtenValue } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
-import { isLongAfter, type LostElement } from './losses.js';
+import { isLongAfter, type LostElement } from './lost-element.js';
 
 const OPERATIONS: readonly string[] = ['read', 'write', 'cas'];
 
 /** Returns at most one write for each key, because the earlier ones were overwritten anyway. */
 export function lostInRegisters(history: History, initial: unknown): readonly LostElement[] {
   const final = finalPhaseOf(history);
-  return [...history.byKey()].flatMap(([key, operations]) => lostOf(key, operations, initial, final) ?? []);
+  return [...history.clientsByKey].flatMap(([key, operations]) => lostOf(key, [...operations], initial, final) ?? []);
 }
 
 function lostOf(
@@ -41,11 +41,12 @@ export function isRegister(operations: readonly Operation[]): boolean {
 
 /** Returns a test for whether a read of a register returned a value from before a write. */
 export function olderValueTest(operations: readonly Operation[], initial: unknown) {
-  const writersOf = groupBy(operations.filter(mayHaveWritten), (one) => canonical(writtenValue(one.invoke)));
+  let writersOf: ReadonlyMap<unknown, readonly Operation[]> | undefined;
   return (read: Operation, write: Operation): boolean => {
-    const value = canonical(read.completion?.value ?? null);
+    writersOf ??= groupBy(operations.filter(mayHaveWritten), (one) => identity(writtenValue(one.invoke) ?? null));
+    const value = identity(read.completion?.value ?? null);
     const writers = writersOf.get(value);
-    if (writers === undefined) return value === canonical(initial ?? null);
+    if (writers === undefined) return value === identity(initial ?? null);
     // A write with an unknown outcome may have taken effect at any later time.
     return writers.every((one) => one.completion?.type === 'ok' && one.completion.index < write.invoke.index);
   };

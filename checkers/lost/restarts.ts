@@ -1,25 +1,27 @@
 /** Finds the writes to registers that a single node no longer had after a restart, whatever was written later. */
 import { canonical, faultsOf, type CheckContext, type History, type Operation } from '../../src/index.js';
 import { expectedValue, groupBy, writtenValue } from '../../src/internal.js';
-import type { LostElement } from './losses.js';
+import { countBelow } from '../shared/sorted.js';
+import type { LostElement } from './lost-element.js';
 import { isRegister, olderValueTest } from './registers.js';
 
 /** Returns at most one write for each key and restart. */
 export function lostInRestarts(history: History, initial: unknown, context: CheckContext): readonly LostElement[] {
   if (context.nodes.length !== 1) return [];
   const stops = faultsOf(history, context.nemesisTraits).faults.filter(({ harm }) => harm.state === 'killed');
-  const times = stops.map(({ from }) => from);
-  const misses = [...history.byKey().values()].filter(isRegister).flatMap((ofKey) => missesIn(ofKey, times, initial));
+  const times = stops.map(({ from }) => from).sort((a, b) => a - b);
+  const misses = [...history.clientsByKey.values()].flatMap((ofKey) => missesIn([...ofKey], times, initial));
   // Such a node answers before it has recovered, so the writes that were overwritten first may have been there too.
   if (misses.some(({ isBack }) => isBack)) return [];
-  return [...groupBy(misses, ({ add }) => add).values()].map(([first]) => first);
+  return [...groupBy(misses, ({ add }) => add.invoke.index).values()].map(([first]) => first);
 }
 
 /** For each stop, the last write before it, if the first read after it returned an older value. */
 function missesIn(operations: readonly Operation[], stops: readonly number[], initial: unknown) {
+  if (!isRegister(operations)) return [];
   const succeeded = operations.filter(({ completion }) => completion?.type === 'ok');
   const isOlder = olderValueTest(operations, initial);
-  return stops.flatMap((time) => {
+  return tellingStops(succeeded, stops).flatMap((time) => {
     const add = succeeded.findLast(({ invoke, completion = invoke }) => invoke.f !== 'read' && completion.time <= time);
     const read = succeeded.find(({ invoke }) => invoke.f === 'read' && invoke.time > time);
     if (add === undefined || read === undefined || !isOlder(read, add)) return [];
@@ -35,6 +37,13 @@ function missesIn(operations: readonly Operation[], stops: readonly number[], in
       isBack,
     };
   });
+}
+
+/** The first stop after each write has ended and each read has begun. The stops that follow it can show nothing new. */
+function tellingStops(succeeded: readonly Operation[], stops: readonly number[]): readonly number[] {
+  const turns = succeeded.map(({ invoke, completion = invoke }) => (invoke.f === 'read' ? invoke : completion).time);
+  const positions = new Set(turns.map((time) => countBelow(stops, time)));
+  return [...positions].sort((a, b) => a - b).flatMap((position) => stops[position] ?? []);
 }
 
 function hasFound({ invoke, completion }: Operation, value: unknown): boolean {

@@ -1,6 +1,6 @@
 /** Finds the change of leader that followed a lost write. */
 import type { History, RecordedFault } from '../../src/index.js';
-import { leaderNote } from '../../src/internal.js';
+import { firstPosition, leaderNote } from '../../src/internal.js';
 import { showShards } from '../shared/words.js';
 
 /** A leader that the monitor saw, and when, in nanoseconds. */
@@ -20,10 +20,10 @@ interface Write {
   readonly isPassedOn: boolean;
 }
 
-export function leaderChangesOf({ ops }: History): readonly Successor[] {
+export function leaderChangesOf({ notes }: History): readonly Successor[] {
   const latest = new Map<string | undefined, string>();
   const changes: Successor[] = [];
-  for (const op of ops) {
+  for (const op of notes) {
     const note = leaderNote(op);
     if (note === undefined) continue;
     const { node, group } = note;
@@ -47,7 +47,12 @@ export function successorOf(
     if (previous === undefined || previous === node) return false;
     return previous === write.node || fault?.targets.includes(previous) === true;
   };
-  return changes.find((change) => change.time > write.time && bearsOnWrite(change));
+  const first = firstPosition(changes.length, (position) => (changes[position] as Successor).time > write.time);
+  for (let position = first; position < changes.length; position++) {
+    const change = changes[position] as Successor;
+    if (bearsOnWrite(change)) return change;
+  }
+  return undefined;
 }
 
 export function successorWords({ node, group }: Successor): string {

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { faultsOf, type Tier } from '../../src/index.js';
 import { op, type Event } from '../testing/run-events.js';
 import { cut, fault, GATEWAY, historyOf, leads, note, tier } from '../testing/tiered-runs.js';
-import { groupShares, lossesOf, tellLoss, type LostElement } from './losses.js';
+import { groupShares, lossesOf, tellLoss } from './losses.js';
+import type { LostElement } from './lost-element.js';
 
 /** Tells the loss of an element that n1 acknowledged at 10 s. */
 function story(tiers: readonly Tier[], ...events: (readonly Event[])[]): string {

@@ -1,9 +1,9 @@
 /** Finds the acknowledged writes of transactions that the final reads of a run lack. */
-import { canonical, type Call, type History, type Key, type Operation } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { canonical, type Call, type History, type Key, type Op, type Operation } from '../../src/index.js';
+import { groupBy, isTransaction, type OperationList } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import { itemsOf, valuesIn, type Item, type Read, type Write } from './items.js';
-import type { LostElement } from './losses.js';
+import type { LostElement } from './lost-element.js';
 import { caughtUp, isProbed, onlyReads } from './probes.js';
 import { rowItemsOf } from './rows.js';
 
@@ -23,16 +23,25 @@ export interface Survival {
   readonly probed: ReadonlySet<Key | undefined>;
 }
 
+type OfKey = readonly [key: Key | undefined, operations: OperationList];
+
+interface KeyedItem {
+  readonly key: Key | undefined;
+  readonly item: Item;
+}
+
 /**
  * Any level below the strong ones lets a node lag. A write is therefore lost only if every node was heard and none
- * shows it, although one has caught up or has had `boundMs` to do so.
+ * shows it, although one has caught up or has had `boundMs` to do so. If `only` is given, no other key is judged.
  */
-export function lostInTransactions(history: History, boundMs = Infinity): Survival {
+export function lostInTransactions(
+  history: History,
+  boundMs = Infinity,
+  only?: ReadonlySet<Key | undefined>,
+): Survival {
   const final = finalPhaseOf(history);
-  const items = [...history.byKey()].flatMap(([key, ofKey]) =>
-    [...itemsOf(ofKey), ...rowItemsOf(ofKey)].map((item) => ({ key, item })),
-  );
-  const probed = items.filter(({ item }) => isProbed(item, final));
+  const keys = history.table.names.some(isTransaction) ? [...history.clientsByKey] : [];
+  const probed = probedItems(keys, final);
   const isCaughtUp = caughtUp(
     probed.map(({ item }) => item),
     final,
@@ -43,7 +52,7 @@ export function lostInTransactions(history: History, boundMs = Infinity): Surviv
   const elements: LostElement[] = [];
   let acknowledged = 0;
   let isOverdue = false;
-  for (const { key, item } of items) {
+  for (const { key, item } of itemsIn(keys.filter(([of]) => only?.has(of) !== false))) {
     const due = item.writes.filter(({ operation }) => final.follows(operation));
     acknowledged += due.length;
     if (due.length === 0 || !final.hasBegun) continue;
@@ -65,12 +74,27 @@ export function lostInTransactions(history: History, boundMs = Infinity): Surviv
   return { acknowledged, keys: written.size, elements, isOverdue, unread, behind, probed: probedKeys };
 }
 
+/** The lists, registers and tables of each key. A key's operations are built only when its turn comes. */
+function* itemsIn(keys: readonly OfKey[]): Iterable<KeyedItem> {
+  for (const [key, list] of keys) {
+    const operations = [...list];
+    for (const item of [...itemsOf(operations), ...rowItemsOf(operations)]) yield { key, item };
+  }
+}
+
+function probedItems(keys: readonly OfKey[], final: FinalPhase): readonly KeyedItem[] {
+  if (keys.length === 0) return [];
+  const writes = final.operations.filter((operation) => operation.completion?.type === 'ok' && !onlyReads(operation));
+  const written = new Set([...writes].map(({ invoke }) => invoke.key));
+  return [...itemsIn(keys.filter(([key]) => written.has(key)))].filter(({ item }) => isProbed(item, final));
+}
+
 /** Repeats the final read of each key whose missing writes may only be late, and of the keys with the probes. */
 export function awaitedInTransactions(history: History): readonly Call[] {
   const { behind, probed } = lostInTransactions(history);
   if (behind.size === 0) return [];
-  const reads = history.clientOperations().filter(finalPhaseOf(history).includes).filter(onlyReads);
-  const byKey = new Map(reads.map(({ invoke }) => [invoke.key, invoke]));
+  const byKey = new Map<Key | undefined, Op>();
+  for (const read of finalPhaseOf(history).operations) if (onlyReads(read)) byKey.set(read.invoke.key, read.invoke);
   // The last keys are read most often.
   return [...[...behind].filter((key) => !probed.has(key)), ...probed]
     .flatMap((key) => byKey.get(key) ?? [])

@@ -3,7 +3,15 @@
  * with "no such key" found nothing, a cas that returned false failed, and a delete wrote the first value again.
  * docs/use/operations.md has the rules.
  */
-import { canonical, OUTCOME, tableOf, type CheckResult, type Operation, type OpTable } from '../../src/index.js';
+import {
+  canonical,
+  OUTCOME,
+  tableOf,
+  type CheckResult,
+  type History,
+  type Operation,
+  type OpTable,
+} from '../../src/index.js';
 import type { AnyModel } from '../linearizable/model.js';
 import { isTransactionModel, modelOf, models } from '../linearizable/models/index.js';
 import { shorten } from '../shared/brief.js';
@@ -72,6 +80,22 @@ export function interpretedOperations<R extends CheckResult | Promise<CheckResul
     const meant = revised(table, new Map([...meanings].map(plain)));
     return check(Array.from(meant.f, (_, row) => meant.operation(row)));
   });
+}
+
+/**
+ * Like `interpreted`, for a set, list or counter whose reads may lag. A failed `remove` stays as it is: it would become
+ * a `contains`, which says nothing about such a set.
+ */
+export function interpretedWithLag(
+  { table, clients }: History,
+  model: string,
+  options: MeaningOptions,
+  check: (table: OpTable) => CheckResult,
+): CheckResult {
+  if (clients.every((operation) => isPlain(operation, model, options))) return check(table);
+  const revision = revisionOf(table, model, options);
+  const isTelling = ([row, { f }]: readonly [number, Meaning]): boolean => (f ?? revision.name(row)) !== 'contains';
+  return judged(revision, (meanings) => check(revised(table, new Map([...meanings].filter(isTelling)))));
 }
 
 /** Whether an operation needs no interpretation. If none does, no table is built. */

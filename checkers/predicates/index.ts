@@ -1,5 +1,4 @@
 import { pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
-import { listTable } from '../../src/internal.js';
 import { detailsByGroup } from '../isolation/by-group.js';
 import { decideIsolation } from '../isolation/decide.js';
 import type { Decision } from '../isolation/decision.js';
@@ -42,9 +41,9 @@ export function predicates(level: IsolationLevel): Checker {
     judges: 'safety',
     stands: () => true,
     check: async (history, { timeLimitMs, memoryLimitBytes, deadline, sqlBegin }) => {
-      const firstFault = pairFaults(history.operations).faults[0]?.start.invoke.index;
+      const firstFault = pairFaults(history.noteOperations).faults[0]?.start.invoke.index;
       const options = { timeLimitMs, memoryLimitBytes, deadline, firstFault, sqlBegin };
-      const result = judged(listTable(history.clientOperations()), level, options);
+      const result = judged(history.table, level, options);
       return within(budgetOf(options), () => withoutLosses(result, history)) ?? result;
     },
   };

@@ -9,7 +9,6 @@ import {
 } from '../../src/index.js';
 import { isRunnerNote } from '../../src/internal.js';
 import { parseDelivery, type Delivery } from '../delivery/promises.js';
-import { fullTable } from '../delivery/scene.js';
 import { explainedInTime } from '../shared/budget.js';
 import { Findings } from './findings.js';
 import { Messages } from './messages.js';
@@ -38,7 +37,7 @@ export function queue(options: { readonly promise?: string | undefined } & Pick<
     stands: ({ kind }) => STANDING.includes(kind),
     needsFinal: promise.losesNothing,
     check: async (history, context) =>
-      checkQueue(fullTable(history), promise, { ...context, acks: options.acks, isRun: context.nodes.length > 0 }),
+      checkQueue(history.table, promise, { ...context, acks: options.acks, isRun: context.nodes.length > 0 }),
   };
 }
 

@@ -11,15 +11,20 @@ const ENOUGH_COMMITS = 1000;
 const ABORT = /^aborted|serializ|deadlock|conflict|checkread|has changed|\b40(001|P01)\b|insufficient-funds/i;
 
 /** Says so if nearly none of the load's `writes` committed. The final phase retries, so it would hide that. */
-export function fewCommits(writes: readonly Operation[], noun: string, history: History): string | undefined {
+export function fewCommits(writes: Iterable<Operation>, noun: string, history: History): string | undefined {
   const final = finalPhaseOf(history);
   const isCalm = faultsOf(history).faults.length === 0;
   // At a high rate, a short outage fails more attempts than the rest of the run makes.
   const counts = ({ completion }: Operation): boolean =>
     isCalm || completion?.type === 'ok' || ABORT.test(`${completion?.error?.code} ${completion?.error?.message}`);
-  const tried = writes.filter((operation) => !final.includes(operation) && counts(operation));
-  const commits = tried.filter(({ completion }) => completion?.type === 'ok').length;
-  if (tried.length < ENOUGH_ATTEMPTS || commits >= Math.min(ENOUGH_COMMITS, LEAST_SHARE * tried.length))
-    return undefined;
-  return `${commits === 0 ? 'none' : `only ${showCount(commits)}`} of ${plural(tried.length, noun)} committed`;
+  let tried = 0;
+  let commits = 0;
+  for (const write of writes) {
+    if (final.includes(write) || !counts(write)) continue;
+    tried++;
+    if (write.completion?.type === 'ok') commits++;
+    if (commits === ENOUGH_COMMITS) return undefined;
+  }
+  if (tried < ENOUGH_ATTEMPTS || commits >= LEAST_SHARE * tried) return undefined;
+  return `${commits === 0 ? 'none' : `only ${showCount(commits)}`} of ${plural(tried, noun)} committed`;
 }

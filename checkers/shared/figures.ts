@@ -1,5 +1,9 @@
-import { commonestError, NS_PER_MS, type Operation } from '../../src/index.js';
-import { groupBy } from '../../src/internal.js';
+import { commonestError, NS_PER_MS, OUTCOME, type History, type Op, type Operation } from '../../src/index.js';
+import type { OperationList } from '../../src/internal.js';
+import { quantiles } from './quantiles.js';
+import { isOkAt } from './rows.js';
+
+export type Operations = readonly Operation[] | OperationList;
 
 /** Counts of operations by outcome. `open` operations never completed. */
 export interface Outcomes {
@@ -17,11 +21,14 @@ export interface Latencies {
   readonly max: number;
 }
 
-export function outcomesOf(operations: readonly Operation[]): Outcomes {
+export function outcomesOf({ rows }: OperationList, { table: { outcome, completed } }: History): Outcomes {
   const counts = { ok: 0, fail: 0, info: 0, open: 0 };
-  for (const { completion } of operations) {
-    const type = completion?.type ?? 'open';
-    if (type !== 'invoke') counts[type]++;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i] as number;
+    if (outcome[row] === OUTCOME.ok) counts.ok++;
+    else if (outcome[row] === OUTCOME.fail) counts.fail++;
+    else if (completed[row] === -1) counts.open++;
+    else counts.info++;
   }
   return counts;
 }
@@ -30,32 +37,35 @@ export function outcomesOf(operations: readonly Operation[]): Outcomes {
  * Quotes the most common error, as `"disk full"` or, if some operations ended differently, `mostly "disk full"`.
  * `verb` stands before the quotation. Returns undefined if there are no errors.
  */
-export function reasonOf(operations: readonly Operation[], verb = ''): string | undefined {
-  const error = commonestError(operations.map(({ completion }) => completion));
+export function reasonOf(operations: Operations, verb = ''): string | undefined {
+  const error = commonestError(completionsOf(operations));
   return error === undefined
     ? undefined
     : `${error.count === operations.length ? '' : 'mostly '}${verb}"${error.text}"`;
 }
 
-export function latenciesOf(operations: readonly Operation[]): Latencies | undefined {
-  const succeeded = operations.filter(({ completion }) => completion?.type === 'ok');
-  const times = Float64Array.from(
-    succeeded,
-    ({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS,
-  ).sort();
-  const max = times.at(-1);
-  if (max === undefined) return undefined;
-  // Nearest rank: the smallest latency that at least the given share of operations did not exceed.
-  const at = (share: number): number => round(times[Math.ceil(share * times.length) - 1] ?? max);
-  return { p50: at(0.5), p95: at(0.95), p99: at(0.99), max: round(max) };
+function* completionsOf(operations: Operations): Iterable<Op | undefined> {
+  for (const { completion } of operations) yield completion;
 }
 
-/** Groups operations by name, in order of first appearance. Operations without a name are omitted. */
+export function latenciesOf({ rows }: OperationList, history: History): Latencies | undefined {
+  const times = new Float64Array(rows.length);
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i] as number;
+    if (isOkAt(history.table, row)) times[count++] = (history.completedAt(row) - history.invokedAt(row)) / NS_PER_MS;
+  }
+  if (count === 0) return undefined;
+  const [p50 = 0, p95 = 0, p99 = 0, max = 0] = quantiles(times.subarray(0, count), [0.5, 0.95, 0.99, 1]).map(round);
+  return { p50, p95, p99, max };
+}
+
+/** Groups operations by the names of their rows, in order of first appearance. Those without a name are omitted. */
 export function groupByName(
-  operations: readonly Operation[],
-  name: (operation: Operation) => string | undefined,
-): ReadonlyMap<string, readonly Operation[]> {
-  return new Map([...groupBy(operations, name)].flatMap(([of, group]) => (of === undefined ? [] : [[of, group]])));
+  operations: OperationList,
+  name: (row: number) => string | undefined,
+): ReadonlyMap<string, OperationList> {
+  return new Map([...operations.groupBy(name)].flatMap(([of, group]) => (of === undefined ? [] : [[of, group]])));
 }
 
 function round(ms: number): number {

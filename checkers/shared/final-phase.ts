@@ -1,5 +1,5 @@
 import { NS_PER_MS, type Anomaly, type History, type Operation } from '../../src/index.js';
-import { phaseStart, showMs } from '../../src/internal.js';
+import { firstPosition, phaseStart, showMs, type OperationList } from '../../src/internal.js';
 import { tooLittleEvidence, type StatedReason } from './reasons.js';
 
 export const WAIT_LONGER = 'If the nodes may take longer to catch up, raise --liveness-bound.';
@@ -7,6 +7,8 @@ export const WAIT_LONGER = 'If the nodes may take longer to catch up, raise --li
 /** The phase of a run that follows the healing. In a history file, it is empty. */
 export interface FinalPhase {
   readonly hasBegun: boolean;
+  /** The operations that it invoked. */
+  readonly operations: OperationList;
   readonly includes: (operation: Operation) => boolean;
   /** Whether the operation began more than this long after the phase. */
   readonly beginsAfter: (operation: Operation, ms: number) => boolean;
@@ -17,12 +19,16 @@ export interface FinalPhase {
 }
 
 export function finalPhaseOf(history: History): FinalPhase {
-  const { index: start = Infinity, time: startNs = Infinity } = phaseStart(history.ops, 'final') ?? {};
+  const { index: start = Infinity, time: startNs = Infinity } = phaseStart(history.notes, 'final') ?? {};
   const includes = ({ invoke }: Operation): boolean => invoke.index > start;
   const nodesOf = (operations: readonly Operation[]) => new Set(operations.map(({ invoke }) => invoke.node));
-  const asked = nodesOf(history.clientOperations().filter(includes));
+  const { size, invoked, sentTo } = history.table;
+  const ofPhase = history.clients.slice(firstPosition(size, (row) => (invoked[row] as number) > start));
+  const asked = new Set<string | undefined>();
+  for (const row of ofPhase.rows) asked.add(sentTo(row));
   return {
     hasBegun: start < Infinity,
+    operations: ofPhase,
     includes,
     beginsAfter: ({ invoke }, ms) => invoke.time > startNs + ms * NS_PER_MS,
     follows: ({ completion }) => completion?.type === 'ok' && completion.index < start,

@@ -16,9 +16,9 @@ export interface Group {
   readonly hasData?: boolean;
 }
 
-export function layoutOf({ ops }: History, { nodes, tiers = [] }: Pick<CheckContext, 'nodes' | 'tiers'>): Layout {
-  const members = ops.map(groupsNote).findLast((note) => note !== undefined) ?? {};
-  const data = new Map(Object.entries(ops.map(groupDataNote).findLast((note) => note !== undefined) ?? {}));
+export function layoutOf({ notes }: History, { nodes, tiers = [] }: Pick<CheckContext, 'nodes' | 'tiers'>): Layout {
+  const members = notes.map(groupsNote).findLast((note) => note !== undefined) ?? {};
+  const data = new Map(Object.entries(notes.map(groupDataNote).findLast((note) => note !== undefined) ?? {}));
   const groups = Object.entries(members).map(([name, ofGroup]): Group => {
     const hasData = data.get(name);
     return { name, nodes: ofGroup, ...(hasData !== undefined && { hasData }) };

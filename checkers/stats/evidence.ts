@@ -2,7 +2,7 @@ import { isAnswered, OUTCOME, type Operation, type OpTable, type SequentialModel
 import { plural } from '../../src/internal.js';
 import { ignoredResults, resultsOf } from '../linearizable/object-history.js';
 import { builtInName, likelyTable } from '../meaning/index.js';
-import { reasonOf } from '../shared/figures.js';
+import { reasonOf, type Operations } from '../shared/figures.js';
 import { listOf } from '../shared/words.js';
 
 /** With fewer attempts, an operation that was never answered may have been unlucky and only causes a warning. */
@@ -146,7 +146,7 @@ export function unjudgedWords(echoes: readonly string[]): readonly string[] {
 }
 
 /** Formats the most common error as the likely reason: `: mostly "timeout"`. */
-export function because(operations: readonly Operation[]): string {
+export function because(operations: Operations): string {
   const reason = reasonOf(operations);
   return reason === undefined ? '' : `: ${reason}`;
 }

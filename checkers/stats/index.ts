@@ -1,8 +1,7 @@
 import {
-  anyInForce,
   changesData,
   faultsOf,
-  tableOf,
+  OUTCOME,
   type Anomaly,
   type CheckContext,
   type Checker,
@@ -13,17 +12,28 @@ import {
   type UnknownReason,
 } from '../../src/index.js';
 import {
+  inForce,
   isAdminEvent,
   isQueryStep,
   isRunnerNote,
+  isTransaction,
   plural,
   rangeStepsOf,
   stepsOf,
-  transactionTable,
+  type OperationList,
 } from '../../src/internal.js';
 import { fewCommits } from '../shared/aborts.js';
-import { groupByName, latenciesOf, outcomesOf, reasonOf, type Latencies, type Outcomes } from '../shared/figures.js';
 import { shorten } from '../shared/brief.js';
+import {
+  groupByName,
+  latenciesOf,
+  outcomesOf,
+  reasonOf,
+  type Latencies,
+  type Operations,
+  type Outcomes,
+} from '../shared/figures.js';
+import { nameAt } from '../shared/rows.js';
 import { because, evidenceIn, unansweredWords, unjudgedWords, type Evidence, type Unanswered } from './evidence.js';
 
 /** Outcomes and latencies of a group of operations. */
@@ -45,21 +55,19 @@ export const stats: Checker = {
 };
 
 function check(history: History, { models = [], nodes }: CheckContext): CheckResult {
-  const operations = history.clientOperations();
-  const byFunction = groupByName(operations, ({ invoke }) => invoke.f);
-  const hasLists = models.some(({ name }) => name === 'list-append');
-  const table = byFunction.has('txn') ? transactionTable(operations, { hasLists }) : tableOf(operations);
+  const { table, clients, notes } = history;
   const evidence = unlessAborted(evidenceIn(table, models, undefined, nodes.length > 0), history);
   const { unanswered, missing, echoes } = evidence;
   const { faults, failed } = faultsOf(history);
-  const total = figures(operations);
+  const total = figures(clients, history);
   // While a quorum is left alone, the other nodes are under a fault.
-  const hadCore = history.ops.some((op) => isRunnerNote(op, 'core'));
+  const hadCore = notes.some((op) => isRunnerNote(op, 'core'));
   // A planned failover can end a connection, just as a fault can.
-  const hadAdminCalls = history.ops.some(isAdminEvent);
-  const hadLostReplies = history.ops.some(isLostReply);
+  const hadAdminCalls = notes.some(isAdminEvent);
+  const hadLostReplies = notes.some(isLostReply);
   const isCalm = faults.length === 0 && failed.length === 0 && !hadCore && !hadAdminCalls && !hadLostReplies;
-  const doubtful = isCalm ? operations.filter(isDoubtful) : [];
+  const doubtful = clients.where((row) => isCalm && isDoubtful(history, row));
+  const active = inForce(faults);
   const headline = missing ?? (unanswered.length > 0 ? unansweredWords(unanswered) : showTotal(total, doubtful));
   return {
     valid: missing === undefined ? true : 'unknown',
@@ -71,10 +79,13 @@ function check(history: History, { models = [], nodes }: CheckContext): CheckRes
     ...(missing !== undefined && { reason: unknownReason(evidence) }),
     details: {
       total,
-      byFunction: eachFigures(byFunction),
-      byNode: eachFigures(groupByName(operations, ({ invoke }) => invoke.node)),
-      duringFaults: figures(operations.filter(({ invoke }) => anyInForce(faults, invoke.time))),
-      errors: errorCounts(operations),
+      byFunction: figuresBy(history, (row) => nameAt(table, row)),
+      byNode: figuresBy(history, table.sentTo),
+      duringFaults: figures(
+        clients.where((row) => active.any(history.invokedAt(row))),
+        history,
+      ),
+      errors: errorCounts(history),
     },
   };
 }
@@ -83,9 +94,16 @@ type Advised = Evidence & Pick<UnknownReason, 'advice'>;
 
 function unlessAborted(evidence: Evidence, history: History): Advised {
   const advice = 'If they conflict with each other, lower --concurrency. Otherwise fix the error that they end with.';
-  const writes = history.clientOperations().filter(isCompetingWrite);
-  const lack = evidence.missing === undefined ? fewCommits(writes, 'writing transaction', history) : undefined;
-  return lack === undefined ? evidence : { ...evidence, lack, advice, missing: lack + because(writes) };
+  if (evidence.missing !== undefined) return evidence;
+  const transactions = history.clients.where((row) => isTransaction(nameAt(history.table, row)));
+  const lack = fewCommits(competingWrites(transactions), 'writing transaction', history);
+  if (lack === undefined) return evidence;
+  return { ...evidence, lack, advice, missing: lack + because(transactions.filter(isCompetingWrite)) };
+}
+
+/** Builds them only on demand, because the first few thousand usually show enough commits. */
+function* competingWrites(transactions: OperationList): Iterable<Operation> {
+  for (const transaction of transactions) if (isCompetingWrite(transaction)) yield transaction;
 }
 
 /** Among transactions with range queries, those without a query hardly ever conflict. */
@@ -99,11 +117,12 @@ function isLostReply(op: Op): boolean {
   return isRunnerNote(op, 'held') && (op.value as { readonly kind?: unknown } | null)?.kind === 'cut';
 }
 
-function isDoubtful({ completion }: Operation): boolean {
-  return completion?.type === 'info' && completion.error?.code !== 'interrupted';
+function isDoubtful({ table }: History, row: number): boolean {
+  const endedInDoubt = table.outcome[row] === OUTCOME.info && table.completed[row] !== -1;
+  return endedInDoubt && table.errorOf(row)?.code !== 'interrupted';
 }
 
-function showTotal({ total, ok, fail, info, open }: Figures, doubtful: readonly Operation[]): string {
+function showTotal({ total, ok, fail, info, open }: Figures, doubtful: OperationList): string {
   const remark = doubtful.length === 0 ? '' : `, though there was no fault${because(doubtful)}`;
   return `${plural(total, 'operation')}: ${ok} ok, ${fail} failed, ${info + open} unknown${remark}`;
 }
@@ -117,7 +136,7 @@ function neverSucceeded({ f, attempts, operations }: Unanswered): Anomaly {
   };
 }
 
-function doubtWithoutFault(doubtful: readonly Operation[]): Anomaly {
+function doubtWithoutFault(doubtful: OperationList): Anomaly {
   return {
     kind: 'doubt-without-fault',
     message:
@@ -137,23 +156,24 @@ function unknownReason({ lack, advice, untested: [only, ...others] }: Advised): 
 }
 
 /** Returns the first few invocations as examples. */
-function firstOf(operations: readonly Operation[]): readonly number[] {
-  return operations.slice(0, 3).map(({ invoke }) => invoke.index);
+function firstOf(operations: Operations): readonly number[] {
+  return [...operations.slice(0, 3)].map(({ invoke }) => invoke.index);
 }
 
-function figures(operations: readonly Operation[]): Figures {
-  const latencyMs = latenciesOf(operations);
-  return { total: operations.length, ...outcomesOf(operations), ...(latencyMs === undefined ? {} : { latencyMs }) };
+function figures(operations: OperationList, history: History): Figures {
+  const latencyMs = latenciesOf(operations, history);
+  return { total: operations.length, ...outcomesOf(operations, history), ...(latencyMs && { latencyMs }) };
 }
 
-function eachFigures(groups: ReadonlyMap<string, readonly Operation[]>): Readonly<Record<string, Figures>> {
-  return Object.fromEntries([...groups].map(([name, group]) => [name, figures(group)]));
+function figuresBy(history: History, name: (row: number) => string | undefined): Readonly<Record<string, Figures>> {
+  const groups = groupByName(history.clients, name);
+  return Object.fromEntries([...groups].map(([of, group]) => [of, figures(group, history)]));
 }
 
-function errorCounts(operations: readonly Operation[]): Readonly<Record<string, number>> {
+function errorCounts({ table }: History): Readonly<Record<string, number>> {
   const counts = new Map<string, number>();
-  for (const { completion } of operations) {
-    const code = completion?.error?.code;
+  for (let row = 0; row < table.size; row++) {
+    const code = table.errorOf(row)?.code;
     if (code !== undefined) counts.set(code, (counts.get(code) ?? 0) + 1);
   }
   return Object.fromEntries(counts);

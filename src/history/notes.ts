@@ -168,12 +168,14 @@ export function lastAuditEnd(ops: readonly Op[]): number {
 /** The reads of an audit are no longer final once the load has gone on. Returns the same list if there are none. */
 export function withoutAuditMarks(ops: readonly Op[]): readonly Op[] {
   const end = lastAuditEnd(ops);
-  if (end < 0) return ops;
-  return ops.map((op) => {
-    if (op.final === undefined || op.index > end) return op;
-    const { final: _, ...unmarked } = op;
-    return unmarked;
-  });
+  return end < 0 ? ops : ops.map((op) => withoutAuditMark(op, end));
+}
+
+/** The same for one event. `end` is the result of `lastAuditEnd`. */
+export function withoutAuditMark(op: Op, end: number): Op {
+  if (op.final === undefined || op.index > end) return op;
+  const { final: _, ...unmarked } = op;
+  return unmarked;
 }
 
 /** The plan of the core phase, the note that holds it, and the start of the next phase. */

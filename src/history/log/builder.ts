@@ -2,7 +2,8 @@ import { FaultlineError } from '../../errors.js';
 import { shorten } from '../call-text.js';
 import { jsonOf } from '../json.js';
 import type { Op, Operation } from '../op.js';
-import { OUTCOME, tableBy, TableBuilder, type IsOperation, type OpTable } from '../table/index.js';
+import { OUTCOME, TableBuilder, type IsOperation, type OpTable } from '../table/index.js';
+import { rebuilt } from '../table/lazy-values.js';
 import { LogSteps, STEPPED } from './steps.js';
 
 /** The operations of a log, each with its argument and result. */
@@ -106,18 +107,13 @@ export class LogBuilder extends TableBuilder {
   }
 }
 
-/** Like `tableOf`, but several times faster for operations that go to `logStepsOf`. */
-export function logTable(operations: readonly Operation[]): OpTable {
-  return tableBy(new LogBuilder(operations.length + 1), operations);
-}
-
 /**
  * The sends and polls of a table, at no cost if a LogBuilder made it. Throws FaultlineError `model-operation` (usage)
  * for a malformed operation, unless it failed: such a row has no steps.
  */
 export function logStepsOf(table: OpTable): LogSteps {
   const built = BUILT.get(table.events);
-  if (built === undefined) return logStepsOf(logTable(Array.from(table.f, (_, row) => table.operation(row))));
+  if (built === undefined) return logStepsOf(rebuilt(table, new LogBuilder(table.size + 1)));
   for (const [event, complaint] of built.complaints) {
     if (table.outcome[event >> 1] === OUTCOME.fail) continue;
     const { invoke, completion = invoke } = table.operation(event >> 1);

@@ -1,6 +1,6 @@
-import type { Op, Operation } from '../op.js';
+import type { Op } from '../op.js';
 import { doubled } from '../transactions/pairs.js';
-import { TableBuilder, tableBy } from './builder.js';
+import { TableBuilder } from './builder.js';
 import { rebuilt, withLazyValues } from './lazy-values.js';
 import { OUTCOME, type OpTable } from './op-table.js';
 
@@ -87,9 +87,4 @@ export class ListBuilder extends TableBuilder {
 /** The values of a table as lists of interned items, at no cost if it was built that way. */
 export function listsOf(table: OpTable): ListBuilder {
   return BUILDERS.get(table) ?? (BUILDERS.get(rebuilt(table, new ListBuilder(table.size))) as ListBuilder);
-}
-
-/** Like `tableOf`, but faster for operations that go to `listsOf`. */
-export function listTable(operations: readonly Operation[]): OpTable {
-  return tableBy(new ListBuilder(operations.length), operations);
 }

@@ -98,12 +98,7 @@ export function transactionsOf(table: OpTable, options: TransactionOptions): Tra
   return steps.of(table);
 }
 
-/** Like `tableOf`, but several times faster for operations that go to `transactionsOf` with the same options. */
-export function transactionTable(operations: readonly Operation[], options: TransactionOptions): OpTable {
-  return tableBy(new TransactionBuilder(options, operations.length), operations);
-}
-
 /** Like `transactionsOf`, for operations in memory. */
 export function transactionsIn(operations: readonly Operation[], options: TransactionOptions): Transactions {
-  return transactionsOf(transactionTable(operations, options), options);
+  return transactionsOf(tableBy(new TransactionBuilder(options, operations.length), operations), options);
 }
