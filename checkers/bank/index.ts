@@ -58,8 +58,8 @@ export function bank({ model, init }: BankOptions = {}): Checker {
 /** A read of each bank whose last balances are those of an earlier time. */
 function awaitedReads(history: History, init: unknown): readonly Call[] {
   const final = finalPhaseOf(history);
-  return [...history.byKey()].flatMap(([key, operations]) => {
-    const end = unlessMalformed(() => wrongEndOf(ledgerOf(operations, init), final));
+  return [...history.clientsByKey].flatMap(([key, operations]) => {
+    const end = unlessMalformed(() => wrongEndOf(ledgerOf([...operations], init), final));
     if (end?.mayLag !== true) return [];
     return { f: end.readings[0].operation.invoke.f, value: null, ...(key !== undefined && { key }) };
   });
@@ -112,8 +112,8 @@ function judgeInTime(history: History, rules: Rules): Progress {
   const halves = new HalfFinder();
   const final = finalPhaseOf(history);
   const isComplete = ifTimeAllows(() => {
-    for (const operations of history.byKey().values()) {
-      const ledger = ledgerOf(operations, rules.initial);
+    for (const operations of history.clientsByKey.values()) {
+      const ledger = ledgerOf([...operations], rules.initial);
       progress.ledgers.push(ledger);
       const areReadsRight = judgeReads({ ...ledger, accounts: new Accounts(ledger), halves }, rules, progress);
       if (areReadsRight) judgeFinalBalances(ledger, final, rules, progress);

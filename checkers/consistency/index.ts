@@ -48,7 +48,7 @@ export function consistency({ level, init }: ConsistencyOptions): Checker {
         memoryLimitBytes: context.memoryLimitBytes,
         isRun: context.nodes.length > 0,
       };
-      return interpretedOperations(history.clientOperations(), 'cas-register', options, (operations) => {
+      return interpretedOperations(history.table, 'cas-register', options, (operations) => {
         const { detail, ...result } = judgeLevel(level, operations, options);
         return { ...result, details: { level, ...detail } };
       });

@@ -38,7 +38,7 @@ export function withLeases(checker: Checker): Checker {
 }
 
 function locksOf(history: History): readonly (readonly Grant[])[] {
-  return [...history.byKey().values()].map(grantsOf);
+  return [...history.clientsByKey.values()].map((calls) => grantsOf([...calls]));
 }
 
 function checkLeases(history: History, leaseMs: number): CheckResult {

@@ -1,5 +1,12 @@
 import type { Anomaly, Checker, CheckResult, History, Operation } from '../../src/index.js';
-import { groupBy, OBJECT_PROMISES, objectPartOf, plural, type ObjectPart } from '../../src/internal.js';
+import {
+  groupBy,
+  OBJECT_PROMISES,
+  objectPartOf,
+  plural,
+  type ObjectPart,
+  type OperationList,
+} from '../../src/internal.js';
 import { eventsOf } from '../shared/words.js';
 import { BYTES, describe, type Breach, type Promised } from './breach.js';
 import { wrongWinners } from './conditions.js';
@@ -35,26 +42,25 @@ export function objectStore({ parts }: { readonly parts: readonly ObjectPart[] }
 }
 
 function check(history: History, parts: readonly ObjectPart[]): CheckResult {
-  const calls = history.clientOperations();
-  const keys = [...history.byKey().values()];
-  const breaches = keys.flatMap(firstBreach).sort((a, b) => a.provenAt - b.provenAt);
+  const keys = [...history.clientsByKey.values()];
+  const breaches = keys.flatMap((calls) => firstBreach([...calls])).sort((a, b) => a.provenAt - b.provenAt);
   const broken = groupBy(breaches, ({ promise }) => promise);
   const others = [...parts, BYTES as Promised].filter((promise) => !broken.has(promise));
-  const byEvidence = groupBy(others, (promise) => evidenceFor(promise, calls));
+  const byEvidence = groupBy(others, (promise) => evidenceFor(promise, history));
   const named = (promises: Iterable<Promised> = []): string[] => [...promises].map((promise) => NAMES[promise]);
   const untested = named(byEvidence.get('too little'));
   const promises = {
     kept: named(byEvidence.get('enough')),
     broken: named(broken.keys()),
     'refused as not implemented': named(byEvidence.get('refused')),
-    'not tested': [...untested, ...untestedUploads(calls)],
+    'not tested': [...untested, ...untestedUploads(history)],
   };
   const remarks = Object.entries(promises).flatMap(([state, names]) =>
     names.length === 0 ? [] : `${state}: ${names.join(', ')}`,
   );
   const facts = {
     summary: remarks.join('; '),
-    anomalies: [...broken.values()].flatMap((ofPromise) => anomaliesOf(ofPromise, calls)),
+    anomalies: [...broken.values()].flatMap((ofPromise) => anomaliesOf(ofPromise, history.clients)),
     extent: { unit: 'key', total: keys.length, affected: breaches.length, remarks },
     details: { promises },
   };
@@ -78,7 +84,7 @@ function firstBreach(calls: readonly Operation[]): readonly Breach[] {
 }
 
 /** The earliest breach leads, because later ones have more faults before them. */
-function anomaliesOf(breaches: readonly Breach[], calls: readonly Operation[]): readonly Anomaly[] {
+function anomaliesOf(breaches: readonly Breach[], calls: OperationList): readonly Anomaly[] {
   const ignoring = ignoredCondition(breaches, calls);
   return breaches.slice(0, EXAMPLES).map(({ promise, kind, wrong, witnesses, brief }, i) => {
     const proof = [...new Set([...witnesses, wrong])].filter((call) => call !== undefined);
@@ -100,18 +106,19 @@ function anomaliesOf(breaches: readonly Breach[], calls: readonly Operation[]): 
 }
 
 /** Says so if the store has never refused a write for this condition, or never a multipart upload. */
-function ignoredCondition(breaches: readonly Breach[], calls: readonly Operation[]): string | undefined {
+function ignoredCondition(breaches: readonly Breach[], calls: OperationList): string | undefined {
   const promise = breaches[0]?.promise ?? BYTES;
   const writes = conditionalWrites(promise, calls);
   const header = promise === 'create' ? 'If-None-Match' : 'If-Match';
   const consequence = 'It accepts a write with status 200 whether or not the condition holds.';
   if (isNeverRefused(writes)) return `The store ignores ${header}. ${consequence}`;
   const multipart = writes.filter(isMultipart);
-  const isOnlyThere = breaches.every(({ wrong }) => multipart.includes(wrong)) && isNeverRefused(multipart);
+  const invoked = new Set(Array.from(multipart, ({ invoke }) => invoke.index));
+  const isOnlyThere = breaches.every(({ wrong }) => invoked.has(wrong.invoke.index)) && isNeverRefused(multipart);
   return isOnlyThere ? `The store ignores ${header} when it completes a multipart upload.` : undefined;
 }
 
-function isNeverRefused(writes: readonly Operation[]): boolean {
+function isNeverRefused(writes: OperationList): boolean {
   const accepted = writes.filter(({ completion }) => completion?.type === 'ok');
   return accepted.length >= IGNORED_FROM && !writes.some(isMismatch);
 }
