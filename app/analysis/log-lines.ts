@@ -4,6 +4,7 @@ import { SpanIndex, type Span } from '../../src/history/spans.js';
 import type { Distance, LogFile } from '../store/node-logs.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { readLine, type ReadLine } from '../shared/log-text.js';
+import { remembered } from '../shared/remembered.js';
 import { clip } from '../shared/text.js';
 
 /** The maximum length of a line, in characters. */
@@ -85,8 +86,7 @@ export class LogTimes {
   }
 
   #offsetsOf(node: string | undefined): Offsets {
-    if (!this.#offsets.has(node)) this.#offsets.set(node, offsetsOf(node, this.#history));
-    return this.#offsets.get(node);
+    return remembered(this.#offsets, node, () => offsetsOf(node, this.#history));
   }
 }
 

@@ -4,6 +4,7 @@ import { changesData, hasSteps, isAddition } from '../../src/history/changes.js'
 import { answeredBy, isSameOperation, type Key, type Operation } from '../../src/history/op.js';
 import type { OperationList } from '../../src/history/operation-list.js';
 import type { Anomaly } from '../shared/findings.js';
+import { remembered } from '../shared/remembered.js';
 import { holds, shownBy, valuesFound, valuesWritten, type ShownWrites } from './shown-writes.js';
 
 /** The kind of finding for a write that a checker has shown to be gone for good. Its proof begins with that write. */
@@ -154,8 +155,7 @@ function sightTest(wrong: Operation, ofKey: OperationList) {
   /** By the invocation of a write. */
   const newerValues = new Map<number, ReadonlySet<string>>();
   const mayBeNewer = (write: Operation, name: unknown, value: unknown): boolean => {
-    const values = newerValues.get(write.invoke.index) ?? valuesNotBefore(write, ofKey);
-    newerValues.set(write.invoke.index, values);
+    const values = remembered(newerValues, write.invoke.index, () => valuesNotBefore(write, ofKey));
     return values.has(canonical([name, value]));
   };
   return (read: Operation, { write, name, value }: Written): Sight | undefined => {

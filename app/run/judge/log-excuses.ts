@@ -1,10 +1,12 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line, or to crash. */
 import { isAccident } from '../../../src/crash-lines.js';
 import { nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
-import type { Op, Operation } from '../../../src/history/op.js';
+import type { Operation } from '../../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../../src/history/race-scenes.js';
+import { SpanIndex, type Span } from '../../../src/history/spans.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { remembered } from '../../shared/remembered.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 /** Why a line does not count. Each completes "The line was written …". */
@@ -36,27 +38,41 @@ const TORN_WRITE =
 const ABOUT_TIME = /clock|\bskew|\bdrift|\btime .{0,20}(backward|jump)|SystemTime/i;
 const CRASH = /panic|assert|fatal/i;
 
+/** What the faults of a run did to one node. Times are in nanoseconds, and undefined if it never happened. */
+interface Ordeal {
+  readonly wasStrained: boolean;
+  /** The faults of its disk and its memory. */
+  readonly strains: SpanIndex<RecordedFault>;
+  /** The faults after which it was killed and came back. */
+  readonly restarts: SpanIndex<RecordedFault>;
+  readonly removals: SpanIndex<RecordedFault>;
+  readonly shutdowns: SpanIndex<RecordedFault>;
+  /** When a fault first may have damaged its files, and when it first ran on damaged files. */
+  readonly damagedAt: number | undefined;
+  readonly taintedAt: number | undefined;
+}
+
 /** Knows the faults of a run that can excuse a line. */
 export class LogExcuses {
-  readonly #ops: readonly Op[];
-  /** The faults of disks and memory. */
-  readonly #strains: readonly RecordedFault[];
-  /** The starts and stops of such faults that threw. They do not say which nodes they had reached. */
-  readonly #failedStrains: readonly Operation[];
-  /** The faults after which killed nodes came back. */
-  readonly #restarts: readonly RecordedFault[];
-  /** The faults of the nemeses that need a capability. */
-  readonly #faultsWith: (need: string) => readonly RecordedFault[];
+  readonly #history: AnalyzedHistory;
+  readonly #traits: StoredPlan['nemesisTraits'];
+  /** The starts and stops of faults of disks and memory that threw. They do not say which nodes they had reached. */
+  readonly #failedStrains: SpanIndex<Operation>;
+  /** When any node first ran on damaged files, and when a clock was first set wrong. */
+  readonly #infectedAt: number | undefined;
+  readonly #skewedAt: number | undefined;
+  readonly #ordeals = new Map<string, Ordeal>();
 
-  constructor({ nemesisTraits }: StoredPlan, { ops, operations, faults }: AnalyzedHistory) {
-    const isStrain = (nemesis = ''): boolean =>
-      nemesisTraits?.[nemesis]?.needs.some((need) => STRAINS.includes(need)) === true;
-    this.#ops = ops;
-    this.#strains = faults.filter(({ nemesis }) => isStrain(nemesis));
-    this.#failedStrains = operations.filter((one) => one.completion?.error !== undefined && isStrain(nemesisOf(one)));
-    this.#restarts = faults.flatMap(scenesOf).filter(restartedItsTargets);
-    this.#faultsWith = (need) =>
-      faults.filter(({ nemesis }) => nemesisTraits?.[nemesis]?.needs.some((each) => each === need));
+  constructor({ nemesisTraits }: StoredPlan, history: AnalyzedHistory) {
+    this.#history = history;
+    this.#traits = nemesisTraits;
+    const failed = history.recorded.noteOperations.filter(({ completion }) => completion?.error !== undefined);
+    this.#failedStrains = new SpanIndex(
+      failed.filter((call) => this.#needs(nemesisOf(call), STRAINS)),
+      ({ invoke, completion = invoke }) => [invoke.time, completion.time + GRACE_NS],
+    );
+    this.#infectedAt = this.#firstOnset(this.#faultsWith(STRAINS).filter(someTargetRanOnDamage));
+    this.#skewedAt = this.#firstOnset(this.#faultsWith(['clock']));
   }
 
   /**
@@ -64,55 +80,75 @@ export class LogExcuses {
    * have been written during any fault.
    */
   excuseFor(node: string, text: string, time: number | undefined): Excuse | undefined {
-    if (time === undefined) return this.#wasEverStrained(node) ? 'unplaced' : undefined;
-    const begun = this.#strains.filter((fault) => this.#invokedAt(fault) <= time);
-    const atNode = begun.filter(({ targets }) => targets.includes(node));
-    if (atNode.some((fault) => this.#isActive(fault, time)) || this.#isDuringFailedStrain(time)) return 'strained';
+    const { wasStrained, strains, restarts, damagedAt, taintedAt } = this.#ordealOf(node);
+    if (time === undefined) return wasStrained || mayTouch(this.#failedStrains, time) ? 'unplaced' : undefined;
+    if (strains.any(time) || this.#failedStrains.any(time)) return 'strained';
     // A node that runs on damaged files may also send them to the others.
-    const mayBeDamaged = atNode.some(canDamageFiles) || begun.some(someTargetRanOnDamage);
+    const mayBeDamaged = mayFollow(damagedAt, time) || mayFollow(this.#infectedAt, time);
     if (mayBeDamaged && COMPLAINT.test(text)) return 'complaint';
-    if (atNode.some((fault) => ranOnDamage(fault, node))) return 'tainted';
+    if (mayFollow(taintedAt, time)) return 'tainted';
     const isAboutRepair = TORN_WRITE.test(text) && !CRASH.test(text);
-    return isAboutRepair && this.#isRestarting(node, time) ? 'repair' : undefined;
+    return isAboutRepair && restarts.any(time) ? 'repair' : undefined;
   }
 
   /** A crash has more excuses than a match of `logPatterns`, which the user has declared to be a bug. */
   excuseForCrash(node: string, text: string, time: number | undefined): Excuse | undefined {
     const usual = this.excuseFor(node, text, time);
     if (usual !== undefined && usual !== 'repair') return usual;
-    const hasBegun = (fault: RecordedFault): boolean => this.#invokedAt(fault) <= (time ?? Infinity);
-    if (this.#strains.filter(hasBegun).some(someTargetRanOnDamage)) return 'infected';
-    if (ABOUT_TIME.test(text) && this.#faultsWith('clock').some(hasBegun)) return 'skewed';
-    const begunAtNode = (need: string): readonly RecordedFault[] =>
-      this.#faultsWith(need).filter((fault) => fault.targets.includes(node) && hasBegun(fault));
-    const isRemoved = begunAtNode('membership').some(({ to }) => (time ?? 0) <= to);
-    if (isRemoved && !isAccident(text)) return 'removed';
-    if (begunAtNode('terminate').some(({ undoing }) => (time ?? 0) <= undoing)) return 'stopping';
-    return undefined;
+    if (mayFollow(this.#infectedAt, time)) return 'infected';
+    if (ABOUT_TIME.test(text) && mayFollow(this.#skewedAt, time)) return 'skewed';
+    const { removals, shutdowns } = this.#ordealOf(node);
+    if (mayTouch(removals, time) && !isAccident(text)) return 'removed';
+    return mayTouch(shutdowns, time) ? 'stopping' : undefined;
   }
 
-  #wasEverStrained(node: string): boolean {
-    return this.#strains.some(({ targets }) => targets.includes(node)) || this.#failedStrains.length > 0;
+  #ordealOf(node: string): Ordeal {
+    return remembered(this.#ordeals, node, () => this.#findOrdeal(node));
   }
 
-  #invokedAt({ startIndex }: RecordedFault): number {
-    return this.#ops[startIndex]?.time ?? 0;
+  #findOrdeal(node: string): Ordeal {
+    const isAtNode = ({ targets }: RecordedFault): boolean => targets.includes(node);
+    const indexed = (faults: readonly RecordedFault[], endOf: (fault: RecordedFault) => number) =>
+      new SpanIndex(faults.filter(isAtNode), (fault): Span => [this.#history.onsetOf(fault), endOf(fault)]);
+    const strains = this.#faultsWith(STRAINS).filter(isAtNode);
+    return {
+      wasStrained: strains.length > 0,
+      strains: indexed(strains, aftermathEnd),
+      restarts: indexed(this.#history.faults.flatMap(scenesOf).filter(restartedItsTargets), aftermathEnd),
+      removals: indexed(this.#faultsWith(['membership']), ({ to }) => to),
+      shutdowns: indexed(this.#faultsWith(['terminate']), ({ undoing }) => undoing),
+      damagedAt: this.#firstOnset(strains.filter(canDamageFiles)),
+      taintedAt: this.#firstOnset(strains.filter((fault) => ranOnDamage(fault, node))),
+    };
   }
 
-  #isActive(fault: RecordedFault, time: number): boolean {
-    const isOver = time > fault.to + GRACE_NS && fault.healed?.observed !== false;
-    return this.#invokedAt(fault) <= time && !isOver;
+  /** The faults of the nemeses that need one of these capabilities. */
+  #faultsWith(capabilities: readonly string[]): readonly RecordedFault[] {
+    return this.#history.faults.filter(({ nemesis }) => this.#needs(nemesis, capabilities));
   }
 
-  #isDuringFailedStrain(time: number): boolean {
-    return this.#failedStrains.some(
-      ({ invoke, completion }) => invoke.time <= time && time <= (completion?.time ?? 0) + GRACE_NS,
-    );
+  #needs(nemesis: string | undefined, capabilities: readonly string[]): boolean {
+    return this.#traits?.[nemesis ?? '']?.needs.some((need) => capabilities.includes(need)) === true;
   }
 
-  #isRestarting(node: string, time: number): boolean {
-    return this.#restarts.some((fault) => fault.targets.includes(node) && this.#isActive(fault, time));
+  #firstOnset([first]: readonly RecordedFault[]): number | undefined {
+    return first && this.#history.onsetOf(first);
   }
+}
+
+/** Whether a line may have been written after something happened. A line without a time may. */
+function mayFollow(happenedAt: number | undefined, time: number | undefined): boolean {
+  return happenedAt !== undefined && happenedAt <= (time ?? Infinity);
+}
+
+/** Whether a line may have been written during one of some spans. */
+function mayTouch(spans: SpanIndex<unknown>, time: number | undefined): boolean {
+  return spans.any(time ?? 0, time ?? Infinity);
+}
+
+/** A fault that was not healed never ends. */
+function aftermathEnd({ to, healed }: RecordedFault): number {
+  return healed?.observed === false ? Infinity : to + GRACE_NS;
 }
 
 /** The targets of a scene are the nodes that were down. */
