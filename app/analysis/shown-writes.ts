@@ -23,6 +23,20 @@ export function shownBy(operations: readonly Operation[]): ShownWrites {
   return { includes: ({ invoke }) => elementsOf(valuesWritten(invoke)).some((element) => read.has(element)) };
 }
 
+/** Like `shownBy`, but the function tells when the last of the operations began that shows a write, or -Infinity. */
+export function lastShownBy(operations: Iterable<Operation>): (write: Operation) => number {
+  const times = new Map<string, number>();
+  for (const { invoke, completion = invoke } of operations)
+    for (const element of elementsOf(valuesRead(completion))) times.set(element, invoke.time);
+  return ({ invoke }) =>
+    elementsOf(valuesWritten(invoke)).reduce((last, one) => Math.max(last, times.get(one) ?? last), -Infinity);
+}
+
+/** Whether an operation can show any write. A dequeue cannot, because it is a write itself. */
+export function showsValues({ invoke, completion = invoke }: Operation): boolean {
+  return elementsOf(valuesRead(completion)).length > 0;
+}
+
 /** What a successful operation found in whole lists and registers. A range query sees only some of the rows. */
 export function valuesFound({ invoke, completion }: Operation): readonly NamedValue[] {
   if (completion?.type !== 'ok') return [];

@@ -1,6 +1,7 @@
 import { storingTiers } from '../../../src/control/tiers.js';
 import { groupsNote } from '../../../src/history/notes.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { begunBetween, lastBegun } from '../../analysis/in-order.js';
 import type { LeaderSpan } from '../../analysis/spans.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
@@ -21,22 +22,22 @@ export class DataHolders {
   /** The leaders of the whole system, and those of each group. */
   readonly #successions: readonly (readonly LeaderSpan[])[];
 
-  constructor(plan: StoredPlan, { ops, spans }: AnalyzedHistory) {
+  constructor(plan: StoredPlan, { notes, spans }: AnalyzedHistory) {
     const stores = storingTiers(tiersOf(plan) ?? []).map(({ nodes }) => nodes);
     this.#stores = stores.length > 0 ? stores : [nodesWithData(plan)];
-    this.#groups = Object.values(ops.map(groupsNote).findLast((note) => note !== undefined) ?? {});
+    this.#groups = Object.values(notes.map(groupsNote).findLast((note) => note !== undefined) ?? {});
     this.#successions = [spans.leaders, ...spans.groups.map(({ leaders }) => leaders)];
   }
 
   leadersAt(time: number): Nodes {
-    return this.#successions.flatMap((leaders) => leaderAt(time, leaders) ?? []);
+    return this.#successions.flatMap((leaders) => lastBegun(leaders, time)?.node ?? []);
   }
 
   /** The nodes that took over from another leader between two times. */
   successorsBetween(start: number, end: number): Nodes {
     return this.#successions.flatMap((leaders) => {
-      const before = leaderAt(start, leaders);
-      const later = leaders.filter(({ from }) => from > start && from < end);
+      const before = lastBegun(leaders, start)?.node;
+      const later = begunBetween(leaders, start, end);
       return later.map(({ node }) => node).filter((node) => node !== before);
     });
   }
@@ -55,8 +56,4 @@ export class DataHolders {
       2 * nodes.filter((node) => hit.includes(node)).length > nodes.length;
     return [...this.#stores, ...this.#groups].some(hasLostMajority);
   }
-}
-
-function leaderAt(time: number, leaders: readonly LeaderSpan[]): string | undefined {
-  return leaders.findLast(({ from }) => from <= time)?.node;
 }

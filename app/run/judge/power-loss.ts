@@ -8,20 +8,25 @@
  *     fault.undoing   it begins to start them again
  *     fault.to        they are up
  */
-import { canonical } from '../../../src/history/canonical.js';
-import { changesData, hasSteps, isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
+import { isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
-import { answeredBy, type Operation } from '../../../src/history/op.js';
+import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
+import { SpanIndex } from '../../../src/history/spans.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { proofOf } from '../../analysis/incident.js';
 import { missingWrite } from '../../analysis/lost-write.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import { shownBy, type ShownWrites } from '../../analysis/shown-writes.js';
-import { eventsNamed, operationAt } from '../../shared/findings.js';
+import { shownBy } from '../../analysis/shown-writes.js';
+import { operationAt } from '../../shared/findings.js';
+import { remembered } from '../../shared/remembered.js';
 import type { StoredAnomaly, StoredPlan } from '../../store/schema.js';
+import { acknowledgedAt, isAcknowledged, successfulInOrder } from './acknowledgments.js';
 import { DataHolders, nodesWithData } from './data-holders.js';
 import type { Evidence } from './evidence.js';
+import { isWrite, KeyCalls, readsCollection, Symptom } from './power-symptom.js';
 
 /** A write that was acknowledged before a power failure, and missed after it. */
 export interface Suspicion {
@@ -52,28 +57,8 @@ interface PowerFailure {
   readonly time: number;
 }
 
-/** A finding with the operations on its key. Lists of successful operations are in order of acknowledgment. */
-interface Symptom {
-  readonly kind: string;
-  /** The successful operations that the finding names. */
-  readonly proof: readonly Operation[];
-  /** The operation with the wrong answer. */
-  readonly wrong: Operation;
-  /** The earliest wrong answer on the key, which may belong to another finding. */
-  readonly firstWrong: Operation;
-  readonly successful: readonly Operation[];
-  /** The other operations on the key, in order of invocation. */
-  readonly unacknowledged: readonly Operation[];
-  /** Whether the key is a log of records. */
-  readonly isLog: boolean;
-}
-
 /** The write that a symptom lacks, supposing that a certain power failure took it. */
-interface Loss extends Pick<Suspicion, 'lost' | 'acknowledged' | 'isNamed'> {
-  /** The writes to the key that were acknowledged before the failure. */
-  readonly earlierWrites: readonly Operation[];
-  readonly shownAfterward: ShownWrites;
-}
+type Loss = Pick<Suspicion, 'lost' | 'acknowledged' | 'isNamed'>;
 
 /** Findings about sums, whose proofs need not name the writes that are missing. */
 const OF_SUMS = ['lost-add', 'wrong-balance', 'missing-account'];
@@ -84,17 +69,22 @@ export class PowerLosses {
   readonly #holders: DataHolders;
   readonly #canFailOver: boolean;
   readonly #failures: readonly PowerFailure[];
-  readonly #allWrites: readonly Operation[];
-  /** The events that the decisive findings blame. */
-  readonly #culprits: ReadonlySet<number | undefined>;
+  /** The successful operations that the decisive findings blame, in order of acknowledgment. */
+  readonly #culprits: readonly Operation[];
+  /** The faults that damage files. */
+  readonly #fileDamage: readonly RecordedFault[];
+  readonly #keys = new Map<Key | undefined, KeyCalls>();
+  #openNumbers: ReadonlyMap<PowerFailure, readonly number[]> | undefined;
 
   constructor(plan: StoredPlan, { history, results }: Evidence) {
     this.#history = history;
     this.#holders = new DataHolders(plan, history);
     this.#canFailOver = nodesWithData(plan).length > 1;
     this.#failures = failuresOf(history.powerCuts);
-    this.#allWrites = history.clientOperations.filter(isWrite);
-    this.#culprits = new Set(decisiveFindings(results).map(({ culprit }) => culprit));
+    const events = new Set(decisiveFindings(results).flatMap(({ culprit }) => culprit ?? []));
+    const culprits = history.operationsAt([...events]).filter(({ invoke }) => events.has(invoke.index));
+    this.#culprits = successfulInOrder(culprits);
+    this.#fileDamage = history.faults.filter(({ harm }) => harm.losesData === true && harm.state === 'disturbed');
   }
 
   /** Lists the suspicions for a finding in the order in which to try them, the earliest power failure first. */
@@ -104,48 +94,39 @@ export class PowerLosses {
     return this.#failures.flatMap((failure) => {
       const loss = lossIn(failure, symptom);
       if (loss === undefined) return [];
+      if (!this.#hitHolder(failure, loss)) return [];
+      if (this.#failedOver(failure, loss)) return [];
       if (wasSeenAfter(failure.fault.from, loss, symptom)) return [];
       if (this.#hasOtherExplanation(failure, loss, symptom)) return [];
-      if (this.#failedOver(failure, loss)) return [];
-      if (!this.#hitHolder(failure, loss)) return [];
       return this.#suspicionsAbout(failure, loss, symptom);
     });
   }
 
   #symptomOf(finding: StoredAnomaly): Symptom | undefined {
-    const events = new Set<number | undefined>(eventsNamed(finding));
-    const named = this.#history.clientOperations.filter(
-      ({ invoke, completion }) => events.has(invoke.index) || events.has(completion?.index),
-    );
+    const named = proofOf(finding, this.#history);
     const proof = successfulInOrder(named);
     const wrong = operationAt(named, finding.culprit) ?? proof.at(-1);
     if (wrong === undefined) return undefined;
-    const ofKey = this.#history.byKey.get(wrong.invoke.key) ?? [];
-    const successful = successfulInOrder(ofKey);
-    return {
-      kind: finding.kind,
-      proof,
-      wrong,
-      firstWrong: successful.find(({ invoke }) => this.#culprits.has(invoke.index)) ?? wrong,
-      successful,
-      unacknowledged: ofKey.filter((operation) => !isAcknowledged(operation)),
-      isLog: successful.some(readsRecords),
-    };
+    const { key } = wrong.invoke;
+    const firstWrong = this.#culprits.find(({ invoke }) => invoke.key === key) ?? wrong;
+    const calls = remembered(this.#keys, key, () => new KeyCalls(this.#history.onKey(key), this.#history.recorded));
+    return new Symptom({ kind: finding.kind, proof, wrong, firstWrong }, calls);
   }
 
   /** Whether a fault of another nemesis can have taken the write. */
   #hasOtherExplanation(failure: PowerFailure, loss: Loss, symptom: Symptom): boolean {
-    return this.#history.faults.some(({ nemesis, harm, from, undoing, to }) => {
-      if (nemesis === failure.fault.nemesis) return false;
-      const stopsOrCutsOffNodes = harm.state !== 'disturbed';
-      const mayCauseFailover = this.#canFailOver && stopsOrCutsOffNodes;
-      if (harm.losesData !== true && !mayCauseFailover) return false;
-      // Damage to files can take a write at any later time.
-      const damagesFiles = harm.losesData === true && !stopsOrCutsOffNodes;
-      const atRiskUntil = damagesFiles ? acknowledgedAt(symptom.wrong) : failure.time;
+    const canHaveTakenIt = ({ nemesis, from, undoing, to }: RecordedFault, atRiskUntil: number): boolean => {
       const wasActiveThen = from < atRiskUntil && undoing > loss.acknowledged;
-      return wasActiveThen && !wasSeenAfter(to, loss, symptom);
-    });
+      return nemesis !== failure.fault.nemesis && wasActiveThen && !wasSeenAfter(to, loss, symptom);
+    };
+    // Damage to files can take a write at any later time.
+    const missed = acknowledgedAt(symptom.finding.wrong);
+    if (this.#fileDamage.findLast((fault) => canHaveTakenIt(fault, missed)) !== undefined) return true;
+    const stopsOrCutsOffNodes = ({ harm }: RecordedFault): boolean => harm.state !== 'disturbed';
+    const isHarmful = (fault: RecordedFault): boolean =>
+      stopsOrCutsOffNodes(fault) && (this.#canFailOver || fault.harm.losesData === true);
+    const meanwhile = this.#history.faultsDuring(loss.acknowledged, failure.time);
+    return meanwhile.some((fault) => isHarmful(fault) && canHaveTakenIt(fault, failure.time));
   }
 
   /** If a node that kept its power took over without the write, no sync would have saved it. */
@@ -165,12 +146,14 @@ export class PowerLosses {
   }
 
   /** The first lost write may be too close to a sync to show which came first, so later lost writes follow it. */
-  #suspicionsAbout(failure: PowerFailure, loss: Loss, { wrong }: Symptom): readonly Suspicion[] {
+  #suspicionsAbout(failure: PowerFailure, loss: Loss, symptom: Symptom): readonly Suspicion[] {
     const { time, cuts, fault } = failure;
-    const { isNamed, earlierWrites, shownAfterward } = loss;
-    const open = this.#allWrites.filter((write) => isInProgress(write, time, fault.from));
-    const survivor = isNamed ? earlierWrites.findLast((write) => shownAfterward.includes(write)) : undefined;
-    return [loss.lost, ...laterLostWrites(loss, wrong)].map((lost) => ({
+    const { isNamed } = loss;
+    const { wrong } = symptom.finding;
+    this.#openNumbers ??= openNumbersOf(this.#failures, this.#history);
+    const openNumbers = this.#openNumbers.get(failure) ?? [];
+    const survivor = isNamed ? symptom.lastSurvivor(fault.from, (write) => precedes(write, failure)) : undefined;
+    return [loss.lost, ...laterLostWrites(failure, loss, symptom)].map((lost) => ({
       lost,
       acknowledged: lost === loss.lost ? loss.acknowledged : acknowledgedAt(lost),
       missed: acknowledgedAt(wrong),
@@ -179,15 +162,30 @@ export class PowerLosses {
       time,
       cuts,
       numbers: isNamed ? numbersOf(lost) : [],
-      openNumbers: open.flatMap(numbersOf),
+      openNumbers,
       survivorBegan: survivor?.invoke.time ?? -Infinity,
     }));
   }
 }
 
-/** Whether a write was cut off by a power failure that lasted from `from` to `to`. */
-function isInProgress(write: Operation, from: number, to: number): boolean {
-  return !isAcknowledged(write) && write.invoke.time < to && (write.completion?.time ?? Infinity) > from;
+/** For each failure, the numbers of the writes that it cut off. */
+function openNumbersOf(
+  failures: readonly PowerFailure[],
+  { clients, recorded }: AnalyzedHistory,
+): ReadonlyMap<PowerFailure, readonly number[]> {
+  const { table } = recorded;
+  const byTime = new SpanIndex(failures, ({ time, fault }) => [time, fault.from]);
+  const numbers = new Map<PowerFailure, number[]>();
+  for (const row of clients.where((each) => table.outcome[each] !== OUTCOME.ok).rows) {
+    const began = recorded.invokedAt(row);
+    const ended = recorded.completedAt(row);
+    const isCutOff = ({ time, fault }: PowerFailure): boolean => began < fault.from && ended > time;
+    for (const failure of byTime.touching(began, ended).filter(isCutOff)) {
+      const operation = table.operation(row);
+      if (isWrite(operation)) remembered(numbers, failure, () => []).push(...numbersOf(operation));
+    }
+  }
+  return numbers;
 }
 
 /** The numbers that a write stores. */
@@ -206,31 +204,29 @@ function failuresOf(allCuts: readonly NodeCut[]): readonly PowerFailure[] {
 
 /** Finds the write that was there before a failure, and that the wrong answer after it lacks. */
 function lossIn(failure: PowerFailure, symptom: Symptom): Loss | undefined {
-  const { wrong, firstWrong, successful } = symptom;
+  const { finding, calls } = symptom;
+  const { kind, proof, wrong, firstWrong } = finding;
+  const { from } = failure.fault;
+  if (acknowledgedAt(wrong) <= from) return undefined;
   const isBefore = (operation: Operation): boolean => precedes(operation, failure);
-  const isSum = OF_SUMS.includes(symptom.kind);
-  const witness = (isSum ? successful : symptom.proof).findLast(isBefore);
-  if (witness === undefined || acknowledgedAt(wrong) <= failure.fault.from) return undefined;
-
-  const earlierWrites = successful.filter((operation) => isWrite(operation) && isBefore(operation));
-  const shownAfterward = shownBy(readsAfter(failure, symptom));
-  if (!isSum) {
-    const shownBefore = shownBy([witness]);
-    const open = symptom.unacknowledged.filter(({ invoke }) => invoke.time < failure.time);
+  if (!OF_SUMS.includes(kind)) {
+    const witness = proof.findLast(isBefore);
+    if (witness === undefined) return undefined;
+    const wasThere = (write: Operation): boolean =>
+      isAcknowledged(write) ? isBefore(write) : write.invoke.time < failure.time;
     // The last candidate wins, so an acknowledged write is preferred to an open one.
-    const lost = missingWrite(witness, [...open, ...earlierWrites], shownBefore, shownAfterward);
-    if (lost !== undefined && isOnlyWriteOfItsValue(lost, earlierWrites)) {
-      const acknowledged = acknowledgedAt(isAcknowledged(lost) ? lost : witness);
-      return { lost, acknowledged, isNamed: true, earlierWrites, shownAfterward };
-    }
-    const isAllStillThere = lost === undefined && earlierWrites.some((write) => shownBefore.includes(write));
+    const candidates = isWrite(witness) ? [] : calls.writesShownBy(witness).filter(wasThere);
+    const lost = missingWrite(witness, candidates, shownBy([witness]), symptom.shownAfter(from));
+    if (lost !== undefined && !calls.twinsOf(lost).some(isBefore))
+      return { lost, acknowledged: acknowledgedAt(isAcknowledged(lost) ? lost : witness), isNamed: true };
+    const isAllStillThere = lost === undefined && candidates.some(isAcknowledged);
     if (isAllStillThere) return undefined;
   }
 
   // The missing write cannot be named, so the last one stands for it, unless the key was already wrong by then.
-  const lost = earlierWrites.at(-1);
-  if (lost === undefined || acknowledgedAt(firstWrong) <= failure.fault.from) return undefined;
-  return { lost, acknowledged: acknowledgedAt(lost), isNamed: false, earlierWrites, shownAfterward };
+  if (acknowledgedAt(firstWrong) <= from) return undefined;
+  const lost = calls.successful.findLast(from, (operation) => isWrite(operation) && isBefore(operation));
+  return lost && { lost, acknowledged: acknowledgedAt(lost), isNamed: false };
 }
 
 /** Whether an operation was acknowledged before a failure. */
@@ -244,67 +240,18 @@ function lostPower(node: string | undefined, { cuts }: PowerFailure): boolean {
   return cuts.some((cut) => cut.node === node);
 }
 
-/** The operations that show what a failure left. That is the wrong answer, but no single read shows all of a log. */
-function readsAfter({ fault }: PowerFailure, { isLog, successful, wrong }: Symptom): readonly Operation[] {
-  return isLog ? successful.filter(({ invoke }) => invoke.time > fault.from) : [wrong];
-}
-
-function isOnlyWriteOfItsValue(write: Operation, writes: readonly Operation[]): boolean {
-  const value = canonical(write.invoke.value);
-  return writes.every((other) => other === write || canonical(other.invoke.value) !== value);
-}
-
 /** Whether the node that gave the wrong answer still had the write after some time. */
-function wasSeenAfter(time: number, loss: Loss, symptom: Symptom): boolean {
-  const node = answeredBy(symptom.wrong);
-  return symptom.successful.some(
-    (operation) =>
-      operation.invoke.time > time && answeredBy(operation) === node && showsWrite(operation, loss, symptom),
-  );
-}
-
-/** If the write cannot be named, any read before the first wrong answer shows that nothing was missing yet. */
-function showsWrite(operation: Operation, { lost, isNamed }: Loss, { kind, firstWrong }: Symptom): boolean {
-  if (isNamed) return shownBy([operation]).includes(lost);
-  // A bank's reads look right if whole transfers are missing.
-  if (kind === 'wrong-balance') return false;
-  return !isWrite(operation) && acknowledgedAt(operation) < firstWrong.invoke.time;
+function wasSeenAfter(time: number, { lost, isNamed }: Loss, symptom: Symptom): boolean {
+  return symptom.lastSeen(isNamed ? lost : undefined) > time;
 }
 
 /** The middle and the last of the later writes that the wrong answer lacks too. Only a whole collection shows them. */
-function laterLostWrites(loss: Loss, wrong: Operation): readonly Operation[] {
-  if (!loss.isNamed || !readsCollection(wrong)) return [];
-  const missing = loss.earlierWrites.filter(
-    (write) => acknowledgedAt(write) > loss.acknowledged && !loss.shownAfterward.includes(write),
-  );
+function laterLostWrites(failure: PowerFailure, loss: Loss, symptom: Symptom): readonly Operation[] {
+  if (!loss.isNamed || !readsCollection(symptom.finding.wrong)) return [];
+  const { from } = failure.fault;
+  const shown = symptom.shownAfter(from);
+  const later = symptom.calls.successful.between(loss.acknowledged, from);
+  const missing = later.filter((write) => isWrite(write) && precedes(write, failure) && !shown.includes(write));
   const middle = Math.floor(missing.length / 2);
   return missing.filter((_, i) => i === middle || i === missing.length - 1);
-}
-
-function isWrite({ invoke }: Operation): boolean {
-  return changesData(invoke);
-}
-
-function isAcknowledged({ completion }: Operation): boolean {
-  return completion?.type === 'ok';
-}
-
-/** Infinity if the operation did not succeed. */
-function acknowledgedAt({ completion }: Operation): number {
-  return completion?.type === 'ok' ? completion.time : Infinity;
-}
-
-function successfulInOrder(operations: readonly Operation[]): readonly Operation[] {
-  return operations.filter(isAcknowledged).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
-}
-
-/** Whether an operation reads a list or a set. One that takes elements away does not show the others. */
-function readsCollection({ invoke, completion }: Operation): boolean {
-  return !changesData(invoke) && !hasSteps(invoke) && Array.isArray(completion?.value);
-}
-
-/** Whether an operation reads records of a log, which are pairs of an offset and a value. */
-function readsRecords(operation: Operation): boolean {
-  const items = operation.completion?.value as readonly unknown[];
-  return readsCollection(operation) && Array.isArray(items[0]);
 }

@@ -1,6 +1,7 @@
 /** Tells how a power failure put a node out of service. */
 import { isJournal } from '../../../src/history/data-files.js';
-import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
+import type { Key } from '../../../src/history/op.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import { stepWords, type NodeCut } from '../../analysis/power-cuts.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
@@ -20,10 +21,10 @@ export function outageStory(plan: StoredPlan, evidence: Evidence, usual: Diagnos
   const { history, results } = evidence;
   // A damaged file may fail only one key.
   const key = decisiveFindings(results)[0]?.key;
-  const lastServed = lastServedByNode(history.clientOperations, key);
+  const lastServed = lastServedByNode(history, key);
   const endedKey = (one: NodeCut): boolean =>
     endedService(one, lastServed, plan, evidence) && (key === undefined || wasAskedAfter(one, key, history));
-  const cut = history.powerCuts.filter((one) => preventedStart(one, evidence) || endedKey(one)).find(didHarm);
+  const cut = history.powerCuts.find((one) => (preventedStart(one, evidence) || endedKey(one)) && didHarm(one));
   if (cut === undefined) return undefined;
   const served = key === undefined ? 'never served' : `never served ${clip(String(key), 30)}`;
   const { cause, advice } = storyOf(plan, cut, preventedStart(cut, evidence) ? 'did not start' : served);
@@ -78,7 +79,7 @@ function preventedStart(cut: NodeCut, { history, results }: Evidence): boolean {
   const { node, fault } = cut;
   const isLast = history.powerCuts.findLast((one) => one.node === node) === cut;
   if (!isLast || crashOf(results.nodes, node) === undefined || wasDamagedAfter(fault.from, node, history)) return false;
-  const lastServed = lastServedByNode(history.clientOperations, undefined);
+  const lastServed = lastServedByNode(history, undefined);
   // A node may pass for healed while it is still loading its data, so what the clients saw counts first.
   const served = lastServed.get(node);
   if (served !== undefined) return served < fault.from;
@@ -86,16 +87,12 @@ function preventedStart(cut: NodeCut, { history, results }: Evidence): boolean {
 }
 
 /** When the last successful operation at each node began. Those at an unknown node are listed under undefined. */
-function lastServedByNode(
-  operations: readonly Operation[],
-  key: Key | undefined,
-): ReadonlyMap<string | undefined, number> {
+function lastServedByNode(history: Evidence['history'], key: Key | undefined): ReadonlyMap<string | undefined, number> {
   const times = new Map<string | undefined, number>();
-  for (const operation of operations) {
-    const { invoke, completion } = operation;
-    const isOfKey = key === undefined || invoke.key === key;
-    if (completion?.type === 'ok' && isOfKey) times.set(answeredBy(operation), invoke.time);
-  }
+  const { recorded } = history;
+  const { outcome, answeredBy } = recorded.table;
+  const { rows } = key === undefined ? history.clients : history.onKey(key);
+  for (const row of rows) if (outcome[row] === OUTCOME.ok) times.set(answeredBy(row), recorded.invokedAt(row));
   return times;
 }
 
@@ -115,9 +112,11 @@ function endedService(
 }
 
 /** Whether a call on a key may have reached a node after its cut. An old key may not have been asked for there. */
-function wasAskedAfter({ node, fault }: NodeCut, key: Key, { clientOperations }: Evidence['history']): boolean {
-  const later = clientOperations.filter(({ invoke }) => invoke.key === key && invoke.time > fault.from);
-  return later.some((operation) => (answeredBy(operation) ?? node) === node);
+function wasAskedAfter({ node, fault }: NodeCut, key: Key, history: Evidence['history']): boolean {
+  const { recorded } = history;
+  const mayHaveReached = (row: number): boolean => (recorded.table.answeredBy(row) ?? node) === node;
+  const last = history.onKey(key).rows.findLast(mayHaveReached);
+  return last !== undefined && recorded.invokedAt(last) > fault.from;
 }
 
 /** Whether a disk fault has touched a node's files since some time. */

@@ -1,6 +1,7 @@
 /** Tells how a power failure led to a wrong answer, and what cures it. It states as fact only what the run shows. */
 import { callText } from '../../../src/history/call-text.js';
 import { groupBy } from '../../../src/history/group-by.js';
+import { firstPosition } from '../../../src/history/operation-list.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { andList, capitalized, clip, plural, showTime } from '../../shared/text.js';
@@ -68,8 +69,9 @@ function bestOf(blames: readonly Blame[], plan: StoredPlan, cuts: readonly NodeC
   const ofDamage = blames.filter(({ culprit }) => culprit !== 'program');
   if (ofDamage.length > 0) return earliestOf(ofDamage, ({ culprit }) => culprit === 'cut');
   const isKnownToLose = knownRisk(plan) !== undefined;
+  const inOrder = cuts.toSorted((a, b) => a.time - b.time);
   const ofProgram = blames.filter(
-    ({ suspicion }) => (suspicion.isNamed || isKnownToLose) && !isHarmedElsewhere(suspicion, cuts),
+    ({ suspicion }) => (suspicion.isNamed || isKnownToLose) && !isHarmedElsewhere(suspicion, inOrder),
   );
   // A write that no sync followed shows that the program buffers, whatever a sync has caught of an earlier one.
   return earliestOf(ofProgram, ({ saved }) => saved.length === 0);
@@ -82,10 +84,13 @@ function earliestOf(blames: readonly Blame[], isPreferred: (blame: Blame) => boo
 }
 
 /** In a system with tiers or shards, a write may depend on a node that another power failure hit. */
-function isHarmedElsewhere({ cuts, acknowledged, missed }: Suspicion, allCuts: readonly NodeCut[]): boolean {
-  return allCuts
-    .filter(({ node, time }) => time > acknowledged && time < missed && !cuts.some((cut) => cut.node === node))
-    .some((cut) => damageOf(cut, acknowledged).some(({ isMinor }) => !isMinor));
+function isHarmedElsewhere({ cuts, acknowledged, missed }: Suspicion, inOrder: readonly NodeCut[]): boolean {
+  const timeAt = (position: number): number => (inOrder[position] as NodeCut).time;
+  const first = firstPosition(inOrder.length, (position) => timeAt(position) > acknowledged);
+  const end = firstPosition(inOrder.length, (position) => timeAt(position) >= missed);
+  const isElsewhere = ({ node }: NodeCut): boolean => !cuts.some((cut) => cut.node === node);
+  const didHarm = (cut: NodeCut): boolean => damageOf(cut, acknowledged).some(({ isMinor }) => !isMinor);
+  return inOrder.slice(first, end).some((cut) => isElsewhere(cut) && didHarm(cut));
 }
 
 function isConclusive({ culprit, keptIn }: Blame): boolean {
