@@ -12,6 +12,7 @@ import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredPlan } from '../store/schema.js';
 import { powerCutsOf, type NodeCut } from './power-cuts.js';
 import { spansOf, type Spans } from './spans.js';
+import { writesOf, type Writes } from './writes.js';
 
 /** The history of a run with what judging and reports derive from it. Each part is derived once, at its first use. */
 export class AnalyzedHistory {
@@ -24,6 +25,7 @@ export class AnalyzedHistory {
   #adminCalls: readonly RecordedCall[] | undefined;
   #abandoned: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
   #unknownOutcomes: OperationList | undefined;
+  #writes: Writes | undefined;
   #spans: Spans | undefined;
   #powerCuts: readonly NodeCut[] | undefined;
 
@@ -119,6 +121,11 @@ export class AnalyzedHistory {
   faultsDuring(from: number, to: number): readonly RecordedFault[] {
     this.#faultIndex ??= new SpanIndex(this.faults, (fault) => [this.onsetOf(fault), fault.to]);
     return this.#faultIndex.touching(from, to);
+  }
+
+  get writes(): Writes {
+    this.#writes ??= writesOf(this.recorded);
+    return this.#writes;
   }
 
   /** The administrative calls, in order. */

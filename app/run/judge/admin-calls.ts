@@ -1,10 +1,10 @@
-import { ADMIN, adminWords, recordedCalls, type RecordedCall } from '../../../src/history/admin.js';
+import { ADMIN, adminWords, type RecordedCall } from '../../../src/history/admin.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { plural } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { faultsDuring, isCalm } from './calm.js';
+import { isCalm } from './calm.js';
 
 type PlannedAdmin = NonNullable<StoredPlan['admin']>;
 
@@ -29,7 +29,7 @@ export function adminChecker(admin: PlannedAdmin): Checker {
 }
 
 function review(history: AnalyzedHistory, admin: PlannedAdmin): CheckResult {
-  const calls = recordedCalls(history.ops);
+  const calls = history.adminCalls;
   const gaps = gapsOf(calls, admin, history);
   const failed = calls.filter(({ hasSucceeded }) => !hasSucceeded);
   const succeeded = calls.length - failed.length;
@@ -82,7 +82,7 @@ function calmFailures(calls: readonly RecordedCall[], history: AnalyzedHistory):
   return calls.filter(({ invoke, completion, hasSucceeded }, position) => {
     if (hasSucceeded || completion === undefined) return false;
     if (position < lastSuccess) return isCalm(history, invoke.time, completion.time);
-    return faultsDuring(history, invoke.time, completion.time).length === 0;
+    return history.faultsDuring(invoke.time, completion.time).length === 0;
   });
 }
 

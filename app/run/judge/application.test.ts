@@ -14,7 +14,7 @@ function causeOf(groups: readonly (readonly string[])[], counts: Partial<TestRes
   });
   const tests = [{ ...PASSED, verdict: 'invalid', steps, ...counts }];
   const checkers = results.checkers.map((checker) => ({ ...checker, details: { tests } }));
-  const history = { ops: [], faults: [{ from: 1, to: 2, harm: {} }] };
+  const history = { onsetOf: () => 1, faults: [{ from: 1, to: 2, harm: {} }] };
   const evidence = { results: { ...results, checkers }, history } as unknown as Evidence;
   return applicationAnswer(plan, evidence, { headline: '' }).tests?.[0]?.cause;
 }

@@ -40,7 +40,7 @@ export function applicationAnswer(
   // A kill has its effect before its start is complete.
   const faults = history.faults
     .filter(({ effect }) => effect?.observed !== false)
-    .map((fault) => ({ ...fault, from: history.ops[fault.startIndex]?.time ?? fault.from }));
+    .map((fault) => ({ ...fault, from: history.onsetOf(fault) }));
   const tests = (checked as readonly TestResult[]).map((test) => diagnosed(test, faults, names));
   const decisive = new Set(decisiveFindings(results).map(({ kind }) => kind));
   const failed = tests.filter(({ name, verdict }) => verdict === 'invalid' && decisive.has(name));

@@ -1,12 +1,12 @@
 /** What changed at the nodes of an incident and at their leaders. It lists observations, and blames none of them. */
 import { abandonsWrites } from '../../../src/history/abandoned.js';
-import { recordedCalls } from '../../../src/history/admin.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { compactionNote, exitNote } from '../../../src/history/notes.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import type { Election } from '../../analysis/elections.js';
+import { lastBegun } from '../../analysis/in-order.js';
 import { placeOf, type Incident } from '../../analysis/incident.js';
 import { stateUnder, type FaultSpan } from '../../analysis/spans.js';
 import { andList, clip, plural } from '../../shared/text.js';
@@ -56,8 +56,8 @@ export function changeSentences(incident: Incident, evidence: Evidence): readonl
 export function electionsDuring(incident: Incident, evidence: Evidence): readonly Election[] {
   if (evidence.results.nodes.length === 1) return [];
   const faults = faultsNear(incident, evidence).filter(({ harm }) => harm.state !== 'disturbed');
-  const since = Math.min(startOf(incident), ...faults.map(({ from }) => from));
-  const firstAnswer = evidence.history.clientOperations[0]?.completion?.time ?? 0;
+  const since = faults.reduce((earliest, { from }) => Math.min(earliest, from), startOf(incident));
+  const firstAnswer = evidence.history.clients.at(0)?.completion?.time ?? 0;
   // The leader with which the load began is no change.
   const isFirst = (election: Election): boolean =>
     election.time < firstAnswer + RECENT_NS &&
@@ -82,7 +82,7 @@ function changesOf(incident: Incident, evidence: Evidence): readonly Change[] {
     ...exitChanges(incident, evidence),
   ];
   return [
-    ...faults.flatMap((fault) => faultChange(fault, incident, evidence) ?? []),
+    ...faultChanges(faults, incident, evidence),
     ...elections.map((election) => electionChange(election, incident)),
     ...events.filter(({ from, to }) => from < at.time && to >= startOf(incident)),
   ];
@@ -121,21 +121,31 @@ function faultsNear(incident: Incident, evidence: Evidence): readonly FaultSpan[
 }
 
 /** A fault may have its effect before its start is complete. */
-function onsetOf({ note, from }: FaultSpan, { history }: Evidence): number {
-  return note.scene?.timeNs ?? history.ops[note.startIndex]?.time ?? from;
+function onsetOf({ note }: FaultSpan, { history }: Evidence): number {
+  return note.scene?.timeNs ?? history.onsetOf(note);
 }
 
 function nodesNear(incident: Incident): readonly (string | undefined)[] {
   const { from, at, lost, elections } = incident;
   const inOffice = elections.filter((_, i) => (elections[i + 1]?.time ?? Infinity) >= startOf(incident));
-  return [from, at, ...(lost ? [placeOf(lost)] : []), ...inOffice].map(({ node }) => node);
+  const places = [from, at, ...(lost ? [placeOf(lost)] : []), ...inOffice];
+  return [...new Set(places.map(({ node }) => node))];
 }
 
-function faultChange(fault: FaultSpan, incident: Incident, evidence: Evidence): Change | undefined {
+function faultChanges(faults: readonly FaultSpan[], incident: Incident, evidence: Evidence): readonly Change[] {
+  const ofSystem = incident.elections.filter(({ group }) => group === undefined);
+  const leaders = ofSystem.map(({ node, time }) => ({ node, from: time }));
+  const scenes = evidence.history.spans.faults.filter(({ note }) => note.scene !== undefined);
+  const scenesByEnd = groupBy(scenes, ({ to }) => to);
+  return faults.flatMap((fault) => {
+    if (fault.note.scene !== undefined) return sceneChange(fault, scenesByEnd.get(fault.from)?.[0], incident) ?? [];
+    return faultChange(fault, lastBegun(leaders, onsetOf(fault, evidence))?.node, evidence);
+  });
+}
+
+function faultChange(fault: FaultSpan, leader: string | undefined, evidence: Evidence): Change {
   const { note, harm, to } = fault;
   const from = onsetOf(fault, evidence);
-  if (note.scene !== undefined) return sceneChange(fault, incident, evidence);
-  const leader = incident.elections.findLast(({ time, group }) => time <= from && group === undefined)?.node;
   const sentence = faultSentence(note, { nodes: evidence.results.nodes.length, leader }, evidence.history);
   const subject = `${note.nemesis} ${note.targets.join()}`;
   const isSlight = harm.part === 'links' && harm.state === 'disturbed';
@@ -143,10 +153,9 @@ function faultChange(fault: FaultSpan, incident: Incident, evidence: Evidence): 
 }
 
 /** Of a steered election, only the scenes count that stopped a node, or in which the incident began or ended. */
-function sceneChange(scene: FaultSpan, incident: Incident, { history }: Evidence): Change | undefined {
+function sceneChange(scene: FaultSpan, before: FaultSpan | undefined, incident: Incident): Change | undefined {
   const { note, from, to } = scene;
   const sentence = `At ${moment(from)}, in a steered election, ${note.scene?.text}.`;
-  const before = history.spans.faults.find((other) => other.note.scene !== undefined && other.to === from);
   const stopsNode = note.down?.some((node) => before?.note.down?.includes(node) !== true) === true;
   if (stopsNode) return { sort: 'programs', subject: note.down?.join(), from, to, sentence };
   const isDecisive = [incident.from, incident.at].some(({ time }) => from <= time && time < to);
@@ -177,7 +186,7 @@ function becameWords(ageNs: number, office: string): string {
 }
 
 function callChanges({ history }: Evidence): readonly Change[] {
-  return recordedCalls(history.ops).map(({ name, invoke, completion }) => ({
+  return history.adminCalls.map(({ name, invoke, completion }) => ({
     sort: 'call',
     from: invoke.time,
     to: completion?.time ?? Infinity,
@@ -187,7 +196,7 @@ function callChanges({ history }: Evidence): readonly Change[] {
 
 function compactionChanges(incident: Incident, { history }: Evidence): readonly Change[] {
   const near = nodesNear(incident);
-  return history.ops.flatMap((op) => {
+  return history.notes.flatMap((op) => {
     const nodes = compactionNote(op)?.nodes ?? [];
     if (!nodes.some((node) => near.includes(node) || near.includes(undefined))) return [];
     const logs = nodes.length > 1 ? 'their logs' : 'its log';
@@ -198,7 +207,7 @@ function compactionChanges(incident: Incident, { history }: Evidence): readonly 
 
 /** The exits that no fault caused, except the one that the incident itself is about. */
 function exitChanges({ sign, at }: Incident, { history }: Evidence): readonly Change[] {
-  return history.ops.flatMap((op) => {
+  return history.notes.flatMap((op) => {
     const exit = exitNote(op);
     if (exit === undefined || (sign === 'failure' && exit.node === at.node)) return [];
     const sentence = `${exit.node} ${exit.isCrash ? 'crashed' : 'exited'} at ${moment(op.time)} (${exit.how}).`;

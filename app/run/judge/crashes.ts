@@ -41,7 +41,7 @@ export function crashCheckers(plan: StoredPlan): readonly Checker[] {
   if (plan.checksCrashes !== true) return [];
   const description = 'No node ends with an assertion, a panic or a fatal signal that faultline did not cause.';
   const check: Checker['check'] = (history) => {
-    const exits = history.ops.flatMap(exitIn);
+    const exits = history.notes.flatMap(exitIn);
     if (!exits.some(({ isCrash }) => isCrash)) return Promise.resolve(NO_CRASH);
     return Promise.resolve(checkCrashes({ plan, exits, history: new AnalyzedHistory(history, plan.nemesisTraits) }));
   };
@@ -79,8 +79,8 @@ function checkCrashes(scene: Scene): CheckResult {
 }
 
 /** The outcome of a call to a nemesis may yet excuse a crash during that call. */
-function firstOpenFault({ operations }: AnalyzedHistory): number {
-  const open = operations.flatMap(({ invoke, completion }) => (completion === undefined ? invoke : []));
+function firstOpenFault({ recorded }: AnalyzedHistory): number {
+  const open = recorded.noteOperations.flatMap(({ invoke, completion }) => (completion === undefined ? invoke : []));
   // Restoring the members excuses nothing, and takes long after a crash.
   const restoresMembers = ({ process, f }: Op): boolean => process === 'nemesis/members' && f === 'stop';
   return open.find((call) => isFaultEvent(call) && !restoresMembers(call))?.index ?? Infinity;
@@ -119,7 +119,7 @@ function remarkOf(crash: Exit, excuse: Excuse | undefined): readonly Anomaly[] {
 }
 
 function isInTrial({ event }: Exit, { history }: Scene): boolean {
-  return event < (phaseStart(history.ops, 'load')?.index ?? Infinity);
+  return event < (phaseStart(history.notes, 'load')?.index ?? Infinity);
 }
 
 /** Says what came before a crash, and what followed it. */
@@ -127,7 +127,8 @@ function causeOf(crash: Exit, scene: Scene): string {
   const { plan, history, exits } = scene;
   if (isInTrial(crash, scene)) return 'This needs no fault: the node had started, but the load had not begun.';
   const later = exits.filter(({ event }) => event > crash.event);
-  const isAlike = (exit: Exit): boolean => signatureOf(exit, plan) === signatureOf(crash, plan);
+  const signature = signatureOf(crash, plan);
+  const isAlike = (exit: Exit): boolean => signatureOf(exit, plan) === signature;
   const others = new Set(later.filter(isAlike).map(({ node }) => node));
   const isRepeated = others.delete(crash.node);
   const sequel = later.find((exit) => exit.node === crash.node && !isAlike(exit));

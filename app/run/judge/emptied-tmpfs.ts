@@ -23,8 +23,8 @@ export function withEmptiedTmpfs(headline: Headline, plan: StoredPlan, evidence:
 }
 
 function stoppedBeforeFinding({ results, history }: Evidence): (node: string) => boolean {
-  const indexes = new Set(decisiveFindings(results)[0]?.ops);
-  const time = history.ops.findLast(({ index }) => indexes.has(index))?.time ?? Infinity;
+  const last = decisiveFindings(results)[0]?.ops.reduce((a, b) => Math.max(a, b), -1);
+  const time = history.recorded.event(last ?? -1)?.time ?? Infinity;
   const earlier = history.spans.faults.filter(({ from }) => from <= time);
   return (node) => earlier.some((fault) => isDown(fault, node));
 }

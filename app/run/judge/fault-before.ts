@@ -33,7 +33,7 @@ export function faultBefore({ node, event, time }: Moment, plan: StoredPlan, his
 
 /** "began about 4.00 s earlier: n1 killed and down for 1.00 s." */
 function beganWords(fault: RecordedFault, time: number, plan: StoredPlan, history: AnalyzedHistory): string {
-  const start = history.ops[fault.startIndex]?.time ?? 0;
+  const start = history.onsetOf(fault);
   const leader = leadersOf(history.spans, groupIn(fault.details)).findLast(({ from }) => from <= start)?.node;
   // A single node is called by its name, not "all nodes".
   const nodes = plan.nodes > 1 ? plan.nodes : Infinity;

@@ -2,6 +2,7 @@
 import { isAdminEvent } from '../../../src/history/admin.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
+import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, CheckContext, Checker } from '../../../src/plugin/checker.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { judge, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
@@ -38,14 +39,14 @@ export async function preferFaultFree(
   context: CheckContext,
 ): Promise<{ readonly judgement: Judgement } & Pick<Evidence, 'faultFree' | 'cleanStart'>> {
   if (context.nemeses.length === 0) return { judgement };
-  const firstFault = history.ops.findIndex(isFaultEvent);
-  if (firstFault < 0) return { judgement, faultFree: beforeFaults(history, history.ops.length) };
+  const firstFault = history.notes.find(isFaultEvent)?.index;
+  if (firstFault === undefined) return { judgement, faultFree: beforeFaults(history, Infinity) };
   const all = violationsIn(judgement.outcomes, checkers);
   const [lead] = simplestFirst(all.map(({ finding }) => finding));
   if (lead === undefined || isKnown(lead)) return { judgement };
 
   const ofKind = all.filter(({ finding }) => finding.kind === lead.kind && !isKnown(finding));
-  const start = History.from(history.ops.slice(0, firstFault));
+  const start = historyBefore(firstFault, history.recorded);
   const { violations, accepting } = await checkStart(start, checkers, context);
   const knownTitles = new Set(all.filter(({ finding }) => isKnown(finding)).map(({ finding }) => titleOf(finding)));
   const early = violations.filter(({ finding }) => !knownTitles.has(titleOf(finding)));
@@ -69,14 +70,24 @@ export async function preferFaultFree(
   return { judgement, cleanStart: cleanStartOf(start, checkers[position]?.stands?.(lead) === true) };
 }
 
+/** The first fault comes early in a run of any length, so these events are few. */
+function historyBefore(index: number, history: History): History {
+  const events: Op[] = [];
+  for (const event of history.events()) {
+    if (event.index >= index) break;
+    events.push(event);
+  }
+  return History.from(events);
+}
+
 function cleanStartOf(start: History, wouldShowFinding: boolean): CleanStart | undefined {
-  const operations = start.clientOperations().filter(({ completion }) => completion?.type === 'ok').length;
+  const operations = start.clients.filter(({ completion }) => completion?.type === 'ok').length;
   return operations === 0 ? undefined : { operations, wouldShowFinding };
 }
 
 /** Describes a finding from before the first fault, whose proof ends at the index `end`. */
-function beforeFaults({ ops }: AnalyzedHistory, end: number): FaultFree {
-  return { when: 'before', followsAdminCalls: ops.slice(0, end).some(isAdminEvent) };
+function beforeFaults(history: AnalyzedHistory, end: number): FaultFree {
+  return { when: 'before', followsAdminCalls: history.notesBetween(0, end).some(isAdminEvent) };
 }
 
 function violationsIn(outcomes: readonly CheckerOutcome[], checkers: readonly Checker[]): readonly Placed[] {
@@ -107,8 +118,8 @@ async function checkStart(start: History, checkers: readonly Checker[], context:
 function isBetweenFaults({ finding, position }: Placed, checkers: readonly Checker[], history: AnalyzedHistory) {
   // A loss may have happened at any time before the final reads.
   if (finding.key === undefined || checkers[position]?.stands?.(finding) !== true) return false;
-  const from = history.byKey.get(finding.key)?.[0]?.invoke.time;
-  const to = history.ops[finding.ops.at(-1) ?? -1]?.time;
+  const from = history.onKey(finding.key).at(0)?.invoke.time;
+  const to = history.recorded.event(finding.ops.at(-1) ?? -1)?.time;
   if (from === undefined || to === undefined) return false;
   return isCalm(history, from, to);
 }

@@ -14,7 +14,7 @@ const TRY_WITHOUT_ABANDON = 'To confirm that this needs abandoned writes, run it
 /** The bugs that can be switched on in the bundled systems are known already, so those mostly get no advice. */
 export function faultAdvice(violation: Violation): string | undefined {
   const { plan, faultFree, cleanStart, abandonment, results, history } = violation;
-  const hasAdminCalls = history.ops.some(isAdminEvent);
+  const hasAdminCalls = history.notes.some(isAdminEvent);
   if (abandonment?.isOnlyFault === true) {
     const hasOnlyAbandoned = results.faults.every(({ nemesis }) => nemesis === ABANDON) && !hasAdminCalls;
     return hasOnlyAbandoned ? TRY_WITHOUT_ABANDON : TRY_ABANDON_ALONE;

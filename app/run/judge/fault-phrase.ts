@@ -18,7 +18,7 @@ import {
   type Cut,
 } from '../../analysis/cut-words.js';
 import { clauseTemplate, faultTemplate, isMomentary } from '../../analysis/fault-templates.js';
-import type { LeaderSpan } from '../../analysis/spans.js';
+import { leaderAt, type LeaderSpan } from '../../analysis/spans.js';
 import { andList, capitalized, formatDuration, showTime } from '../../shared/text.js';
 import { byTier } from '../../store/node-names.js';
 
@@ -69,8 +69,8 @@ export function faultPhrase(fault: RecordedFault, setting: Setting, length: stri
 }
 
 /** A fault with its times: "Leader n3 was cut off from 3.20 s to 5.10 s." */
-export function faultSentence(fault: RecordedFault, setting: Setting, { ops }: AnalyzedHistory): string {
-  const { nemesis, kind, targets, startIndex, from, undoing, effect } = fault;
+export function faultSentence(fault: RecordedFault, setting: Setting, history: AnalyzedHistory): string {
+  const { nemesis, kind, targets, from, undoing, effect } = fault;
   const subject = (nodes: readonly string[]): Subject => ({
     // A single node is called by its name, not "all nodes".
     words: setting.nodes === 1 ? andList(nodes) : whom(nodes, setting),
@@ -79,7 +79,7 @@ export function faultSentence(fault: RecordedFault, setting: Setting, { ops }: A
   const end = Number.isFinite(undoing) ? moment(undoing) : undefined;
   if (nemesis === 'members' && (kind.startsWith('remove') || effect?.observed === false)) {
     // Some nodes may act on a removal long before all agree, or although they never do.
-    const requested = moment(ops[startIndex]?.time ?? from);
+    const requested = moment(history.onsetOf(fault));
     const { leader } = setting;
     const under = leader === undefined || targets.includes(leader) ? '' : ` under leader ${leader}`;
     const request = `The removal of ${subject(targets).words} was requested${under} at ${requested}`;
@@ -144,9 +144,9 @@ function clockWords({ harm, details: { offsets, betweenMs } }: RecordedFault): s
 }
 
 /** Returns the leaders that the groups had when a fault began. */
-export function groupLeadersAt({ startIndex }: RecordedFault, { ops, spans }: AnalyzedHistory): readonly LeaderSpan[] {
-  const time = ops[startIndex]?.time ?? 0;
-  return spans.groups.flatMap(({ leaders }) => leaders.findLast(({ from, to }) => from <= time && time <= to) ?? []);
+export function groupLeadersAt(fault: RecordedFault, history: AnalyzedHistory): readonly LeaderSpan[] {
+  const time = history.onsetOf(fault);
+  return history.spans.groups.flatMap(({ leaders }) => leaderAt(leaders, time) ?? []);
 }
 
 /** For a phrase that continues a sentence. */

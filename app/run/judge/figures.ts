@@ -1,11 +1,10 @@
 import { z } from 'zod';
-import { isAcknowledged } from '../../../src/history/answered.js';
-import { changesData } from '../../../src/history/changes.js';
-import { groupBy } from '../../../src/history/group-by.js';
+import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, phaseStart, VIOLATED } from '../../../src/history/notes.js';
-import { isLongReader, type Op, type Operation } from '../../../src/history/op.js';
+import type { Op } from '../../../src/history/op.js';
+import type { OperationList } from '../../../src/history/operation-list.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
-import { wasDeclined } from '../../../src/history/refused-calls.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { Judgement } from '../../registry/built-ins.js';
@@ -38,14 +37,14 @@ export function coverageOf({ outcomes }: Judgement): Coverage {
 
 /** Computes the metrics for comparing runs: performance during the load phase, and the recovery time after it. */
 export function figuresOf(history: AnalyzedHistory, { outcomes }: Judgement): NonNullable<StoredResults['figures']> {
-  const { ops, clientOperations } = history;
-  const from = phaseStart(ops, 'load')?.time ?? 0;
-  const to = (phaseStart(ops, 'heal') ?? phaseStart(ops, 'final') ?? ops.at(-1))?.time ?? from;
-  const succeededUnderLoad = ({ completion }: Operation): boolean =>
-    completion?.type === 'ok' && completion.time >= from && completion.time <= to;
-  const latencies = latenciesOf(
-    clientOperations.filter(succeededUnderLoad).filter(({ invoke }) => !isLongReader(invoke)),
-  );
+  const { notes, recorded } = history;
+  const { table } = recorded;
+  const from = phaseStart(notes, 'load')?.time ?? 0;
+  const to = (phaseStart(notes, 'heal') ?? phaseStart(notes, 'final') ?? recorded.lastEvent)?.time ?? from;
+  const succeededUnderLoad = (row: number): boolean =>
+    table.outcome[row] === OUTCOME.ok && recorded.completedAt(row) >= from && recorded.completedAt(row) <= to;
+  const timed = history.clients.where((row) => succeededUnderLoad(row) && !table.isLongReader(row));
+  const latencies = latenciesOf(timed, recorded);
   const outcome = outcomes.find(({ name }) => name === 'liveness');
   const liveness = outcome?.status === 'judged' ? outcome.result : undefined;
   const { recoveryMs = {}, availability } = measured.safeParse(liveness?.details).data ?? {};
@@ -54,32 +53,35 @@ export function figuresOf(history: AnalyzedHistory, { outcomes }: Judgement): No
     ...percentiles(latencies),
     okDuringFaults: availability?.okDuringFaults ?? null,
     okOtherwise: availability?.okOtherwise ?? null,
-    recoveryMs: liveness?.valid === true ? slowestRecoveryMs(ops, Object.values(recoveryMs)) : null,
+    recoveryMs: liveness?.valid === true ? slowestRecoveryMs(notes, Object.values(recoveryMs)) : null,
   };
 }
 
 /** Adds the wait before the final phase, in which a system whose failovers are awaited does most of its recovering. */
-function slowestRecoveryMs(ops: readonly Op[], inFinalPhaseMs: readonly number[]): number | null {
+function slowestRecoveryMs(notes: readonly Op[], inFinalPhaseMs: readonly number[]): number | null {
   if (inFinalPhaseMs.length === 0) return null;
-  const healed = ops.find((op) => isRunnerNote(op, 'await-complete'));
-  const final = phaseStart(ops, 'final');
+  const healed = notes.find((op) => isRunnerNote(op, 'await-complete'));
+  const final = phaseStart(notes, 'final');
   const waitedMs = healed && final ? Math.round((final.time - healed.time) / NS_PER_MS) : 0;
   return waitedMs + Math.max(...inFinalPhaseMs);
 }
 
 /** The length of the load in milliseconds, if a check during the run ended it. */
-export function shortenedLoadMs(ops: readonly Op[]): number | undefined {
-  const note = ops.find((op) => isRunnerNote(op, VIOLATED));
+export function shortenedLoadMs(notes: readonly Op[]): number | undefined {
+  const note = notes.find((op) => isRunnerNote(op, VIOLATED));
   if (note === undefined) return undefined;
-  const end = phaseStart(ops, 'heal') ?? note;
-  return Math.round((end.time - (phaseStart(ops, 'load')?.time ?? 0)) / NS_PER_MS);
+  const end = phaseStart(notes, 'heal') ?? note;
+  return Math.round((end.time - (phaseStart(notes, 'load')?.time ?? 0)) / NS_PER_MS);
 }
 
 /** Returns the latencies of completed operations in milliseconds, in ascending order. */
-function latenciesOf(operations: readonly Operation[]): Float64Array {
-  return new Float64Array(
-    operations.map(({ invoke, completion }) => ((completion?.time ?? invoke.time) - invoke.time) / NS_PER_MS),
-  ).sort();
+function latenciesOf({ rows }: OperationList, history: History): Float64Array {
+  const latencies = new Float64Array(rows.length);
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i] as number;
+    latencies[i] = (history.completedAt(row) - history.invokedAt(row)) / NS_PER_MS;
+  }
+  return latencies.sort();
 }
 
 /** The faults of a history as `results.json` lists them. */
@@ -104,22 +106,19 @@ export function faultsIn(history: AnalyzedHistory, { uncounted }: Coverage): rea
 }
 
 /** Summarizes the outcomes and latencies of client operations by name. */
-export function operationCounts(operations: readonly Operation[]): StoredResults['operations'] {
-  const byName = groupBy(operations, ({ invoke }) => invoke.f);
+export function operationCounts(history: History): StoredResults['operations'] {
+  const { names, f: nameIds, outcome } = history.table;
+  const byName = history.clients.groupBy((row) => names[nameIds[row] as number] as string);
   return [...byName]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([f, calls]) => {
-      const latencies = latenciesOf(calls.filter(({ completion }) => completion?.type === 'ok'));
+      const successes = calls.where((row) => outcome[row] === OUTCOME.ok);
+      const latencies = latenciesOf(successes, history);
       const ok = latencies.length;
-      const fail = calls.filter(({ completion }) => completion?.type === 'fail').length;
+      const fail = calls.where((row) => outcome[row] === OUTCOME.fail).length;
       const info = calls.length - ok - fail;
       return { f, ok, fail, info, ...percentiles(latencies), maxMs: latencies.at(-1) ?? null };
     });
-}
-
-export function acknowledgedWrites(operations: readonly Operation[]): number {
-  const writes = operations.filter((operation) => changesData(operation.invoke) && !wasDeclined(operation));
-  return writes.filter(isAcknowledged).length;
 }
 
 function percentiles(sorted: Float64Array): Record<'p50Ms' | 'p99Ms', number | null> {

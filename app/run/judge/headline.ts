@@ -43,7 +43,7 @@ const NO_SIMULATED_ADMIN = 'A simulation makes no administrative calls. To test 
 export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
   const { results, history } = evidence;
   if (results.verdict === 'valid') return validHeadline(plan, evidence);
-  const gone = goneIn(history.ops);
+  const gone = goneIn(history.notes);
   if (results.verdict === 'invalid') {
     const abandonment = until(deadline, () => leadingAbandonment(evidence));
     const headline = await invalidHeadline(plan, { ...evidence, abandonment }, gone, deadline);

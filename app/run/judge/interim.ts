@@ -42,7 +42,7 @@ export async function judgeInterim(
   ops: readonly Op[],
   isAudited: boolean,
 ): Promise<InterimViolation | undefined> {
-  const checkers = [...safetyCheckers(plan), ...trustedClientCheckers(ops)].filter(takesPartialHistories);
+  const checkers = [...safetyCheckers(plan), ...trustedClientCheckers(History.from(ops))].filter(takesPartialHistories);
   const history = History.from(ops);
   const context = { ...LIMITS, ...planContext(plan, latestRound(ops)), deadline: deadlineIn(LIMITS.timeLimitMs) };
   // The final check reports an error, with its remedy.

@@ -1,7 +1,6 @@
 import { EXIT } from '../../../src/errors.js';
 import type { History } from '../../../src/history/history.js';
 import { limitsIn } from '../../../src/history/notes.js';
-import type { Op } from '../../../src/history/op.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
@@ -23,7 +22,7 @@ import { applicationAnswer } from './application.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { preferFaultFree } from './fault-free.js';
-import { acknowledgedWrites, coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
+import { coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';
 import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
@@ -89,37 +88,38 @@ async function runCheckers(
   limits: JudgeLimits,
 ): Promise<Checked | undefined> {
   const { deadline } = limits;
-  const { ops } = paired;
+  const { notes } = paired;
   const prepared = until(deadline, () => {
     const history = new AnalyzedHistory(paired, plan.nemesisTraits);
-    return { history, round: latestRound(ops), optional: optionalNemeses(plan, history) };
+    return { history, round: latestRound(notes), optional: optionalNemeses(plan, history) };
   });
   if (prepared === undefined) return undefined;
   const { history, round, optional } = prepared;
   const workload = workloadIn(plan);
   const promised = promisedCheckers(workload, plan.promise);
-  const checkers = [...promised, ...checkersOfRun(plan, workload, ops, facts)];
+  const checkers = [...promised, ...checkersOfRun(plan, workload, paired, facts)];
   const setting = {
     ...limits,
-    ...planContext(plan, round, limitsIn(ops)),
-    deadline: deadline && leavingTime(deadline, ops.length),
+    ...planContext(plan, round, limitsIn(notes)),
+    deadline: deadline && leavingTime(deadline, paired.length),
     optionalNemeses: optional,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
-  const judged = markKnown(await judge(unlessStarved(checkers, ops), paired, context), plan);
+  const judged = markKnown(await judge(unlessStarved(checkers, paired), paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
   const onlyLags = isViolated && (await isExplainedByLag(plan, paired, context));
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
-  const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(ops) : undefined;
+  const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(notes) : undefined;
   return { ...led, history, onlyLags, livenessBoundMs: context.livenessBoundMs, endedEarly };
 }
 
 /** The checkers that follow the workload's own: of terms, crashes, logs, liveness and coverage. */
-function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[], facts: LogFacts): readonly Checker[] {
-  const terms = termCheckers(plan, ops);
-  const hasMadeEveryCall = limitsIn(ops) !== undefined;
+function checkersOfRun(plan: StoredPlan, workload: Workload, history: History, facts: LogFacts): readonly Checker[] {
+  const { notes } = history;
+  const terms = termCheckers(plan, notes);
+  const hasMadeEveryCall = limitsIn(notes) !== undefined;
   // Looked up by name, because a plug-in may have replaced them.
   const standard = standardCheckers
     .map(({ name }) => checkerOf({ checker: name }))
@@ -133,12 +133,12 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, ops: readonly Op[],
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),
-    ...trustedClientCheckers(ops),
+    ...trustedClientCheckers(history),
     ...crashCheckers(plan),
     ...logCheckers(plan, facts),
     ...standard,
     ...(plan.admin === undefined ? [] : [adminChecker(plan.admin)]),
-    ...unreadCheckers(ops),
+    ...unreadCheckers(history),
     // A run without a leader has other gaps, which explain more.
     ...terms.filter(({ judges }) => judges === 'coverage'),
   ];
@@ -151,8 +151,8 @@ function resultsOf(
   { history, judgement, livenessBoundMs, endedEarly }: Checked,
   deadline: Deadline | undefined,
 ): Omit<Evidence['results'], 'checkMs'> {
-  const { ops } = history;
-  const shortenedToMs = shortenedLoadMs(ops);
+  const { notes, recorded } = history;
+  const shortenedToMs = shortenedLoadMs(notes);
   const isShortInVain = shortenedToMs !== undefined && judgement.valid !== false;
   const coverage = coverageOf(judgement);
   const { failoverEvidence, reach, reachEvidence } = coverage;
@@ -164,21 +164,21 @@ function resultsOf(
   return {
     format: 1,
     runId: facts.runId,
-    verdict: verdictOf(judgement, goneIn(ops) !== undefined, plan.stopsEarly === true && isShortInVain),
+    verdict: verdictOf(judgement, goneIn(notes) !== undefined, plan.stopsEarly === true && isShortInVain),
     ...defined({ kind: judgement.kind }),
     checkers: judgement.outcomes.map(storedChecker),
-    operations: operationCounts(history.clientOperations),
-    acknowledgedWrites: acknowledgedWrites(history.clientOperations),
+    operations: operationCounts(recorded),
+    acknowledgedWrites: history.writes.acknowledged,
     ...defined({ figures }),
     livenessBoundMs,
-    events: ops.length,
+    events: recorded.length,
     faults: [...faultsIn(history, coverage)],
     leaderChanges: coverage.leaderChanges,
     ...defined({ failoverEvidence, reach, reachEvidence }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
     ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
     ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
-    troubles: [...facts.troubles, ...checkWarnings(judgement, ops, endedEarly, isShortInVain)],
+    troubles: [...facts.troubles, ...checkWarnings(judgement, recorded, endedEarly, isShortInVain)],
     interrupted: facts.interrupted,
     ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
     durationMs: Math.round(facts.durationMs),
@@ -188,7 +188,7 @@ function resultsOf(
 /** The warnings that arise from checking a run, as opposed to recording it. */
 function checkWarnings(
   judgement: Judgement,
-  ops: readonly Op[],
+  history: History,
   endedEarly: EarlyEnd | undefined,
   isShortInVain: boolean,
 ): readonly string[] {
@@ -196,7 +196,7 @@ function checkWarnings(
     outcome.status === 'crash' ? [`checker ${outcome.name} crashed: ${outcome.error}`] : [],
   );
   warnings.push(...unconfirmed(endedEarly, judgement));
-  if (judgement.valid !== 'unknown') warnings.push(...overloadWarnings(ops));
+  if (judgement.valid !== 'unknown') warnings.push(...overloadWarnings(history));
   if (isShortInVain) warnings.push(SHORTENED_IN_VAIN);
   return warnings;
 }

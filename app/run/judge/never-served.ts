@@ -1,11 +1,11 @@
-import { commonestError } from '../../../src/history/commonest-error.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
-import { groupBy } from '../../../src/history/group-by.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import type { History } from '../../../src/history/history.js';
 import type { OpError } from '../../../src/history/op.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import type { Checker, UnknownReason } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
+import { commonestErrorOf } from '../../analysis/errors.js';
 import { clip } from '../../shared/text.js';
 
 const MAX_NAME = 28;
@@ -34,10 +34,10 @@ export function unlessNeverServed(
 }
 
 /** An adapter whose clients never connected has sent nothing to the system. */
-function neverOpened(history: History): UnknownReason | undefined {
-  const completions = history.clientOperations().map(({ completion }) => completion);
-  const error = commonestError(completions);
-  if (error === undefined || completions.some((end) => end?.error?.code !== 'open-failed')) return undefined;
+function neverOpened({ clients, table }: History): UnknownReason | undefined {
+  if (clients.rows.some((row) => table.errorOf(row)?.code !== 'open-failed')) return undefined;
+  const error = commonestErrorOf(clients);
+  if (error === undefined) return undefined;
   return {
     kind: 'too-little-evidence',
     brief: 'No client ever connected, so nothing was tested.',
@@ -48,15 +48,16 @@ function neverOpened(history: History): UnknownReason | undefined {
 
 /** Finds an operation that was tried before the first fault, and that no node served in the whole run. */
 function neverServed(history: History, { forms }: Pick<Workload, 'forms'>): UnknownReason | undefined {
-  const firstFault = history.ops.find(isFaultEvent)?.index ?? Infinity;
-  for (const [f, operations] of groupBy(history.clientOperations(), ({ invoke }) => invoke.f)) {
+  const { notes, clients, table } = history;
+  const firstFault = notes.find(isFaultEvent)?.index ?? Infinity;
+  for (const [f, operations] of clients.groupBy((row) => table.names[table.f[row] as number] as string)) {
     const refusal = forms?.[f]?.refusal;
-    const early = operations.filter(({ invoke }) => invoke.index < firstFault);
-    const isServed = operations.some(
-      ({ completion }) => completion?.type === 'ok' || (refusal !== undefined && completion?.error?.code === refusal),
+    const early = operations.invokedBefore(firstFault);
+    const isServed = operations.rows.some(
+      (row) => table.outcome[row] === OUTCOME.ok || (refusal !== undefined && table.errorOf(row)?.code === refusal),
     );
     if (isServed || early.length === 0) continue;
-    const error = commonestError(early.map(({ completion }) => completion));
+    const error = commonestErrorOf(early);
     return {
       kind: 'too-little-evidence',
       brief: `${clip(f, MAX_NAME)} never succeeded, not even without a fault, so the setup is wrong.`,
@@ -69,17 +70,16 @@ function neverServed(history: History, { forms }: Pick<Workload, 'forms'>): Unkn
 
 /** Finds an operation whose final calls the service has mostly turned down, while its client reported no result. */
 function rejected(history: History, { forms }: Pick<Workload, 'forms'>): UnknownReason | undefined {
-  const finalIndex = phaseStart(history.ops, 'final')?.index ?? Infinity;
-  const unserved = history
-    .clientOperations()
-    .filter(({ invoke, completion }) => invoke.index > finalIndex && completion?.type !== 'ok');
+  const { notes, clients, table } = history;
+  const finalIndex = phaseStart(notes, 'final')?.index ?? Infinity;
+  const unserved = clients.invokedAfter(finalIndex).where((row) => table.outcome[row] !== OUTCOME.ok);
   const inDoubt = unserved.filter(
     ({ invoke, completion }) =>
       forms?.[invoke.f]?.mayBeRejected === true &&
       completion?.type === 'info' &&
       mayBeResult(statusIn(completion.error)),
   );
-  const [example] = inDoubt;
+  const example = inDoubt.at(0);
   if (example === undefined || 2 * inDoubt.length <= unserved.length) return undefined;
   const f = clip(example.invoke.f, MAX_NAME);
   const status = statusIn(example.completion?.error);

@@ -2,9 +2,11 @@
 import { callText } from '../../../src/history/call-text.js';
 import { changesData, hasSteps, isAddition } from '../../../src/history/changes.js';
 import { isSameOperation, type Operation } from '../../../src/history/op.js';
+import { firstPosition, type OperationList } from '../../../src/history/operation-list.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { leadingIncident, placeOf, type Incident, type Place } from '../../analysis/incident.js';
 import { precedes, type Miss } from '../../analysis/lost-write.js';
+import { leaderAt } from '../../analysis/spans.js';
 import { clip, formatDuration, showValue } from '../../shared/text.js';
 import { changeSentences, electionsDuring } from './changes.js';
 import type { Diagnosis, Evidence, Violation } from './evidence.js';
@@ -18,7 +20,7 @@ export function observedCause(violation: Violation): Partial<Diagnosis> | undefi
   const incident = leadingIncident(results, history);
   if (incident === undefined) return undefined;
   const { sign, wrong, miss } = incident;
-  const ofKey = history.byKey.get(wrong?.invoke.key) ?? [];
+  const ofKey = history.onKey(wrong?.invoke.key);
   const changes = changeSentences(incident, violation);
   const elections = electionsDuring(incident, violation);
   const sentences = [
@@ -79,12 +81,12 @@ function calmSentence(
 
 function leaderSentence({ sign, at }: Incident, { history, results }: Evidence): string | undefined {
   if (sign === 'claim' || results.nodes.length === 1) return undefined;
-  const leader = history.spans.leaders.findLast(({ from, to }) => from <= at.time && at.time <= to);
+  const leader = leaderAt(history.spans.leaders, at.time);
   return leader && `${leader.node} had been the leader since ${moment(leader.from)}.`;
 }
 
 /** Mentions a call of the lock's holder that had failed before the second grant. */
-function refusalSentence({ proof, wrong, at }: Incident, ofKey: readonly Operation[]): string | undefined {
+function refusalSentence({ proof, wrong, at }: Incident, ofKey: OperationList): string | undefined {
   const grant = proof.find((operation) => operation !== wrong);
   if (grant === undefined || grant.invoke.value === null) return undefined;
   const ofHolder = ofKey.filter((call) => call.invoke.value === grant.invoke.value && precedes(grant, call));
@@ -105,21 +107,38 @@ function fateSentence({ fate, firstWrong }: Miss): string {
 }
 
 /** For a counter that returned less than its acknowledged additions. */
-function totalSentence(wrong: Operation, ofKey: readonly Operation[]): string | undefined {
-  const writes = ofKey.filter(({ invoke }) => changesData(invoke));
-  const onlyGrows = writes.every(({ invoke }) => isAddition(invoke) && Number(invoke.value) >= 0);
-  if (!onlyGrows || typeof wrong.completion?.value !== 'number') return undefined;
-  const isTooLow = (read: Operation): boolean => {
-    const due = writes.reduce((sum, write) => sum + (precedes(write, read) ? Number(write.invoke.value) : 0), 0);
-    return Number(read.completion?.value) < due;
-  };
-  const reads = ofKey.filter(({ invoke, completion }) => !changesData(invoke) && completion?.type === 'ok');
-  const later = reads.filter((read) => precedes(wrong, read) && placeOf(read).node === placeOf(wrong).node);
+function totalSentence(wrong: Operation, ofKey: OperationList): string | undefined {
+  if (typeof wrong.completion?.value !== 'number') return undefined;
+  const keepsGrowing = ({ invoke }: Operation): boolean =>
+    !changesData(invoke) || (isAddition(invoke) && Number(invoke.value) >= 0);
+  if (!ofKey.every(keepsGrowing)) return undefined;
+  const dueFor = dueTotals(ofKey);
+  const isTooLow = (read: Operation): boolean => Number(read.completion?.value) < dueFor(read);
+  const isRead = ({ invoke, completion }: Operation): boolean => !changesData(invoke) && completion?.type === 'ok';
+  const isLaterThere = (read: Operation): boolean =>
+    precedes(wrong, read) && placeOf(read).node === placeOf(wrong).node;
+  const later = ofKey.filter((operation) => isRead(operation) && isLaterThere(operation));
   const last = later.at(-1);
   if (last === undefined || !isTooLow(wrong)) return undefined;
   if (isTooLow(last)) return `The total was still too low ${laterWords(placeOf(last), wrong)}.`;
   const back = later.find((read) => !isTooLow(read)) ?? last;
   return `The total was high enough again ${laterWords(placeOf(back), wrong)}.`;
+}
+
+/** Returns a function that sums the additions to a counter that had been acknowledged before a read began. */
+function dueTotals(ofKey: OperationList): (read: Operation) => number {
+  const additions: { readonly end: number; readonly amount: number }[] = [];
+  for (const { invoke, completion } of ofKey) {
+    if (completion?.type === 'ok' && changesData(invoke))
+      additions.push({ end: completion.index, amount: Number(invoke.value) });
+  }
+  additions.sort((a, b) => a.end - b.end);
+  let sum = 0;
+  const totals = Float64Array.from(additions, ({ amount }) => (sum += amount));
+  return ({ invoke }) => {
+    const count = firstPosition(additions.length, (position) => (additions[position]?.end as number) > invoke.index);
+    return totals[count - 1] ?? 0;
+  };
 }
 
 function laterWords({ time }: Place, wrong: Operation): string {

@@ -1,5 +1,4 @@
 import { abandonsWrites } from '../../../src/history/abandoned.js';
-import { changesData } from '../../../src/history/changes.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import {
   isRunnerNote,
@@ -10,24 +9,25 @@ import {
   VIOLATED,
   type Phase,
 } from '../../../src/history/notes.js';
-import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
+import type { Op } from '../../../src/history/op.js';
+import { firstPosition } from '../../../src/history/operation-list.js';
 import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
-import { wasDeclined } from '../../../src/history/refused-calls.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
 import { defined } from '../../shared/defined.js';
-import { andList, capitalized, plural } from '../../shared/text.js';
+import { capitalized, plural } from '../../shared/text.js';
 import { isRace as steers, TOUR, type PlayedRounds } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { groupIn, groupWords, isAimedAtPart } from '../../analysis/cut-words.js';
 import { tiersOf } from '../../store/tiers.js';
 import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
+import { sidesText, splitsCluster, writesMissedIn, writesText } from './round-writes.js';
 import { untestedIn } from './untested.js';
 
-/** A round with its faults, and the events until the next one began. */
+/** A round with its faults, and the notes until the next one began. */
 interface Played extends RoundStart, Pick<RoundEnd, 'elections' | 'reactions' | 'cutShort'> {
   readonly time: number;
   readonly faults: readonly RecordedFault[];
@@ -46,9 +46,6 @@ const UNIT_WORDS: Readonly<Record<RoundEnd['unitFrom'], string>> = {
 
 const NO_FAILOVER = 'No failover was expected, so the faults had fixed lengths.';
 
-/** The faults that split the cluster into their targets and the rest. */
-const SPLITS = /^partition\/(one-node|halves|leader|node|.*-minority|split:.*)$/;
-
 /**
  * The nemeses that the verdict does not require, because one run has too few rounds for all. Those that --nemesis names
  * are required. All are if no fault after the first cut of the probe affected a node: such a run has tested too little.
@@ -63,34 +60,34 @@ export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): rea
   if (plan.schedule !== undefined && rounds.every((round) => round.sequence === 'probe' || steers(round))) return [];
   const last = history.faults.findLast((fault) => fault.effect?.observed === true && !abandonsWrites(fault));
   if (last === undefined) return [];
-  const starts = history.ops.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
+  const starts = history.notes.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
   const isAfterProbe = starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe');
   return isAfterProbe ? nemeses : [];
 }
 
-export function latestRound(ops: readonly Op[]): RoundEnd | undefined {
-  return ops.flatMap((op) => roundEndNote(op) ?? []).at(-1);
+export function latestRound(notes: readonly Op[]): RoundEnd | undefined {
+  const last = notes.findLast((op) => roundEndNote(op) !== undefined);
+  return last && roundEndNote(last);
 }
 
 /** Reads the rounds of a history. Undefined if none has ended. */
 export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverage: Coverage): PlayedRounds | undefined {
   if (plan.rounds === undefined) return undefined;
-  const { ops, faults } = history;
-  const ends = ops.filter((op) => isRunnerNote(op, 'round-end'));
+  const { notes, faults } = history;
+  const ends = notes.filter((op) => isRunnerNote(op, 'round-end'));
   const last = ends.at(-1);
   if (last === undefined) return undefined;
   const played = roundsIn(history, ends).map(withLateElections);
-  const writes = history.clientOperations.filter((call) => changesData(call.invoke) && !wasDeclined(call));
   const list = played.map((round) => ({
     sequence: round.sequence,
     fromMs: Math.round(round.time / NS_PER_MS),
-    text: roundText(round, plan, history, writes),
+    text: roundText(round, plan, history),
   }));
   const aimed = played.filter(({ elections }) => elections.length > 0);
   const replaced = aimed.filter(({ elections }) => elections.some(({ to }) => to !== null));
-  const startOf = (phase: Phase): number => (phaseStart(ops, phase) ?? last).time;
+  const startOf = (phase: Phase): number => (phaseStart(notes, phase) ?? last).time;
   const { unitMs, unitFrom } = last.value as RoundEnd;
-  const shortened = ops.some((op) => isRunnerNote(op, VIOLATED));
+  const shortened = notes.some((op) => isRunnerNote(op, VIOLATED));
   // A user who names the sequences knows that the others are left out.
   const isGeneral = (plan.sequences ?? plan.app) !== undefined;
   const figures: RoundFigures = {
@@ -102,16 +99,19 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
     ...defined({ failovers: coverage.failovers, races: racesOf(faults.filter(isRace)), racesNote: plan.racesNote }),
     measured: unitFrom === 'leader',
     unreached: coverage.unreached,
-    ...(isGeneral && { untested: untestedIn(played, plan, coverage, (fault) => writesMissedIn(fault, writes)) }),
+    ...(isGeneral && { untested: untestedIn(played, plan, coverage, (fault) => writesMissedIn(fault, history)) }),
   };
   const summary = plan.timing?.failover === false ? NO_FAILOVER : summaryOf(figures, unitFrom, list.length);
   return { ...figures, summary, list };
 }
 
 /** Each round lasts until the next one begins, and the last until the healing. `ends` are the notes of their ends. */
-function roundsIn({ ops, faults }: AnalyzedHistory, ends: readonly Op[]): readonly Played[] {
-  const starts = ops.filter((op) => isRunnerNote(op, 'round'));
-  const heal = phaseStart(ops, 'heal');
+function roundsIn(history: AnalyzedHistory, ends: readonly Op[]): readonly Played[] {
+  const { notes, faults } = history;
+  const faultsBefore = (index: number): number =>
+    firstPosition(faults.length, (position) => (faults[position] as RecordedFault).startIndex >= index);
+  const starts = notes.filter((op) => isRunnerNote(op, 'round'));
+  const heal = phaseStart(notes, 'heal');
   return starts.map(({ index, time, value }, i) => {
     const nextIndex = (starts[i + 1] ?? heal)?.index ?? Infinity;
     const end = (ends[i]?.value as RoundEnd | undefined) ?? { elections: [], cutShort: true };
@@ -119,8 +119,8 @@ function roundsIn({ ops, faults }: AnalyzedHistory, ends: readonly Op[]): readon
       ...(value as RoundStart),
       ...end,
       time,
-      faults: faults.filter(({ startIndex }) => startIndex > index && startIndex < nextIndex),
-      events: ops.slice(index, nextIndex),
+      faults: faults.slice(faultsBefore(index), faultsBefore(nextIndex)),
+      events: history.notesBetween(index, nextIndex),
     };
   });
 }
@@ -159,7 +159,7 @@ function withLateElections(round: Played): Played {
 }
 
 /** A sentence per fault: "Leader n3 cut off for 3.2 s; n5 led after 0.9 s; clients kept writing on both sides." */
-function roundText(round: Played, plan: StoredPlan, history: AnalyzedHistory, writes: readonly Operation[]): string {
+function roundText(round: Played, plan: StoredPlan, history: AnalyzedHistory): string {
   const tiers = tiersOf(plan);
   const group = groupIn(round);
   const { faults, elections, cutShort = false } = round;
@@ -173,7 +173,7 @@ function roundText(round: Played, plan: StoredPlan, history: AnalyzedHistory, wr
     const known = ofFault === group ? leaderAt(fault.from) : groupLeaders.find((one) => one.group === ofFault)?.node;
     const setting = { nodes: plan.nodes, tiers, leader: election?.from ?? known, groupLeaders };
     const phrase = faultPhrase(fault, setting, lengthWords(fault));
-    const sentence = `${[phrase, ...consequencesOf(fault, round, writes)].join('; ')}.`;
+    const sentence = `${[phrase, ...consequencesOf(fault, round, history)].join('; ')}.`;
     if (i === 0) return sentence;
     const overlaps = faults.slice(0, i).some((earlier) => earlier.undoing > fault.from);
     return `${overlaps ? 'Meanwhile,' : 'Then'} ${uncapitalized(sentence, tiers)}`;
@@ -191,8 +191,8 @@ function lengthWords({ from, undoing }: RecordedFault): string {
 }
 
 /** What a fault did to the leader and to the writes, as clauses. */
-function consequencesOf(fault: RecordedFault, round: Played, writes: readonly Operation[]): readonly string[] {
-  const { nemesis, kind, effect, startIndex } = fault;
+function consequencesOf(fault: RecordedFault, round: Played, history: AnalyzedHistory): readonly string[] {
+  const { nemesis, effect, startIndex } = fault;
   const election = round.elections.find((one) => one.fault === startIndex);
   const reaction = round.reactions?.find((one) => one.fault === startIndex);
   const clauses: string[] = [];
@@ -202,8 +202,8 @@ function consequencesOf(fault: RecordedFault, round: Played, writes: readonly Op
   if (reaction?.writes === 'resumed') clauses.push(`writes paused, and resumed after ${showSpan(reaction.ms)}`);
   // The node that a client talks to says little about the tier or group that serves its writes.
   const isOfPart = round.sequence === TOUR || (nemesis === 'partition' && isAimedAtPart(fault));
-  if (isOfPart) clauses.push(...writesText(fault, writes));
-  else if (SPLITS.test(`${nemesis}/${kind}`)) clauses.push(...sidesText(fault, writes));
+  if (isOfPart) clauses.push(...writesText(fault, history));
+  else if (splitsCluster(fault)) clauses.push(...sidesText(fault, history));
   return clauses;
 }
 
@@ -221,51 +221,4 @@ function leadersIn(round: Played): readonly { time: number; node: string }[] {
     return to === null || from === undefined ? [] : { time: from + (ms - 1) * NS_PER_MS, node: to };
   });
   return [...monitored, ...awaited].sort((a, b) => a.time - b.time);
-}
-
-/** Counts the writes that began during a fault, and those of them that were acknowledged before it healed. */
-function writesText(fault: RecordedFault, writes: readonly Operation[]): readonly string[] {
-  const during = writesDuring(fault, writes);
-  const acknowledged = during.filter((write) => isAcknowledgedDuring(fault, write)).length;
-  if (during.length === 0) return [];
-  if (acknowledged === 0) return [`none of ${plural(during.length, 'write')} was acknowledged`];
-  return [`${acknowledged} of ${during.length} writes were acknowledged`];
-}
-
-function writesMissedIn(fault: RecordedFault, writes: readonly Operation[]): number {
-  const { nemesis, kind, harm } = fault;
-  const isCutOff = SPLITS.test(`${nemesis}/${kind}`) || (nemesis === 'partition' && kind === 'one-way');
-  const isAway = isCutOff || harm.state === 'killed' || nemesis === 'pause';
-  return isAway ? writesDuring(fault, writes).filter((write) => isAcknowledgedDuring(fault, write)).length : 0;
-}
-
-function writesDuring({ from, undoing }: RecordedFault, writes: readonly Operation[]): readonly Operation[] {
-  return writes.filter(({ invoke }) => invoke.time > from && invoke.time < undoing);
-}
-
-function isAcknowledgedDuring({ undoing }: RecordedFault, { completion }: Operation): boolean {
-  return completion?.type === 'ok' && completion.time < undoing;
-}
-
-/** Like `writesText`, for each side of a partition. */
-function sidesText(fault: RecordedFault, writes: readonly Operation[]): readonly string[] {
-  const { targets } = fault;
-  const during = writesDuring(fault, writes);
-  const isInside = (write: Operation): boolean => targets.includes(answeredBy(write) ?? '');
-  const inside = during.filter(isInside);
-  const outside = during.filter((write) => !isInside(write));
-  const isAcknowledged = (write: Operation): boolean => isAcknowledgedDuring(fault, write);
-  const share = (side: readonly Operation[]): string => `${side.filter(isAcknowledged).length} of ${side.length}`;
-  const there = `at ${andList(targets.toSorted())}`;
-  if (!during.some(isAcknowledged)) return writesText(fault, writes);
-  // A driver that routes leaves open where its other writes went.
-  if (during.some((write) => answeredBy(write) === undefined)) {
-    const known = inside.filter(isAcknowledged).length;
-    return [`${share(during)} writes were acknowledged${known === 0 ? '' : `, at least ${known} of them ${there}`}`];
-  }
-  const sides = [
-    ...(inside.length === 0 ? [] : [`${share(inside)} ${there}`]),
-    ...(outside.length === 0 ? [] : [`${share(outside)} elsewhere`]),
-  ];
-  return [`writes acknowledged: ${sides.join(', ')}`];
 }

@@ -1,3 +1,4 @@
+import type { History } from '../../../src/history/history.js';
 import { corePhaseOf, overloadNote, phaseStart } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
@@ -38,39 +39,39 @@ export function overloadAdvice(parallel: number): string {
 }
 
 /** Makes each checker name the overload if that explains why the system was stuck or the run tested too little. */
-export function unlessStarved(checkers: readonly Checker[], ops: readonly Op[]): readonly Checker[] {
-  const parallel = parallelIn(ops);
+export function unlessStarved(checkers: readonly Checker[], history: History): readonly Checker[] {
+  const parallel = parallelIn(history);
   if (parallel === undefined) return checkers;
   return checkers.map((checker) => ({
     ...checker,
-    async check(history, context) {
-      const result = await checker.check(history, context);
-      return excused(result, checker.judges, ops, parallel) ?? result;
+    async check(checked, context) {
+      const result = await checker.check(checked, context);
+      return excused(result, checker.judges, history, parallel) ?? result;
     },
   }));
 }
 
 /** A warning about a starved run, whatever its verdict. */
-export function overloadWarnings(ops: readonly Op[]): readonly string[] {
-  if (parallelIn(ops) === undefined) return [];
-  const span = wholeRun(ops);
-  const load = loadIn(ops, span);
+export function overloadWarnings(history: History): readonly string[] {
+  if (parallelIn(history) === undefined) return [];
+  const span = wholeRun(history);
+  const load = loadIn(history, span);
   return isStarved(load) ? [`${overloadText(load, span.name)}; a lower --parallel gives each run more time`] : [];
 }
 
 /** The value of --parallel, if the machine was ever overloaded. */
-function parallelIn(ops: readonly Op[]): number | undefined {
-  const first = ops.find((op) => overloadNote(op) !== undefined);
+function parallelIn({ notes }: History): number | undefined {
+  const first = notes.find((op) => overloadNote(op) !== undefined);
   return first && overloadNote(first)?.parallel;
 }
 
-function excused(result: CheckResult, judges: Checker['judges'], ops: readonly Op[], parallel: number) {
-  const spans = decisiveSpans(result, judges, ops);
+function excused(result: CheckResult, judges: Checker['judges'], history: History, parallel: number) {
+  const spans = decisiveSpans(result, judges, history);
   const [span] = spans;
-  const areAllStarved = spans.every((part) => isStarved(loadIn(ops, part)));
+  const areAllStarved = spans.every((part) => isStarved(loadIn(history, part)));
   if (span === undefined || !areAllStarved) return undefined;
   const unknown = judges === 'liveness' ? 'whether the system recovers' : 'enough';
-  const measured = overloadText(loadIn(ops, span), span.name);
+  const measured = overloadText(loadIn(history, span), span.name);
   return {
     ...result,
     valid: 'unknown',
@@ -85,31 +86,31 @@ function excused(result: CheckResult, judges: Checker['judges'], ops: readonly O
 }
 
 /** The parts of the run on which a result rests. Empty if no overload could explain it. */
-function decisiveSpans(result: CheckResult, judges: Checker['judges'], ops: readonly Op[]): readonly Span[] {
+function decisiveSpans(result: CheckResult, judges: Checker['judges'], history: History): readonly Span[] {
   const { valid, anomalies, reason } = result;
   if (valid === true) return [];
-  if (judges === 'coverage') return [wholeRun(ops)];
-  if (valid === 'unknown') return reason?.kind === 'too-little-evidence' ? [wholeRun(ops)] : [];
+  if (judges === 'coverage') return [wholeRun(history)];
+  if (valid === 'unknown') return reason?.kind === 'too-little-evidence' ? [wholeRun(history)] : [];
   if (judges === 'safety') return [];
-  const core = corePhaseOf(ops);
+  const core = corePhaseOf(history.notes);
   const isInCore = ({ ops: [first] }: Anomaly): boolean => first === core?.start.index;
-  const final = spanOf('the final phase', phaseStart(ops, 'final'), ops.at(-1));
+  const final = spanOf('the final phase', phaseStart(history.notes, 'final'), history.lastEvent);
   if (core === undefined || !anomalies.some(isInCore)) return [final];
-  const quorumOnly = spanOf('the quorum-only phase', core.start, core.end ?? ops.at(-1));
+  const quorumOnly = spanOf('the quorum-only phase', core.start, core.end ?? history.lastEvent);
   return anomalies.every(isInCore) ? [quorumOnly] : [final, quorumOnly];
 }
 
-function wholeRun(ops: readonly Op[]): Span {
-  return spanOf('the test', phaseStart(ops, 'load'), ops.at(-1));
+function wholeRun(history: History): Span {
+  return spanOf('the test', phaseStart(history.notes, 'load'), history.lastEvent);
 }
 
 function spanOf(name: string, first: Op | undefined, last: Op | undefined): Span {
   return { name, from: first?.time ?? 0, to: last?.time ?? 0 };
 }
 
-function loadIn(ops: readonly Op[], { from, to }: Span): Load {
+function loadIn({ notes }: History, { from, to }: Span): Load {
   let overloadedNs = 0;
-  for (const op of ops) {
+  for (const op of notes) {
     const note = overloadNote(op);
     if (note === undefined) continue;
     const began = op.time - note.ms * NS_PER_MS;

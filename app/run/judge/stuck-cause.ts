@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { storingTiers } from '../../../src/control/tiers.js';
-import { changesData } from '../../../src/history/changes.js';
-import { commonestError } from '../../../src/history/commonest-error.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { groupsNote } from '../../../src/history/notes.js';
 import type { Operation } from '../../../src/history/op.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { commonestErrorOf } from '../../analysis/errors.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { placeLines, type LogLine } from '../../analysis/log-lines.js';
 import { logText } from '../../shared/log-text.js';
@@ -120,7 +120,7 @@ export function crashOf(nodes: StoredResults['nodes'], name: string): string | u
 
 /** A group that has lost all its members needs no leader. */
 function currentGroups({ history }: Evidence): readonly string[] {
-  return Object.keys(history.ops.map(groupsNote).findLast((note) => note !== undefined) ?? {});
+  return Object.keys(history.notes.map(groupsNote).findLast((note) => note !== undefined) ?? {});
 }
 
 /** ` rs0` or ` of rs0`, and nothing for the whole system. */
@@ -129,9 +129,9 @@ function ledWords({ group }: Standstill, preposition = ''): string {
 }
 
 function standstillOf(evidence: Evidence, group?: string): Standstill {
-  const { ops, spans } = evidence.history;
+  const { recorded, spans } = evidence.history;
   const index = decisiveFindings(evidence.results)[0]?.ops[0];
-  const start = ops.find((op) => op.index === index);
+  const start = recorded.event(index ?? -1);
   const from = start?.time ?? 0;
   const to = spans.phases.find((phase) => phase.from > from)?.from ?? spans.end;
   const leadersSoFar = leadersOf(spans, group).filter((leader) => leader.from < to);
@@ -158,21 +158,30 @@ function nodesDown({ results }: Standstill): Diagnosis | undefined {
 
 /** Finds clients that keep sending an operation to nodes that never serve it, while other nodes still do. */
 function onlyPrimary({ history, results, from }: Standstill): Diagnosis | undefined {
-  const operations = history.clientOperations;
   const attemptsByFinding = decisiveFindings(results)
-    .map(({ ops }) => operations.filter(({ invoke }) => ops.includes(invoke.index)))
+    .map(({ ops }) => invokedBy(ops, history))
     .filter((attempts) => attempts.length > 0);
-  const part = servedInPart(operations).find(({ f, never }) => {
+  const part = servedInPart(oneOfEachSort(history)).find(({ f, never }) => {
     const isMisdirected = ({ invoke }: Operation): boolean => invoke.f === f && never.includes(invoke.node ?? '');
     return attemptsByFinding.some((attempts) => attempts.every(isMisdirected));
   });
   if (part === undefined) return undefined;
-  const isStillServed = history.ops.some(({ f, type, time }) => f === part.f && type === 'ok' && time >= from);
+  const { names, f } = history.recorded.table;
+  const isStillServed = lastSuccess(history, (row) => names[f[row] as number] === part.f) >= from;
   if (!isStillServed) return undefined;
   return {
     cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
     advice: 'If only a primary accepts it, the client must send it there: see docs/use/adapters.md.',
   };
+}
+
+/** One operation can stand for all that have its name, its node and its outcome. */
+function oneOfEachSort({ clients, recorded: { table } }: Evidence['history']): readonly Operation[] {
+  const byNode = [...clients.groupBy(table.sentTo).values()];
+  const byName = byNode.flatMap((calls) => [...calls.groupBy((row) => table.f[row]).values()]);
+  const sorts = byName.flatMap((calls) => [...calls.groupBy((row) => table.outcome[row]).values()]);
+  const firstRows = sorts.map(({ rows }) => rows[0] as number);
+  return firstRows.sort((a, b) => a - b).map((row) => table.operation(row));
 }
 
 function sickLeader(standstill: Standstill): Diagnosis | undefined {
@@ -202,7 +211,7 @@ function failedElections(standstill: Standstill, ofGroups: readonly Standstill[]
 /** Explains why nodes that restarted after a power failure do not serve. `outageStory` covers a single node. */
 function lostFile({ history, results }: Standstill): Diagnosis | undefined {
   if (results.nodes.length < 2) return undefined;
-  const served = history.ops.findLast(({ type }) => type === 'ok')?.time ?? Infinity;
+  const served = lastSuccess(history, () => true);
   const cuts = history.powerCuts.filter(({ time }) => Math.abs(time - served) < AT_ONCE_NS);
   const damage = mainDamage(cuts.flatMap((cut) => damageOf(cut)));
   if (damage.length === 0) return undefined;
@@ -228,8 +237,9 @@ function noLeader(standstill: Standstill): Diagnosis | undefined {
   const last = leadersSoFar.at(-1);
   if (last === undefined || last.to > (from + to) / 2) return undefined;
   // Writes that succeed show a leader that the monitor has missed, unless they may have gone to another group.
-  const leaderless = history.ops.filter(({ time }) => time > Math.max(from, last.to) && time <= to);
-  if (group === undefined && leaderless.some((op) => op.type === 'ok' && changesData(op))) return undefined;
+  const { recorded } = history;
+  const isWriteInTime = (row: number): boolean => recorded.completedAt(row) <= to && recorded.changesData(row);
+  if (group === undefined && lastSuccess(history, isWriteInTime) > Math.max(from, last.to)) return undefined;
   const length = showMs((to - last.to) / NS_PER_MS);
   return {
     cause: `No node led${ledWords(standstill)} for ${length} after ${last.node} stopped leading.`,
@@ -243,10 +253,13 @@ function leftBehind(standstill: Standstill): Diagnosis | undefined {
   const node = onlyStuckNode(standstill);
   const leader = steadyLeader(standstill);
   if (node === undefined || leader === undefined) return undefined;
-  const lastServed = (name: string): number | undefined =>
-    history.clientOperations.findLast(
-      ({ invoke, completion }) => invoke.node === name && invoke.time < to && completion?.type === 'ok',
-    )?.invoke.time;
+  const { recorded } = history;
+  const { outcome, sentTo } = recorded.table;
+  const lastServed = (name: string): number | undefined => {
+    const isServed = (row: number): boolean => outcome[row] === OUTCOME.ok && sentTo(row) === name;
+    const last = history.clients.rows.findLast((row) => isServed(row) && recorded.invokedAt(row) < to);
+    return last === undefined ? undefined : recorded.invokedAt(last);
+  };
   const since = lastServed(node);
   if (since === undefined || since >= from || (lastServed(leader) ?? 0) < from) return undefined;
   const wasLeader = leadersSoFar.findLast((span) => span.from <= since)?.node === node;
@@ -316,15 +329,28 @@ function shapeOf({ text }: Quote): string {
 
 /** The node at which all the fruitless attempts were made, if there is only one. */
 function onlyStuckNode({ history, results }: Standstill): string | undefined {
-  const events = new Set(decisiveFindings(results).flatMap(({ ops }) => ops));
-  const attempts = history.clientOperations.filter(({ invoke }) => events.has(invoke.index));
+  const events = decisiveFindings(results).flatMap(({ ops }) => ops);
+  const attempts = invokedBy(events, history);
   const [node, ...others] = new Set(attempts.map(({ invoke }) => invoke.node));
   return others.length === 0 ? node : undefined;
 }
 
+/** The client operations that these events invoke. */
+function invokedBy(events: readonly number[], history: Evidence['history']): readonly Operation[] {
+  const named = new Set(events);
+  return history.operationsAt(events).filter(({ invoke }) => named.has(invoke.index));
+}
+
+/** When the last successful operation ended whose row passes a test. -Infinity if there is none. */
+function lastSuccess({ recorded }: Evidence['history'], test: (row: number) => boolean): number {
+  const { events, outcome } = recorded.table;
+  const last = events.findLast((event) => event % 2 === 1 && outcome[event >> 1] === OUTCOME.ok && test(event >> 1));
+  return last === undefined ? -Infinity : recorded.completedAt(last >> 1);
+}
+
 function commonestAnswer({ history, from, to }: Standstill): string {
-  const attempts = history.clientOperations.filter(({ invoke }) => invoke.time >= from && invoke.time < to);
-  const error = commonestError(attempts.map(({ completion }) => completion));
+  const attempts = history.clients.invokedBetween(from, to).where((row) => history.recorded.invokedAt(row) < to);
+  const error = commonestErrorOf(attempts);
   if (error === undefined) return 'The clients got no error.';
   return `The clients' most common error was "${clip(error.text, MAX_QUOTE)}".`;
 }

@@ -56,7 +56,7 @@ export class TermExcuses {
       this.#members.set(group, new Set([...(this.#members.get(group) ?? []), ...nodes]));
     const restarted = restartNote(op);
     if (restarted !== undefined && this.plan.oneLeaderPerTerm?.durable === false)
-      this.#lasting.push({ why: NOT_DURABLE, nodes: [restarted] });
+      this.#keep({ why: NOT_DURABLE, nodes: [restarted] });
     const nemesis = nemesisIn(op);
     if (nemesis === undefined) return;
     const needs = this.plan.nemesisTraits?.[nemesis]?.needs ?? [];
@@ -71,12 +71,18 @@ export class TermExcuses {
     // A start that threw may have done anything.
     const fault = op.error === undefined ? faultNote(op.value) : undefined;
     if (nemesis !== 'disk' || fault === undefined) {
-      this.#lasting.push({ why: excuse, nodes: fault?.targets ?? [] });
+      this.#keep({ why: excuse, nodes: fault?.targets ?? [] });
       return;
     }
     // Only the built-in nemesis records what it has damaged.
     const nodes = fault.targets.filter((node) => ranOnDamage(fault, node));
-    if (nodes.length > 0) this.#lasting.push({ why: excuse, nodes });
+    if (nodes.length > 0) this.#keep({ why: excuse, nodes });
+  }
+
+  /** A long run gives the same few excuses thousands of times. */
+  #keep(excuse: Excuse): void {
+    const isSame = ({ why, nodes }: Excuse): boolean => why === excuse.why && nodes.join() === excuse.nodes.join();
+    if (!this.#lasting.some(isSame)) this.#lasting.push(excuse);
   }
 
   /** A node that is in no group may be an arbiter, or a service that hands out the terms. */

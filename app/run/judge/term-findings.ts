@@ -30,15 +30,15 @@ export function isAboutTerms({ kind, rank }: Pick<Anomaly, 'kind' | 'rank'>): bo
   return (kind === TWO_LEADERS || kind === REUSED_TERM) && rank === RANK;
 }
 
-/** Returns the checker for a plan whose system declares `oneLeaderPerTerm`. Pass the history once it is complete. */
-export function termCheckers(plan: Plan, history?: readonly Op[]): readonly Checker[] {
+/** Returns the checker for a plan whose system declares `oneLeaderPerTerm`. Pass the notes once they are complete. */
+export function termCheckers(plan: Plan, notes?: readonly Op[]): readonly Checker[] {
   if (plan.oneLeaderPerTerm === undefined) return [];
-  if (history !== undefined && !hasClaims(plan, history)) return [UNTESTED];
+  if (notes !== undefined && !hasClaims(plan, notes)) return [UNTESTED];
   const checker: Checker = {
     name: NAME,
     description: 'No term has two leaders, and no node leads a term both before and after a restart.',
     judges: 'safety',
-    check: async ({ ops }) => checkTerms(plan, ops),
+    check: async ({ notes }) => checkTerms(plan, notes),
     stands: () => true,
     monitor: () => {
       const terms = new Terms(plan);
@@ -89,8 +89,9 @@ class Terms {
     if (note === undefined || this.#excuses.isOutside(note.node)) return undefined;
     const second = { ...note, index: op.index, time: op.time };
     const earlier = this.claims.get(keyOf(note)) ?? [];
-    this.claims.set(keyOf(note), [...earlier, second]);
     const first = earlier.find((claim) => claim.node !== second.node || isAnotherLife(claim, second));
+    earlier.push(second);
+    this.claims.set(keyOf(note), earlier);
     return first && { first, second, excuse: this.#excuses.current(note.group, first.index) };
   }
 }
@@ -100,9 +101,9 @@ function keyOf({ group, term }: ClaimNote): string {
   return JSON.stringify([group, term]);
 }
 
-function hasClaims(plan: Plan, ops: readonly Op[]): boolean {
+function hasClaims(plan: Plan, notes: readonly Op[]): boolean {
   const terms = new Terms(plan);
-  for (const op of ops) {
+  for (const op of notes) {
     terms.observe(op);
     if (terms.claims.size > 0) return true;
   }
@@ -113,10 +114,10 @@ function isAnotherLife(a: Claim, b: Claim): boolean {
   return (['life', 'restarts'] as const).some((by) => a[by] !== undefined && b[by] !== undefined && a[by] !== b[by]);
 }
 
-function checkTerms(plan: Plan, ops: readonly Op[]): CheckResult {
+function checkTerms(plan: Plan, notes: readonly Op[]): CheckResult {
   const terms = new Terms(plan);
   const byTerm = new Map<string, Conflict>();
-  for (const op of ops) {
+  for (const op of notes) {
     const conflict = terms.observe(op);
     if (conflict === undefined) continue;
     const known = byTerm.get(keyOf(conflict.first));

@@ -11,7 +11,9 @@ const read = (process: number, type: string, error: object) =>
 
 function check(...events: object[]) {
   const ops = events.map((event, index) => ({ ...event, index, time: index }) as Op);
-  return Promise.all(trustedClientCheckers(ops).map((each) => each.check(History.from(ops), {} as CheckContext)));
+  return Promise.all(
+    trustedClientCheckers(History.from(ops)).map((each) => each.check(History.from(ops), {} as CheckContext)),
+  );
 }
 
 it('adds no checker for ordinary errors', async () => {

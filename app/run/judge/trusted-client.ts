@@ -1,8 +1,9 @@
 /** Judges what would be blamed on a client file, if that file did not set `trustClient`. */
 import { MALFORMED } from '../../../src/history/answered.js';
-import { groupBy } from '../../../src/history/group-by.js';
+import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
-import { answeredBy, type Op, type Operation } from '../../../src/history/op.js';
+import type { OperationList } from '../../../src/history/operation-list.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural } from '../../shared/text.js';
@@ -14,42 +15,43 @@ const answerChecker: Checker = {
   name: 'answers',
   description: 'Every answer has the form that its operation returns.',
   judges: 'safety',
-  check: (history) => Promise.resolve(checkAnswers(history.clientOperations())),
+  check: (history) => Promise.resolve(checkAnswers(history)),
   stands: () => true,
 };
 
 /** The checkers for which a history has something to judge. */
-export function trustedClientCheckers(ops: readonly Op[]): readonly Checker[] {
+export function trustedClientCheckers(history: History): readonly Checker[] {
   const checkers: Checker[] = [];
-  if (ops.some(isMalformed)) checkers.push(answerChecker);
-  const trial = ops.find((op) => isRunnerNote(op, WRONG_IN_TRIAL));
+  if (malformedIn(history).length > 0) checkers.push(answerChecker);
+  const trial = history.notes.find((op) => isRunnerNote(op, WRONG_IN_TRIAL));
   if (trial !== undefined) checkers.push(trialChecker(String(trial.value)));
   return checkers;
 }
 
-function isMalformed(op: Op | undefined): boolean {
-  return op?.type === 'info' && op.error?.code === MALFORMED;
+function malformedIn({ clients, table }: History): OperationList {
+  const { outcome, errorOf } = table;
+  return clients.where((row) => outcome[row] === OUTCOME.info && errorOf(row)?.code === MALFORMED);
 }
 
-function checkAnswers(operations: readonly Operation[]): CheckResult {
-  const malformed = operations.filter(({ completion }) => isMalformed(completion));
+function checkAnswers(history: History): CheckResult {
+  const malformed = malformedIn(history);
   if (malformed.length === 0) return { valid: true, summary: 'every answer has the right form', anomalies: [] };
-  const firstOfEachNode = [...groupBy(malformed, answeredBy).values()].map(([first]) => first);
+  const firstOfEachNode = [...malformed.groupBy(history.table.answeredBy).values()].map(
+    ({ rows }) => rows[0] as number,
+  );
   return {
     valid: false,
     summary: `${plural(malformed.length, 'answer')} had the wrong form`,
-    anomalies: firstOfEachNode.map((operation) => findingOf(operation, operations)),
+    anomalies: firstOfEachNode.map((row) => findingOf(row, history)),
   };
 }
 
 /** The client's previous call may have left its connection in a bad state, so the proof has that call too. */
-function findingOf(operation: Operation, all: readonly Operation[]): Anomaly {
-  const { invoke, completion = invoke } = operation;
-  const previous = all.findLast(
-    (other) => other.invoke.process === invoke.process && other.invoke.index < invoke.index,
-  );
+function findingOf(row: number, { clients, table }: History): Anomaly {
+  const { invoke, completion = invoke } = table.operation(row);
+  const previous = clients.invokedBefore(invoke.index).findLast((other) => other.invoke.process === invoke.process);
   const failure = previous?.completion?.error;
-  const sentences = [`At ${answeredBy(operation) ?? 'one node'}, ${completion.error?.message}.`];
+  const sentences = [`At ${table.answeredBy(row) ?? 'one node'}, ${completion.error?.message}.`];
   if (failure !== undefined) sentences.push(`The same client's previous call had failed with "${failure.code}".`);
   const message = sentences.join(' ');
   return {

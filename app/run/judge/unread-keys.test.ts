@@ -14,7 +14,7 @@ it.each<[OpError, string]>([
     { ...call, index: 1, time: 1, type: 'fail', error },
     { process: 'runner', index: 2, time: 2, type: 'info', f: UNREAD, value: { count: 50, total: 50, example: 'a' } },
   ];
-  const result = await unreadCheckers(ops)[0]?.check(History.from(ops), {} as CheckContext);
+  const result = await unreadCheckers(History.from(ops))[0]?.check(History.from(ops), {} as CheckContext);
   expect(result?.valid).toBe('unknown');
   expect(result?.reason?.advice).toContain(advice);
 });

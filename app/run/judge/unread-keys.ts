@@ -1,12 +1,12 @@
 import { isDeclaredRefusal } from '../../../src/history/answered.js';
+import type { History } from '../../../src/history/history.js';
 import { unreadNote } from '../../../src/history/notes.js';
-import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { plural, showCount } from '../../shared/text.js';
 
 /** Keeps a run from being valid if its final phase ran out of time before it had read every key. */
-export function unreadCheckers(ops: readonly Op[]): readonly Checker[] {
-  const note = ops.map(unreadNote).find((unread) => unread !== undefined);
+export function unreadCheckers(history: History): readonly Checker[] {
+  const note = history.notes.map(unreadNote).find((unread) => unread !== undefined);
   if (note === undefined) return [];
   const share = `${showCount(note.count)} of ${plural(note.total, 'key')}`;
   const result: CheckResult = {
@@ -16,7 +16,7 @@ export function unreadCheckers(ops: readonly Op[]): readonly Checker[] {
     reason: {
       kind: 'too-little-evidence',
       brief: `${share} were not read in the end, so a lost write may have gone unnoticed.`,
-      advice: adviceFor(ops),
+      advice: adviceFor(history),
     },
   };
   return [
@@ -30,8 +30,9 @@ export function unreadCheckers(ops: readonly Op[]): readonly Checker[] {
 }
 
 /** More time does not help a final phase that was retrying a refused operation. */
-function adviceFor(ops: readonly Op[]): string {
-  const last = ops.findLast((op) => isClientOp(op) && op.type !== 'invoke');
+function adviceFor({ table }: History): string {
+  const lastEnd = table.events.findLast((event) => event % 2 === 1);
+  const last = lastEnd === undefined ? undefined : table.operation(lastEnd >> 1).completion;
   if (last === undefined || !isDeclaredRefusal(last.error))
     return 'Raise --liveness-bound, which gives the final reads more time, or lower --time or --rate.';
   return (

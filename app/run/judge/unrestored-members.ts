@@ -22,7 +22,7 @@ export function unlessMembersMissing(checker: Checker): Checker {
       const { faults } = faultsOf(history, context.nemesisTraits);
       const healed = faults.findLast(({ nemesis }) => nemesis === 'members')?.healed;
       if (healed?.observed !== false) {
-        const wasCutShort = history.ops.some((op) => isRunnerNote(op, MEMBERS_MISSING));
+        const wasCutShort = history.notes.some((op) => isRunnerNote(op, MEMBERS_MISSING));
         if (!wasCutShort || result.valid !== true) return result;
         return { ...result, valid: 'unknown', summary: 'a membership change took too long', reason: TOO_SLOW };
       }

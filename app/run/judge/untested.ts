@@ -5,6 +5,7 @@ import { compactionNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { lastBegun } from '../../analysis/in-order.js';
 import { defined } from '../../shared/defined.js';
 import type { Untested } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -36,8 +37,9 @@ export function untestedIn(
   const atReplicas = faultsAtReplicas(rounds, plan);
   const longestLag = greatest(atReplicas.map(writesMissedIn));
   const compactions = rounds.flatMap(({ events }) => events.filter((op) => compactionNote(op) !== undefined));
+  const shortenings = compactions.filter(shortensLogs).map(({ time }) => ({ from: time }));
   const missedCompaction = (fault: RecordedFault): boolean =>
-    compactions.some((op) => shortensLogsDuring(fault, op)) && writesMissedIn(fault) > 0;
+    (lastBegun(shortenings, fault.undoing)?.from ?? -Infinity) > fault.from && writesMissedIn(fault) > 0;
   const neededSnapshot = compactsAfter === undefined ? atReplicas.some(missedCompaction) : longestLag >= compactsAfter;
   const hasReplicas = timing?.failover === true;
   const changedMembers = faults.some(({ nemesis }) => nemesis === 'members');
@@ -53,9 +55,9 @@ export function untestedIn(
 }
 
 /** If a node failed to compact, it may have been the leader, which can then still send its log. */
-function shortensLogsDuring({ from, undoing }: RecordedFault, op: Op): boolean {
+function shortensLogs(op: Op): boolean {
   const { failure, keepsLog } = compactionNote(op) ?? {};
-  return op.time > from && op.time <= undoing && failure === undefined && keepsLog !== true;
+  return failure === undefined && keepsLog !== true;
 }
 
 function failureOfAll(compactions: readonly Op[]): string | undefined {

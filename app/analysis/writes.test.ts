@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { script } from '../../checkers/testing/script.js';
+import { History } from '../../src/history/history.js';
+import { writesOf } from './writes.js';
+
+it('does not count a write that returned false as acknowledged', () => {
+  const bookings = ['true', 'false', 'false'].flatMap((result) => ['0 book', `0 ok ${result}`]);
+  const { all, acknowledged } = writesOf(History.from(script(...bookings, '0 read', '0 ok 1')));
+  expect([all.length, acknowledged]).toEqual([3, 1]);
+});

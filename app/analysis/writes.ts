@@ -1,0 +1,23 @@
+/** The writes of a run: the operations that may change data, except those that an application declined. */
+import { isAcknowledged } from '../../src/history/answered.js';
+import type { History } from '../../src/history/history.js';
+import type { OperationList } from '../../src/history/operation-list.js';
+import { wasDeclined } from '../../src/history/refused-calls.js';
+
+export interface Writes {
+  readonly all: OperationList;
+  /** How many of them succeeded without answering `false`. */
+  readonly acknowledged: number;
+}
+
+export function writesOf(history: History): Writes {
+  let acknowledged = 0;
+  const all = history.clients.where((row) => {
+    if (!history.changesData(row)) return false;
+    const operation = history.table.operation(row);
+    if (wasDeclined(operation)) return false;
+    if (isAcknowledged(operation)) acknowledged++;
+    return true;
+  });
+  return { all, acknowledged };
+}
