@@ -2,16 +2,15 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { History } from '../../src/history/history.js';
 import { phaseStart } from '../../src/history/notes.js';
-import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
 import { openHistory } from '../formats/import/open-history.js';
 import { ReadTimer } from '../formats/read-timer.js';
-import { readHistory } from '../formats/journal.js';
 import { workloadIn } from '../deployed/applications.js';
 import { summaryText } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
+import { readRunHistory } from '../run/read-run.js';
 import { nextSteps, reportRun } from '../run/report.js';
 import { controllerOf, goesOn } from '../server/controller.js';
 import { storedLogs } from '../store/log-growth.js';
@@ -62,24 +61,24 @@ export async function checkRun(
   await useStoredPlugins(stored, context);
   const file = folder.path(FILES.history);
   const timer = new ReadTimer(limits.deadline);
-  const read = await readHistory(file, file, timer).catch(ifLate);
-  const ops = read?.ops ?? [];
+  const read = await readRunHistory(file, stored, { timer }).catch(ifLate);
+  const history = read?.history ?? History.from([]);
   warnOfTornLine(read?.torn, context);
 
   const earlier = earlierRun(folder, context);
   const found = withProjectFound(stored, folder, earlier, context);
-  const played = await withTestsOfRun(found, ops, earlier);
+  const played = await withTestsOfRun(found, history, earlier);
   const workload = workloadIn(played);
   const plan = options.level === undefined ? played : withPromise(played, options.level, workload);
   if (hasTestFileChanged(stored, found, earlier))
     notice(context, printable(`${found.app} has changed since the run. The history is judged by its present rules.`));
-  const interrupted = wasInterrupted(read?.ops, earlier, context);
+  const interrupted = wasInterrupted(read?.history, earlier, context);
   const facts = factsOf(folder, earlier, interrupted);
   const deadline = beforePage(options.explain, limits.deadline);
   const fresh =
     read === undefined
       ? unjudgedRun(facts, unreadResult(timer))
-      : await judgeRun(plan, History.from(ops), facts, { ...limits, deadline });
+      : await judgeRun(plan, history, facts, { ...limits, deadline });
   const ofRun = earlier.isIntact && earlier.results !== undefined ? folder.results() : undefined;
   const isSameQuestion = (): boolean => options.level === undefined && !hasCodeChanged(stored, found, earlier);
   const results = hideInRecord(unlessDueToHiding(fresh, ofRun, isSameQuestion, context));
@@ -87,8 +86,9 @@ export async function checkRun(
   // The stored pages and the run's command belong to the original verdict.
   const earlierVerdict = earlier.results?.verdict ?? results.verdict;
   const isOriginalVerdict = options.level === undefined && results.verdict === earlierVerdict;
-  const hasTime = msLeft(limits.deadline) > RESERVE_PER_EVENT_MS * ops.length;
-  if (isOriginalVerdict && earlier.isIntact && hasTime) await writeMissingReport(folder, plan, results, ops, context);
+  const hasTime = msLeft(limits.deadline) > RESERVE_PER_EVENT_MS * history.length;
+  if (isOriginalVerdict && earlier.isIntact && hasTime)
+    await writeMissingReport(folder, plan, results, history, context);
 
   const { explain } = options;
   if (explain !== undefined)
@@ -132,12 +132,12 @@ function withPromise({ promise: _, ...plan }: StoredPlan, asked: string, workloa
   );
 }
 
-/** Whether the run ended early, or its history has since lost its end. `ops` is undefined if they were not read. */
-function wasInterrupted(ops: readonly Op[] | undefined, { results }: EarlierRun, context: CliContext): boolean {
-  const lacksEnd = ops !== undefined && phaseStart(ops, 'done') === undefined;
+/** Whether the run ended early, or its history has since lost its end. `history` is undefined if it was not read. */
+function wasInterrupted(history: History | undefined, { results }: EarlierRun, context: CliContext): boolean {
+  const lacksEnd = history !== undefined && phaseStart(history.notes, 'done') === undefined;
   const recorded = results?.events ?? 0;
-  if (lacksEnd && ops.length < recorded) {
-    const counts = `${showCount(ops.length)} of the ${showCount(recorded)}`;
+  if (lacksEnd && history.length < recorded) {
+    const counts = `${showCount(history.length)} of the ${showCount(recorded)}`;
     notice(context, `faultline: the history has only ${counts} events that were recorded`);
     return true;
   }
@@ -162,19 +162,20 @@ async function writeMissingReport(
   folder: RunFolder,
   plan: StoredPlan,
   results: StoredResults,
-  ops: readonly Op[],
+  history: History,
   context: CliContext,
 ): Promise<void> {
   if (folder.has(FILES.report)) return;
   const mayBeRunning = goesOn(controllerOf(folder.dir), folder.path(FILES.history));
   if (mayBeRunning)
     notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
-  else
-    await reportRun(
-      folder,
-      { plan, run: folder.run(), results, history: History.from(ops.map(hideInEvent)), trace: [] },
-      context,
-    );
+  else await reportRun(folder, { plan, run: folder.run(), results, history: hidden(history), trace: [] }, context);
+}
+
+/** An older version may have stored a secret. Otherwise the history stays as it is. */
+function hidden(history: History): History {
+  for (const op of history.events()) if (hideInEvent(op) !== op) return History.from(history.ops.map(hideInEvent));
+  return history;
 }
 
 function printResults(

@@ -1,7 +1,8 @@
 /** Finds the test file of a stored run with `--app`, and compares it with what the run played. */
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { isClientOp, type Op } from '../../src/history/op.js';
+import type { History } from '../../src/history/history.js';
+import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { READ, SETUP } from '../deployed/application/file.js';
 import { testNameOf, testOf } from '../deployed/application/round.js';
@@ -51,17 +52,17 @@ export function withProjectFound(plan: StoredPlan, folder: RunFolder, { run }: E
  * Loads the tests that the run has played, and returns the plan without those that were added to the file later.
  * Throws a usage error if the file lacks a test or an action of the history.
  */
-export async function withTestsOfRun(plan: StoredPlan, ops: readonly Op[], { results }: EarlierRun) {
+export async function withTestsOfRun(plan: StoredPlan, history: History, { results }: EarlierRun) {
   const application = await useApplication(plan);
   if (application === undefined) return plan;
   const { file } = application;
-  const calls = ops.filter((op) => isClientOp(op) && op.type === 'invoke');
   const tests = results?.tests?.map(({ name }) => name);
-  const needed = tests ?? [...new Set(calls.map(({ key }) => testNameOf(key)))];
+  const needed = tests ?? [...new Set(history.table.keys.map(testNameOf))];
   const lostTests = needed.filter((name) => !file.tests.some((test) => test.name === name));
   if (lostTests.length > 0)
     throw usageError(`${file.path} no longer has these tests of the run: ${andList(lostTests, 6)}`, RESTORE);
-  const lost = calls.find(({ f, key }) => f !== SETUP && f !== READ && testOf(key, file)?.actions[f] === undefined);
+  const isLost = ({ f, key }: Op): boolean => f !== SETUP && f !== READ && testOf(key, file)?.actions[f] === undefined;
+  const lost = history.clients.find(({ invoke }) => isLost(invoke))?.invoke;
   if (lost !== undefined)
     throw usageError(`${file.path}: ${testNameOf(lost.key)} no longer has the run's action ${lost.f}`, RESTORE);
   const narrowed = { ...plan, ...defined({ tests }) };

@@ -84,9 +84,30 @@ export function parseOpLine(line: string, place: LinePlace, isOwn = false): OpLi
 }
 
 /** What `parseOpLine` makes of the fields of a line, or undefined if it refuses them. */
-export function opLineOf(fields: Fields): OpLine | undefined {
-  const line = lineOrWrongField(withUsualNames(fields), false);
+export function opLineOf(fields: Fields, isOwn = false): OpLine | undefined {
+  const line = lineOrWrongField(isOwn ? fields : withUsualNames(fields), isOwn);
   return typeof line === 'string' ? undefined : line;
+}
+
+/** The event of a line, with only the fields that it has. */
+export function opOf(line: OpLine, index: number, time: number): Op {
+  const { process, type, f, value, key, node, routed, readOnly, final, pauseMs, error, requests } = line;
+  return {
+    index,
+    time,
+    process,
+    type,
+    f,
+    value,
+    ...(key === undefined ? undefined : { key }),
+    ...(node === undefined ? undefined : { node }),
+    ...(routed === undefined ? undefined : { routed }),
+    ...(readOnly === undefined ? undefined : { readOnly }),
+    ...(final === undefined ? undefined : { final }),
+    ...(pauseMs === undefined ? undefined : { pauseMs }),
+    ...(error === undefined ? undefined : { error }),
+    ...(requests === undefined ? undefined : { requests }),
+  };
 }
 
 function parseLineAsJson(line: string, place: LinePlace): unknown {
@@ -175,7 +196,8 @@ function lineOrWrongField(fields: Fields, isOwn: boolean): OpLine | FieldName {
   if (fields.value === undefined && type === 'ok') return 'value';
   const value = withKafkaFields(fields);
   const error = errorOf(isOwn ? fields.error : errorIn(fields));
-  return withMarks({ index, time, process, type, f, value, key, node, error, ignored: ignoredIn(fields) }, fields);
+  const ignored = isOwn ? undefined : ignoredIn(fields);
+  return withMarks({ index, time, process, type, f, value, key, node, error, ignored }, fields);
 }
 
 /** The time of an event, with a date turned into nanoseconds. Any other text stays, and is then refused. */

@@ -1,15 +1,14 @@
 import { closeSync, constants, createReadStream, openSync, readSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
-import type { Key, Op, ProcessId } from '../../src/history/op.js';
+import type { Op, ProcessId } from '../../src/history/op.js';
 import { eachLine, readLines, unreadableError, type Line } from './lines.js';
 import type { SplitKey } from './import/keyed-lines.js';
 import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
 import type { ReadTimer } from './read-timer.js';
 import { EventOrder, type OrderWatch } from './event-order.js';
-import { assertCompletes, assertInOrder, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
+import { assertCompletes, assertInOrder, opOf, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
-import { identity } from '../../src/history/table/values.js';
 
 /** The result of reading a history. */
 export interface ReadResult {
@@ -113,7 +112,6 @@ class OpReader {
   /** Set for `--keyed`. */
   splitKey: SplitKey | undefined;
   readonly #file: string;
-  readonly #names = new Map<unknown, Key>();
   #count = 0;
   readonly #order: EventOrder;
   readonly #open: Map<ProcessId, OpLine> | undefined;
@@ -139,12 +137,13 @@ class OpReader {
   }
 
   /** Numbers the event after checking that its own index and time agree with its position. */
-  #place(line: OpLine, place: LinePlace, text: string): Op {
+  #place(line: OpLine, place: LinePlace, text: string): ReadOp {
     assertInOrder(line, this.#order, place, text);
     this.#pair(line, place, text);
     const index = this.#count++;
     if (line.index !== index) this.renumbered = true;
-    const op = this.#op(line, index, this.#order.timeFor(line.time));
+    const bare = opOf(line, index, this.#order.timeFor(line.time));
+    const op = this.#open === undefined || line.ignored === undefined ? bare : { ...bare, ignored: line.ignored };
     return this.splitKey?.(op, place.line) ?? op;
   }
 
@@ -154,35 +153,5 @@ class OpReader {
     assertCompletes(line, this.#open.get(process), place, text);
     if (line.type === 'invoke') this.#open.set(process, line);
     else this.#open.delete(process);
-  }
-
-  #op(line: OpLine, index: number, time: number): ReadOp {
-    const { process, type, value, key, node, routed, readOnly, final, pauseMs, error, requests } = line;
-    return {
-      index,
-      time,
-      process: typeof process === 'string' ? this.#shared(process) : process,
-      type,
-      f: this.#shared(line.f),
-      value,
-      ...(key === undefined ? undefined : { key: typeof key === 'number' ? key : this.#shared(key) }),
-      ...(node === undefined ? undefined : { node: this.#shared(node) }),
-      ...(routed === undefined ? undefined : { routed }),
-      ...(readOnly === undefined ? undefined : { readOnly }),
-      ...(final === undefined ? undefined : { final }),
-      ...(pauseMs === undefined ? undefined : { pauseMs }),
-      ...(error === undefined ? undefined : { error }),
-      ...(requests === undefined ? undefined : { requests }),
-      ...(this.#open && line.ignored && { ignored: line.ignored }),
-    };
-  }
-
-  /** Interns a name, so that all events share one copy. */
-  #shared<T extends Key>(name: T): T {
-    const same = identity(name);
-    const known = this.#names.get(same);
-    if (known !== undefined) return known as T;
-    this.#names.set(same, name);
-    return name;
   }
 }

@@ -1,8 +1,9 @@
 /** Keeps secrets out of a run's folder, while its checkers still see them. */
 import { isDeepStrictEqual } from 'node:util';
-import { jsonOf, parseJson } from '../../src/history/json.js';
+import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
+import { readLines } from '../formats/lines.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { maskLogs } from '../store/mask-logs.js';
 import { replaceFile } from '../store/replace-file.js';
@@ -12,7 +13,8 @@ import { withSecretsLocated } from './sources/sources.js';
 
 /** Hides the secrets in the events of a run, and remembers the originals of those that had any. */
 export class EventFilter {
-  readonly #originals = new Map<number, Op>();
+  /** By index, as lines of a history. A client may still change the value that it returned. */
+  readonly #originals = new Map<number, string>();
 
   get hasHidden(): boolean {
     return this.#originals.size > 0;
@@ -20,19 +22,19 @@ export class EventFilter {
 
   hide(op: Op): Op {
     const hidden = hideInEvent(op);
-    if (hidden !== op) this.#originals.set(op.index, asIfStored(op));
+    if (hidden !== op) this.#originals.set(op.index, jsonOf({ ...op, value: op.value ?? null }));
     return hidden;
   }
 
-  restore(stored: readonly Op[]): readonly Op[] {
-    return stored.map((op) => this.#originals.get(op.index) ?? op);
+  /** Puts the originals back into the text of the stored history. */
+  async *restore(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const lines of readLines(chunks, FILES.history)) {
+      const texts = lines.map(({ number, text, terminated }) =>
+        terminated ? `${this.#originals.get(number - 1) ?? text}\n` : text,
+      );
+      yield Buffer.from(texts.join(''));
+    }
   }
-}
-
-/** A copy of an event as it would be read from the history. A client may still change the value that it returned. */
-function asIfStored(op: Op): Op {
-  const line = jsonOf({ ...op, value: op.value ?? null });
-  return parseJson(line) as Op;
 }
 
 /** Returns whether the logs had any secret. */

@@ -11,7 +11,6 @@ import { knownSecrets } from '../../src/secrets/known.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
-import { readHistory } from '../formats/read-history.js';
 import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
@@ -33,6 +32,7 @@ import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/target.js';
+import { readRunHistory } from './read-run.js';
 import { LEFTOVER_MARK, requestedNeeds, type RunSinks } from './record/provision.js';
 import {
   conditionsOf,
@@ -118,18 +118,17 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const filter = new EventFilter();
   const recording = { plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep };
 
-  let ops: readonly Op[];
+  let history: History;
   let results: StoredResults;
   let kept: KeptCluster | undefined;
   try {
     const recorded = await recordInFolder(recording, { runId, trace: (step) => trace.push(step), started }, context);
     kept = recorded.kept;
     disk.confirm();
-    ({ ops } = await readHistory(folder.path(FILES.history)));
+    history = await originalHistory(folder, plan, filter);
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
-    // The checkers see what really happened, so that hiding cannot change the verdict.
-    const judged = await judgeRun(plan, History.from(filter.restore(ops)), {
+    const judged = await judgeRun(plan, history, {
       ...recorded.outcome,
       runId,
       durationMs,
@@ -152,7 +151,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     throw error;
   }
 
-  await reportRun(folder, { plan, run, results, history: History.from(ops), trace }, context);
+  if (filter.hasHidden) ({ history } = await readRunHistory(folder.path(FILES.history), plan));
+  await reportRun(folder, { plan, run, results, history, trace }, context);
   const finished = { folder, plan, results };
   // The summary mentions the leftovers itself.
   const showsSummary = !silent && (results.besidesKnown ?? verdictOf(results)) !== quietIf;
@@ -170,6 +170,12 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   kept?.remove();
   await tidyUp(finished, kept, context);
   return finished;
+}
+
+/** The checkers see what really happened, so that hiding secrets cannot change the verdict. */
+async function originalHistory(folder: RunFolder, plan: StoredPlan, filter: EventFilter): Promise<History> {
+  const revise = filter.hasHidden ? filter.restore.bind(filter) : undefined;
+  return (await readRunHistory(folder.path(FILES.history), plan, { revise })).history;
 }
 
 /** A run that is being recorded into its folder. */

@@ -36,6 +36,13 @@ function firstOf(values: readonly unknown[], depth: number): string | undefined 
   return undefined;
 }
 
+/** A deep copy of a value of a history. */
+export function copyOf(value: unknown): unknown {
+  if (isLeaf(value)) return value;
+  if (Array.isArray(value)) return value.map(copyOf);
+  return Object.fromEntries(Object.entries(value as object).map(([name, part]) => [name, copyOf(part)]));
+}
+
 /** Converts a value for a history by replacing each bigint with an exact number. */
 export function withoutBigints(value: unknown): unknown {
   return mapLeaves(value, (leaf) => (typeof leaf === 'bigint' ? exactNumber(String(leaf)) : leaf));

@@ -1,4 +1,5 @@
 import { changesData } from './changes.js';
+import { copyOf } from './data.js';
 import { groupBy } from './group-by.js';
 import { isClientOp, type Key, type Op, type Operation } from './op.js';
 import { firstPosition, OperationList } from './operation-list.js';
@@ -131,9 +132,9 @@ export class History {
     return changes[row] === 2;
   }
 
-  /** All events. */
+  /** All events. A table stores equal values once, so these are copies. */
   get ops(): readonly Op[] {
-    return (this.#ops ??= [...this.events()]);
+    return (this.#ops ??= Array.from(this.events(), (op) => ({ ...op, value: copyOf(op.value) })));
   }
 
   /** All operations of the clients, the nemeses and the runner, in order of invocation. */

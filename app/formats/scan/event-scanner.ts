@@ -106,7 +106,7 @@ export class EventScanner extends RecordScanner<Layout> {
 
   /** Records the time and the node of the event that was just added. */
   addCircumstances(circumstances: Circumstances, layout: Layout, time: number): void {
-    circumstances.record(this.events - 1, time, layout.hasNode ? this.#nodeId(circumstances) : 0);
+    circumstances.record(this.events - 1, time, layout.hasNode ? this.#nodeId(circumstances) : 0, layout.marks);
   }
 
   /** Whether a completion that did not succeed has a list as its result, which counts if it has the steps of a log. */
@@ -164,7 +164,8 @@ export class EventScanner extends RecordScanner<Layout> {
   #completesRow({ f, hasKey }: Layout, row: number): boolean {
     const builder = this.#builder;
     if (row < 0 || !builder.hasName(row, f)) return false;
-    return !hasKey || builder.keyAt(row) === this.#codes.decode(this.fields[FIELD.key] as number);
+    if (!hasKey) return !builder.isExact || builder.keyAt(row) === undefined;
+    return builder.keyAt(row) === this.#codes.decode(this.fields[FIELD.key] as number);
   }
 
   /** Sets `first` and `#second`. Returns what `steps` returned, or 0 if values are stored whole. */
@@ -202,7 +203,7 @@ export class EventScanner extends RecordScanner<Layout> {
   #addFailure(layout: Layout, process: number, row: number): boolean {
     const builder = this.#builder;
     const isUnknown = layout.type === TYPE.info;
-    if (isUnknown && layout.value !== ABSENT) {
+    if (builder.isExact || (isUnknown && layout.value !== ABSENT)) {
       const value = this.#lookUpValue(layout);
       const repeatsArgument = this.repeats?.(value, row) ?? builder.hasArgument(row, this.first, this.#second);
       if (!repeatsArgument) return false;

@@ -1,4 +1,5 @@
 import type { Key, OpError, OpType, ProcessId } from '../../../src/history/op.js';
+import { marksOf, type Marks } from '../../../src/history/table/circumstances.js';
 import { COLON, HASH, isDigit, LIST, QUOTE } from '../ascii.js';
 import { isFlagName } from '../outcome.js';
 import { FIELD, SECOND_PART, type Sample } from './sample.js';
@@ -8,7 +9,7 @@ export const TYPE = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
 export const ABSENT = -1;
 
 /** What the full reader makes of a sample. */
-export interface SampleEvent {
+export interface SampleEvent extends Marks {
   readonly type: OpType;
   readonly f: string;
   readonly value: unknown;
@@ -52,6 +53,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
   readonly hasKey: boolean;
   readonly hasNode: boolean;
   readonly hasError: boolean;
+  readonly marks: number;
   /** Whether the value says why the operation failed, such as `:exhausted`. */
   readonly hasReason: boolean;
 
@@ -66,6 +68,7 @@ export class Layout<Event extends SampleEvent = SampleEvent> {
     this.hasTime = event.time !== undefined;
     this.hasKey = event.key !== undefined;
     this.hasNode = event.node !== undefined;
+    this.marks = marksOf(event);
     this.hasReason = event.error !== undefined && variable !== undefined && event.error.code === event.value;
     this.hasError = event.error !== undefined && !this.hasReason;
   }

@@ -1,15 +1,17 @@
 import { parseJson } from '../../../src/history/json.js';
+import { isClientOp } from '../../../src/history/op.js';
 import type { TableBuilder } from '../../../src/history/table/index.js';
 import { NEWLINE } from '../ascii.js';
 import { EventOrder } from '../event-order.js';
 import type { Fields } from '../fields.js';
 import { tornLine } from '../json-error.js';
 import { bareLine, longLineError, MAX_EVENT_BYTES } from '../lines.js';
-import { assertCompletes, assertInOrder, opLineOf, parseOpLine } from '../parse-op.js';
+import { assertCompletes, assertInOrder, opLineOf, opOf, parseOpLine } from '../parse-op.js';
 import type { ReadResult } from '../read-history.js';
 import { step, type ReadTimer } from '../read-timer.js';
 import type { EventScanner } from './event-scanner.js';
 import type { SampleEvent } from './layouts.js';
+import type { Remainders } from './remainders.js';
 import type { KeyedLines } from './scan-keys.js';
 import type { ScanOptions, TableReader } from './table-reader.js';
 import { scannerOf } from './stepped.js';
@@ -21,6 +23,7 @@ export class LineReader implements TableReader {
   readonly #file: string;
   readonly #timer: ReadTimer | undefined;
   readonly #builder: TableBuilder;
+  readonly #remainders: Remainders | undefined;
   readonly #scanner: EventScanner;
   readonly #keyed: KeyedLines | undefined;
   /** How many of the bytes that have not been used are known to have no newline. */
@@ -31,6 +34,7 @@ export class LineReader implements TableReader {
     this.#timer = options.timer;
     this.#builder = builder;
     this.#keyed = keyed;
+    this.#remainders = options.remainders;
     this.#scanner = scannerOf(builder, {
       order: new EventOrder(options),
       syntax: 'ndjson',
@@ -70,11 +74,13 @@ export class LineReader implements TableReader {
     }
   }
 
-  /** The scanner has no field for the mark of a client that picks its nodes. */
+  /** The scanner has no fields for a pause and for requests. */
   #sampleLine(fields: Fields): SampleEvent | undefined {
-    const line = opLineOf(fields);
-    const needsMark = line?.routed === true && this.#builder.circumstances !== undefined;
-    if (line === undefined || needsMark) return undefined;
+    const isOwn = this.#remainders !== undefined;
+    const needsPause = fields.pauseMs !== undefined && this.#builder.circumstances !== undefined;
+    const needsRequests = fields.requests !== undefined && isOwn;
+    const line = needsPause || needsRequests ? undefined : opLineOf(fields, isOwn);
+    if (line === undefined) return undefined;
     return this.#keyed === undefined ? line : this.#keyed.sample(line);
   }
 
@@ -84,25 +90,16 @@ export class LineReader implements TableReader {
     this.torn = tornLine({ text, number: this.line, terminated });
     if (this.torn !== undefined) return;
     const place = { file: this.#file, line: this.line };
-    const line = parseOpLine(text, place);
+    const remainders = this.#remainders;
+    const line = parseOpLine(text, place, remainders !== undefined);
     const { order } = this.#scanner;
     assertInOrder(line, order, place, text);
-    const { process, type, f, value, key, node, routed, error, ignored } = line;
-    if (type !== 'invoke') assertCompletes(line, (this.#keyed ?? this.#builder).invocationOf(process), place, text);
-    const index = this.#scanner.events++;
-    const op = {
-      index,
-      time: order.timeFor(line.time),
-      process,
-      type,
-      f,
-      value,
-      ...(key === undefined ? {} : { key }),
-      ...(node === undefined ? {} : { node }),
-      ...(routed === undefined ? {} : { routed }),
-      ...(error === undefined ? {} : { error }),
-      ...(ignored === undefined ? {} : { ignored }),
-    };
+    const { process, type, ignored } = line;
+    const mayContradict = remainders === undefined && type !== 'invoke';
+    if (mayContradict) assertCompletes(line, (this.#keyed ?? this.#builder).invocationOf(process), place, text);
+    const bare = opOf(line, this.#scanner.events++, order.timeFor(line.time));
+    const op = ignored === undefined ? bare : { ...bare, ignored };
+    if (isClientOp(op)) remainders?.note(op, this.#builder);
     if (this.#keyed === undefined) this.#builder.add(op);
     else this.#keyed.add(op, this.line);
   }

@@ -39,6 +39,7 @@ export async function scanTable(text: OpenedText, syntax: Syntax, options: ScanO
   const rows = expectedRows(text.size);
   const builder = builderOf(steps, rows, isOperation);
   builder.circumstances = circumstances;
+  builder.isExact = options.remainders !== undefined;
   circumstances?.expect(2 * rows);
   const reader = await readerOf(syntax, builder, rows, options);
 

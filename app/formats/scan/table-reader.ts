@@ -2,6 +2,7 @@ import type { Circumstances } from '../../../src/history/table/circumstances.js'
 import type { IsOperation } from '../../../src/history/table/index.js';
 import type { ImportOptions } from '../import/assemble.js';
 import type { ReadResult } from '../read-history.js';
+import type { Remainders } from './remainders.js';
 import type { Stepped } from './stepped.js';
 
 /** What a table is read for. */
@@ -10,6 +11,8 @@ export interface ScanOptions extends ImportOptions {
   /** What the table takes its values apart into. */
   readonly steps?: Stepped | undefined;
   readonly circumstances?: Circumstances | undefined;
+  /** Set for the NDJSON of a run. Nothing in it is interpreted, and the table gives back each event exactly. */
+  readonly remainders?: Remainders | undefined;
 }
 
 /** Reads a format into a table with the scanner, and gives the full parser what the scanner leaves. */

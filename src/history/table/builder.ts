@@ -9,6 +9,7 @@ import type { Circumstances } from './circumstances.js';
 import { OUTCOME, valueOf, type OpTable } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
 import { ProcessSlots } from './process-slots.js';
+import { operationIn } from './rows.js';
 import { identity, ValueTable } from './values.js';
 
 /** The maximum number of distinct operation names in a history. */
@@ -35,6 +36,8 @@ export class TableBuilder {
   readonly #sets: SetUse[] = [];
   /** Set it before the first event to keep times, nodes and the events of other processes. */
   circumstances: Circumstances | undefined;
+  /** Set it before the first event if the table must give back each value exactly as it was written. */
+  isExact = false;
   /** See `OpTable.strays`. */
   strays?: number;
   readonly #nameIds = new Map<string, number>();
@@ -262,7 +265,7 @@ export class TableBuilder {
       completed: this.#completed.subarray(0, size),
       events: this.#events.subarray(0, this.#eventCount),
     };
-    return this.circumstances?.around(tableFrom(table)) ?? tableFrom(table);
+    return this.circumstances?.around(table) ?? tableFrom(table);
   }
 
   /** Returns the row of the open operation of a process, or -1. */
@@ -289,41 +292,7 @@ export class TableBuilder {
 
 /** Creates a table whose operations are reconstructed from its columns. */
 export function tableFrom(columns: Omit<OpTable, 'operation'>): OpTable {
-  return { ...columns, operation: (row) => rowAsOperation(columns, row) };
-}
-
-/** Reconstructs an operation from a row, using event indices as times. */
-function rowAsOperation(table: Omit<OpTable, 'operation'>, row: number): Operation {
-  const invoke = invocationIn(table, row);
-  const isOpen = (table.completed[row] ?? -1) < 0;
-  return isOpen ? { invoke } : { invoke, completion: completionIn(table, row, invoke) };
-}
-
-function invocationIn(table: Omit<OpTable, 'operation'>, row: number): Op {
-  const index = table.invoked[row] ?? 0;
-  const key = table.keys[table.key[row] ?? 0];
-  return {
-    index,
-    time: index,
-    type: 'invoke',
-    value: valueOf(table.values, table.argument[row] ?? 0, table.argument2[row] ?? -1),
-    process: table.process[row] ?? 0,
-    f: table.names[table.f[row] ?? 0] ?? '',
-    ...(key !== undefined && { key }),
-  };
-}
-
-function completionIn(table: Omit<OpTable, 'operation'>, row: number, invoke: Op): Op {
-  const { values, outcome } = table;
-  const index = table.completed[row] as number;
-  const first = table.result[row] as number;
-  const second = table.result2[row] as number;
-  if (outcome[row] === OUTCOME.ok)
-    return { ...invoke, index, time: index, type: 'ok', value: valueOf(values, first, second) };
-  const completion: Op = { ...invoke, index, time: index, type: outcome[row] === OUTCOME.fail ? 'fail' : 'info' };
-  if (first < 0) return completion;
-  const code = values.value(first) as string;
-  return { ...completion, error: second < 0 ? { code } : { code, message: values.value(second) as string } };
+  return { ...columns, operation: (row) => operationIn(columns, row) };
 }
 
 /** Builds a table from the client operations, in order of invocation. Its rows map back to the original objects. */

@@ -1,19 +1,42 @@
-import { isLongReader, type Op, type Operation, type OpError } from '../op.js';
-import { OUTCOME, type OpTable, type TimedTable } from './op-table.js';
+import type { Op } from '../op.js';
+import type { OpTable, TimedTable } from './op-table.js';
+import { errorIn, operationIn, type Draft } from './rows.js';
 
-/** What a table leaves out unless a checker asks for it: the time and node of each event, and what else happened. */
+const MARK = { routed: 1, final: 2, readOnly: 4, changing: 8 } as const;
+const MARK_BITS = 4;
+
+/** The fields of an event that are only set or not. */
+export interface Marks {
+  readonly routed?: true | undefined;
+  readonly final?: true | undefined;
+  readonly readOnly?: boolean | undefined;
+}
+
+/** The marks of an event as a number. */
+export function marksOf({ routed, final, readOnly }: Marks): number {
+  let marks = 0;
+  if (routed === true) marks |= MARK.routed;
+  if (final === true) marks |= MARK.final;
+  if (readOnly === true) marks |= MARK.readOnly;
+  if (readOnly === false) marks |= MARK.changing;
+  return marks;
+}
+
+/** What a table leaves out unless it is asked for: the time, node and marks of each event, and what else happened. */
 export class Circumstances {
   readonly #notes: Op[] = [];
   readonly #nodeIds = new Map<string, number>();
-  /** The indices of the events of long readers. */
-  readonly #ofLongReaders = new Set<number>();
+  /** By ID. No node has the ID 0. */
+  readonly #nodes: (string | undefined)[] = [undefined];
+  /** By event, the pauses of long readers. */
+  readonly #pausesMs = new Map<number, number>();
   #times = new Float64Array(32);
-  /** By event: twice the ID of the node, or 0 for none, plus 1 if the client picks its nodes. */
+  /** By event: the ID of the node, followed by the bits of the marks. */
   #places = new Int32Array(32);
 
   /** Returns a number above 0. */
   nodeId(name: string): number {
-    if (!this.#nodeIds.has(name)) this.#nodeIds.set(name, this.#nodeIds.size + 1);
+    if (!this.#nodeIds.has(name)) this.#nodeIds.set(name, this.#nodes.push(name) - 1);
     return this.#nodeIds.get(name) as number;
   }
 
@@ -27,62 +50,54 @@ export class Circumstances {
     this.#places = places;
   }
 
-  /** Records a client's event. `node` is 0 if it names none. */
-  record(index: number, time: number, node: number, routed = false): void {
+  /** Records a client's event. `node` is 0 if it names none, and `marks` comes from `marksOf`. */
+  record(index: number, time: number, node: number, marks: number): void {
     if (index >= this.#times.length) this.expect(2 * index);
     this.#times[index] = time;
-    if (node > 0 || routed) this.#places[index] = 2 * node + (routed ? 1 : 0);
+    if (node > 0 || marks > 0) this.#places[index] = (node << MARK_BITS) | marks;
   }
 
   add(op: Op, isClient: boolean): void {
-    if (isClient) this.record(op.index, op.time, op.node === undefined ? 0 : this.nodeId(op.node), op.routed);
+    if (isClient) this.record(op.index, op.time, op.node === undefined ? 0 : this.nodeId(op.node), marksOf(op));
     else this.#notes.push(op);
-    if (isLongReader(op)) this.#ofLongReaders.add(op.index);
+    if (op.pauseMs !== undefined) this.#pausesMs.set(op.index, op.pauseMs);
   }
 
-  /** The same table, with all that was recorded. */
-  around(table: OpTable): TimedTable {
-    const nodes = [...this.#nodeIds.keys()];
-    // The table makes new events for each call. To copy them would take longer than to make them.
-    const place = (op: { index: number; time: number; node?: string; routed?: true }): void => {
-      const where = this.#places[op.index] as number;
-      op.time = this.#times[op.index] as number;
-      if (where > 1) op.node = nodes[(where >> 1) - 1] as string;
-      if (where % 2 === 1) op.routed = true;
-    };
-    const operation = (row: number): Operation => {
-      const made = table.operation(row);
-      place(made.invoke);
-      if (made.completion !== undefined) place(made.completion);
-      return made;
-    };
+  /** Completes an event that was built from the columns of a table. */
+  addTo(op: Draft): void {
+    const place = this.#places[op.index] as number;
+    const node = this.#nodes[place >> MARK_BITS];
+    op.time = this.#times[op.index] as number;
+    if (node !== undefined) op.node = node;
+    if (place & MARK.routed) op.routed = true;
+    if (place & MARK.readOnly) op.readOnly = true;
+    if (place & MARK.changing) op.readOnly = false;
+    if (place & MARK.final) op.final = true;
+    const pauseMs = this.#pausesMs.size === 0 ? undefined : this.#pausesMs.get(op.index);
+    if (pauseMs !== undefined) op.pauseMs = pauseMs;
+  }
+
+  /** The table of these columns, with all that was recorded. */
+  around(columns: Omit<OpTable, 'operation'>): TimedTable {
+    const { invoked, completed } = columns;
+    const places = this.#places;
+    const sentTo = (row: number) => this.#nodes[(places[invoked[row] as number] as number) >> MARK_BITS];
     const answeredBy = (row: number): string | undefined => {
-      const end = this.#places[table.completed[row] as number] as number;
-      const where = end > 0 ? end : (this.#places[table.invoked[row] as number] as number);
-      return where > 1 ? nodes[(where >> 1) - 1] : undefined;
-    };
-    const sentTo = (row: number): string | undefined => {
-      const where = this.#places[table.invoked[row] as number] as number;
-      return where > 1 ? nodes[(where >> 1) - 1] : undefined;
+      const end = completed[row] as number;
+      const last = places[end < 0 ? (invoked[row] as number) : end] as number;
+      const responder = end < 0 ? undefined : this.#nodes[last >> MARK_BITS];
+      return responder ?? (last & MARK.routed ? undefined : sentTo(row));
     };
     return {
-      ...table,
-      operation,
+      ...columns,
+      operation: (row) => operationIn(columns, row, this),
       answeredBy,
       sentTo,
-      isRouted: (row) => (this.#places[table.invoked[row] as number] as number) % 2 === 1,
-      isLongReader: (row) => this.#ofLongReaders.has(table.invoked[row] as number),
-      errorOf: (row) => errorIn(table, row),
+      isRouted: (row) => ((places[invoked[row] as number] as number) & MARK.routed) !== 0,
+      isLongReader: (row) => this.#pausesMs.has(invoked[row] as number),
+      errorOf: (row) => errorIn(columns, row),
       times: this.#times,
       notes: this.#notes,
     };
   }
-}
-
-function errorIn({ outcome, values, result, result2 }: OpTable, row: number): OpError | undefined {
-  const codeId = result[row] as number;
-  if (outcome[row] === OUTCOME.ok || codeId < 0) return undefined;
-  const code = values.value(codeId) as string;
-  const messageId = result2[row] as number;
-  return messageId < 0 ? { code } : { code, message: values.value(messageId) as string };
 }

@@ -1,6 +1,7 @@
 import type { Op, Operation } from '../op.js';
 import { TableBuilder } from './builder.js';
 import type { OpTable } from './op-table.js';
+import type { Draft } from './rows.js';
 
 const VALUE_COLUMNS = ['values', 'argument', 'argument2', 'result', 'result2'] as const;
 
@@ -13,11 +14,12 @@ const LAZY = new WeakSet<OpTable>();
  */
 export function withLazyValues(bare: OpTable, valueAt: (event: number) => unknown): OpTable {
   const operation = (row: number): Operation => {
-    const { invoke, completion } = bare.operation(row);
-    const value = valueAt(2 * row);
-    if (completion === undefined) return { invoke: { ...invoke, value } };
-    const result = completion.type === 'ok' ? valueAt(2 * row + 1) : value;
-    return { invoke: { ...invoke, value }, completion: { ...completion, value: result } };
+    // The events are new, so they can be changed.
+    const made: { invoke: Draft; completion?: Draft } = bare.operation(row);
+    const { invoke, completion } = made;
+    invoke.value = valueAt(2 * row);
+    if (completion !== undefined) completion.value = completion.type === 'ok' ? valueAt(2 * row + 1) : invoke.value;
+    return made;
   };
   return withLazyColumns({ ...bare, operation });
 }
@@ -51,5 +53,5 @@ export function rebuilt(table: OpTable, builder: TableBuilder): OpTable {
       completions.delete(row);
     }
   }
-  return Object.assign(builder.build(), { process: table.process, operation: table.operation });
+  return Object.assign(builder.build(), { process: table.process, operation: (row: number) => table.operation(row) });
 }

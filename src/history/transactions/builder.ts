@@ -1,3 +1,5 @@
+import { canonical } from '../canonical.js';
+import type { TransactionStep } from '../changes.js';
 import type { Op, Operation } from '../op.js';
 import { OUTCOME, tableBy, TableBuilder, valueOf, type IsOperation, type OpTable } from '../table/index.js';
 import { hasLazyColumns, rebuilt, withLazyValues } from '../table/lazy-values.js';
@@ -15,8 +17,10 @@ const BUILDERS = new WeakMap<OpTable, TransactionBuilder>();
 export class TransactionBuilder extends TableBuilder {
   readonly steps: Steps;
   readonly options: TransactionOptions;
-  /** The values that are no steps, by event as in `OpTable.events`. */
-  readonly malformed = new Map<number, { readonly value: unknown; readonly complaint: string }>();
+  /** What is wrong with the values that are no steps, by event as in `OpTable.events`. */
+  readonly malformed = new Map<number, string>();
+  /** The values that cannot be rebuilt from the steps, by event. */
+  readonly #asWritten = new Map<number, unknown>();
   /** What the columns of values hold while the table is built. */
   readonly noValue = this.values.id(null);
 
@@ -26,22 +30,43 @@ export class TransactionBuilder extends TableBuilder {
     this.options = options;
   }
 
-  protected override addValue({ index, type, f, key, value }: Op, process: number): void {
-    const row = type === 'invoke' ? this.size : this.openRow(process);
-    let complaint: string | undefined;
-    if (type === 'invoke') {
-      const group = this.keyId(key);
-      this.invoke(index, process, this.nameId(f), group, this.noValue, -1);
-      complaint = ask(this.steps, f, group, value);
-    } else {
-      this.complete(index, process, OUTCOME.ok, this.noValue, -1);
-      complaint = answer(this.steps, row, value);
-    }
-    if (complaint !== undefined) this.malformed.set(2 * row + (type === 'invoke' ? 0 : 1), { value, complaint });
+  protected override addValue(op: Op, process: number): void {
+    if (op.type === 'invoke') this.#addArgument(op, process);
+    else this.#addResult(op, process);
   }
 
   protected override argumentOf(row: number): unknown {
-    return this.malformed.get(2 * row)?.value ?? this.steps.microOps(row, false);
+    return this.#valueAt(2 * row);
+  }
+
+  #addArgument({ index, f, key, value }: Op, process: number): void {
+    const row = this.size;
+    const group = this.keyId(key);
+    this.invoke(index, process, this.nameId(f), group, this.noValue, -1);
+    this.#note(2 * row, value, ask(this.steps, f, group, value));
+  }
+
+  #addResult({ index, value }: Op, process: number): void {
+    const row = this.openRow(process);
+    this.complete(index, process, OUTCOME.ok, this.noValue, -1);
+    // The steps keep what the result says was written, even if the invocation asked for something else.
+    const argument = this.isExact ? this.argumentOf(row) : undefined;
+    this.#note(2 * row + 1, value, answer(this.steps, row, value));
+    if (this.isExact) this.#keepUnlessRebuilt(2 * row, argument);
+  }
+
+  #note(event: number, value: unknown, complaint: string | undefined): void {
+    if (complaint !== undefined) {
+      this.malformed.set(event, complaint);
+      this.#asWritten.set(event, value);
+    } else if (this.isExact) {
+      this.steps.spelling.learn(value as readonly TransactionStep[], event % 2 === 1);
+      this.#keepUnlessRebuilt(event, value);
+    }
+  }
+
+  #keepUnlessRebuilt(event: number, value: unknown): void {
+    if (canonical(this.#valueAt(event)) !== canonical(value)) this.#asWritten.set(event, value);
   }
 
   override build(): OpTable {
@@ -51,8 +76,8 @@ export class TransactionBuilder extends TableBuilder {
   }
 
   #valueAt(event: number): unknown {
-    const malformed = this.malformed.get(event);
-    return malformed ? malformed.value : this.steps.microOps(event >> 1, (event & 1) === 1);
+    if (this.#asWritten.size > 0 && this.#asWritten.has(event)) return this.#asWritten.get(event);
+    return this.steps.microOps(event >> 1, (event & 1) === 1);
   }
 }
 
@@ -76,7 +101,7 @@ export function transactionsOf(table: OpTable, options: TransactionOptions): Tra
   };
   const built = BUILDERS.get(table);
   if (built?.options.hasLists === options.hasLists && (built.options.initial ?? null) === (options.initial ?? null)) {
-    for (const [event, { complaint }] of built.malformed) check(event >> 1, complaint);
+    for (const [event, complaint] of built.malformed) check(event >> 1, complaint);
     return built.steps.of(table);
   }
   if (hasLazyColumns(table)) {

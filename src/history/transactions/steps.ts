@@ -4,6 +4,7 @@ import { isRecord } from '../is-record.js';
 import type { OpTable } from '../table/index.js';
 import { Codes } from './codes.js';
 import { doubled, Pairs } from './pairs.js';
+import { Spelling } from './spelling.js';
 import { INITIAL, UNKNOWN_READ, type Transactions } from './transactions.js';
 
 /** What the keys of a history hold. */
@@ -27,6 +28,7 @@ export class Steps extends Codes {
   /** Pairs of a group and a name. */
   readonly #keys = new Pairs();
   readonly hasLists: boolean;
+  readonly spelling = new Spelling();
   /** Pairs of a key and a value. */
   readonly #versions = new Pairs();
   #lists = 0;
@@ -76,6 +78,11 @@ export class Steps extends Codes {
     return true;
   }
 
+  /** Whether a step is a read under this name. */
+  reads(step: number, name: number): boolean {
+    return this.isWrite[step] === 0 && this.#keys.second[this.key[step] as number] === name;
+  }
+
   /** Whether a step is the write of this value under this name. */
   writes(step: number, name: number, value: number): boolean {
     const key = this.key[step] as number;
@@ -102,16 +109,18 @@ export class Steps extends Codes {
     this.firstStep[this.rows] = this.size;
   }
 
-  /** Rebuilds the value of a row's invocation, or that of its completion as `ok`, in the short spelling. */
+  /** Rebuilds the value of a row's invocation, or that of its completion as `ok`, in `spelling` or else the short one. */
   microOps(row: number, withReads: boolean): unknown[] {
+    const { read = 'r', write = this.hasLists ? 'append' : 'w', isEmptyNull = false } = this.spelling;
     const microOps: unknown[] = [];
     for (let step = this.firstStep[row] as number; step < (this.firstStep[row + 1] as number); step++) {
       const key = this.key[step] as number;
       const value = this.value[step] as number;
       const name = this.decode(this.#keys.second[key] as number);
-      if (this.isWrite[step] === 1) microOps.push([this.hasLists ? 'append' : 'w', name, this.#state(key, value)]);
-      else if (!withReads) microOps.push(['r', name, null]);
-      else microOps.push(['r', name, this.hasLists ? this.#list(key, value) : this.#state(key, value)]);
+      if (this.isWrite[step] === 1) microOps.push([write, name, this.#state(key, value)]);
+      else if (!withReads) microOps.push([read, name, null]);
+      else if (!this.hasLists) microOps.push([read, name, this.#state(key, value)]);
+      else microOps.push([read, name, isEmptyNull && value === INITIAL ? null : this.#list(key, value)]);
     }
     return microOps;
   }
