@@ -7,6 +7,7 @@ import { benchExplore } from './explore.js';
 import { benchGrowth } from './growth.js';
 import { benchInterpreter } from './interpreter.js';
 import { benchLinks } from './links.js';
+import { benchLongRun } from './long-run.js';
 import { benchMaps } from './maps.js';
 import { benchPaxos } from './paxos.js';
 import { benchPower } from './power.js';
@@ -26,6 +27,7 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   reading: () => benchReading(),
   maps: () => benchMaps(),
   growth: async () => benchGrowth(),
+  'long-run': () => benchLongRun(),
   transactions: () => benchTransactions(),
   predicates: () => benchPredicates(),
   streams: () => benchStreams(),
