@@ -1,5 +1,5 @@
 /** Puts the review of a history into words: findings, remarks and advice. */
-import { answeredBy, NS_PER_MS, type CheckResult, type History } from '../../src/index.js';
+import { NS_PER_MS, type CheckResult, type History } from '../../src/index.js';
 import { plural, showMs } from '../../src/internal.js';
 import { lossBrief, lossesOf, tellLoss, type Loss } from '../lost/losses.js';
 import type { Finding } from '../shared/brief.js';
@@ -7,9 +7,8 @@ import { WAIT_LONGER } from '../shared/final-phase.js';
 import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { listOf } from '../shared/words.js';
-import { readerOf, type Done } from './final-reads.js';
 import { isWrong } from './keys.js';
-import { visibleMsOf, visibleWords, type Quantiles } from './lags.js';
+import { visibleWords, type Quantiles } from './lags.js';
 import { suspicionWords } from './open-end.js';
 import type { JudgedPart, Review } from './review.js';
 
@@ -33,12 +32,12 @@ export function findingsOf(review: Review, history: History, initial: unknown): 
   const losses = lossesOf(lost, setting.healing.faults, history, setting.tiers).map((loss) =>
     lossFinding(loss, hasTimes),
   );
-  const hasImpossibleRead = broken.some(({ subject }) => subject.impossible.length > 0);
+  const hasImpossibleRead = broken.some(({ impossible }) => impossible.length > 0);
   const withTypeHint = hasImpossibleRead ? typeSlips(history.table, initial) : undefined;
-  const findingsOfKey = ({ key, subject, findings }: JudgedPart): readonly Finding[] => {
+  const findingsOfKey = ({ key, impossible, findings }: JudgedPart): readonly Finding[] => {
     // A client that returns another type makes every write look lost, so these findings lead.
-    const impossible = subject.impossible.map((read) => ({ ...(withTypeHint?.(read) ?? read), rank: IMPOSSIBLE }));
-    const all = [...impossible, ...findings.map((finding) => withAdvice(finding, review))];
+    const leading = impossible.map((read) => ({ ...(withTypeHint?.(read) ?? read), rank: IMPOSSIBLE }));
+    const all = [...leading, ...findings.map((finding) => withAdvice(finding, review))];
     return key === undefined ? all : all.map((finding) => ({ ...finding, key }));
   };
   return [...broken.slice(0, MAX_KEYS).flatMap(findingsOfKey), ...losses.map((loss) => withAdvice(loss, review))];
@@ -77,18 +76,14 @@ export interface Tally {
   readonly visibleMs: Quantiles | undefined;
 }
 
-export function tallyOf({ parts, lags, setting }: Review): Tally {
+export function tallyOf({ parts, visibleMs }: Review): Tally {
   const written = parts.filter(({ acknowledged }) => acknowledged > 0);
   return {
     partial: parts.reduce((sum, { partial = 0 }) => sum + partial, 0),
-    readers: new Set(lastReadsOf(parts).map(readerOf)).size,
-    unread: [...new Set(written.flatMap(({ ending }) => ending.unread))],
-    visibleMs: visibleMsOf(lags, parts, setting),
+    readers: new Set(parts.flatMap(({ readers }) => readers)).size,
+    unread: [...new Set(written.flatMap(({ unread }) => unread))],
+    visibleMs,
   };
-}
-
-function lastReadsOf(parts: readonly JudgedPart[]): readonly Done[] {
-  return parts.flatMap(({ ending }) => [...ending.final, ...ending.early]);
 }
 
 export function extentOf(review: Review, tally: Tally, isViolated: boolean): NonNullable<CheckResult['extent']> {
@@ -116,7 +111,7 @@ function remarksOf(review: Review, { partial, unread, visibleMs }: Tally, isViol
 
 /** The nodes that count as read, although no last read is known to have been answered by them. */
 function unseenNodes({ parts, setting }: Review, unread: readonly string[]): readonly string[] {
-  const answering = new Set(lastReadsOf(parts).map(answeredBy));
+  const answering = new Set(parts.flatMap((part) => part.answering));
   return setting.nodes.filter((node) => !answering.has(node) && !unread.includes(node));
 }
 

@@ -54,9 +54,13 @@ function awaitedReads(history: History, model: EventualModel, initial: unknown, 
   if (refusalOf(history.clients, model) !== undefined) return [];
   const run = { from: 0, bound: Infinity };
   const setting = { ...settingOf(history, { nodes, livenessBoundMs: Infinity }), nodes, hasMarks: true, run };
-  return partsOf(history, model, initial, setting)
-    .filter((part) => judgePart(part, setting, Infinity).doubt !== undefined)
-    .map(({ key }) => ({ f: 'read', value: null, ...(key !== undefined && { key }) }));
+  const reads: Call[] = [];
+  for (const part of partsOf(history, model, initial, setting)) {
+    const { key } = part;
+    const isOpen = judgePart(part, setting, Infinity).doubt !== undefined;
+    if (isOpen) reads.push({ f: 'read', value: null, ...(key !== undefined && { key }) });
+  }
+  return reads;
 }
 
 /** Checks a history whose operations have been interpreted. */

@@ -18,9 +18,10 @@ export interface Part {
   readonly lastWriteAt: number;
 }
 
-export function partsOf(history: History, model: EventualModel, initial: unknown, setting: Setting): readonly Part[] {
+/** Builds each part when its turn comes, because those of a long run do not fit in memory together. */
+export function* partsOf(history: History, model: EventualModel, initial: unknown, setting: Setting): Iterable<Part> {
   const writeNames: readonly string[] = EVENTUAL_WRITES[model];
-  return [...history.clientsByKey].map(([key, operations]): Part => {
+  for (const [key, operations] of history.clientsByKey) {
     const ofKey = [...operations];
     const writes = ofKey.filter(({ invoke }) => writeNames.includes(invoke.f));
     const reads = ofKey.filter(({ invoke }) => invoke.f === 'read');
@@ -31,8 +32,8 @@ export function partsOf(history: History, model: EventualModel, initial: unknown
     const acknowledged = writes.filter(isDone);
     const lastWriteAt = acknowledged.reduce((time, write) => Math.max(time, endOf(write)), -Infinity);
     const ending = endingOf(writes, reads, setting);
-    return { key, reads: done, subject, ending, acknowledged: acknowledged.length, lastWriteAt };
-  });
+    yield { key, reads: done, subject, ending, acknowledged: acknowledged.length, lastWriteAt };
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { NS_PER_MS, type Operation } from '../../src/index.js';
 import { showMs } from '../../src/internal.js';
+import { quantiles } from '../shared/quantiles.js';
 import { endOf, readerOf, type Done, type Setting } from './final-reads.js';
 import type { Healing } from './healing.js';
 import type { Part } from './keys.js';
@@ -24,17 +25,27 @@ export function usualLag(lags: readonly Lag[], { first, last }: Healing): number
 }
 
 /**
- * The times until writes were visible, in milliseconds. The load of a run moves on to new keys, so a write that was
- * still missing then may have been missing for much longer. Its time counts only if it is above the median of the rest.
+ * Collects the times until writes were visible, in milliseconds. The load of a run moves on to new keys, so a write
+ * that was still missing then may have been missing for much longer. Its time counts only if it is above the median of
+ * the rest.
  */
-export function visibleMsOf(lags: readonly Lag[], parts: readonly Part[], { run }: Setting): Quantiles | undefined {
-  if (run === undefined) return quantilesOf(lags);
-  const lastOfLoad = new Set<Operation | undefined>(parts.flatMap(({ reads }) => lastReadsBefore(run.from, reads)));
-  const isCutShort = ({ lacking }: Lag): boolean => lastOfLoad.has(lacking);
-  const measured = quantilesOf(lags.filter((lag) => !isCutShort(lag)));
-  if (lastOfLoad.size === 0) return measured;
-  const median = measured?.p50 ?? 0;
-  return quantilesOf(lags.filter((lag) => !isCutShort(lag) || msOf(lag) > median));
+export class Visibility {
+  /** Whether the reads of every key tell which writes they contain. */
+  isMeasurable = true;
+  readonly #measured: number[] = [];
+  readonly #cutShort: number[] = [];
+
+  add(part: Part, { run }: Setting): void {
+    this.isMeasurable &&= part.subject.lags !== undefined;
+    const lastOfLoad = new Set<Operation | undefined>(run === undefined ? [] : lastReadsBefore(run.from, part.reads));
+    for (const lag of lagsOf(part)) (lastOfLoad.has(lag.lacking) ? this.#cutShort : this.#measured).push(msOf(lag));
+  }
+
+  quantiles(): Quantiles | undefined {
+    const measured = quantilesOf(this.#measured);
+    const long = this.#cutShort.filter((ms) => ms > (measured?.p50 ?? 0));
+    return long.length === 0 ? measured : quantilesOf(this.#measured.concat(long));
+  }
 }
 
 /** The last read of each reader that began before this time. */
@@ -52,8 +63,8 @@ function msOf({ write, lacking }: Lag): number {
   return lacking === undefined ? 0 : (lacking.invoke.time - endOf(write)) / NS_PER_MS;
 }
 
-function quantilesOf(lags: readonly Lag[]): Quantiles | undefined {
-  const times = new Float64Array(lags.map(msOf)).sort();
-  const at = (share: number): number => times[Math.ceil(share * times.length) - 1] ?? 0;
-  return times.length === 0 ? undefined : { p50: at(0.5), p99: at(0.99), max: at(1) };
+function quantilesOf(times: readonly number[]): Quantiles | undefined {
+  if (times.length === 0) return undefined;
+  const [p50 = 0, p99 = 0, max = 0] = quantiles(new Float64Array(times), [0.5, 0.99, 1]);
+  return { p50, p99, max };
 }
