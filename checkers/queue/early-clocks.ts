@@ -16,12 +16,16 @@ interface ClockSetting {
 export function underEarlyClock(table: OpTable): (row: number) => boolean {
   const { notes = [], times, invoked, completed } = table;
   const final = phaseStart(notes, 'final')?.time ?? Infinity;
-  const early = sceneOf(table).faults.filter((fault) => fault.nemesis === 'clock' && fault.to + lead(fault) > final);
-  return (row) =>
-    early.some(
+  const isEarly = (fault: RecordedFault): boolean => fault.nemesis === 'clock' && fault.to + lead(fault) > final;
+  // Most histories never ask.
+  let early: readonly RecordedFault[] | undefined;
+  return (row) => {
+    early ??= sceneOf(table).faults.filter(isEarly);
+    return early.some(
       ({ startIndex, to }) =>
         (completed[row] ?? -1) > startIndex && (times?.[invoked[row] as number] ?? Infinity) <= to,
     );
+  };
 }
 
 /** How far ahead a fault has set a clock at most, in nanoseconds. */

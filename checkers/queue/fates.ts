@@ -31,13 +31,21 @@ export interface Fates {
   strayAck: number;
 }
 
-/** One queue, and the rows of the operations that last showed it to be empty. Either row may be NONE. */
-interface Ending {
+/** What holds for all queues of a history. */
+interface Setting {
   readonly table: OpTable;
   readonly messages: Messages;
-  readonly queue: QueueLog;
-  /** Whether the queue was drained in batches until it was empty, as in faultline's own runs. */
+  /** Whether the queues were drained in batches until they were empty, as in faultline's own runs. */
   readonly inBatches: boolean;
+  /** The event at which the load last went on after an audit, and filled the queues again. */
+  readonly resumed: number;
+  /** See `underEarlyClock`. */
+  readonly isEarly: (row: number) => boolean;
+}
+
+/** One queue, and the rows of the operations that last showed it to be empty. Either row may be NONE. */
+interface Ending extends Setting {
+  readonly queue: QueueLog;
   readonly lastDrain: number;
   /** The last drain, or a later dequeue that found nothing. */
   readonly lastEmpty: number;
@@ -65,12 +73,14 @@ export function fatesOf(table: OpTable, messages: Messages, inBatches: boolean):
     isUndrained: false,
     strayAck: NONE,
   };
+  const resumed = lastAuditEnd(table.notes ?? []);
+  const setting = { table, messages, inBatches, resumed, isEarly: underEarlyClock(table) };
   for (const queue of messages.queues) {
     for (const message of queue.arrived) {
       if (isUnexpected(table, messages, message)) fates.unexpected.push(message);
       else if (isDuplicate(messages, queue, message)) fates.duplicates.push(message);
     }
-    if (queue.messages.length > 0) addMissing(fates, endingOf(table, messages, queue, inBatches));
+    if (queue.messages.length > 0) addMissing(fates, endingOf(queue, setting));
   }
   return fates;
 }
@@ -87,22 +97,21 @@ function isDuplicate({ copies, deliveries, afterAck }: Messages, { hasAcks }: Qu
   return (deliveries[message] as number) > (copies[message] as number);
 }
 
-function endingOf(table: OpTable, messages: Messages, queue: QueueLog, inBatches: boolean): Ending {
+function endingOf(queue: QueueLog, setting: Setting): Ending {
+  const { table, inBatches } = setting;
   if (inBatches) {
-    const lastDrain = lastOfEmptyDrains(table, queue);
-    return { table, messages, queue, inBatches, lastDrain, lastEmpty: lastDrain };
+    const lastDrain = lastOfEmptyDrains(queue, setting);
+    return { ...setting, queue, lastDrain, lastEmpty: lastDrain };
   }
   const lastDrain = queue.drains.findLast((row) => table.outcome[row] === OUTCOME.ok) ?? NONE;
   // An empty answer after which something came may have been that of a replica that lagged.
   const stayedEmpty = began(table, queue.lastEmpty) > queue.lastDelivery;
   const lastEmpty = stayedEmpty ? Math.max(lastDrain, queue.lastEmpty) : lastDrain;
-  return { table, messages, queue, inBatches, lastDrain, lastEmpty };
+  return { ...setting, queue, lastDrain, lastEmpty };
 }
 
 /** The last drain, if that of every node was empty. Nodes may disagree about the queue. */
-function lastOfEmptyDrains(table: OpTable, queue: QueueLog): number {
-  // The load has filled the queue again since an audit.
-  const resumed = lastAuditEnd(table.notes ?? []);
+function lastOfEmptyDrains(queue: QueueLog, { table, resumed }: Setting): number {
   const drains = queue.drains.filter((row) => began(table, row) > resumed);
   const lastByNode = new Map(drains.map((row) => [table.operation(row).invoke.node, row]));
   const isEmpty = (row: number): boolean => table.outcome[row] === OUTCOME.ok && drained(table, row).length === 0;
@@ -184,9 +193,8 @@ function mayHaveTaken({ table, queue, inBatches, lastDrain }: Ending, row: numbe
 }
 
 /** How many messages the broker may still hide, because it handled them while its clock was ahead. */
-function countPostponable({ table, messages, queue }: Ending, { lost, notRedelivered }: Shortfall): number {
+function countPostponable({ messages, queue, isEarly }: Ending, { lost, notRedelivered }: Shortfall): number {
   const { confirm, last, nack } = messages;
-  const isEarly = underEarlyClock(table);
   const sent = lost.filter(({ message }) => isEarly(confirm[message] as number));
   const leased = notRedelivered.filter(
     ({ message }) => isEarly(last[message] as number) || isEarly(nack[message] as number),
