@@ -20,6 +20,7 @@ export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js'
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';
 export { holdsData, isJournal } from './history/data-files.js';
 export { ask, tell, withKey, withRest, withThread } from './generator/ask.js';
+export { numbered } from './generator/concat.js';
 export { inForce } from './history/faults.js';
 export * from './history/group-by.js';
 export * from './history/call-text.js';

@@ -4,6 +4,9 @@ import { ask, DONE, pending, tell } from './ask.js';
 import { lift, type Source, lazily } from './source.js';
 import type { Generator, GeneratorContext, Next } from './types.js';
 
+/** A poll whose result is dropped may have looked a few sources ahead. */
+const KEPT_SOURCES = 100;
+
 /** This many empty sources in a row count as an infinite loop. */
 const MAX_EMPTY = 100_000;
 
@@ -25,6 +28,19 @@ export function fromArray(sources: readonly Source[]): Generator {
  */
 export function fromIterable(sources: Iterable<Source>): Generator {
   return new Concat(lazily(sources, lift), 0, undefined);
+}
+
+/**
+ * Like `fromIterable`, but it forgets the sources that are long done, of which a night has millions. It can therefore
+ * be played only once.
+ */
+export function streamed(sources: Iterable<Source>): Generator {
+  return new Concat(lazily(sources, lift, KEPT_SOURCES), 0, undefined);
+}
+
+/** Like `concat`, but keeps no source. `sourceAt` must be pure, and returns undefined after the last. */
+export function numbered(sourceAt: (index: number) => Generator | undefined): Generator {
+  return new Concat(sourceAt, 0, undefined);
 }
 
 class Concat implements Generator {

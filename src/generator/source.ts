@@ -77,21 +77,24 @@ class Made implements Generator {
   }
 }
 
-/** Provides pure, indexed access to an iterable by consuming it lazily and caching its items. */
+/** Provides pure, indexed access to an iterable by consuming it lazily and caching its latest `kept` items. */
 export function lazily<T, U>(
   items: Iterable<T>,
   make: (item: T, index: number) => U,
+  kept = 2 ** 30,
 ): (index: number) => U | undefined {
   const taken: U[] = [];
+  let count = 0;
   let iterator: Iterator<T> | undefined;
   let exhausted = false;
   return (index) => {
-    while (!exhausted && taken.length <= index) {
+    while (!exhausted && count <= index) {
       iterator ??= items[Symbol.iterator]();
       const result = iterator.next();
       if (result.done === true) exhausted = true;
-      else taken.push(make(result.value, taken.length));
+      else taken[count % kept] = make(result.value, count++);
     }
-    return taken[index];
+    if (index < count - kept) throw new Error(`item ${index} of a stream is no longer kept`);
+    return index < count ? taken[index % kept] : undefined;
   };
 }
