@@ -17,6 +17,8 @@ import { ageMsOf, grantsOf, overlapsIn, type Grant, type Overlap } from './grant
 
 /** No lease is this short, so a second grant within this time has another cause. */
 const SHORTEST_LEASE_MS = 100;
+/** The monitor forgets older locks, which the workload has long replaced. */
+const KEPT_LOCKS = 5000;
 
 /** Makes the checker of locks with owners respect `leaseMs`, and suggest it if a lease would explain its findings. */
 export function withLeases(checker: Checker): Checker {
@@ -105,6 +107,7 @@ class LeaseMonitor implements HistoryMonitor {
     if (typeof process !== 'number') return undefined;
     const calls = this.#locks.get(key) ?? new Map<Op, Operation>();
     this.#locks.set(key, calls);
+    if (this.#locks.size > KEPT_LOCKS) this.#locks.delete(this.#locks.keys().next().value);
     if (type === 'invoke') {
       this.#open.set(process, event);
       calls.set(event, { invoke: event });

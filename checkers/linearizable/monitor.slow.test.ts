@@ -277,10 +277,15 @@ describe('the limits of a monitor', () => {
     expect(checked).toBeLessThan(12 * ops.length);
   });
 
-  it('give up the least recently used keys when there are too many events', () => {
+  it('drop the least recently used keys, and say so if the load returns to one', () => {
     const ops = interleaved(keys(100, 10), []);
     expect(reported(ops, 'counter').givenUp).toBe(0);
-    expect(follow(ops, 'counter', { maxEvents: 200 }).unfollowed).toBe('90 of 100 keys (90: too many events to keep)');
+    const unfollowed = (...more: Op[]) => follow([...ops, ...more], 'counter', { maxEvents: 200 }).unfollowed;
+    const again = { ...(ops[0] as Op), index: ops.length + 1 };
+    const heal: Op = { index: ops.length, time: 0, process: 'runner', type: 'info', f: 'phase', value: 'heal' };
+    expect(unfollowed()).toBeUndefined();
+    expect(unfollowed(again)).toBe('1 of 100 keys (1: too many events to keep)');
+    expect(unfollowed(heal, again)).toBeUndefined();
   });
 
   it('give up a key that needs too many configurations', () => {

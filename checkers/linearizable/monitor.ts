@@ -16,7 +16,7 @@ import {
   type OpTable,
   type ProcessId,
 } from '../../src/index.js';
-import { isRunnerNote, plural } from '../../src/internal.js';
+import { isRunnerNote, phaseOf, plural } from '../../src/internal.js';
 import { CHECK_EVERY } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';
 import { checkTable } from './check.js';
@@ -72,6 +72,9 @@ export class LinearizabilityMonitor implements HistoryMonitor {
   /** Least recently used first. */
   readonly #logs = new Map<Key | undefined, KeyLog>();
   readonly #givenUp = new Map<Key | undefined, string>();
+  /** The keys whose events were dropped for lack of room. That matters only if the load comes back to them. */
+  readonly #dropped = new Set<Key | undefined>();
+  #isLoadOver = false;
   readonly #invocations = new Map<ProcessId, Op>();
   #keptEvents = 0;
   /** The keys that have changed since the last check, and their total length. */
@@ -92,12 +95,14 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     const counts = new Map<string, number>();
     for (const reason of this.#givenUp.values()) counts.set(reason, (counts.get(reason) ?? 0) + 1);
     const reasons = [...counts].map(([reason, n]) => `${n}: ${reason}`);
-    return `${size} of ${plural(this.#logs.size + size, 'key')} (${listOf(reasons, REASONS_SHOWN)})`;
+    const keys = this.#logs.size + this.#dropped.size + size;
+    return `${size} of ${plural(keys, 'key')} (${listOf(reasons, REASONS_SHOWN)})`;
   }
 
   observe(op: Op): Anomaly | undefined {
     if (this.provenAt !== undefined) return undefined;
     if (isClientOp(op)) this.#record(snapshot(op));
+    else this.#isLoadOver ||= phaseOf(op) === 'heal';
     const { index, time } = this.#lastCheck;
     const credit = CREDIT.perEvent * (op.index - index) + (CREDIT.perMs * (op.time - time)) / NS_PER_MS;
     const isDue = isRunnerNote(op) || (op.type !== 'invoke' && credit >= this.#changedEvents);
@@ -115,7 +120,8 @@ export class LinearizabilityMonitor implements HistoryMonitor {
       this.#firstResult = op.index;
       for (const log of this.#logs.values()) this.#markChanged(log);
     }
-    if (this.#givenUp.has(key)) return;
+    if (!this.#isLoadOver && this.#dropped.delete(key)) this.#givenUp.set(key, 'too many events to keep');
+    if (this.#givenUp.has(key) || this.#dropped.has(key)) return;
     const log = this.#logs.get(key) ?? { key, events: [] };
     this.#logs.delete(key);
     this.#logs.set(key, log);
@@ -144,7 +150,8 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     this.#lastCheck = now;
     for (const log of this.#logs.values()) {
       if (this.#keptEvents <= this.#options.maxEvents) break;
-      this.#giveUp(log, 'too many events to keep');
+      this.#forget(log);
+      this.#dropped.add(log.key);
     }
     return earliest === undefined ? undefined : this.#check(earliest, this.provenAt ?? now.index, true).anomalies[0];
   }
@@ -169,7 +176,8 @@ export class LinearizabilityMonitor implements HistoryMonitor {
       }
     }
     if (result.valid === false) return bad;
-    this.#giveUp(log, result.summary);
+    this.#forget(log);
+    this.#givenUp.set(log.key, result.summary);
     return undefined;
   }
 
@@ -195,10 +203,9 @@ export class LinearizabilityMonitor implements HistoryMonitor {
     }
   }
 
-  #giveUp({ key, events }: KeyLog, reason: string): void {
+  #forget({ key, events }: KeyLog): void {
     this.#logs.delete(key);
     this.#keptEvents -= events.length;
-    this.#givenUp.set(key, reason);
   }
 }
 
