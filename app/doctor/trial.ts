@@ -6,7 +6,7 @@ import { canonical } from '../../src/history/canonical.js';
 import { changesData } from '../../src/history/changes.js';
 import { commonestError } from '../../src/history/commonest-error.js';
 import { History } from '../../src/history/history.js';
-import { isClientOp, type Key, type Op } from '../../src/history/op.js';
+import { isClientOp, type Op } from '../../src/history/op.js';
 import { partWords, servedInPart } from '../../src/history/served-in-part.js';
 import type { Checker } from '../../src/plugin/checker.js';
 import type { Client } from '../../src/plugin/client.js';
@@ -16,7 +16,9 @@ import type { Workload } from '../../src/plugin/workload.js';
 import { judge } from '../registry/built-ins.js';
 import { promisesOf } from '../registry/models.js';
 import { promisedCheckers } from '../registry/promised.js';
+import { keysWrittenSince } from '../run/record/awaited-reads.js';
 import { catchUp } from '../run/record/catch-up.js';
+import { EventLog } from '../run/record/event-log.js';
 import { interpret } from '../run/record/interpreter.js';
 import { Recorder } from '../run/record/recorder.js';
 import { clientSettings } from '../run/record/recording.js';
@@ -37,7 +39,7 @@ export class DoctorTrial {
   readonly run: Run;
   readonly #workload: Workload;
   readonly #signal: AbortSignal;
-  readonly #ops: Op[] = [];
+  readonly #log = new EventLog();
   /** Counts the calls to `settle`, so that each writes unique values. */
   #rounds = 0;
   readonly #recorder: Recorder;
@@ -78,20 +80,22 @@ export class DoctorTrial {
    * the operations that never did, if any. Rejects if the cause is a node that exited unexpectedly.
    */
   async settle(): Promise<string | undefined> {
-    const keys = [...new Set(this.#ops.flatMap(({ key }): readonly Key[] => (key === undefined ? [] : [key])))];
+    const firstEvent = this.#log.size;
+    const keys = this.#log.keys.filter((key) => key !== undefined);
     const final = this.#workload.final(this.run, keys, this.#rounds++);
     const refusal = unserved(await this.#interpret(timeLimit(recoveryLimitMs(this.run.system), final)));
-    if (refusal === undefined) await this.#catchUp();
+    if (refusal === undefined) await this.#catchUp(firstEvent);
     else await this.#throwIfNodeExited();
     return refusal;
   }
 
-  /** Lets lagging nodes catch up, if a checker waits for that. */
-  async #catchUp(): Promise<void> {
+  /** Lets lagging nodes catch up, if a checker waits for that. The final phase began when the log had this size. */
+  async #catchUp(firstEvent: number): Promise<void> {
     const awaiting = this.#checkers().filter((checker) => 'awaits' in checker);
     if (awaiting.length === 0) return;
     const boundMs = recoveryLimitMs(this.run.system);
-    await this.#interpret(catchUp(this.run, awaiting, this.#ops, { boundMs }), { final: true });
+    const past = { log: this.#log, probed: keysWrittenSince(this.#log, firstEvent) };
+    await this.#interpret(catchUp(this.run, awaiting, past, { boundMs }), { final: true });
   }
 
   async #throwIfNodeExited(): Promise<void> {
@@ -104,7 +108,7 @@ export class DoctorTrial {
 
   /** Checks the history so far against the workload and the system's promise. Returns the first problem, if any. */
   async complaint(level = this.#conceded): Promise<string | undefined> {
-    const { valid, summary, outcomes } = await judge(this.#checkers(level), History.from(this.#ops), {
+    const { valid, summary, outcomes } = await judge(this.#checkers(level), History.from(this.#log.all()), {
       ...LIMITS,
       nodes: this.nodes.map(({ name }) => name),
       withoutData: this.nodes.filter((node) => !getsClients(node)).map(({ name }) => name),
@@ -121,7 +125,7 @@ export class DoctorTrial {
 
   /** Describes an operation that has succeeded on only some of the healthy nodes, if there is one. */
   get partlyServed(): string | undefined {
-    const [part] = servedInPart(History.from(this.#ops).clientOperations());
+    const [part] = servedInPart(History.from(this.#log.all()).clientOperations());
     return part === undefined ? undefined : partWords(part);
   }
 
@@ -152,9 +156,9 @@ export class DoctorTrial {
    * return written values unchanged.
    */
   get shares(): boolean {
-    const writes = this.#ops.filter((op) => op.type === 'invoke' && changesData(op));
+    const writes = this.#log.all().filter((op) => op.type === 'invoke' && changesData(op));
     const writers = new Map(writes.map((op) => [canonical(op.value), op.node]));
-    const reads = this.#ops.filter((op) => op.type === 'ok' && !changesData(op));
+    const reads = this.#log.all().filter((op) => op.type === 'ok' && !changesData(op));
     return reads.some((read) => {
       const writer = writers.get(canonical(read.value));
       return writer !== undefined && writer !== read.node;
@@ -167,7 +171,7 @@ export class DoctorTrial {
   }
 
   async #interpret(generator: Generator, marks?: Pick<Op, 'final'>): Promise<readonly Op[]> {
-    const first = this.#ops.length;
+    const first = this.#log.size;
     const settings = clientSettings(this.run, CALL_TIMEOUT_MS);
     this.#processes = await interpret({
       ...settings,
@@ -182,7 +186,7 @@ export class DoctorTrial {
       signal: this.#signal,
     });
     this.#signal.throwIfAborted();
-    const completions = this.#ops.slice(first).filter(({ type }) => type !== 'invoke');
+    const completions = [...this.#log.since(first)].filter(({ type }) => type !== 'invoke');
     const bad = completions.find(({ error }) => error?.code === 'bad-outcome');
     if (bad === undefined) return completions;
     const hint = 'Fix this in the adapter. A run has to record such an outcome as unknown.';
@@ -229,7 +233,7 @@ export class DoctorTrial {
   }
 
   #record(op: Op): void {
-    this.#ops.push(op);
+    this.#log.add(op);
     const isCompletion = isClientOp(op) && op.type !== 'invoke';
     if (isCompletion && this.#busy.has(Number(op.process))) this.unheeded.add(op.f);
   }

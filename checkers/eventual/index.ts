@@ -20,6 +20,7 @@ export function eventual({ model, init }: { readonly model: EventualModel; reado
       'write. No read has anything that failed or was never written.',
     judges: 'safety',
     stands: ({ rank }) => rank === IMPOSSIBLE,
+    independentKeys: true,
     needsFinal: true,
     check: async (history, context) => {
       const isRun = context.nodes.length > 0 || phaseStart(history.notes, 'load') !== undefined;

@@ -9,7 +9,7 @@ import { budgetOf, inTime, within } from '../shared/budget.js';
 import { detailsByGroup } from './by-group.js';
 import { decideIsolation } from './decide.js';
 import { unlessNothingSeen, withRemark } from './evidence.js';
-import { needsTime, type IsolationLevel } from './levels.js';
+import { isLocal, needsTime, type IsolationLevel } from './levels.js';
 import { LEVEL_SENTENCES, STRICT } from './names.js';
 import { repeatedError } from './repeated.js';
 import { isolationResult } from './result.js';
@@ -35,6 +35,7 @@ export function isolation({ model, level, init }: IsolationOptions): Checker {
     model: modelOf(model),
     // Without real time, a transaction that begins later may still write that value.
     stands: ({ kind }) => level === STRICT || kind !== 'never-written',
+    independentKeys: isLocal(level),
     check: async (history, { initial, timeLimitMs, memoryLimitBytes, deadline }) => {
       const options = { initial: init === undefined ? initial : init, timeLimitMs, memoryLimitBytes, deadline };
       const { table } = history;

@@ -79,3 +79,12 @@ export function strongestKept(
 export function needsTime(level: IsolationLevel): boolean {
   return level.startsWith('serializable+') || implies(level, 'strong-read-uncommitted');
 }
+
+/**
+ * Whether a history keeps a level if each of its disjoint groups of keys does. Sessions and real time order
+ * transactions across groups, but the strict level composes all the same, as linearizability does.
+ */
+export function isLocal(level: IsolationLevel): boolean {
+  if (level === 'strict-serializable') return true;
+  return !needsTime(level) && !implies(level, 'strong-session-read-uncommitted');
+}

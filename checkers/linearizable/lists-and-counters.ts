@@ -41,6 +41,7 @@ export const append: Checker = {
     'and no element appears without being appended.',
   judges: 'safety',
   stands: () => true,
+  independentKeys: true,
   check: async (history, context) => {
     const { valid, anomalies, keys, facts, undecided, resultsJudged, size } = checkKeys(
       history,
@@ -73,6 +74,7 @@ export const counter: Checker = {
     'No addition is lost or applied twice.',
   judges: 'safety',
   stands: () => true,
+  independentKeys: true,
   check: async (history, context) => {
     const { valid, anomalies, keys, facts, undecided, resultsJudged, size } = checkKeys(history, 'counter', context);
     const kinds = listOf([...new Set(anomalies.map(({ kind, title }) => title ?? kind))]);

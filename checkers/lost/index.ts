@@ -37,6 +37,7 @@ export const lost: Checker = {
   judges: 'safety',
   // Until the final reads, a write that is missing may only be late.
   stands: () => false,
+  independentKeys: true,
   needsFinal: true,
   check: async (history, context) => check(history, context),
   awaits: awaitedInTransactions,
@@ -121,7 +122,7 @@ function doubtOf(survival: Survival, boundMs: number): StatedReason | undefined 
     return tooLittleEvidence(
       'Not every key was read in the end, so a lost write may have gone unnoticed.',
       `the final phase ended with ${unreadShare(survival)} still unread at one node or more`,
-      'Raise --liveness-bound, which gives the final reads more time, or lower --time or --rate.',
+      'Raise --liveness-bound, which gives the final reads more time.',
     );
   }
   if (behind.size === 0) return undefined;

@@ -4,7 +4,7 @@ import { decideIsolation } from '../isolation/decide.js';
 import type { Decision } from '../isolation/decision.js';
 import { unlessNothingSeen, withRemark } from '../isolation/evidence.js';
 import type { Scene } from '../isolation/explain-scene.js';
-import type { IsolationLevel } from '../isolation/levels.js';
+import { isLocal, type IsolationLevel } from '../isolation/levels.js';
 import { LEVEL_SENTENCES, STRICT } from '../isolation/names.js';
 import { briefOf, isolationResult, type Telling } from '../isolation/result.js';
 import type { CheckOptions } from '../linearizable/judge.js';
@@ -40,6 +40,7 @@ export function predicates(level: IsolationLevel): Checker {
       `Transactions with range queries satisfy the promised isolation level (${level}). ` + LEVEL_SENTENCES[level],
     judges: 'safety',
     stands: () => true,
+    independentKeys: isLocal(level),
     check: async (history, { timeLimitMs, memoryLimitBytes, deadline, sqlBegin }) => {
       const firstFault = pairFaults(history.noteOperations).faults[0]?.start.invoke.index;
       const options = { timeLimitMs, memoryLimitBytes, deadline, firstFault, sqlBegin };

@@ -86,6 +86,8 @@ export interface UnreadNote {
   readonly count: number;
   readonly total: number;
   readonly example: string;
+  /** Set if it had stopped reaching new keys. Otherwise it was too slow. */
+  readonly hasStalled?: true;
 }
 
 /** The time limits of a client that has measured its calls in a trial, in milliseconds. */
@@ -271,9 +273,10 @@ export function overloadNote(op: Op): OverloadNote | undefined {
 
 export function unreadNote(op: Op): UnreadNote | undefined {
   if (!isRunnerNote(op, UNREAD)) return undefined;
-  const { count, total, example } = fieldsOf(op.value);
+  const { count, total, example, hasStalled } = fieldsOf(op.value);
   const hasNumbers = typeof count === 'number' && typeof total === 'number';
-  return hasNumbers ? { count, total, example: String(example) } : undefined;
+  if (!hasNumbers) return undefined;
+  return { count, total, example: String(example), ...(hasStalled === true && { hasStalled }) };
 }
 
 /** The limits that a run's client has measured before the load, if any. */

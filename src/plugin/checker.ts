@@ -228,6 +228,11 @@ export interface Checker {
    * final phase is missing. Returns whether no later event can undo this finding. One that stands ends the load.
    */
   stands?(finding: Anomaly): boolean;
+  /**
+   * Set if each finding follows from the operations on one key. During a run, `check` then gets only the keys that have
+   * new results, and `awaits` gets the keys in batches. Each key has all its events, but the indices have gaps.
+   */
+  readonly independentKeys?: boolean;
   /** Set if some violations show only in a final phase. Runs then look for them by audits: see `Workload.audits`. */
   readonly needsFinal?: boolean;
   /**

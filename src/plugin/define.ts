@@ -144,6 +144,7 @@ const SHAPES = {
     judges: JUDGES,
     check: METHOD,
     stands: METHOD.optional(),
+    independentKeys: z.boolean().optional(),
     needsFinal: z.boolean().optional(),
   }),
   cluster: z.looseObject({ name: NAME, description: z.string(), examine: METHOD, provision: METHOD, clean: METHOD }),

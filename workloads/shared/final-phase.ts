@@ -1,5 +1,5 @@
 import { clientNodes, gen, type Generator, type Key, type OpDraft, type Run } from '../../src/index.js';
-import { EVENTUAL, withKey } from '../../src/internal.js';
+import { EVENTUAL, numbered, withKey } from '../../src/internal.js';
 
 /**
  * After this many failures, a client pauses between retries. Otherwise it would send thousands of useless requests to a
@@ -9,6 +9,9 @@ const QUICK_ATTEMPTS = 50;
 const PAUSE_MS = 100;
 /** How often a client asks a node that lags. The wait must leave most of the liveness bound to the final reads. */
 const CATCH_UP_READS = 40;
+
+/** A long run has more keys than this. The clients of a node then share them. */
+const MANY_KEYS = 2000;
 
 /** The number of rounds whose values are guaranteed to be distinct. */
 const ROUNDS = 100;
@@ -53,7 +56,8 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
   // A store may repair a key whenever it is written, and a probe would then hide that it does so at no other time.
   const latest = run.promise === EVENTUAL ? ['probes'] : writable.slice(-4);
   // The clients of a node share the keys if there are many, as there are with `rereads`.
-  const isShared = (plan.manyKeys === true || run.rereads === true) && plan.apart !== true;
+  const areMany = plan.manyKeys === true || run.rereads === true || keys.length > MANY_KEYS;
+  const isShared = areMany && plan.apart !== true;
   const readers = isShared ? Math.max(1, Math.floor(run.concurrency / nodes)) : 1;
   return perClient(run, (thread) => {
     const key = latest[thread % Math.max(1, latest.length)];
@@ -67,10 +71,14 @@ export function finalPhase(run: Run, keys: readonly Key[], plan: FinalPhase, rou
     const probes =
       key === undefined ? [] : [probeUntilOk(run, thread, round, (value) => withKey(plan.probe(value), key))];
     const from = plan.apart === true ? Math.floor((thread * keys.length) / nodes) : 0;
-    const reads = [...keys.slice(from), ...keys.slice(0, from)]
-      .filter((_key, i) => i % readers === Math.floor(thread / nodes))
-      .map((keyToRead) => untilOk(() => withKey(look, keyToRead)));
-    return gen.concat(...probes, ...waits, ...reads);
+    const share = [...keys.slice(from), ...keys.slice(0, from)].filter(
+      (_key, i) => i % readers === Math.floor(thread / nodes),
+    );
+    const opening = [...probes, ...waits];
+    return numbered((i) => {
+      const keyToRead = share[i - opening.length];
+      return keyToRead === undefined ? opening[i] : untilOk(() => withKey(look, keyToRead));
+    });
   });
 }
 

@@ -9,10 +9,14 @@ import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/target.js';
 import { isBuiltInWorkload } from '../../registry/built-ins.js';
 import { promisedCheckers } from '../../registry/promised.js';
+import type { EventLog } from '../record/event-log.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
+
+/** The most events that are searched for signs of lag before the nodes are removed. */
+const LAG_CHECK_EVENTS = 400_000;
 
 type Input = TaskInput & Pick<RecordSinks, 'runId' | 'runDir'> & { readonly keeps: boolean };
 type Message =
@@ -66,14 +70,16 @@ async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSig
 function suspectedLagOf(plan: StoredPlan, interim: InterimThread | undefined): SuspectedLag | undefined {
   const checkers = lagCheckers(plan);
   if (checkers.length === 0 || plan.world !== undefined || plan.failFast === true) return undefined;
-  const check = (events: readonly Op[]) => interim?.check(true) ?? checkOnThread(plan, events);
+  const check = (log: EventLog) => interim?.check(true) ?? checkOnThread(plan, log);
   // The final check reports whatever keeps this one from working.
-  return { checkers, isViolated: async (events) => (await check(events).catch(() => undefined)) !== undefined };
+  return { checkers, isViolated: async (log) => (await check(log).catch(() => undefined)) !== undefined };
 }
 
-async function checkOnThread(plan: StoredPlan, events: readonly Op[]): Promise<InterimViolation | undefined> {
+/** A store that lags does so all the time, so the latest keys of a long run will show it. */
+async function checkOnThread(plan: StoredPlan, log: EventLog): Promise<InterimViolation | undefined> {
   await using thread = new InterimThread(plan);
-  for (const event of events) thread.observe(event);
+  const [latest = []] = log.batches(log.keys.toReversed(), LAG_CHECK_EVENTS);
+  for (const event of log.excerpt(latest)) thread.observe(event);
   return await thread.check(true);
 }
 

@@ -45,7 +45,7 @@ export function crashCheckers(plan: StoredPlan): readonly Checker[] {
     if (!exits.some(({ isCrash }) => isCrash)) return Promise.resolve(NO_CRASH);
     return Promise.resolve(checkCrashes({ plan, exits, history: new AnalyzedHistory(history, plan.nemesisTraits) }));
   };
-  return [{ name: 'crashes', description, judges: 'safety', check, stands: () => true }];
+  return [{ name: 'crashes', description, judges: 'safety', check, stands: () => true, independentKeys: true }];
 }
 
 function exitIn(op: Op): readonly Exit[] {

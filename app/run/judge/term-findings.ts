@@ -40,6 +40,7 @@ export function termCheckers(plan: Plan, notes?: readonly Op[]): readonly Checke
     judges: 'safety',
     check: async ({ notes }) => checkTerms(plan, notes),
     stands: () => true,
+    independentKeys: true,
     monitor: () => {
       const terms = new Terms(plan);
       return {

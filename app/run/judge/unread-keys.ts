@@ -4,6 +4,11 @@ import { unreadNote } from '../../../src/history/notes.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { plural, showCount } from '../../shared/text.js';
 
+const IF_SLOW = 'Raise --liveness-bound, which gives the final reads more time.';
+const IF_STALLED =
+  'The final reads stopped reaching new keys, so look at their errors in the report. If the system is only slow, ' +
+  'raise --call-timeout and --liveness-bound.';
+
 /** Keeps a run from being valid if its final phase ran out of time before it had read every key. */
 export function unreadCheckers(history: History): readonly Checker[] {
   const note = history.notes.map(unreadNote).find((unread) => unread !== undefined);
@@ -16,7 +21,7 @@ export function unreadCheckers(history: History): readonly Checker[] {
     reason: {
       kind: 'too-little-evidence',
       brief: `${share} were not read in the end, so a lost write may have gone unnoticed.`,
-      advice: adviceFor(history),
+      advice: adviceAboutRefusal(history) ?? (note.hasStalled === true ? IF_STALLED : IF_SLOW),
     },
   };
   return [
@@ -30,11 +35,10 @@ export function unreadCheckers(history: History): readonly Checker[] {
 }
 
 /** More time does not help a final phase that was retrying a refused operation. */
-function adviceFor({ table }: History): string {
+function adviceAboutRefusal({ table }: History): string | undefined {
   const lastEnd = table.events.findLast((event) => event % 2 === 1);
   const last = lastEnd === undefined ? undefined : table.operation(lastEnd >> 1).completion;
-  if (last === undefined || !isDeclaredRefusal(last.error))
-    return 'Raise --liveness-bound, which gives the final reads more time, or lower --time or --rate.';
+  if (last === undefined || !isDeclaredRefusal(last.error)) return undefined;
   return (
     `The final phase kept retrying a refused ${last.f}. Let the client return false instead of throwing, ` +
     'and give the operation no refusal in forms.'

@@ -1,13 +1,13 @@
 import { clientNodes } from '../../../src/control/cluster.js';
 import * as gen from '../../../src/generator/index.js';
-import { History } from '../../../src/history/history.js';
-import { isRunnerNote, withoutAuditMarks } from '../../../src/history/notes.js';
-import { isClientOp, type Op } from '../../../src/history/op.js';
+import type { Key } from '../../../src/history/op.js';
 import type { Checker } from '../../../src/plugin/checker.js';
 import type { Call } from '../../../src/plugin/client.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { AwaitedReads } from './awaited-reads.js';
 import { CatchUpProgress } from './catch-up-progress.js';
+import type { EventLog } from './event-log.js';
 
 /** The pause between two passes is this share of the wait so far, which is also how exactly a long lag is measured. */
 const PAUSE = { share: 0.05, leastMs: 50 };
@@ -19,6 +19,14 @@ const WATCHED_KEYS = 20;
 const EXTENSION = { share: 1 / 3, mostBounds: 4 };
 
 type Place = Pick<Run, 'clock' | 'cluster' | 'concurrency'>;
+
+/** What a run has done so far. */
+export interface Past {
+  /** It must grow as the reads are recorded. */
+  readonly log: EventLog;
+  /** The keys that the final phase has written to. */
+  readonly probed: ReadonlySet<Key | undefined>;
+}
 
 /** How long to wait for nodes that lag. */
 export interface Patience {
@@ -33,28 +41,23 @@ export interface Patience {
 }
 
 /**
- * Returns the reads that wait for nodes that lag: see `Checker.awaits`. `events` is the history, which must grow as
- * they are recorded. Unless the nodes catch up, the last pass begins at least the bound after the end of the first, so
- * that whatever any node showed in the first has had that long to spread.
+ * Returns the reads that wait for nodes that lag: see `Checker.awaits`. Unless the nodes catch up, the last pass begins
+ * at least the bound after the end of the first, so that whatever any node showed in the first has had that long to
+ * spread.
  */
-export function catchUp(
-  run: Place,
-  checkers: readonly Checker[],
-  events: readonly Op[],
-  patience: Patience,
-): gen.Generator {
-  return gen.fromIterable(passes(run, checkers, events, patience));
+export function catchUp(run: Place, checkers: readonly Checker[], past: Past, patience: Patience): gen.Generator {
+  return gen.fromIterable(passes(run, checkers, past, patience));
 }
 
 /** Yields passes lazily, because each depends on the results of the one before. */
-function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[], patience: Patience) {
+function* passes(run: Place, checkers: readonly Checker[], { log, probed }: Past, patience: Patience) {
   const { boundMs, givesUp, isSlow } = patience;
   const nodes = clientNodes(run.cluster)
     .slice(0, run.concurrency)
     .map(({ name }) => name);
-  const awaited = awaitedReads(checkers, events, nodes);
-  const progress = new CatchUpProgress(events);
-  let reads = awaited();
+  const awaited = new AwaitedReads(checkers, log, nodes, probed);
+  const progress = new CatchUpProgress(log);
+  let reads = yield* awaited.ask();
   if (reads.length === 0) return;
   yield* pass(run, nodes.length, reads);
   const fromNs = run.clock.now();
@@ -65,30 +68,16 @@ function* passes(run: Place, checkers: readonly Checker[], events: readonly Op[]
   };
 
   let limitMs = boundMs;
-  reads = awaited();
+  reads = yield* awaited.ask();
   while (reads.length > 0 && givesUp?.(reads) !== true) {
     yield gen.sleep(Math.max(PAUSE.leastMs, Math.min(PAUSE.share * waitedMs(), limitMs - waitedMs())));
     const isLast = waitedMs() > limitMs;
     yield* pass(run, nodes.length, isLast ? reads : reads.slice(-WATCHED_KEYS));
-    reads = awaited();
+    reads = yield* awaited.ask();
     if (!isLast) continue;
     if (!isWorthExtending()) return;
     limitMs = waitedMs() + EXTENSION.share * boundMs;
   }
-}
-
-/** Returns a function that asks the checkers. Each time, it keeps only the events of the keys that they await. */
-function awaitedReads(checkers: readonly Checker[], events: readonly Op[], nodes: readonly string[]) {
-  let relevant = withoutAuditMarks(events).filter((op) => isClientOp(op) || isRunnerNote(op));
-  let seen = events.length;
-  return (): readonly Call[] => {
-    const history = History.from([...relevant, ...events.slice(seen).filter(isClientOp)]);
-    const reads = checkers.flatMap((checker) => checker.awaits?.(history, { nodes }) ?? []);
-    const keys = new Set(reads.map(({ key }) => key));
-    relevant = history.ops.filter((op) => keys.has(op.key) || isRunnerNote(op));
-    seen = events.length;
-    return reads;
-  };
 }
 
 /** Makes each read at every node, whose clients share them, and waits for the results. */

@@ -2,12 +2,17 @@
 import { DONE, pending } from '../../../src/generator/ask.js';
 import { clients, type Generator, type GeneratorContext, type Next } from '../../../src/generator/index.js';
 import type { OpDraft } from '../../../src/generator/types.js';
+import { groupBy } from '../../../src/history/group-by.js';
 import { NEWS } from '../../../src/history/notes.js';
-import type { Op, Operation } from '../../../src/history/op.js';
+import type { Key, Op, Operation } from '../../../src/history/op.js';
+import { paired } from '../../../src/history/pairing.js';
 import type { Director } from '../../../src/plugin/director.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { heeding } from '../../../src/time/within.js';
+import type { EventLog } from './event-log.js';
 import type { Recording } from './recording.js';
+
+const BATCH_EVENTS = 20_000;
 
 interface Request {
   readonly op: OpDraft & { readonly thread: number };
@@ -21,11 +26,16 @@ export async function direct(
   work: (run: Run, director: Director) => Promise<void>,
   wrap: (calls: Generator) => Generator = (calls) => calls,
 ): Promise<void> {
-  const { recorder, events } = recording;
+  const { recorder, log } = recording;
   const requests = new Requests();
   const over = new AbortController();
   const director: Director = {
-    events,
+    get events() {
+      return recording.events;
+    },
+    notes: log.notes,
+    keys: () => [...recording.keys],
+    operationsOn: (keys) => operationsOn(keys, log),
     signal: over.signal,
     call: (thread, call) => heeding(over.signal, requests.add({ ...call, thread })),
     note: (f, value) => void recorder.note('runner', f, value),
@@ -44,6 +54,11 @@ export async function direct(
     await ended;
   }
   if (recording.goesOn) await working;
+}
+
+function* operationsOn(keys: readonly Key[], log: EventLog): Iterable<readonly Operation[]> {
+  for (const batch of log.batches(keys, BATCH_EVENTS))
+    for (const events of groupBy(log.eventsOn(batch), ({ key }) => key).values()) yield paired(events);
 }
 
 /** A generator of the calls that have been asked for. */

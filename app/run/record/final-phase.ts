@@ -1,11 +1,11 @@
 import { clients, delay, type Generator } from '../../../src/generator/index.js';
-import { changesData } from '../../../src/history/changes.js';
 import { UNREAD, type UnreadNote } from '../../../src/history/notes.js';
-import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
+import type { Key } from '../../../src/history/op.js';
 import type { Call } from '../../../src/plugin/client.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { isInUse } from '../../store/deployed.js';
-import { catchUp, type Patience } from './catch-up.js';
+import { keysWrittenSince } from './awaited-reads.js';
+import { catchUp, type Past, type Patience } from './catch-up.js';
 import { direct } from './directed.js';
 import { FinalProgress, type FinalLimits } from './final-progress.js';
 import { endingWhen } from './gates.js';
@@ -17,11 +17,14 @@ import { timedOps } from './script.js';
 const PATIENCE_MS = 10_000;
 /** An audit is given up sooner, because faults are waiting. */
 const AUDIT_PATIENCE_MS = 3000;
-/** The time for an audit's operations, unless a violation is known. A queue with long leases needs far more. */
-const AUDIT_MS = 5000;
+/**
+ * The time for an audit's operations, unless a violation is known. A queue with long leases needs far more. It grows
+ * with the load, as the keys do.
+ */
+const AUDIT = { leastMs: 5000, shareOfLoad: 0.1 };
 /** After a violation, --fail-fast reads only this many of the latest keys. */
 const FEW_KEYS = 200;
-/** While the final phase reaches new keys, it may take this many times its usual limit. */
+/** While the final phase reaches new keys, it may take this many times its usual limit, or as long as the load. */
 const MAX_STRETCH = 10;
 /** By default, nodes that do not even show the writes of the final phase get at least this long. */
 const SLOW_NODES_MS = 30_000;
@@ -30,46 +33,49 @@ const SUSPECTED_LAG_MS = 5000;
 
 /** Runs the workload's final operations, which show which data survived and whether every client is served again. */
 export async function finalPhase(recording: Recording): Promise<void> {
-  const { plan, parts, events, hasProof } = recording;
+  const { plan, parts, log, hasProof } = recording;
   const run = regularRun(plan, recording.workloadRun);
   const awaiting = hasProof ? undefined : parts.awaiting;
   recording.begin('final', (awaiting === undefined ? 1 : 2) * recording.recoveryMs);
-  const firstEvent = events.length;
+  const firstEvent = log.size;
   const keys = recording.failFast.found === undefined ? [...recording.keys] : [...recording.keys].slice(-FEW_KEYS);
   const scripted = plan.script?.final;
   const work =
     scripted === undefined
       ? onRegularClients(plan, parts.workload.final(run, keys))
       : timedOps(scripted, run.clock.now());
-  const progress = new FinalProgress(keys);
+  const progress = new FinalProgress(keys, parts.workload.fixedKeys !== undefined);
   const limited = progress.limit(paced(recording, work), limitsOf(recording));
   await recording.interpret(clients(hasProof ? endingWhen(unservedFor(PATIENCE_MS, recording), limited) : limited));
+  const past = { log, probed: keysWrittenSince(log, firstEvent) };
   if (awaiting !== undefined && recording.goesOn) {
-    const reads = catchUp(run, awaiting, events, patienceOf(recording, events.slice(firstEvent)));
+    const reads = catchUp(run, awaiting, past, patienceOf(recording, past));
     await recording.interpret(clients(progress.follow(paced(recording, reads))), { final: true });
   }
-  if (recording.goesOn && !progress.isCutShort) await ruleOutLag(recording);
+  if (recording.goesOn && !progress.isCutShort) await ruleOutLag(recording, past);
   const { confirm } = parts.workload;
   if (recording.goesOn && confirm !== undefined) await direct(recording, confirm, (calls) => progress.follow(calls));
   // The checkers of a queue or a log know for themselves how far it was read.
   if (progress.isCutShort && parts.workload.fixedKeys === undefined) noteUnread(recording, progress, keys);
 }
 
-async function ruleOutLag(recording: Recording): Promise<void> {
-  const { plan, parts, events, isViolated } = recording;
+async function ruleOutLag(recording: Recording, past: Past): Promise<void> {
+  const { plan, parts, isViolated } = recording;
   const run = regularRun(plan, recording.run);
   const lag = parts.suspectedLag;
-  if (lag === undefined || !(isViolated || (await lag.isViolated(events)))) return;
-  const reads = catchUp(run, lag.checkers, events, { boundMs: SUSPECTED_LAG_MS });
+  if (lag === undefined || !(isViolated || (await lag.isViolated(past.log)))) return;
+  const reads = catchUp(run, lag.checkers, past, { boundMs: SUSPECTED_LAG_MS });
   await recording.interpret(clients(paced(recording, reads)), { final: true });
 }
 
-function limitsOf({ limits, answerMs, hasProof, recoveryMs }: Recording): FinalLimits {
+function limitsOf({ limits, answerMs, hasProof, recoveryMs, sinceLoadMs }: Recording): FinalLimits {
+  const longMs = MAX_STRETCH * recoveryMs;
   return {
     leastMs: recoveryMs,
     // An attempt may time out, and the next one take as long to succeed.
     stallMs: Math.max(2 * answerMs, limits?.recoveryMs ?? 0),
-    mostMs: hasProof ? recoveryMs : MAX_STRETCH * recoveryMs,
+    longMs,
+    mostMs: hasProof ? recoveryMs : Math.max(longMs, sinceLoadMs),
   };
 }
 
@@ -78,29 +84,32 @@ function noteUnread({ parts, recorder }: Recording, progress: FinalProgress, key
   // A plug-in may repeat a few operations until the time is over. A built-in workload repeats only to wait for a node.
   const isEndless = progress.isRepeating && parts.hasPluginWorkload === true;
   if (unread.length === 0 || isEndless) return;
-  const note: UnreadNote = { count: unread.length, total: keys.length, example: String(unread[0]) };
+  const note: UnreadNote = {
+    count: unread.length,
+    total: keys.length,
+    example: String(unread[0]),
+    ...(progress.hasStalled && { hasStalled: true }),
+  };
   recorder.note('runner', UNREAD, note);
 }
 
-/** A bound that the user or the system has set is kept. `events` are those of the final phase so far. */
-function patienceOf({ plan, parts, livenessBoundMs: boundMs }: Recording, events: readonly Op[]): Patience {
+/** A bound that the user or the system has set is kept. */
+function patienceOf({ plan, parts, livenessBoundMs: boundMs }: Recording, past: Past): Patience {
   if (plan.isBoundFixed === true || parts.system.recoveryMs !== undefined) return { boundMs };
-  const awaitsOwnWrites = awaitsWritesOf(events);
-  return { boundMs, isSlow: (awaited, waitedMs) => waitedMs < SLOW_NODES_MS && awaitsOwnWrites(awaited) };
+  return { boundMs, isSlow: (awaited, waitedMs) => waitedMs < SLOW_NODES_MS && isAnyProbed(awaited, past) };
 }
 
-/** Returns a test of whether some awaited read is of a key that these events wrote to. */
-function awaitsWritesOf(events: readonly Op[]): (awaited: readonly Call[]) => boolean {
-  const written = new Set(events.filter((op) => isClientOp(op) && changesData(op)).map(({ key }) => key));
-  return (awaited) => awaited.some(({ key }) => written.has(key));
+function isAnyProbed(awaited: readonly Call[], { probed }: Past): boolean {
+  return awaited.some(({ key }) => probed.has(key));
 }
 
 /** Runs the same operations in the middle of the load. Returns whether they got to their end. */
 export async function auditReads(recording: Recording, round: number): Promise<boolean> {
-  const { plan, parts, events, livenessBoundMs, isViolated } = recording;
+  const { plan, parts, log, livenessBoundMs, isViolated } = recording;
   const run = regularRun(plan, recording.run);
-  const firstEvent = events.length;
-  const endNs = run.clock.now() + (isViolated ? livenessBoundMs : AUDIT_MS) * NS_PER_MS;
+  const firstEvent = log.size;
+  const auditMs = Math.max(isViolated ? livenessBoundMs : AUDIT.leastMs, AUDIT.shareOfLoad * recording.sinceLoadMs);
+  const endNs = run.clock.now() + auditMs * NS_PER_MS;
   const isUnserved = unservedFor(AUDIT_PATIENCE_MS, recording);
   let isWhole = true;
   const givesUpIf = (isHopeless: boolean): boolean => {
@@ -112,11 +121,11 @@ export async function auditReads(recording: Recording, round: number): Promise<b
   if (parts.awaiting === undefined || !isWhole) return isWhole && recording.goesOn;
 
   // If the audit's own writes have not spread either, the nodes are only slow. Otherwise an older write may be lost.
-  const awaitsOwnWrites = awaitsWritesOf(events.slice(firstEvent));
+  const past = { log, probed: keysWrittenSince(log, firstEvent) };
   const slowNs = run.clock.now() + AUDIT_PATIENCE_MS * NS_PER_MS;
   const givesUp = (awaited: readonly Call[]): boolean =>
-    givesUpIf(run.clock.now() > slowNs && awaitsOwnWrites(awaited));
-  const reads = catchUp(run, parts.awaiting, events, { boundMs: livenessBoundMs, givesUp });
+    givesUpIf(run.clock.now() > slowNs && isAnyProbed(awaited, past));
+  const reads = catchUp(run, parts.awaiting, past, { boundMs: livenessBoundMs, givesUp });
   await recording.interpret(clients(reads), { final: true });
   return isWhole && recording.goesOn;
 }

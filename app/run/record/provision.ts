@@ -21,6 +21,7 @@ import { FULL_DISK } from '../../store/deployed.js';
 import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import type { EventLog } from './event-log.js';
 import { reviveNodes } from './run-nodes.js';
 
 /** The objects that the names in a plan refer to. */
@@ -56,7 +57,7 @@ export interface RunParts {
 export interface SuspectedLag {
   readonly checkers: readonly Checker[];
   /** Checks the history with its final reads. */
-  isViolated(events: readonly Op[]): Promise<boolean>;
+  isViolated(log: EventLog): Promise<boolean>;
 }
 
 /** Checks the history of a run that is still going on. */

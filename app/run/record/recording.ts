@@ -17,6 +17,7 @@ import { livenessBoundOf } from '../../store/timing.js';
 import { Activity } from './activity.js';
 import { started } from './deadlines.js';
 import { DisruptionWatch } from './disruption-watch.js';
+import { EventLog } from './event-log.js';
 import { earlyEndNote, FailFast } from './fail-fast.js';
 import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
 import { aiming, atMoment } from './moments.js';
@@ -44,8 +45,8 @@ export class Recording {
   readonly endedParts = new Set<string>();
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** The history so far, if the run may wait for nodes that lag, or confirm a suspicion. */
-  readonly events: Op[] = [];
+  /** It has the clients' events only if the run may wait for nodes that lag, or confirm a suspicion. */
+  readonly log = new EventLog();
   /** Aborts when the run is interrupted or halted, or the cluster is lost. */
   readonly halted: AbortSignal;
   /** Also aborts when a violation ends the load. The rest of the run then goes on. */
@@ -58,11 +59,14 @@ export class Recording {
   hasFinalReads = false;
   /** What the client has measured in its trial, if it does that. */
   limits: LimitsNote | undefined;
+  readonly #looksBack: boolean;
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
   readonly #shardNotes: ShardNotes;
   readonly #disruptions: DisruptionWatch | undefined;
   #progress = { words: '', atNs: -Infinity };
+  #events: Op[] | undefined;
+  #loadNs = 0;
   #latestRound: RoundEnd | undefined;
   #processes: readonly number[] | undefined;
   /** The number of calls to each nemesis. */
@@ -77,6 +81,7 @@ export class Recording {
   ) {
     this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
     this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
+    this.#looksBack = (parts.awaiting ?? parts.suspectedLag ?? parts.workload.confirm) !== undefined;
     this.activity = new Activity(parts.nemeses.flatMap(({ name, insideOperations }) => (insideOperations ? name : [])));
     this.#disruptions = plan.keepsLastWrites === true ? new DisruptionWatch(parts.nemeses) : undefined;
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
@@ -91,6 +96,11 @@ export class Recording {
     const watch = this.#disruptions;
     const run = this.limits === undefined ? this.run : { ...this.run, livenessBoundMs: this.livenessBoundMs };
     return watch === undefined ? run : { ...run, disruptions: () => watch.current };
+  }
+
+  /** All events of the log, in a list that grows from then on. Only plug-ins ask for it: see `Director.events`. */
+  get events(): readonly Op[] {
+    return (this.#events ??= this.log.all());
   }
 
   /** False once the run is interrupted or halted. */
@@ -118,6 +128,11 @@ export class Recording {
     return this.livenessBoundMs + this.answerMs;
   }
 
+  /** The time since the load began. */
+  get sinceLoadMs(): number {
+    return (this.run.clock.now() - this.#loadNs) / NS_PER_MS;
+  }
+
   /** How long a client waits for an answer. */
   get answerMs(): number {
     return this.limits?.requestMs ?? this.plan.callTimeoutMs;
@@ -140,6 +155,7 @@ export class Recording {
 
   begin(phase: Phase, limitMs?: number): void {
     this.#progress = { words: '', atNs: -Infinity };
+    if (phase === 'load') this.#loadNs = this.run.clock.now();
     this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
   }
@@ -249,8 +265,8 @@ export class Recording {
     this.activity.observe(op);
     this.#disruptions?.observe(op);
     if (isFaultEvent(op)) this.parts.workload.observeFault?.(op, this.run);
-    if ((this.parts.awaiting ?? this.parts.suspectedLag ?? this.parts.workload.confirm) !== undefined)
-      this.events.push(op);
+    if (this.#looksBack || !isClientOp(op)) this.log.add(op);
+    this.#events?.push(op);
     this.parts.interim?.observe(op);
     this.sinks.event?.(op);
     this.observer?.(op);

@@ -149,6 +149,9 @@ export class World implements StatementTap {
     };
     return {
       events,
+      notes: [],
+      keys: () => [],
+      operationsOn: () => [],
       signal: new AbortController().signal,
       note: (f, value) => void record({ process: 'runner', type: 'info', f, value }),
       call: async (process, { f, key = '', value }) => {

@@ -1,0 +1,117 @@
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
+import { jsonOf, parseJson } from '../../../src/history/json.js';
+import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
+
+/** Packing a block holds up the clients for a few milliseconds. */
+const BLOCK_EVENTS = 1000;
+/** Most runs and all searches are shorter, and so never pack anything. */
+const UNPACKED_EVENTS = 100_000;
+const FASTEST = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 } };
+
+/** The clients' events of a stretch of the run, as objects or as compressed lines of JSON. */
+type Block = Op[] | Uint8Array;
+
+/** Where the events of a key are. */
+interface Whereabouts {
+  readonly blocks: number[];
+  events: number;
+}
+
+/**
+ * The events of a run in progress, for those who must look back at some of its keys. The older events of the clients
+ * are compressed. The journal cannot serve, because it hides secrets, and simulations and trials have none.
+ */
+export class EventLog {
+  /** The events of the nemeses, the monitor and the runner. */
+  readonly notes: Op[] = [];
+  /** The number of the clients' events. */
+  size = 0;
+  readonly #blocks: Block[] = [];
+  readonly #byKey = new Map<Key | undefined, Whereabouts>();
+  readonly #unpackedBlocks: number;
+
+  /** The latest `unpackedEvents` stay as they are. */
+  constructor(unpackedEvents = UNPACKED_EVENTS) {
+    this.#unpackedBlocks = Math.max(1, Math.ceil(unpackedEvents / BLOCK_EVENTS));
+  }
+
+  /** In order of first use. Undefined stands for the operations without a key. */
+  get keys(): readonly (Key | undefined)[] {
+    return [...this.#byKey.keys()];
+  }
+
+  add(op: Op): void {
+    if (!isClientOp(op)) return void this.notes.push(op);
+    if (this.size++ % BLOCK_EVENTS === 0) this.#beginBlock();
+    const last = this.#blocks.length - 1;
+    (this.#blocks[last] as Op[]).push(op);
+    const where = this.#byKey.get(op.key);
+    if (where === undefined) return void this.#byKey.set(op.key, { blocks: [last], events: 1 });
+    where.events++;
+    if (where.blocks.at(-1) !== last) where.blocks.push(last);
+  }
+
+  /** The clients' events that have come since the log had this `size`. */
+  *since(size: number): Generator<Op> {
+    const first = Math.floor(size / BLOCK_EVENTS);
+    for (let block = first; block < this.#blocks.length; block++)
+      yield* this.#eventsIn(block).slice(block === first ? size % BLOCK_EVENTS : 0);
+  }
+
+  /** The clients' events on these keys, in order. */
+  *eventsOn(keys: Iterable<Key | undefined>): Generator<Op> {
+    const wanted = new Set(keys);
+    const blocks = new Set([...wanted].flatMap((key) => this.#byKey.get(key)?.blocks ?? []));
+    for (const block of [...blocks].sort((a, b) => a - b))
+      for (const op of this.#eventsIn(block)) if (wanted.has(op.key)) yield op;
+  }
+
+  /** The history with all its notes, but without the operations on other keys. */
+  excerpt(keys: Iterable<Key | undefined>): Op[] {
+    return [...this.notes, ...this.eventsOn(keys)].sort((a, b) => a.index - b.index);
+  }
+
+  /** The whole history. After a long run, it takes gigabytes. */
+  all(): Op[] {
+    return this.excerpt(this.#byKey.keys());
+  }
+
+  /** Divides keys into batches of at most this many events. A key that has more gets a batch of its own. */
+  *batches(keys: Iterable<Key | undefined>, mostEvents: number): Generator<readonly (Key | undefined)[], undefined> {
+    let batch: (Key | undefined)[] = [];
+    let room = mostEvents;
+    for (const key of keys) {
+      const events = this.#byKey.get(key)?.events ?? 0;
+      if (events > room && batch.length > 0) {
+        yield batch;
+        batch = [];
+        room = mostEvents;
+      }
+      batch.push(key);
+      room -= events;
+    }
+    if (batch.length > 0) yield batch;
+  }
+
+  #beginBlock(): void {
+    const old = this.#blocks.length - this.#unpackedBlocks;
+    if (old >= 0) this.#blocks[old] = packed(this.#eventsIn(old));
+    this.#blocks.push([]);
+  }
+
+  #eventsIn(number: number): readonly Op[] {
+    const block = this.#blocks[number] as Block;
+    return Array.isArray(block) ? block : unpacked(block);
+  }
+}
+
+function packed(events: readonly Op[]): Uint8Array {
+  const lines = events.map((op) => jsonOf(op));
+  // The copy lets go of the larger buffer that zlib has written into.
+  return new Uint8Array(brotliCompressSync(lines.join('\n'), FASTEST));
+}
+
+function unpacked(block: Uint8Array): readonly Op[] {
+  const lines = brotliDecompressSync(block).toString().split('\n');
+  return lines.map((line) => parseJson(line) as Op);
+}
