@@ -5,7 +5,7 @@ import { decisiveFindings } from '../app/analysis/results.js';
 import { clusters, systems } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
 import { checkedParts } from '../app/run/controller/record-task.js';
-import { judgeInterim } from '../app/run/judge/interim.js';
+import { RunningJudge } from '../app/run/judge/interim.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { planRun } from '../app/run/plan/plan.js';
 import { recordRun } from '../app/run/record/record.js';
@@ -63,13 +63,14 @@ function isWanted({ name, survives, kind }: BugInfo): boolean {
 /** Simulates a run that ends at its first violation, as a real one does. */
 async function simulate(plan: StoredPlan): Promise<Ran> {
   const ops: Op[] = [];
+  const judge = new RunningJudge(plan);
   let checked = 0;
   const check = async (isAudited: boolean) => {
     if (ops.length < GROWTH * checked) return undefined;
     checked = ops.length;
-    return judgeInterim(plan, [...ops], isAudited);
+    return judge.check(isAudited);
   };
-  const parts = { ...checkedParts(plan), interim: { observe: () => undefined, check } };
+  const parts = { ...checkedParts(plan), interim: { observe: (op: Op) => judge.observe(op), check } };
   const outcome = await recordRun(plan, parts, { runId: 'sim', runDir: '/run', event: (op) => ops.push(op) }, signal);
   return { ops, results: await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 }) };
 }

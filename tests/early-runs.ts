@@ -1,7 +1,7 @@
 /** Simulated runs that end early as real ones do. Their interim checks run on this thread, in virtual time. */
 import { History } from '../src/history/history.js';
 import { checkedParts } from '../app/run/controller/record-task.js';
-import { judgeInterim } from '../app/run/judge/interim.js';
+import { RunningJudge } from '../app/run/judge/interim.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import { planRun } from '../app/run/plan/plan.js';
 import type { RunParts } from '../app/run/record/provision.js';
@@ -24,8 +24,7 @@ export async function earlyRun(
   change: (parts: RunParts, ops: readonly Op[]) => Partial<RunParts> = () => ({}),
 ) {
   const ops: Op[] = [];
-  const interim = { observe: () => undefined, check: (isAudited: boolean) => judgeInterim(plan, [...ops], isAudited) };
-  const parts = { ...checkedParts(plan), interim };
+  const parts = { ...checkedParts(plan), interim: new RunningJudge(plan) };
   const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
   const outcome = await recordRun(plan, { ...parts, ...change(parts, ops) }, sinks, new AbortController().signal);
   const results = await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 });

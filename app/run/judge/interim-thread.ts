@@ -23,7 +23,7 @@ export interface InterimRequest {
   readonly isAudited?: boolean;
 }
 
-/** Runs `judgeInterim` on a worker thread, because a check on the main thread would hold up clients and relays. */
+/** Runs a `RunningJudge` on a worker thread, because a check on the main thread would hold up clients and relays. */
 export class InterimThread implements InterimJudge, AsyncDisposable {
   readonly #worker: Worker;
   readonly #ended = new AbortController();

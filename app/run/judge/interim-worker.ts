@@ -4,18 +4,18 @@ import { parseJson } from '../../../src/history/json.js';
 import type { Op } from '../../../src/history/op.js';
 import { usePlugins } from '../../registry/registered.js';
 import type { InterimRequest, InterimSetup } from './interim-thread.js';
-import { judgeInterim } from './interim.js';
+import { RunningJudge } from './interim.js';
 
 const { plan, plugins } = workerData as InterimSetup;
-const ready = usePlugins(plugins);
-const ops: Op[] = [];
 
-async function answer(history: readonly Op[], isAudited: boolean): Promise<void> {
-  await ready;
-  parentPort?.postMessage(await judgeInterim(plan, history, isAudited));
+/** The port holds the messages back until it has a listener. */
+async function serve(): Promise<void> {
+  await usePlugins(plugins);
+  const judge = new RunningJudge(plan);
+  parentPort?.on('message', ({ events, isAudited }: InterimRequest) => {
+    for (const text of events) judge.observe(parseJson(text) as Op);
+    if (isAudited !== undefined) void judge.check(isAudited).then((violation) => parentPort?.postMessage(violation));
+  });
 }
 
-parentPort?.on('message', ({ events, isAudited }: InterimRequest) => {
-  for (const text of events) ops.push(parseJson(text) as Op);
-  if (isAudited !== undefined) void answer([...ops], isAudited);
-});
+void serve();

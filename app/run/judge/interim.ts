@@ -1,5 +1,5 @@
 import { History } from '../../../src/history/history.js';
-import type { Op } from '../../../src/history/op.js';
+import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { deadlineIn } from '../../../src/time/deadline.js';
 import { LOST } from '../../analysis/lost-write.js';
@@ -10,7 +10,8 @@ import { titleOf } from '../../shared/findings.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { promisedCheckers } from '../../registry/promised.js';
-import type { InterimViolation } from '../record/provision.js';
+import { EventLog } from '../record/event-log.js';
+import type { InterimJudge, InterimViolation } from '../record/provision.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { isKnownIn } from './known.js';
@@ -34,37 +35,67 @@ export function takesPartialHistories(checker: Checker): boolean {
 }
 
 /**
- * Checks the history of a run that is still going on, with the checkers that allow it. If it ends with a whole audit,
- * the run can end there, so every finding counts. Otherwise only those do that no later event can undo.
+ * Checks the history of a run that is still going on, with the checkers that allow it. If they judge each key by
+ * itself, a check looks only at the keys that have new results, so its cost does not grow with the run.
  */
-export async function judgeInterim(
-  plan: StoredPlan,
-  ops: readonly Op[],
-  isAudited: boolean,
-): Promise<InterimViolation | undefined> {
-  const checkers = [...safetyCheckers(plan), ...trustedClientCheckers(History.from(ops))].filter(takesPartialHistories);
-  const history = History.from(ops);
-  const context = { ...LIMITS, ...planContext(plan, latestRound(ops)), deadline: deadlineIn(LIMITS.timeLimitMs) };
-  // The final check reports an error, with its remedy.
-  const judgement = await judge(checkers, history, context).catch(() => undefined);
-  const violations = (judgement?.outcomes ?? []).flatMap((outcome, i) => {
-    if (outcome.status !== 'judged' || outcome.result.valid !== false) return [];
-    const { summary, anomalies } = outcome.result;
-    const findings = isAudited ? anomalies : standing(checkers[i] as Checker, outcome.result, history);
-    return findings.length === 0 ? [] : { summary, ...consequencesOf(findings, plan) };
-  });
-  return (
-    violations.find((violation) => violation.isWanted) ??
-    violations.find((violation) => violation.isKnown !== true) ??
-    violations[0]
-  );
+export class RunningJudge implements InterimJudge {
+  readonly #checkers: readonly Checker[];
+  readonly #needsAllKeys: boolean;
+  readonly #log: EventLog;
+  readonly #changed = new Set<Key | undefined>();
+
+  constructor(private readonly plan: StoredPlan) {
+    this.#checkers = safetyCheckers(plan).filter(takesPartialHistories);
+    // Whether every part of a workload is broken shows only in the whole history.
+    const hasParts = workloadIn(plan).parts !== undefined;
+    this.#needsAllKeys = hasParts || this.#checkers.some(({ independentKeys }) => independentKeys !== true);
+    // It would save nothing to pack events that every check unpacks again.
+    this.#log = this.#needsAllKeys ? new EventLog(Infinity) : new EventLog();
+  }
+
+  observe(op: Op): void {
+    this.#log.add(op);
+    if (op.type !== 'invoke' && isClientOp(op)) this.#changed.add(op.key);
+  }
+
+  /**
+   * If the history ends with a whole audit, the run can end there, so every finding counts. Otherwise only those do
+   * that no later event can undo.
+   */
+  async check(isAudited: boolean): Promise<InterimViolation | undefined> {
+    const history = History.from(isAudited || this.#needsAllKeys ? this.#log.all() : this.#log.excerpt(this.#changed));
+    this.#changed.clear();
+    const violations = await this.#violationsIn(history, isAudited);
+    return (
+      violations.find((violation) => violation.isWanted) ??
+      violations.find((violation) => violation.isKnown !== true) ??
+      violations[0]
+    );
+  }
+
+  async #violationsIn(history: History, isAudited: boolean): Promise<readonly InterimViolation[]> {
+    const { plan } = this;
+    const checkers = [...this.#checkers, ...trustedClientCheckers(history).filter(takesPartialHistories)];
+    const deadline = deadlineIn(LIMITS.timeLimitMs);
+    const context = { ...LIMITS, ...planContext(plan, latestRound(history.notes)), deadline };
+    // The final check reports an error, with its remedy.
+    const judgement = await judge(checkers, history, context).catch(() => undefined);
+    return (judgement?.outcomes ?? []).flatMap((outcome, i) => {
+      if (outcome.status !== 'judged' || outcome.result.valid !== false) return [];
+      const { summary, anomalies } = outcome.result;
+      const findings = isAudited ? anomalies : standing(checkers[i] as Checker, outcome.result, history);
+      return findings.length === 0 ? [] : { summary, ...consequencesOf(findings, plan) };
+    });
+  }
 }
 
 /** A finding about an open operation waits for its outcome, which may change what the finding is. */
 export function standing(checker: Checker, { anomalies }: CheckResult, history: History): readonly Anomaly[] {
-  const unfinished = history.clientOperations().filter(({ completion }) => completion === undefined);
-  const open = new Set(unfinished.map(({ invoke }) => invoke.index));
-  return anomalies.filter((finding) => !finding.ops.some((event) => open.has(event)) && checker.stands?.(finding));
+  const isOpen = (event: number): boolean => {
+    const row = history.rowOf(event);
+    return row !== undefined && history.completedAt(row) === Infinity;
+  };
+  return anomalies.filter((finding) => !finding.ops.some(isOpen) && checker.stands?.(finding));
 }
 
 /** Until the final reads, a lost write looks like a stale read or the like. The final check tells them apart. */
