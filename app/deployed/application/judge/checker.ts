@@ -7,19 +7,20 @@ import { defined } from '../../../shared/defined.js';
 import { MAX_SENTENCE } from '../../../shared/findings.js';
 import { andList, clip, formatDuration, plural } from '../../../shared/text.js';
 import { APP_WORKLOAD, type TestResult } from '../../../store/app-tests.js';
-import { failureIn, serverErrorIn, unreadable, unsettledIn, type Failure } from './failure.js';
+import { failureIn, unreadable, unsettledIn, type Failure } from './failure.js';
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { adviceAbout, gapIn, warningsAbout } from './gaps.js';
 import { SecretNeeded } from './originals.js';
-import { endOf, isAction, isAnswered, isHeldKey, isLost, isSerialKey, readsOf, testOf } from '../round.js';
+import { endOf, isHeldKey, isLost, isSerialKey, readsOf } from '../round.js';
+import { keyOfRound, Rounds } from '../rounds.js';
 import { isAfterLoad } from '../serial/references.js';
-import { anomalyOf, lastActionOf, proofOf, simplestOf, type Failures, type Tracer } from './proofs.js';
+import { anomalyOf, proofOf, simplestOf, type Failures, type Tracer } from './proofs.js';
 import { gapInStepping, traceOf, warningAboutHeldError, warningAboutRestart, withoutSameHold } from './stepped.js';
 import { serialVerdict, wordsOfPass } from './serial/verdict.js';
+import { isRace, Review, ROUND_CHECK_MS, wasPlayed } from './review.js';
 import { holds } from './rules.js';
-import { courseOf, haveLasted, isCalm, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
+import { courseOf, haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
 
-const ROUND_CHECK_MS = 2000;
 const FEW_ROUNDS = 40;
 /** An application that has settled a round in this last share of the bound is still working off a backlog. */
 const BUSY_SHARE = 1 / 3;
@@ -36,6 +37,7 @@ export function checkerOf(file: AppFile): Checker {
     name: APP_WORKLOAD,
     description: 'Every round keeps the rules of its test and fits its model, or else fits a serial order.',
     judges: 'safety',
+    independentKeys: true,
     awaits: (history) => unsettledKeys(file, history).map((key) => ({ f: READ, key, value: null })),
     check: async (history, context) => check(file, history, context),
   };
@@ -44,21 +46,14 @@ export function checkerOf(file: AppFile): Checker {
 /** Waiting for a test that has failed anyway would only cost time. */
 function unsettledKeys(file: AppFile, history: History): readonly Key[] {
   return file.tests.flatMap((test) => {
-    const rounds = test.eventually === undefined ? [] : roundsOf(test, file, history);
-    const readable = rounds.filter((round) => !isLost(round));
-    const unsettled = readable.flatMap((round) => unsettledIn(test, round)?.wrong.invoke.key ?? []);
+    if (test.eventually === undefined) return [];
+    const rounds = Rounds.inHistory(test, history);
+    const unsettled = rounds.collect((round) =>
+      isLost(round) ? undefined : unsettledIn(test, round)?.wrong.invoke.key,
+    );
     const hasFailed = (round: Round): boolean => typeof failureIn(test, round, ROUND_CHECK_MS) === 'object';
     return unsettled.length === 0 || rounds.some(hasFailed) ? [] : unsettled;
   });
-}
-
-/** While a service is down, rounds end before any action has reached it. */
-function wasPlayed(round: Round): boolean {
-  return round.some((call) => isAction(call) && call.completion?.type !== 'fail');
-}
-
-function roundsOf(test: Test, file: AppFile, history: History): readonly Round[] {
-  return [...history.byKey()].flatMap(([key, calls]) => (testOf(key, file) === test ? [calls] : []));
 }
 
 /**
@@ -66,15 +61,16 @@ function roundsOf(test: Test, file: AppFile, history: History): readonly Round[]
  * stepped rounds after the load count too, because their calls are not repeated until they succeed.
  */
 export function brokenKeysOf(file: AppFile, history: History, context: CheckContext): ReadonlySet<Key> {
-  const course = courseOf(history.ops, context.livenessBoundMs);
+  const course = courseOf(history.notes, context.livenessBoundMs);
   const broken = file.tests.flatMap((test) => {
-    const rounds = roundsOf(test, file, history);
+    const rounds = Rounds.inHistory(test, history);
     const hasFailed = unreadableIn(rounds, course).length > 0;
-    const isDirected = ([first]: Round): boolean => isSerialKey(first?.invoke.key) || isHeldKey(first?.invoke.key);
-    const isLate = (round: Round): boolean => isDirected(round) && isAfterLoad(round, course);
-    return rounds.filter((round) => isLost(round) || isLate(round) || (hasFailed && !endsAnswered(round)));
+    const directed = rounds.where((key) => isSerialKey(key) || isHeldKey(key));
+    const late = directed.filter((round) => isAfterLoad(round, course));
+    const unanswered = rounds.troubled.filter((round) => isLost(round) || (hasFailed && !endsAnswered(round)));
+    return [...late.keys, ...unanswered.keys];
   });
-  return new Set(broken.flatMap(([first]) => first?.invoke.key ?? []));
+  return new Set(broken);
 }
 
 function endsAnswered(round: Round): boolean {
@@ -82,21 +78,24 @@ function endsAnswered(round: Round): boolean {
 }
 
 /** Once the errors of one round have lasted, no other is waited for, so all that still had errors have failed. */
-function unreadableIn(rounds: readonly Round[], course: Course): readonly Failure[] {
-  const lastServed = rounds.flatMap(readsOf).reduce((last, { invoke }) => Math.max(last, invoke.index), -1);
+function unreadableIn(rounds: Rounds, course: Course): readonly Failure[] {
+  const erring = rounds.troubled.filter((round) => lastErrorsOf(round).length > 0);
+  if (erring.length === 0) return [];
+  let lastServed = -1;
+  for (const round of rounds) lastServed = Math.max(lastServed, readsOf(round).at(-1)?.invoke.index ?? -1);
   // An error says something about its round only if another round was read after it.
   const errorsOf = (round: Round): Round => lastErrorsOf(round).filter((read) => endOf(read) < lastServed);
-  if (!rounds.some((round) => haveLasted(errorsOf(round), course))) return [];
-  return rounds.flatMap((round) => {
+  if (!erring.some((round) => haveLasted(errorsOf(round), course))) return [];
+  return erring.collect((round) => {
     const [first, ...others] = errorsOf(round);
     const wasRepeated = others.some(({ invoke }) => invoke.time >= course.finalNs);
-    return first !== undefined && wasRepeated ? unreadable([first, ...others], round) : [];
+    return first !== undefined && wasRepeated ? unreadable([first, ...others], round) : undefined;
   });
 }
 
 function check(file: AppFile, history: History, context: CheckContext): CheckResult {
-  const course = courseOf(history.ops, context.livenessBoundMs);
-  const judged = file.tests.map((test) => judgeIfPossible(test, roundsOf(test, file, history), course));
+  const course = courseOf(history.notes, context.livenessBoundMs);
+  const judged = file.tests.map((test) => judgeIfPossible(test, Rounds.inHistory(test, history), course));
   const tests = judged.map(({ result }) => result);
   const anomalies = judged.flatMap(({ result, failures }, rank) => (failures ? anomalyOf(result, failures, rank) : []));
   const facts = { anomalies, details: { tests, ...defined({ obstacles: course.stepping.summary?.obstacles }) } };
@@ -112,7 +111,7 @@ function check(file: AppFile, history: History, context: CheckContext): CheckRes
   return { ...facts, valid: 'unknown', summary, reason: { kind: 'too-little-evidence', ...reason } };
 }
 
-function judgeIfPossible(test: Test, rounds: readonly Round[], course: Course): Judged {
+function judgeIfPossible(test: Test, rounds: Rounds, course: Course): Judged {
   try {
     return judgeTest(test, rounds, course);
   } catch (error) {
@@ -124,12 +123,12 @@ function judgeIfPossible(test: Test, rounds: readonly Round[], course: Course): 
   }
 }
 
-function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged {
-  const outcomes = rounds.map((round) => failureIn(test, round, ROUND_CHECK_MS));
-  const unsettled = rounds.flatMap((round) => unsettledIn(test, round) ?? []);
+function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
+  const review = new Review(test, rounds, course);
+  const { unsettled, undecided } = review;
   const kinds = [
-    outcomes.filter((outcome) => typeof outcome === 'object'),
-    rounds.flatMap((round) => serverErrorIn(test, round, (call) => isCalm(call, course)) ?? []),
+    review.wrong,
+    review.serverErrors,
     unreadableIn(rounds, course),
     overdue(unsettled, test, rounds, course),
   ];
@@ -140,11 +139,7 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const tracer: Tracer = (one) => traceOf(one, test, rounds, course);
   const failure = wrongState ?? simplestOf(failures, course, tracer);
   const failed = states.length > 0 ? states.flatMap((one) => one.rounds) : failures.map(({ calls }) => calls);
-  const failedKeys = new Set(failed.map(([first]) => first?.invoke.key));
-  const hasFailed = ([first]: Round): boolean => failedKeys.has(first?.invoke.key);
-  // With rules, serial rounds only prepare the holds. They prove nothing about races.
-  const races = serial === undefined ? rounds.filter(([first]) => !isSerialKey(first?.invoke.key)) : rounds;
-  const played = [...new Set([...races.filter(wasPlayed), ...rounds.filter(hasFailed)])];
+  const counts = review.countsWith(new Set(failed.map(keyOfRound)));
   const warnings = [
     ...warningsAbout(rounds, course, failure),
     failure === undefined ? warningAboutHeldError(rounds, course) : undefined,
@@ -154,9 +149,7 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
   const stepped = course.stepping.countsOf(test.name);
   const common = {
     name: test.name,
-    rounds: played.length,
-    calmRounds: played.filter((round) => !hasFailed(round) && lastActionOf(round) < course.firstFault).length,
-    failedRounds: failedKeys.size,
+    ...counts,
     ...defined({ warning: warnings.join('; ') || undefined, compared: serial?.compared, stepped }),
   };
   if (failure !== undefined) {
@@ -170,23 +163,24 @@ function judgeTest(test: Test, rounds: readonly Round[], course: Course): Judged
     };
     return { result, failures: [failure, ...otherStates] };
   }
-  const undecided = outcomes.filter((outcome) => outcome === 'undecided').length;
+  const races = rounds.where((key) => isRace(test, key));
   const doubts = { undecided, unsettled: unsettled.length, course };
   const gap = gapInStepping(test, course) ?? gapIn(test, races, doubts) ?? serial?.gap;
   if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
-  const answers = `${plural(races.flat().filter(isAnswered).length, 'answer')} in ${plural(played.length, 'round')}`;
-  const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, played.length);
+  const answers = `${plural(review.answers, 'answer')} in ${plural(counts.rounds, 'round')}`;
+  const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, counts.rounds);
   // The run's own advice counts the scenarios of all tests without rules.
-  const isThin = serial === undefined && !course.stepping.isAll && played.length < FEW_ROUNDS;
+  const isThin = serial === undefined && !course.stepping.isAll && counts.rounds < FEW_ROUNDS;
   const thin = isThin && { advice: 'So few rounds easily miss a race: raise --time.' };
   return { result: { ...common, verdict: 'valid', text, ...thin } };
 }
 
 /** Keeps the unsettled rounds that have had their time. */
-function overdue(unsettled: readonly Failure[], test: Test, rounds: readonly Round[], course: Course): Failure[] {
+function overdue(unsettled: readonly Failure[], test: Test, rounds: Rounds, course: Course): Failure[] {
   const { finalNs, settleNs } = course;
   if (unsettled.length === 0) return [];
-  const busyUntilNs = rounds.reduce((last, round) => Math.max(last, lastSettlingNs(test, round)), 0);
+  let busyUntilNs = 0;
+  for (const round of rounds) busyUntilNs = Math.max(busyUntilNs, lastSettlingNs(test, round));
   const dueNs = Math.max(finalNs + WAITED_SHARE * settleNs, busyUntilNs + WAITED_SHARE * BUSY_SHARE * settleNs);
   const since = course.stepping.isAll ? 'later' : 'after the load';
   return unsettled.flatMap((failure) => {

@@ -17,6 +17,7 @@ import {
   statusOf,
   wasSkipped,
 } from '../round.js';
+import type { Rounds, Tally } from '../rounds.js';
 import { LOGIN_PAGE } from '../requests/meaning.js';
 import { holds } from './rules.js';
 import { stepsOf } from '../proof/steps.js';
@@ -47,55 +48,62 @@ const PAGE_FOR_FORM = 'A form came back with status 200 and a page instead of it
 const ERRORS_AS_ANSWER = "A response with GraphQL's errors counted as a success, but may be a refusal.";
 const IF_REFUSAL = "If so, export outcome and return 'refused' for it.";
 
-export function gapIn(test: Test, rounds: readonly Round[], doubts: Doubts): Gap | undefined {
+export function gapIn(test: Test, rounds: Rounds, doubts: Doubts): Gap | undefined {
   const { firstFault, stepping } = doubts.course;
   // A few holds must not hide that the load has tested nothing.
-  const ofLoad = rounds.filter((round) => stepping.of(round) === undefined);
+  const ofLoad = rounds.where((key) => !stepping.has(key));
   const gap = stepping.isAll ? undefined : gapInCalls(test, ofLoad, firstFault);
   if (gap === undefined) return gapInReads(test, rounds, doubts);
   // Without its setup, a round makes no calls, so that is the better explanation.
-  const setups = ofLoad.flat().filter(({ invoke }) => invoke.f === SETUP);
-  const failed = setups.filter((setup) => !isAnswered(setup));
-  if (2 * failed.length <= setups.length) return gap;
-  const text = `${showCount(failed.length)} of ${plural(setups.length, 'setup')} failed${suchAs(failed)}`;
+  const setups = ofLoad.tally(isSetup).count;
+  const failed = ofLoad.troubled.tally((call) => isSetup(call) && !isAnswered(call));
+  if (2 * failed.count <= setups) return gap;
+  const text = `${showCount(failed.count)} of ${plural(setups, 'setup')} failed${suchAs(failed.first)}`;
   return { text, advice: SETUP_ADVICE };
 }
 
-function gapInCalls(test: Test, rounds: readonly Round[], firstFault: number): Gap | undefined {
-  const calls = rounds.flat();
-  const callsOf = (f: string): Round => calls.filter(({ invoke }) => invoke.f === f);
+function gapInCalls(test: Test, rounds: Rounds, firstFault: number): Gap | undefined {
+  const wasCalled = (f: string, how: (call: Operation) => boolean = () => true): boolean =>
+    rounds.hasCall((call) => call.invoke.f === f && how(call));
   const needed = functionsOf(test);
-  const skipped = needed.find((f) => callsOf(f).length > 0 && callsOf(f).every(wasSkipped));
+  const skipped = needed.find((f) => wasCalled(f) && !wasCalled(f, (call) => !wasSkipped(call)));
   if (skipped !== undefined)
     return {
       text: `${skipped} was always skipped`,
       advice: 'Check when it calls api.skip. If it needs other actions before it, raise calls in this test.',
     };
-  const uncalled = needed.find((f) => callsOf(f).length === 0);
+  const uncalled = needed.find((f) => !wasCalled(f));
   if (uncalled !== undefined && isCompared(test))
     return { text: `${uncalled} was never called`, advice: 'Raise --time.' };
-  if (!calls.some((call) => isAction(call) && hasWorked(call)))
+  if (!rounds.hasCall((call) => isAction(call) && hasWorked(call)))
     return { text: 'no action succeeded', advice: 'Look at the errors of its calls in the report.' };
-  const idle = needed.find((f) => !callsOf(f).some(isAnswered));
+  const idle = needed.find((f) => !wasCalled(f, isAnswered));
   if (idle !== undefined) return { text: `${idle} was never answered`, advice: 'Look at its errors in the report.' };
-  const hasRace = (round: Round): boolean => overlapping(round).length < round.length;
-  const made = rounds.map((round) => round.filter((call) => !wasSkipped(call)));
-  if (!made.some(hasRace))
+  if (!rounds.some(hasRace))
     return { text: 'no two calls ran at the same time', advice: 'Raise --time, and remove any --concurrency.' };
   if (hasRules(test) || isCompared(test)) return undefined;
-  if (made.some((round) => hasRace(round.filter((call) => endOf(call) < firstFault)))) return undefined;
+  if (rounds.some((round) => hasRace(round.filter((call) => endOf(call) < firstFault)))) return undefined;
   return {
     text: 'no two calls ran at the same time before the first fault, after which noErrors checks nothing',
     advice: 'Raise --time, or add --nemesis none.',
   };
 }
 
-function gapInReads(test: Test, rounds: readonly Round[], { undecided, unsettled, course }: Doubts): Gap | undefined {
-  const lost = rounds.filter(isLost);
-  const denied = lost.flatMap((round) => round.find((call) => mayBeAboutData(call) && isCalm(call, course)) ?? []);
+function hasRace(round: Round): boolean {
+  const made = round.filter((call) => !wasSkipped(call));
+  return overlapping(made).length < made.length;
+}
+
+function isSetup({ invoke }: Operation): boolean {
+  return invoke.f === SETUP;
+}
+
+function gapInReads(test: Test, rounds: Rounds, { undecided, unsettled, course }: Doubts): Gap | undefined {
+  const lost = rounds.troubled.filter(isLost);
+  const denied = lost.collect((round) => round.find((call) => mayBeAboutData(call) && isCalm(call, course)));
   if (denied.length > 0)
     return {
-      text: `read was denied without any fault in ${plural(denied.length, 'round')}${suchAs(denied)}`,
+      text: `read was denied without any fault in ${plural(denied.length, 'round')}${suchAs(denied[0])}`,
       advice: 'If that status is an answer, name it in answeredBy. Otherwise let the sessions last longer.',
     };
   const isOpen = (round: Round): boolean => {
@@ -138,25 +146,28 @@ export function adviceAbout({ calls }: Failure): string | undefined {
 }
 
 /** `failure` is the one that the test's result shows, if any. */
-export function warningsAbout(rounds: readonly Round[], course: Course, failure?: Failure): readonly string[] {
+export function warningsAbout(rounds: Rounds, course: Course, failure?: Failure): readonly string[] {
   const isShown = failure?.broken === 'noErrors' || failure?.broken === 'read';
-  const unanswered = rounds.flat().filter((call) => !isAnswered(call) && isCalm(call, course));
-  const setups = unanswered.filter(({ invoke }) => invoke.f === SETUP);
-  const others = unanswered.filter((call) => !setups.includes(call));
+  const { troubled } = rounds;
+  const isUnanswered = (call: Operation): boolean => !isAnswered(call) && isCalm(call, course);
+  const unanswered = troubled.filter((round) => round.some(isUnanswered));
+  const setups = unanswered.tally((call) => isUnanswered(call) && isSetup(call));
+  const others = (test: (call: Operation) => boolean): Tally =>
+    unanswered.tally((call) => isUnanswered(call) && !isSetup(call) && test(call));
   // A race often ends in an exception, such as a violated constraint. That is no wrong answer, but worth knowing.
-  const crashed = isShown ? [] : others.filter((call) => statusOf(call) === 500);
-  const late = others.filter(({ completion }) => completion?.error?.code === 'timeout');
+  const crashed = others((call) => !isShown && statusOf(call) === 500);
+  const late = others(({ completion }) => completion?.error?.code === 'timeout');
   const warnings = [
     withoutFault(crashed, 'call', 'got status 500'),
     withoutFault(setups, 'setup', 'failed'),
     withoutFault(late, 'call', 'timed out'),
-    lostSessions(rounds.filter(isLost).length),
+    lostSessions(troubled.filter(isLost).length),
   ];
   return warnings.filter((warning) => warning !== undefined);
 }
 
-function withoutFault(calls: Round, noun: string, what: string): string | undefined {
-  return calls.length === 0 ? undefined : `${plural(calls.length, noun)} ${what} without any fault${suchAs(calls)}`;
+function withoutFault({ count, first }: Tally, noun: string, what: string): string | undefined {
+  return count === 0 ? undefined : `${plural(count, noun)} ${what} without any fault${suchAs(first)}`;
 }
 
 function lostSessions(count: number): string | undefined {
@@ -165,7 +176,7 @@ function lostSessions(count: number): string | undefined {
   return `${what} (if that status is an answer, name it in answeredBy)`;
 }
 
-function suchAs(calls: Round): string {
-  const step = stepsOf(calls.slice(0, 1)).at(-1);
+function suchAs(call: Operation | undefined): string {
+  const step = call && stepsOf([call]).at(-1);
   return step === undefined ? '' : `, such as ${step.request} → ${step.answer}`;
 }

@@ -1,9 +1,9 @@
 /** What stepping adds to the result of a test. */
 import { jsonOf } from '../../../../src/history/json.js';
-import type { Operation } from '../../../../src/history/op.js';
 import { andList } from '../../../shared/text.js';
 import type { Test } from '../file.js';
 import { endOf, statusOf } from '../round.js';
+import type { Rounds } from '../rounds.js';
 import { isAfterLoad } from '../serial/references.js';
 import { nameOf } from '../statements/patterns/timeline.js';
 import { JOB_NS } from '../stepping/notes.js';
@@ -12,17 +12,15 @@ import type { Gap } from './gaps.js';
 import type { WrongState } from './serial/wrong-state.js';
 import { beforeFaults, isCalm, type Course } from './unreadable.js';
 
-type Round = readonly Operation[];
-
 /** The statements of a failure. It has none if its round was not stepped, or if something else may be to blame. */
-export function traceOf(failure: Failure | WrongState, test: Test, rounds: readonly Round[], course: Course) {
+export function traceOf(failure: Failure | WrongState, test: Test, rounds: Rounds, course: Course) {
   if ('states' in failure) return failure.trace;
   const { calls, wrong, broken } = failure;
   const note = course.stepping.of(calls);
   if (note === undefined || (wrong.completion ?? wrong.invoke).time < note.fromNs) return undefined;
   if (endOf(wrong) < course.firstFault || isAfterLoad(calls, course)) return note.trace;
   if (broken !== 'eventually') return undefined;
-  const round = rounds.find(([first]) => first?.invoke.key === note.key) ?? [];
+  const [round = []] = rounds.withKeys([note.key]);
   const lastCalmNs = unsettledIn(test, beforeFaults(round, course))?.wrong.invoke.time ?? 0;
   return lastCalmNs >= note.toNs + JOB_NS ? note.trace : undefined;
 }
@@ -55,8 +53,8 @@ export function warningAboutRestart({ name }: Test, { stepping }: Course): strin
 }
 
 /** A deadlock or a violated constraint often ends in a 500, which fails only a test with `noErrors`. */
-export function warningAboutHeldError(rounds: readonly Round[], course: Course): string | undefined {
-  for (const round of rounds) {
+export function warningAboutHeldError(rounds: Rounds, course: Course): string | undefined {
+  for (const round of rounds.where((key) => course.stepping.has(key))) {
     const { trace, kind } = course.stepping.of(round) ?? {};
     const error = kind === 'hold' ? trace?.statements.find(({ isError }) => isError) : undefined;
     if (error === undefined || !round.some((call) => statusOf(call) === 500 && isCalm(call, course))) continue;

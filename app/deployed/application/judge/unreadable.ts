@@ -27,14 +27,14 @@ export interface Course {
 
 export type Recovery = Pick<Course, 'firstFault' | 'finalNs' | 'settleNs'>;
 
-export function courseOf(events: readonly Op[], settleMs: number): Course {
-  const fault = events.find(isFaultEvent);
+export function courseOf(notes: readonly Op[], settleMs: number): Course {
+  const fault = notes.find(isFaultEvent);
   return {
     firstFault: fault?.index ?? Infinity,
     firstFaultNs: fault?.time ?? Infinity,
-    finalNs: phaseStart(events, 'final')?.time ?? Infinity,
+    finalNs: phaseStart(notes, 'final')?.time ?? Infinity,
     settleNs: settleMs * NS_PER_MS,
-    stepping: new SteppingNotes(events),
+    stepping: new SteppingNotes(notes),
   };
 }
 

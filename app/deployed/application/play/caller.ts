@@ -11,6 +11,8 @@ const A_SETUP: PlannedCall = { f: SETUP, value: null };
 export class Caller {
   /** The rounds whose setup has failed. They have nothing to read. */
   readonly unprepared = new Set<string>();
+  /** The rounds in which it has made calls. Their user may clear them. */
+  readonly called = new Set<string>();
   #freeNs = 0;
 
   constructor(
@@ -43,6 +45,7 @@ export class Caller {
   }
 
   call(client: number, key: string, call: PlannedCall & { readonly pauseMs?: number }): Promise<Operation> {
+    this.called.add(key);
     return this.director.call(client, { ...call, key });
   }
 }

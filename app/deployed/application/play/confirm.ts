@@ -1,13 +1,13 @@
 /** The end of a run with tests without rules. It plays and reads what it takes to clear or to confirm each suspect. */
 import { groupBy } from '../../../../src/history/group-by.js';
-import { History } from '../../../../src/history/history.js';
-import { isClientOp, type Key, type Op, type Operation } from '../../../../src/history/op.js';
+import type { Key, Operation } from '../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { andList } from '../../../shared/text.js';
 import type { Trace } from '../../../store/stepping.js';
 import type { Test } from '../file.js';
 import { courseOf, type Course } from '../judge/unreadable.js';
-import { A_READ, endOf, isAction, isAnswered, isLost, serialKeyOf, testOf } from '../round.js';
+import { A_READ, endOf, isAction, isAnswered, isLost, serialKeyOf } from '../round.js';
+import { Rounds } from '../rounds.js';
 import { Comparison, disturbedIn } from '../serial/comparison.js';
 import type { Fit, Misfit } from '../serial/fit.js';
 import { distinct, nameOf, type Sequence } from '../serial/orders.js';
@@ -47,13 +47,10 @@ export class Confirmation {
   readonly #course: Course;
   readonly #endNs: number;
   readonly #unplayedEndNs: number;
-  readonly #events = new Map<Key, Op[]>();
-  readonly #rounds = new Map<Key, Round>();
   readonly #attempts = new Map<string, number>();
   readonly #repeated = new Set<Trace>();
   readonly #comparisons = new Map<Test, Comparison>();
   #serial = 0;
-  #seen = 0;
 
   constructor(
     private readonly tests: readonly Test[],
@@ -62,46 +59,76 @@ export class Confirmation {
     private readonly stepping: Stepping | undefined,
   ) {
     const { run, director } = caller;
-    this.#course = courseOf(director.events, run.livenessBoundMs ?? 0);
+    this.#course = courseOf(director.notes, run.livenessBoundMs ?? 0);
     const { finalNs, settleNs } = this.#course;
-    const loadNs = finalNs - (director.events.find(isClientOp)?.time ?? 0);
+    const [firstRound] = director.operationsOn(director.keys().slice(0, 1));
+    const loadNs = finalNs - (firstRound?.[0]?.invoke.time ?? 0);
     this.#endNs = run.clock.now() + LIMIT.settles * settleNs + LIMIT.shareOfLoad * loadNs;
     this.#unplayedEndNs = run.clock.now() + FOR_UNPLAYED.ms * NS_PER_MS + FOR_UNPLAYED.shareOfLoad * loadNs;
   }
 
   /** Returns the latest comparison of each test. */
   async play(): Promise<readonly Comparison[]> {
-    const { clock, showProgress } = this.caller.run;
-    let needs = this.#needsOf(this.tests);
-    while (needs.length > 0 && clock.now() < this.#endNs) {
-      const names = needs.map(({ test }) => test.name);
-      showProgress?.(`comparing ${andList(names, 3)} with serial orders`);
-      for (const one of needs) await this.#repeatHolds(one);
-      await this.#play(needs, 'repeats', this.#endNs);
-      await this.#play(needs, 'unplayed', this.#unplayedEndNs);
-      const dueMs = (Math.min(...needs.map(({ dueNs }) => dueNs)) - clock.now()) / NS_PER_MS;
-      await this.caller.sleep(Math.max(PAUSE_MS.least, Math.min(PAUSE_MS.most, dueMs)));
-      await this.#read(needs.flatMap(({ references }) => references));
-      await this.#read(needs.flatMap(({ suspects }) => suspects));
-      needs = this.#needsOf(needs.map(({ test }) => test));
+    let needs = this.#needsOfAllRounds(this.tests);
+    while (needs.length > 0 && this.#hasTime) {
+      const bases = new Map(this.#comparisons);
+      const tests = needs.map(({ test }) => test);
+      while (needs.length > 0 && this.#hasTime) {
+        await this.#meet(needs);
+        needs = this.#needsOf(needs.map(({ test }) => this.#updated(bases.get(test) as Comparison)));
+      }
+      // The new references may have changed what fits.
+      if (this.#hasTime) needs = this.#needsOfAllRounds(tests);
     }
     return [...this.#comparisons.values()];
   }
 
-  #needsOf(tests: readonly Test[]): readonly Needs[] {
-    this.#catchUp();
-    const course = { ...this.#course, stepping: new SteppingNotes(this.caller.director.events) };
-    const byTest = groupBy(this.#rounds, ([key]) => testOf(key, { tests }));
-    return tests.flatMap((test) => {
-      const comparison = new Comparison(test, byTest.get(test)?.map(([, round]) => round) ?? [], course);
-      this.#comparisons.set(test, comparison);
-      return this.#needsIn(comparison) ?? [];
-    });
+  get #hasTime(): boolean {
+    return this.caller.run.clock.now() < this.#endNs;
+  }
+
+  async #meet(needs: readonly Needs[]): Promise<void> {
+    const { clock, showProgress } = this.caller.run;
+    const names = needs.map(({ test }) => test.name);
+    showProgress?.(`comparing ${andList(names, 3)} with serial orders`);
+    for (const one of needs) await this.#repeatHolds(one);
+    await this.#play(needs, 'repeats', this.#endNs);
+    await this.#play(needs, 'unplayed', this.#unplayedEndNs);
+    const dueMs = (Math.min(...needs.map(({ dueNs }) => dueNs)) - clock.now()) / NS_PER_MS;
+    await this.caller.sleep(Math.max(PAUSE_MS.least, Math.min(PAUSE_MS.most, dueMs)));
+    await this.#read(needs.flatMap(({ references }) => references));
+    await this.#read(needs.flatMap(({ suspects }) => suspects));
+  }
+
+  #needsOfAllRounds(tests: readonly Test[]): readonly Needs[] {
+    this.caller.called.clear();
+    const keys = this.caller.director.keys();
+    return this.#needsOf(tests.map((test) => new Comparison(test, this.#roundsOf(test, keys), this.#courseNow)));
+  }
+
+  /** Leaves out the rounds that had fitted in `base`, which are most of a long run. */
+  #updated(base: Comparison): Comparison {
+    const { test, unresolved, resolved } = base;
+    const rounds = Rounds.of([...unresolved, ...this.#roundsOf(test, this.caller.called)]);
+    return new Comparison(test, rounds, this.#courseNow, resolved);
+  }
+
+  #roundsOf(test: Test, keys: Iterable<Key>): Rounds {
+    return Rounds.ofTest(test, keys, { read: (some) => this.caller.director.operationsOn(some) });
+  }
+
+  get #courseNow(): Course {
+    return { ...this.#course, stepping: new SteppingNotes(this.caller.director.notes) };
+  }
+
+  #needsOf(comparisons: readonly Comparison[]): readonly Needs[] {
+    for (const comparison of comparisons) this.#comparisons.set(comparison.test, comparison);
+    return comparisons.flatMap((comparison) => this.#needsIn(comparison) ?? []);
   }
 
   /** Undefined if nothing more can be learned. */
   #needsIn(comparison: Comparison): Needs | undefined {
-    const { test, findings, lagging, fits } = comparison;
+    const { test, findings, lagging } = comparison;
     const isPlayable = (sequence: Sequence): boolean => {
       const attempts = this.#attempts.get(test.name + nameOf(sequence)) ?? 0;
       return attempts - comparison.playedOf(sequence).length < MAX_SPOILED;
@@ -111,7 +138,7 @@ export class Confirmation {
     );
     const leaders = leadersOf(suspects.filter((suspect) => comparison.isSteady(suspect)));
     const hasTime = this.caller.run.clock.now() < this.#unplayedEndNs;
-    const open = hasTime ? fits.filter(({ verdict }) => verdict === 'open') : [];
+    const open = hasTime ? comparison.open : [];
     const unplayed = distinct(likeliestFirst(open).flatMap((fit) => comparison.unplayedOf(fit))).filter(isPlayable);
     const waiting = lagging.map(({ round }) => round).filter(isReadable);
     const mended = findings.length === 0 ? leadersOf(comparison.mendedByFaults) : [];
@@ -180,18 +207,6 @@ export class Confirmation {
       for (const job of queue) if (clock.now() < endNs) await work(job, client);
     };
     await Promise.all(Array.from({ length: Math.min(clients, concurrency) }, workAs));
-  }
-
-  #catchUp(): void {
-    const history = this.caller.director.events;
-    const fresh = history.slice(this.#seen).filter(isClientOp);
-    this.#seen = history.length;
-    for (const [key, ops] of groupBy(fresh, (op) => op.key)) {
-      if (key === undefined || testOf(key, { tests: this.tests }) === undefined) continue;
-      const events = [...(this.#events.get(key) ?? []), ...ops];
-      this.#events.set(key, events);
-      this.#rounds.set(key, History.from(events).operations);
-    }
   }
 }
 

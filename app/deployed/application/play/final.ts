@@ -1,5 +1,6 @@
 /** The calls after the faults. They show that the application has recovered, and what has become of each round. */
 import { clientNodes } from '../../../../src/control/cluster.js';
+import { streamed } from '../../../../src/generator/concat.js';
 import * as gen from '../../../../src/generator/index.js';
 import type { Key, Operation } from '../../../../src/history/op.js';
 import type { Run } from '../../../../src/plugin/system.js';
@@ -21,7 +22,7 @@ export function finalCalls(steering: Steering, keys: readonly Key[], run: Run): 
     return gen.fromArray(passing.map((test) => gen.fromIterable(lastRound(test, client, steering))));
   });
   const rereads = new Rereads(steering, keys, run);
-  const readers = onEach(run.concurrency, (client) => gen.fromIterable(rereads.callsOf(client)));
+  const readers = onEach(run.concurrency, (client) => streamed(rereads.callsOf(client)));
   return gen.phases(lastRounds, readers);
 }
 
@@ -65,6 +66,7 @@ interface Unread {
  * the last round of the same test. If that one is answered, the trouble is with the round, not the application.
  */
 class Rereads {
+  /** The rounds that have not been tried, with the oldest last. */
   readonly #fresh: Unread[];
   #failed: Unread[] = [];
   /** The tests with a round that can no longer be read. Their other rounds do not matter. */
@@ -81,7 +83,7 @@ class Rereads {
     private readonly run: Run,
   ) {
     const tests = steering.passing.filter(isLasting);
-    this.#fresh = keys.flatMap((key) => {
+    this.#fresh = keys.toReversed().flatMap((key) => {
       const test = testOf(key, { tests });
       return test === undefined || !steering.needsRereading(key) ? [] : { test, key, attempts: 0, dueNs: 0 };
     });
@@ -105,7 +107,7 @@ class Rereads {
   #take(): Unread | undefined {
     const isDue = (this.#failed[0]?.dueNs ?? Infinity) <= this.run.clock.now();
     const prefersFailed = ++this.#taken % 2 === 0 || this.#fresh.length === 0;
-    return isDue && prefersFailed ? this.#failed.shift() : this.#fresh.shift();
+    return isDue && prefersFailed ? this.#failed.shift() : this.#fresh.pop();
   }
 
   *#attempt(round: Unread, client: number): Iterable<gen.Generator> {

@@ -1,6 +1,6 @@
 /** Decides which test gets the next round. It judges each round as it ends, so it is the one part that is not pure. */
-import { History } from '../../../../src/history/history.js';
 import type { Key, Op, Operation } from '../../../../src/history/op.js';
+import { paired } from '../../../../src/history/pairing.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { plural, showCount } from '../../../shared/text.js';
@@ -133,7 +133,13 @@ export class Steering {
     this.#open.delete(process);
     this.#lastCalls.set(Number(process) % this.run.concurrency, call);
     if (f === SETUP) this.#settingUp.delete(key);
-    if (f === READ) this.#readErrors.set(key, errorsAfter(this.readErrorsOf(key), call));
+    if (f === READ) this.#noteRead(key, call);
+  }
+
+  #noteRead(key: Key, read: Operation): void {
+    const errors = errorsAfter(this.readErrorsOf(key), read);
+    if (errors.length === 0) this.#readErrors.delete(key);
+    else this.#readErrors.set(key, errors);
   }
 
   observeFault({ index, process, type, f, time }: Op): void {
@@ -167,7 +173,7 @@ export class Steering {
 
   /** The calls so far of a round that has not ended. */
   callsOf({ key }: Turn): readonly Operation[] {
-    return History.from(this.#events.get(key) ?? []).operations;
+    return paired(this.#events.get(key) ?? []);
   }
 
   #standingOf(test: Test): Standing {

@@ -1,4 +1,5 @@
 /** Makes a workload of the tests of a file. */
+import { streamed } from '../../../../src/generator/concat.js';
 import * as gen from '../../../../src/generator/index.js';
 import type { SteppingPlan } from '../../../../src/history/holds.js';
 import type { Run } from '../../../../src/plugin/system.js';
@@ -90,7 +91,7 @@ function load({ steering, interludes }: Load, run: Run): gen.Generator {
       yield* interlude;
     }
   }
-  return observedBy(steering, gen.fromIterable(parts()));
+  return observedBy(steering, streamed(parts()));
 }
 
 function observedBy(steering: Steering, calls: gen.Generator): gen.Generator {
@@ -118,6 +119,6 @@ function usualRounds(steering: Steering, { concurrency, rate }: Run, isOver: () 
       if (!steering.end(turn)) yield gen.sleep(UNSERVED_MS);
     }
   }
-  const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, gen.fromIterable(rounds())] as const);
-  return gen.reserve(others, gen.fromIterable(rounds()));
+  const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, streamed(rounds())] as const);
+  return gen.reserve(others, streamed(rounds()));
 }

@@ -1,17 +1,18 @@
 /** Compares all rounds of a test with its references, and says which misfits are beyond doubt. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Operation } from '../../../../src/history/op.js';
+import type { Key, Operation } from '../../../../src/history/op.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { Trace } from '../../../store/stepping.js';
 import type { Test } from '../file.js';
 import { beforeFaults, WAITED_SHARE, type Course } from '../judge/unreadable.js';
 import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
+import { keyOfRound, type Rounds } from '../rounds.js';
 import { rankOfKind } from '../stepping/notes.js';
 import { awaitsJob, fitOf, type Fit, type Misfit } from './fit.js';
 import { laggardsIn } from './lag.js';
 import { isInDoubt, nameOf, orderedCallsOf, type Sequence } from './orders.js';
 import { changedNsOf, isAfterLoad, lateReadsOf, referenceIn, References, type Reference } from './references.js';
-import { Repeats } from './repeats.js';
+import { ordersNameOf, Repeats } from './repeats.js';
 
 type Round = readonly Operation[];
 
@@ -28,30 +29,44 @@ export class Comparison {
   readonly references: References;
   /** The references that wait for a job, and may be read again. */
   readonly lagging: readonly Reference[];
-  /** The rounds that could be compared, or that only lack an order. */
-  readonly fits: readonly Fit[];
+  /** The rounds that lack an order. */
+  readonly open: readonly Fit[];
+  /** The number of rounds that simply fit, by the name of their orders. Nothing else is kept of them. */
+  readonly resolved: Map<string, number>;
+  /** All other rounds, including the references and the stepped ones. */
+  readonly unresolved: Round[] = [];
   /** The simplest come first. */
   readonly findings: readonly Finding[];
   /** The misfits that are neither confirmed nor like one that is, the simplest first. */
   readonly suspects: readonly Misfit[];
+  /** The keys of the references that are not judged themselves. */
+  readonly #models: ReadonlySet<Key>;
+  /** The fits of the unresolved rounds. */
+  readonly #kept: Fit[] = [];
+  readonly #played = new Map<string, readonly Reference[]>();
   readonly #repeats: Repeats;
   readonly #lateMisfits: readonly Misfit[];
 
+  /** `resolved` counts rounds that have been left out of `rounds`. */
   constructor(
     readonly test: Test,
-    readonly rounds: readonly Round[],
+    readonly rounds: Rounds,
     readonly course: Course,
+    resolved: ReadonlyMap<string, number> = new Map(),
   ) {
-    const serial = rounds.flatMap((round) => referenceIn(round, course) ?? []);
+    const serial = rounds.collect((round) => referenceIn(round, course));
     const laggards = laggardsIn(serial, course);
     const settled = serial.filter((reference) => !laggards.has(reference));
     this.references = new References(test, settled);
     this.lagging = [...laggards].filter(({ isUntouched }) => isUntouched);
     // A fault may have damaged a reference after its read, so that is judged like any other round.
-    const models = new Set(serial.filter(({ isUntouched }) => isUntouched).map(({ round }) => round));
-    this.fits = rounds.flatMap((round) => (models.has(round) ? [] : (fitOf(round, this.references) ?? [])));
-    this.#repeats = new Repeats(this.fits, this.references);
-    const misfits = this.#simplestFirst(this.fits.filter((fit) => fit.verdict === 'misfit'));
+    this.#models = new Set(serial.filter(({ isUntouched }) => isUntouched).map(({ round }) => keyOfRound(round)));
+    this.resolved = new Map(resolved);
+    const ofSerial = new Map(serial.map(({ round }) => [keyOfRound(round), round]));
+    for (const round of rounds) this.#sort(round, ofSerial.get(keyOfRound(round)));
+    this.open = this.#kept.filter(({ verdict }) => verdict === 'open');
+    this.#repeats = new Repeats(this.#kept, this.resolved, this.references);
+    const misfits = this.#simplestFirst(this.#kept.filter((fit) => fit.verdict === 'misfit'));
     this.#lateMisfits = misfits.filter(({ round }) => isAfterLoad(round, course));
     this.findings = [true, false].flatMap((atomic) => {
       const ofKind = misfits.filter(({ round }) => isAtomic(round) === atomic);
@@ -59,6 +74,14 @@ export class Comparison {
     });
     const explained = new Set(this.findings.flatMap((finding) => finding.misfits));
     this.suspects = misfits.filter((misfit) => !explained.has(misfit));
+  }
+
+  /** The rounds that could be compared. Each pass compares them again. */
+  *compared(): Generator<Fit> {
+    for (const round of this.rounds) {
+      const fit = this.#fitOf(round);
+      if (fit !== undefined && fit.verdict !== 'open') yield fit;
+    }
   }
 
   /** The serial rounds to play next for a misfit. There are none once it has had enough. */
@@ -74,7 +97,12 @@ export class Comparison {
   /** The references of a sequence, including those that lag. */
   playedOf(sequence: Sequence): readonly Reference[] {
     const name = nameOf(sequence);
-    return [...this.references.of(sequence), ...this.lagging.filter((reference) => reference.name === name)];
+    const played = this.#played.get(name) ?? [
+      ...this.references.of(sequence),
+      ...this.lagging.filter((one) => one.name === name),
+    ];
+    this.#played.set(name, played);
+    return played;
   }
 
   /** Whether a round's last two reads agree. */
@@ -105,7 +133,7 @@ export class Comparison {
   /** The stepped rounds that fit now, as they were before the faults. A restart may only have emptied a cache. */
   get mendedByFaults(): readonly Misfit[] {
     const { course, references } = this;
-    const stepped = this.fits.filter(({ verdict, round }) => verdict === 'fits' && course.stepping.of(round));
+    const stepped = this.#kept.filter(({ verdict, round }) => verdict === 'fits' && course.stepping.of(round));
     const earlier = stepped.flatMap(({ round }) => fitOf(beforeFaults(round, course), references) ?? []);
     return earlier.filter((fit) => fit.verdict === 'misfit').filter((misfit) => !awaitsJob(misfit, references));
   }
@@ -123,6 +151,23 @@ export class Comparison {
   /** The time from which a misfit can no longer be waiting for a job. */
   dueNsOf(misfit: Misfit): number {
     return this.calmSinceNsOf(misfit) + this.#waitNsOf(misfit);
+  }
+
+  #fitOf(round: Round): Fit | undefined {
+    return this.#models.has(keyOfRound(round)) ? undefined : fitOf(round, this.references);
+  }
+
+  /** `asReference` is the same round as the references have it, if they do. */
+  #sort(round: Round, asReference: Round | undefined): void {
+    const fit = this.#fitOf(asReference ?? round);
+    const isPlain = asReference === undefined && this.course.stepping.of(round) === undefined;
+    if (fit?.verdict === 'fits' && isPlain) {
+      const name = ordersNameOf(fit);
+      this.resolved.set(name, (this.resolved.get(name) ?? 0) + 1);
+      return;
+    }
+    this.unresolved.push(asReference ?? round);
+    if (fit !== undefined) this.#kept.push(fit);
   }
 
   #waitNsOf(misfit: Misfit): number {
@@ -146,7 +191,8 @@ export class Comparison {
     const lateNs = echo === undefined ? this.course.finalNs : changedNsOf(echo.round);
     return misfit.sequences.flatMap((sequence) => {
       const played = playedOf(sequence);
-      const hasLate = played.some(({ round: [first] }) => first !== undefined && first.invoke.time >= lateNs);
+      const hasLate =
+        played.findLast(({ round: [first] }) => first !== undefined && first.invoke.time >= lateNs) !== undefined;
       // Most fields that vary show it early, so the number grows in steps.
       const lacking = Math.min(needed - played.length, Math.max(1, played.length) ** 2);
       return Array.from({ length: Math.max(lacking, hasLate ? 0 : 1) }, () => sequence);

@@ -51,7 +51,7 @@ export function fitOf(round: Round, references: References): Fit | undefined {
   const { orders, isComplete } = ordersOf(orderedCallsOf(round));
   const sequences = distinct(orders.map(sequenceOf));
   const candidates = orders.flatMap((order) =>
-    references.of(sequenceOf(order)).map((reference) => ({ order, reference })),
+    references.samplesOf(sequenceOf(order)).map((reference) => ({ order, reference })),
   );
   const judged = { round, read, sequences, candidates };
   const alike = candidates.filter(({ reference }) => references.areAlike(read, reference.read));

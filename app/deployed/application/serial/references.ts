@@ -1,4 +1,5 @@
 /** The rounds that show what a sequence of actions should leave: one call at a time, and no fault. */
+import { groupBy } from '../../../../src/history/group-by.js';
 import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
 import { READ, type Test } from '../file.js';
@@ -9,6 +10,9 @@ import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order, type Sequenc
 import { Variation } from './variation.js';
 
 type Round = readonly Operation[];
+
+/** Without faults, chance makes ever more rounds serial. Of those that are alike, this many early and late ones do. */
+const SAMPLES = 50;
 
 export interface Reference {
   readonly round: Round;
@@ -86,7 +90,8 @@ interface Masked {
 export class References {
   readonly variation: Variation;
   readonly #bySequence = new Map<string, Reference[]>();
-  readonly #byRead = new Map<Operation, Masked>();
+  readonly #samples = new Map<string, readonly Reference[]>();
+  readonly #byRead = new WeakMap<Operation, Masked>();
   readonly #byText = new Map<string, Masked>();
 
   constructor(
@@ -104,6 +109,14 @@ export class References {
 
   of(sequence: Sequence): readonly Reference[] {
     return this.#bySequence.get(nameOf(sequence)) ?? [];
+  }
+
+  /** The references of a sequence, without most of those that only repeat the state and the statuses of others. */
+  samplesOf(sequence: Sequence): readonly Reference[] {
+    const name = nameOf(sequence);
+    const samples = this.#samples.get(name) ?? this.#sampled(this.of(sequence));
+    this.#samples.set(name, samples);
+    return samples;
   }
 
   maskOf(read: Operation): unknown {
@@ -125,6 +138,12 @@ export class References {
   /** Whether its state was another at an earlier read. */
   hasChanged(reference: Reference): boolean {
     return earlierReadsOf(reference).some((one) => !this.areAlike(one, reference.read));
+  }
+
+  #sampled(references: readonly Reference[]): readonly Reference[] {
+    const groups = groupBy(references, ({ read, calls }) => jsonOf([this.maskOf(read), calls.map(statusOf)]));
+    const surplus = new Set([...groups.values()].flatMap((alike) => alike.slice(SAMPLES, -SAMPLES)));
+    return references.filter((reference) => !surplus.has(reference));
   }
 
   /** Reads that are alike get the same object. */

@@ -16,8 +16,10 @@ export class Repeats {
   readonly #byOrders: ReadonlyMap<string, readonly Fit[]>;
   readonly #needed = new Map<string, number>();
 
+  /** `resolved` counts further rounds that fit, by the name of their orders. */
   constructor(
     fits: readonly Fit[],
+    private readonly resolved: ReadonlyMap<string, number>,
     private readonly references: References,
   ) {
     this.#byOrders = groupBy(fits, ordersNameOf);
@@ -34,10 +36,12 @@ export class Repeats {
   #inAll(misfit: Misfit): number {
     const { objection, fields } = misfit;
     if (objection !== undefined || fields.some((field) => this.#isTypical(misfit, field))) return LEAST.inAll;
-    const concurrent = this.#byOrders.get(ordersNameOf(misfit)) ?? [];
-    const odd = concurrent.filter((fit) => fit.verdict === 'misfit' && fit.fields.join() === fields.join());
+    const name = ordersNameOf(misfit);
+    const fits = this.#byOrders.get(name) ?? [];
+    const concurrent = fits.length + (this.resolved.get(name) ?? 0);
+    const odd = fits.filter((fit) => fit.verdict === 'misfit' && fit.fields.join() === fields.join());
     // Of m concurrent and s serial rounds, k odd ones are all concurrent with a chance of about (m / (m + s))^k.
-    const serial = concurrent.length * (UNUSUAL.chance ** (-1 / odd.length) - 1);
+    const serial = concurrent * (UNUSUAL.chance ** (-1 / odd.length) - 1);
     return Math.max(LEAST.inAll, Math.min(UNUSUAL.most, serial));
   }
 
@@ -56,6 +60,6 @@ export class Repeats {
   }
 }
 
-function ordersNameOf({ sequences }: Fit): string {
+export function ordersNameOf({ sequences }: Fit): string {
   return sequences.map(nameOf).sort().join();
 }

@@ -52,10 +52,10 @@ export class SteppingNotes {
   readonly #byKey: ReadonlyMap<Key | undefined, HeldNote>;
   readonly #disturbances: readonly HeldNote[];
 
-  constructor(events: readonly Op[]) {
-    const held = events.filter((op) => isRunnerNote(op, HELD)).map(({ value }) => value as HeldNote);
-    this.summary = events.find((op) => isRunnerNote(op, STEPPED))?.value as SteppedNote | undefined;
-    this.wasInterrupted = this.summary === undefined && phaseStart(events, 'step') !== undefined;
+  constructor(notes: readonly Op[]) {
+    const held = notes.filter((op) => isRunnerNote(op, HELD)).map(({ value }) => value as HeldNote);
+    this.summary = notes.find((op) => isRunnerNote(op, STEPPED))?.value as SteppedNote | undefined;
+    this.wasInterrupted = this.summary === undefined && phaseStart(notes, 'step') !== undefined;
     this.#byKey = new Map(held.map((note) => [note.key, note]));
     this.#disturbances = held.filter(isDisturbance);
   }
@@ -68,6 +68,11 @@ export class SteppingNotes {
   /** Undefined unless the round was to be interrupted. */
   of([first]: readonly Operation[]): HeldNote | undefined {
     return this.#byKey.get(first?.invoke.key);
+  }
+
+  /** Whether the round with this key was to be interrupted. */
+  has(key: Key): boolean {
+    return this.#byKey.has(key);
   }
 
   ofTest(name: string): readonly HeldNote[] {

@@ -18,21 +18,25 @@ interface Oddity {
   readonly fields: readonly string[];
 }
 
-export function warningAboutAnswers({ test, fits, references }: Comparison): string | undefined {
+export function warningAboutAnswers(comparison: Comparison): string | undefined {
+  const { test, references } = comparison;
   const variations = variationsOf(references);
-  const calm = fits.filter(({ verdict, round }) => verdict === 'fits' && !orderedCallsOf(round).some(isInDoubt));
   const hasJobs = references.all.some((reference) => references.hasChanged(reference));
   // A read may rightly come between an action and its job.
   const isHeeded = (call: Operation): boolean =>
     call.invoke.f === READ ? !hasJobs : test.ignore?.includes(answersOf(call)) !== true;
-  const oddities = calm.flatMap((fit) => {
+  let first: Oddity | undefined;
+  let alike = 0;
+  for (const fit of comparison.compared()) {
+    if (fit.verdict !== 'fits' || orderedCallsOf(fit.round).some(isInDoubt)) continue;
     const calls = racesIn(fit.round).flat().filter(isHeeded);
-    return calls.flatMap((call) => oddityOf(call, fit, references, variations.get(call.invoke.f)) ?? []);
-  });
-  const [first] = oddities;
+    const oddities = calls.flatMap((call) => oddityOf(call, fit, references, variations.get(call.invoke.f)) ?? []);
+    first ??= oddities[0];
+    alike += oddities.filter(({ call }) => call.invoke.f === first?.call.invoke.f).length;
+  }
   if (first === undefined) return undefined;
   const { f } = first.call.invoke;
-  const count = plural(oddities.filter(({ call }) => call.invoke.f === f).length, 'call');
+  const count = plural(alike, 'call');
   const where = first.fields.some(isWhole) ? '' : ` (${andList(first.fields, MAX_FIELDS)})`;
   return `${count} of ${f} got an answer that no serial order gives${where}, but the state was right`;
 }

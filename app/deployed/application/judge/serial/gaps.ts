@@ -5,6 +5,7 @@ import { SETUP } from '../../file.js';
 import { subjectOf, wordsOfMisfit } from '../../proof/states.js';
 import { NO_RESPONSE } from '../../requests/exchange.js';
 import { endOf, isAction, isAnswered, racesIn, statusOf } from '../../round.js';
+import type { Rounds } from '../../rounds.js';
 import { disturbedIn, hasSeveralWrites, isAtomic, type Comparison, type Finding } from '../../serial/comparison.js';
 import { idOf, type Fit } from '../../serial/fit.js';
 import { sequenceOf } from '../../serial/orders.js';
@@ -18,16 +19,25 @@ const ABOUT_429 =
 
 /** A race may end the server. The history shows only what came last, and not whether that was the cause. */
 export function outageIn({ rounds, course }: Comparison): Gap | undefined {
-  const calls = rounds.flat();
-  const lastAnswer = calls.filter(isAnswered).reduce((last, call) => Math.max(last, endOf(call)), -1);
-  const later = calls.filter(({ invoke }) => invoke.index > lastAnswer);
-  const isSilent = later.length > 0 && later.every(({ completion }) => completion?.error?.code === NO_RESPONSE);
-  if (!isSilent || course.firstFault < Infinity) return undefined;
-  const startOfRace = (round: readonly Operation[]): number => racesIn(round).at(-1)?.[0]?.invoke.index ?? Infinity;
-  const raced = rounds.filter((round) => startOfRace(round) < lastAnswer);
-  const [last] = raced.sort((a, b) => startOfRace(b) - startOfRace(a));
+  const isSilent = ({ completion }: Operation): boolean => completion?.error?.code === NO_RESPONSE;
+  const { troubled } = rounds;
+  if (course.firstFault < Infinity || !troubled.hasCall(isSilent)) return undefined;
+  let lastAnswer = -1;
+  for (const call of rounds.calls()) if (isAnswered(call)) lastAnswer = Math.max(lastAnswer, endOf(call));
+  const isLater = ({ invoke }: Operation): boolean => invoke.index > lastAnswer;
+  if (!troubled.hasCall(isLater) || troubled.hasCall((call) => isLater(call) && !isSilent(call))) return undefined;
+  const last = lastRaceBefore(lastAnswer, rounds);
   const sequel = last === undefined ? '' : `, and the last race of this test before that was ${subjectOf(last)}`;
   return { text: `the server stopped answering${sequel}`, advice: 'Its log may show whether a race has crashed it.' };
+}
+
+function lastRaceBefore(event: number, rounds: Rounds): readonly Operation[] | undefined {
+  let last: { readonly round: readonly Operation[]; readonly start: number } | undefined;
+  for (const round of rounds) {
+    const start = racesIn(round).at(-1)?.[0]?.invoke.index ?? Infinity;
+    if (start < event && start > (last?.start ?? -1)) last = { round, start };
+  }
+  return last?.round;
 }
 
 /** Why the comparison would have passed whatever the application did. */
@@ -39,7 +49,7 @@ export function blindnessOf(comparison: Comparison): Gap | undefined {
       advice: 'Let setup create a new entity each time, for example by putting the id of the round into its name.',
     };
   // After a cut, a call may still succeed, so a replay need not have any round that counts as disturbed.
-  const lacksRaces = !comparison.course.stepping.isAll && comparedRacesOf(comparison).length === 0;
+  const lacksRaces = !comparison.course.stepping.isAll && !hasComparedRace(comparison, () => true);
   if (references.all.length === 0 || lacksRaces)
     return {
       text: 'no round could be compared with its serial orders',
@@ -57,7 +67,7 @@ export function blindnessOf(comparison: Comparison): Gap | undefined {
 
 /** Why a test without a failure has not passed either. */
 export function doubtAbout(comparison: Comparison): Gap | undefined {
-  const { test, fits, findings, suspects, course } = comparison;
+  const { test, open, findings, suspects, course } = comparison;
   const suspect = suspects.find(({ round }) => isAtomic(round));
   if (suspect !== undefined)
     return {
@@ -65,18 +75,18 @@ export function doubtAbout(comparison: Comparison): Gap | undefined {
       advice: 'Start a new run, and let it finish. If the application is slow to work off its jobs, lower --rate.',
     };
   const isCalmRace = ({ round }: Fit): boolean => disturbedIn(round).some((call) => endOf(call) < course.firstFault);
-  const unexplained = fits.filter(({ verdict }) => verdict === 'open').filter(isCalmRace);
+  const unexplained = open.filter(isCalmRace);
   if (unexplained.length > 0)
     return {
       text: `the serial orders of ${plural(unexplained.length, 'round')} could not be played`,
       advice: throttledIn(comparison) > 0 ? ABOUT_429 : 'Look at the errors in the report, and let the run finish.',
     };
-  const races = comparedRacesOf(comparison);
-  const raced = new Set(races.flatMap(({ round }) => disturbedIn(round).map(({ invoke }) => invoke.f)));
-  const unraced = Object.keys(test.actions).filter((f) => !raced.has(f));
+  const hasRaced = (f: string): boolean =>
+    hasComparedRace(comparison, (round) => disturbedIn(round).some(({ invoke }) => invoke.f === f));
+  const unraced = Object.keys(test.actions).filter((f) => !hasRaced(f));
   if (unraced.length > 0 && !course.stepping.isAll)
     return { text: `${andList(unraced, MAX_ACTIONS)} never met another call`, advice: 'Raise --time.' };
-  if (findings.length === 0 || races.some(({ round }) => isAtomic(round))) return undefined;
+  if (findings.length === 0 || hasComparedRace(comparison, isAtomic)) return undefined;
   return {
     text: 'its actions make several writes, so they need not fit a serial order, and did not',
     advice: 'Give each write an action of its own, or add a rule.',
@@ -107,8 +117,9 @@ function warningAboutSteps({ shown }: Finding): string {
   return `${wordsOfMisfit(shown)}, which is no failure, because ${name} makes several writes`;
 }
 
-function comparedRacesOf({ fits }: Comparison): readonly Fit[] {
-  return fits.filter(({ verdict, round }) => verdict !== 'open' && disturbedIn(round).length > 0);
+function hasComparedRace(comparison: Comparison, test: (round: readonly Operation[]) => boolean): boolean {
+  for (const { round } of comparison.compared()) if (disturbedIn(round).length > 0 && test(round)) return true;
+  return false;
 }
 
 /** The actions that have never been seen to change anything that is compared. */
@@ -126,13 +137,18 @@ function idleActionsOf({ test, references }: Comparison): readonly string[] {
 
 function throttledIn({ rounds }: Comparison): number {
   const isThrottled = (call: Operation): boolean => isAction(call) && !isAnswered(call) && statusOf(call) === 429;
-  return rounds.flat().filter(isThrottled).length;
+  return rounds.troubled.tally(isThrottled).count;
 }
 
 /** The same id alone proves nothing, because each round may have its own user. */
 function sharesOneEntity({ rounds, references }: Comparison): boolean {
-  const setups = rounds.flat().filter(({ invoke, completion }) => invoke.f === SETUP && completion?.type === 'ok');
-  const ids = new Set(setups.map(idOf));
-  if (setups.length < 2 || ids.size > 1 || ids.has(undefined)) return false;
-  return references.of([]).some((reference) => references.hasChanged(reference));
+  const ids = new Set<string | undefined>();
+  let setups = 0;
+  for (const call of rounds.calls()) {
+    if (call.invoke.f !== SETUP || !isAnswered(call)) continue;
+    setups++;
+    ids.add(idOf(call));
+    if (ids.size > 1 || ids.has(undefined)) return false;
+  }
+  return setups > 1 && references.of([]).some((reference) => references.hasChanged(reference));
 }

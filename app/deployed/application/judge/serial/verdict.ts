@@ -1,11 +1,11 @@
 /** What the comparison with serial orders says about a test without rules. */
-import type { Operation } from '../../../../../src/history/op.js';
 import { defined } from '../../../../shared/defined.js';
 import { plural, showCount } from '../../../../shared/text.js';
 import type { TestResult } from '../../../../store/app-tests.js';
 import type { Test } from '../../file.js';
+import type { Rounds } from '../../rounds.js';
 import { Comparison } from '../../serial/comparison.js';
-import { nameOfScenario, scenarioNamesIn, scenariosOf } from '../../serial/scenarios.js';
+import { nameOfScenario, scenarioIn, scenariosOf } from '../../serial/scenarios.js';
 import { Traits } from '../../serial/traits.js';
 import { explain } from '../../statements/explain.js';
 import type { Gap } from '../gaps.js';
@@ -24,7 +24,7 @@ export interface SerialVerdict {
   readonly compared: Compared | undefined;
 }
 
-export function serialVerdict(test: Test, rounds: readonly (readonly Operation[])[], course: Course): SerialVerdict {
+export function serialVerdict(test: Test, rounds: Rounds, course: Course): SerialVerdict {
   const comparison = new Comparison(test, rounds, course);
   const findings = comparison.findings.filter(({ isAtomic }) => isAtomic);
   const failures = findings.map((finding) => wrongStateOf(finding, comparison));
@@ -45,17 +45,22 @@ export function serialVerdict(test: Test, rounds: readonly (readonly Operation[]
 }
 
 /** A scenario counts as played if its calls have overlapped, and the round could be compared. */
-function extentOf({ test, references, fits }: Comparison): Compared {
+function extentOf(comparison: Comparison): Compared {
+  const { test, references, open } = comparison;
   const traits = new Traits();
   for (const { round } of references.all) traits.learn(round);
   const planned = Object.values(scenariosOf(test, traits)).flat();
-  const compared = fits.filter(({ verdict }) => verdict !== 'open');
-  const names = scenarioNamesIn(compared.map(({ round }) => round));
+  const unplayed = new Set(planned.map(nameOfScenario));
+  for (const { round } of comparison.compared()) {
+    const scenario = scenarioIn(round);
+    if (scenario !== undefined) unplayed.delete(nameOfScenario(scenario));
+    if (unplayed.size === 0) break;
+  }
   return {
-    played: planned.filter((scenario) => names.has(nameOfScenario(scenario))).length,
+    played: planned.length - unplayed.size,
     planned: planned.length,
     varying: references.variation.varying,
-    ...defined({ ignored: test.ignore, openRounds: fits.length - compared.length || undefined }),
+    ...defined({ ignored: test.ignore, openRounds: open.length || undefined }),
   };
 }
 
