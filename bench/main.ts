@@ -1,5 +1,6 @@
 import { benchCampaign } from './campaign.js';
 import { benchCheckers } from './checkers.js';
+import { benchComposeLoad } from './compose-load.js';
 import { benchConsistency } from './consistency.js';
 import { benchDocker } from './docker.js';
 import { benchEtcd } from './etcd.js';
@@ -12,6 +13,7 @@ import { benchMaps } from './maps.js';
 import { benchPaxos } from './paxos.js';
 import { benchPower } from './power.js';
 import { benchReading } from './reading.js';
+import { benchRedisLoad } from './redis-load.js';
 import { benchServe } from './serve.js';
 import { benchSimulation } from './simulation.js';
 import { benchStartUp } from './start-up.js';
@@ -42,6 +44,8 @@ const BENCHES: Readonly<Record<string, () => Promise<unknown>>> = {
   power: async () => benchPower(),
   etcd: () => benchEtcd(),
   docker: () => benchDocker(),
+  'compose-load': () => benchComposeLoad(),
+  'redis-load': () => benchRedisLoad(),
   verdicts: () => benchVerdicts(),
 };
 

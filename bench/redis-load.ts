@@ -1,0 +1,84 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { showCount } from '../src/text.js';
+import { freePorts } from '../systems/shared/testing/free-ports.js';
+import { CONTROLLER, duringLoad } from './during-load.js';
+import { median } from './median.js';
+import { optionOf, runNode } from './whole-process.js';
+
+const CLIENT_FILE = fileURLToPath(new URL('../../examples/clients/redis.mjs', import.meta.url));
+const LOOP = fileURLToPath(new URL('./redis-loop-program.js', import.meta.url));
+const CLIENTS = '16';
+const SECONDS = 10;
+
+interface Cost {
+  readonly operations: number;
+  readonly processorSeconds: number;
+}
+
+/**
+ * Compares the processor time for an operation of faultline with that of a bare loop. Both call one Redis server as
+ * fast as they can, through the same client file. Each figure covers all threads from the first call to the last, and
+ * so includes the compiler's warm-up and faultline's checks during the load. They take turns, `--rounds=N` times.
+ */
+export async function benchRedisLoad(
+  print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),
+): Promise<void> {
+  if (spawnSync('redis-server', ['--version']).error !== undefined)
+    return print('Redis is not installed: apt-get install redis-server');
+  print(`driving Redis through a client file: ${CLIENTS} clients, no limit on the rate, ${SECONDS} s`);
+  const ratios: number[] = [];
+  await withRedis(async (port) => {
+    for (let round = 0; round < Number(optionOf('rounds') ?? 3); round++) {
+      const bare = await bareLoop(port);
+      const ours = await faultline(port);
+      ratios.push(microsecondsOf(ours) / microsecondsOf(bare));
+      print(`  bare loop ${shown(bare)}   faultline ${shown(ours)}`);
+    }
+  });
+  print(`faultline takes ${median(ratios).toFixed(1)} times the processor time of the bare loop for an operation`);
+}
+
+async function bareLoop(port: number): Promise<Cost> {
+  const { output } = await runNode([LOOP, CLIENT_FILE, String(port), CLIENTS, String(SECONDS)]);
+  return JSON.parse(output) as Cost;
+}
+
+async function faultline(port: number): Promise<Cost> {
+  const cwd = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+  const target = ['--at', `127.0.0.1:${port}`, '--client', CLIENT_FILE, '--workload', 'register'];
+  const load = ['--concurrency', CLIENTS, '--rate', '0', '--time', `${SECONDS}s`];
+  try {
+    const { operations, usage, exitCode } = await duringLoad([...target, ...load], { cwd });
+    if (exitCode !== 0) throw new Error(`the run on Redis ended with exit code ${exitCode}`);
+    return { operations, processorSeconds: usage.get(CONTROLLER) ?? NaN };
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+async function withRedis(work: (port: number) => Promise<void>): Promise<void> {
+  const [port = 0] = await freePorts(1);
+  const server = spawn('redis-server', ['--bind', '127.0.0.1', '--port', String(port), '--save', ''], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  try {
+    for await (const line of createInterface({ input: server.stdout })) if (line.includes('Ready to accept')) break;
+    await work(port);
+  } finally {
+    server.kill('SIGKILL');
+  }
+}
+
+function microsecondsOf({ operations, processorSeconds }: Cost): number {
+  return (processorSeconds * 1e6) / operations;
+}
+
+function shown(cost: Cost): string {
+  const rate = showCount(Math.round(cost.operations / SECONDS));
+  return `${microsecondsOf(cost).toFixed(1).padStart(6)} us CPU/op ${rate.padStart(7)} op/s`;
+}
