@@ -53,6 +53,7 @@ export { onSocketWrite } from './plugin/socket-writes.js';
 export { isTrialKey } from './plugin/trial-key.js';
 export { EVENTUAL } from './plugin/workload.js';
 export * from './text.js';
+export { pollerFor } from './control/http-polls.js';
 export { learnSecretsOfCommands } from './control/command-secrets.js';
 export { hide } from './secrets/hide.js';
 export { knownSecrets } from './secrets/known.js';

@@ -1,6 +1,5 @@
-import { Agent, request } from 'node:http';
-import { within } from '../time/within.js';
 import type { Cluster, Endpoint } from './cluster.js';
+import { HttpConnection } from './http-connection.js';
 import type { Exchange } from './machine.js';
 
 /** When to give up on an exchange. */
@@ -32,64 +31,79 @@ export function exchangerFor(cluster: Pick<Cluster, 'exchange'>, from?: string):
   };
 }
 
+/** Characters that would end a part of a request early. */
+const BREAKS_PATH = /\s/;
+const BREAKS_HEADER = /[\r\n]/;
+
 /** A keep-alive connection to each of several servers, for one request at a time. */
 export class HttpClient implements Exchanger {
-  readonly #agent = new Agent({ keepAlive: true, maxSockets: 2, maxFreeSockets: 2 });
+  /** By the address of its server. */
+  readonly #idle = new Map<string, HttpConnection>();
+  readonly #busy = new Set<HttpConnection>();
 
   exchange(
     method: 'GET' | 'POST',
     endpoint: Endpoint,
     path: string,
     body: unknown,
-    limit: ExchangeLimit,
-    extraHeaders: Readonly<Record<string, string>> = {},
+    { timeoutMs, signal }: ExchangeLimit,
+    extraHeaders?: Readonly<Record<string, string>>,
   ): Promise<Exchange> {
-    const signal = within(limit.timeoutMs, ...(limit.signal === undefined ? [] : [limit.signal]));
     return new Promise((resolve) => {
-      const text = body === undefined ? undefined : JSON.stringify(body);
-      const content =
-        text === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) };
-      const headers = { ...content, ...extraHeaders };
-      let connected = false;
-      const call = request(
-        { method, host: endpoint.host, port: endpoint.port, path, agent: this.#agent, headers, signal },
-        (response) => {
-          const chunks: Buffer[] = [];
-          response.on('data', (chunk: Buffer) => chunks.push(chunk));
-          response.on('error', (error) => resolve(lost(error, signal)));
-          response.on('end', () => resolve(answerOf(response.statusCode ?? 0, Buffer.concat(chunks).toString('utf8'))));
-        },
-      );
-      call.on('socket', (socket) => {
-        // The server may have closed a reused connection, but we must assume that anything written to it arrived.
-        connected = !socket.connecting;
-        if (socket.connecting)
-          socket.once('connect', () => {
-            connected = true;
-          });
+      if (signal?.aborted === true) return resolve({ kind: 'not-sent', message: 'no answer in time' });
+      const address = addressOf(endpoint);
+      const request = headOf(method, address, path, extraHeaders) + contentOf(method, body);
+      const connection = this.#take(address, endpoint);
+      const giveUp = (): void => connection.giveUp();
+      const timer = setTimeout(giveUp, timeoutMs);
+      signal?.addEventListener('abort', giveUp);
+      connection.send(request, (exchange) => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', giveUp);
+        this.#putBack(address, connection);
+        resolve(exchange);
       });
-      call.on('error', (error) =>
-        resolve(connected ? lost(error, signal) : { kind: 'not-sent', message: error.message }),
-      );
-      call.end(text);
     });
   }
 
+  /** Closes all connections. A later request opens a new one. */
   [Symbol.dispose](): void {
-    this.#agent.destroy();
+    for (const connection of [...this.#idle.values(), ...this.#busy]) connection.close();
+    this.#idle.clear();
+  }
+
+  #take(address: string, endpoint: Endpoint): HttpConnection {
+    const idle = this.#idle.get(address);
+    const connection = idle?.isOpen === true ? idle : new HttpConnection(endpoint);
+    this.#idle.delete(address);
+    this.#busy.add(connection);
+    return connection;
+  }
+
+  #putBack(address: string, connection: HttpConnection): void {
+    this.#busy.delete(connection);
+    if (this.#idle.has(address)) connection.close();
+    else if (connection.isOpen) this.#idle.set(address, connection);
   }
 }
 
-function lost(error: Error, signal: AbortSignal): Exchange {
-  return signal.aborted
-    ? { kind: 'lost', code: 'timeout', message: 'no answer in time' }
-    : { kind: 'lost', code: 'connection-lost', message: error.message };
+function addressOf({ host, port }: Endpoint): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-function answerOf(status: number, text: string): Exchange {
-  try {
-    return { kind: 'answer', status, body: JSON.parse(text) as unknown };
-  } catch {
-    return { kind: 'lost', code: 'bad-answer', message: `status ${status} with a body that is not JSON` };
+function headOf(method: string, address: string, path: string, headers: Readonly<Record<string, string>> = {}): string {
+  if (BREAKS_PATH.test(path)) throw new TypeError('the path of a request must not contain white space');
+  let head = `${method} ${path || '/'} HTTP/1.1\r\nHost: ${address}\r\nConnection: keep-alive\r\n`;
+  for (const [name, value] of Object.entries(headers)) {
+    if (BREAKS_HEADER.test(name + value)) throw new TypeError('a header of a request must not contain a line break');
+    head += `${name}: ${value}\r\n`;
   }
+  return head;
+}
+
+/** The headers that describe the body, the empty line, and the body. */
+function contentOf(method: string, body: unknown): string {
+  if (body === undefined) return method === 'POST' ? 'content-length: 0\r\n\r\n' : '\r\n';
+  const text = JSON.stringify(body);
+  return `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(text)}\r\n\r\n${text}`;
 }

@@ -11,7 +11,7 @@ import {
   type NodeStatus,
   type Run,
 } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { plural, pollerFor } from '../../src/internal.js';
 import {
   builtIn,
   CHOOSE_NODES,
@@ -196,8 +196,7 @@ function namesOf({ cluster }: Run, id: string, node: Node): ReadonlyMap<string |
 }
 
 async function statusFromRaft(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
-  using http = new HttpClient();
-  const raft = await raftStatusAt(http, node.endpoint('client'), signal);
+  const raft = await raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal);
   if (raft === undefined) return undefined;
   const names = namesOf(run, raft.id, node);
   // Behind a load balancer, one leader would look like two.

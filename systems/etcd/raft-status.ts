@@ -28,7 +28,7 @@ export type RaftStatus = z.infer<typeof raftSchema>;
  * Returns undefined if there is no answer. After a start, there is none until the member has reached a quorum.
  */
 export async function raftStatusAt(
-  http: Exchanger,
+  http: Pick<Exchanger, 'exchange'>,
   endpoint: Endpoint,
   signal: AbortSignal,
 ): Promise<RaftStatus | undefined> {

@@ -1,4 +1,5 @@
 import { exchangerFor, isRecord, type Node, type NodeStatus, type Run } from '../../src/index.js';
+import { pollerFor } from '../../src/internal.js';
 import { rankedNodes } from '../shared/ranked.js';
 import { peerUrlOf } from './command.js';
 import { Gateway, textOf } from './gateway.js';
@@ -41,9 +42,8 @@ export async function membersAt(gateway: Gateway, run: Run, signal: AbortSignal)
 
 /** Returns the node's status, or undefined if it does not respond in time. */
 export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
-  using http = exchangerFor(run.cluster);
   const [raft, members] = await Promise.all([
-    raftStatusAt(http, node.endpoint('client'), signal),
+    raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal),
     askMembers(node, run, signal),
   ]);
   if (raft === undefined || members === undefined) return undefined;
@@ -59,8 +59,7 @@ export async function statusOf(node: Node, run: Run, signal: AbortSignal): Promi
 /** Returns the names of the nodes that claim to be leader, highest term first. */
 export async function leadersOf(run: Run, signal: AbortSignal): Promise<readonly string[]> {
   return rankedNodes(run, async (node) => {
-    using http = exchangerFor(run.cluster);
-    const raft = await raftStatusAt(http, node.endpoint('client'), signal);
+    const raft = await raftStatusAt(pollerFor(run.cluster), node.endpoint('client'), signal);
     return raft !== undefined && raft.lead === raft.id ? raft.term : undefined;
   });
 }

@@ -1,14 +1,7 @@
 /** Adapter helpers for the bundled services, which install and start nodes and read their status. */
 import type { z } from 'zod';
-import {
-  exchangerFor,
-  FaultlineError,
-  waitUntil,
-  type ExchangeLimit,
-  type Node,
-  type Run,
-  type System,
-} from '../../src/index.js';
+import { FaultlineError, waitUntil, type ExchangeLimit, type Node, type Run, type System } from '../../src/index.js';
+import { pollerFor } from '../../src/internal.js';
 import { compiledWhenHot } from './compiled.js';
 import { pieceName, piecesAmong } from './disk/files.js';
 import { COPY, powerLoss } from './disk/power-loss.js';
@@ -24,8 +17,7 @@ export type StatusReader<T> = (node: Node, run: Run, limit: ExchangeLimit) => Pr
 export function statusReader<T>(schema: z.ZodType<T>): StatusReader<T> {
   const current = compiledWhenHot(schema);
   return async (node, run, limit) => {
-    using http = exchangerFor(run.cluster);
-    const exchange = await http.exchange('GET', node.endpoint('client'), '/status', undefined, limit);
+    const exchange = await pollerFor(run.cluster).exchange('GET', node.endpoint('client'), '/status', undefined, limit);
     return exchange.kind === 'answer' ? current().safeParse(exchange.body).data : undefined;
   };
 }
