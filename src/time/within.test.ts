@@ -31,10 +31,15 @@ describe('a deadline', () => {
     await expect.poll(() => signals.every(({ aborted }) => aborted)).toBe(true);
   });
 
-  it('leaves no listeners on a long-lived signal', () => {
+  it('shares one listener on a long-lived signal, and leaves none', async () => {
     const outer = new AbortController();
-    Array.from({ length: 50 }, () => within(60_000, outer.signal));
+    const signals = Array.from({ length: 50 }, () => within(5, outer.signal));
+    expect(getEventListeners(outer.signal, 'abort')).toHaveLength(1);
+    await expect.poll(() => signals.every(({ aborted }) => aborted)).toBe(true);
     expect(getEventListeners(outer.signal, 'abort')).toEqual([]);
+    const later = within(60_000, outer.signal);
+    outer.abort();
+    expect(later.aborted).toBe(true);
   });
 
   it('aborts with any of its signals, even one that is already aborted', () => {

@@ -1,15 +1,39 @@
+/** The deadlines that must abort with a signal. They share one listener, which the last of them removes. */
+const dependents = new WeakMap<AbortSignal, Set<AbortController>>();
+
 /**
  * Returns a signal that aborts after `timeoutMs`, or as soon as one of `signals` does.
  *
- * This avoids AbortSignal.timeout because in Node 20 a timeout signal passed to AbortSignal.any can be garbage
- * collected and never fire. Here the timer keeps its controller alive. AbortSignal.any is still used, because it leaves
- * no listeners on long-lived signals.
+ * In Node 20, a signal of AbortSignal.timeout can be garbage collected and never fire, and AbortSignal.any leaves an
+ * entry in each of its sources for good. Here the timer keeps its controller alive, and then removes every trace of it.
  */
 export function within(timeoutMs: number, ...signals: readonly AbortSignal[]): AbortSignal {
+  const aborted = signals.find((signal) => signal.aborted);
+  if (aborted !== undefined) return AbortSignal.abort(aborted.reason);
   const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(timeoutError(timeoutMs)), timeoutMs);
-  timer.unref();
-  return AbortSignal.any([...signals, deadline.signal]);
+  for (const signal of signals) follow(signal, deadline);
+  const expire = (): void => {
+    for (const signal of signals) unfollow(signal, deadline);
+    if (!deadline.signal.aborted) deadline.abort(timeoutError(timeoutMs));
+  };
+  setTimeout(expire, timeoutMs).unref();
+  return deadline.signal;
+}
+
+function follow(signal: AbortSignal, deadline: AbortController): void {
+  const deadlines = dependents.get(signal) ?? new Set();
+  dependents.set(signal, deadlines.add(deadline));
+  if (deadlines.size === 1) signal.addEventListener('abort', abortDependents);
+}
+
+function unfollow(signal: AbortSignal, deadline: AbortController): void {
+  const deadlines = dependents.get(signal);
+  deadlines?.delete(deadline);
+  if (deadlines?.size === 0) signal.removeEventListener('abort', abortDependents);
+}
+
+function abortDependents(this: AbortSignal): void {
+  for (const deadline of dependents.get(this) ?? []) deadline.abort(this.reason);
 }
 
 /** The reason of a signal from `within` whose time is up. */
