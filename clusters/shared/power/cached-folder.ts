@@ -169,8 +169,7 @@ export class CachedFolder {
   /** An fsync of a file, or with `isDataOnly` an fdatasync. */
   syncFile(file: Entry, isDataOnly: boolean): void {
     const dirty = this.#dirty.get(file);
-    const hasGrown = (): boolean => dirty?.size !== fs.fstatSync(this.tree.open(file)).size;
-    if (this.#journaled.has(file) || (dirty !== undefined && (!isDataOnly || hasGrown()))) this.#commit();
+    if (this.#journal.length > 0 && this.#needsJournal(file, isDataOnly)) this.#commit();
     this.#syncedMs.set(file, this.#nowMs());
     this.#makeDurable(file);
     const place = this.tree.placeOf(file);
@@ -237,6 +236,13 @@ export class CachedFolder {
     };
     const places = distinctPlaces(undone);
     return { loss, atMs, places, entries: new Set([...changed, ...places.map(({ folder }) => folder)]) };
+  }
+
+  /** Whether a sync of the file commits the journal. */
+  #needsJournal(file: Entry, isDataOnly: boolean): boolean {
+    if (this.#journaled.has(file)) return true;
+    const dirty = this.#dirty.get(file);
+    return dirty !== undefined && (!isDataOnly || dirty.size !== fs.fstatSync(this.tree.open(file)).size);
   }
 
   /** Decides how much of the journal has reached the disk, and removes the rest from it. */

@@ -16,7 +16,7 @@ const KEEP_CACHE = 2;
 const SET = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32 };
 const ALLOCATE = { keepSize: 1, zeros: 2 | 16 };
 const RENAME_NOREPLACE = 1;
-const NOTHING = Buffer.alloc(0);
+export const NOTHING = Buffer.alloc(0);
 /** An ordinary user's namespace maps only one group, and the kernel refuses to write to a folder of any other. */
 const OWN_GROUP = process.getuid?.() === 0 ? undefined : process.getgid?.();
 
@@ -33,10 +33,18 @@ const CHANGES = /^(setattr|symlink|mk|remove|rename|link|write|fsync|create|fall
 
 /** A request of the kernel. Offsets count from the end of its header. */
 export class Request {
-  constructor(readonly bytes: Buffer) {}
+  readonly name: CallName | undefined;
 
-  get name(): CallName | undefined {
-    return OPCODES[this.bytes.readUInt32LE(4) as keyof typeof OPCODES];
+  constructor(
+    private readonly bytes: Buffer,
+    private readonly length = bytes.length,
+  ) {
+    this.name = OPCODES[bytes.readUInt32LE(4) as keyof typeof OPCODES];
+  }
+
+  /** A copy that stays valid when the next request is read. */
+  copy(): Request {
+    return new Request(Buffer.from(this.from(-BODY)));
   }
 
   get unique(): bigint {
@@ -71,7 +79,7 @@ export class Request {
   }
 
   from(at: number): Buffer {
-    return this.bytes.subarray(BODY + at);
+    return this.bytes.subarray(BODY + at, this.length);
   }
 
   /** The strings from this offset to the end. */

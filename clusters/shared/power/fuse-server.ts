@@ -14,13 +14,16 @@ import {
 import { holdsData } from '../../../src/internal.js';
 import { readOrEmpty } from '../fallback.js';
 import type { CachedFolder } from './cached-folder.js';
+import { readDevice } from './device.js';
 import { PAGE } from './dirty-file.js';
-import { FuseCalls, MOST_WRITTEN, pack, Request } from './fuse-calls.js';
+import { FuseCalls, MOST_WRITTEN, NOTHING, pack, Request } from './fuse-calls.js';
 import { BAIT, watchSyncs } from './sync-watch.js';
 
 const { EINTR, ENOSYS } = constants.errno;
 const { SIGKILL } = constants.signals;
 const HEADER = 16;
+/** Most answers fit here with their header, and so need no buffer of their own. */
+const SHORT_ANSWER = Buffer.alloc(256);
 const FORGET_FILE = 2;
 const FORGET_NAME = 3;
 const FROZEN_MS = 2000;
@@ -53,13 +56,10 @@ export class FuseServer implements WriteCache {
   }
 
   /** Serves until the folder is unmounted. */
-  serve(onUnmounted: () => void, buffer = Buffer.alloc(MOST_WRITTEN + PAGE)): void {
-    fs.read(this.#device, buffer, 0, buffer.length, null, (error, length) => {
-      if (error?.code === 'ENODEV' || error?.code === 'ECONNABORTED') return onUnmounted();
-      if (error === null) this.#receive(new Request(buffer.subarray(0, length)));
-      else if (!['ENOENT', 'EINTR', 'EAGAIN'].includes(error.code ?? '')) throw error;
-      this.serve(onUnmounted, buffer);
-    });
+  serve(onUnmounted: () => void): void {
+    const buffer = Buffer.alloc(MOST_WRITTEN + PAGE);
+    const onRequest = (length: number): void => this.#receive(new Request(buffer, length));
+    readDevice(this.#device, { buffer, onRequest, onUnmounted });
   }
 
   /** Makes `sync` and `syncfs` count, if that is possible here. */
@@ -125,8 +125,7 @@ export class FuseServer implements WriteCache {
       if (waiting !== undefined) this.#release(waiting);
     } else if (request.name === 'write' && request.entryId === this.#bait?.id)
       void this.#syncAll(request, this.#bait.dirty);
-    else if (this.#waiting !== undefined && request.canWait)
-      this.#waiting.set(request.unique, new Request(Buffer.from(request.bytes)));
+    else if (this.#waiting !== undefined && request.canWait) this.#waiting.set(request.unique, request.copy());
     else this.#answer(request);
   }
 
@@ -181,9 +180,17 @@ export class FuseServer implements WriteCache {
     if (body !== undefined) this.#reply(unique, 0, body);
   }
 
-  #reply(unique: bigint, error: number, body: Buffer = Buffer.alloc(0)): void {
+  #reply(unique: bigint, error: number, body: Buffer = NOTHING): void {
+    const length = HEADER + body.length;
+    SHORT_ANSWER.writeUInt32LE(length, 0);
+    SHORT_ANSWER.writeInt32LE(error, 4);
+    SHORT_ANSWER.writeBigUInt64LE(unique, 8);
     try {
-      fs.writevSync(this.#device, [pack(HEADER + body.length, error, unique), body]);
+      if (length > SHORT_ANSWER.length) fs.writevSync(this.#device, [SHORT_ANSWER.subarray(0, HEADER), body]);
+      else {
+        SHORT_ANSWER.set(body, HEADER);
+        fs.writeSync(this.#device, SHORT_ANSWER, 0, length);
+      }
     } catch (failure) {
       // The request is gone, because the folder is being unmounted.
       if ((failure as NodeJS.ErrnoException).code !== 'ENOENT') throw failure;

@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 
 /** The hidden folder in which removed files wait, because a power failure may bring them back. */
 const LIMBO = '.faultline-removed';
+const NOT_ASCII = /[\x80-\xff]/;
 const { O_RDWR, O_NOFOLLOW } = fs.constants;
 
 /** A name in a folder. Names are Latin-1 strings, which can hold any bytes. */
@@ -146,7 +147,8 @@ export class Tree {
 
 /** The path from the root, as text for people. */
 export function shown(place: Place | undefined): string {
-  return Buffer.from(relative(place), 'latin1').toString() || '.';
+  const path = relative(place);
+  return NOT_ASCII.test(path) ? Buffer.from(path, 'latin1').toString() : path || '.';
 }
 
 function relative(place: Place | undefined): string {
