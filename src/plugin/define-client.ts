@@ -112,9 +112,14 @@ export function defineClient<C, F extends string, Options = unknown>(
     return {
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
       async invoke(call, deadline) {
-        const key = call.key?.toString();
-        const { result, node } = await routing.call(context.node, key, () => client.invoke(call, deadline));
-        return node !== undefined && routes(run) ? { ...result, node } : result;
+        const followed = routing.follow(context.node, call.key?.toString());
+        try {
+          const outcome = await followed.run(() => client.invoke(call, deadline));
+          const node = followed.end();
+          return node !== undefined && routes(run) ? { ...outcome, node } : outcome;
+        } finally {
+          followed.end();
+        }
       },
     };
   };

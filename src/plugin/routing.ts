@@ -11,7 +11,14 @@ interface Scope {
   readonly home: Node;
   /** For a call: its key, and the nodes that were sent it. Undefined stands for any other server. */
   readonly key: string | undefined;
-  readonly asked: Set<Node | undefined>;
+  readonly asked: (Node | undefined)[];
+}
+
+export interface FollowedCall {
+  /** Runs the call, so that everything that it starts counts as its own. */
+  run<T>(work: () => T): T;
+  /** Returns the name of the only server that was sent the key meanwhile, if there is exactly one. Idempotent. */
+  end(): string | undefined;
 }
 
 const scopes = new AsyncLocalStorage<Scope>();
@@ -40,20 +47,20 @@ export class Routing implements Disposable {
 
   /** Runs work, such as connecting, for a client that was given this node. */
   as<T>(home: Node, work: () => T): T {
-    return scopes.run({ routing: this, home, key: undefined, asked: new Set() }, work);
+    return scopes.run({ routing: this, home, key: undefined, asked: [] }, work);
   }
 
-  /** Runs a call. Its `node` is the only server that was sent the key meanwhile, if there is exactly one. */
-  async call<T>(home: Node, key: string | undefined, work: () => Promise<T>): Promise<{ result: T; node?: string }> {
-    const call: Scope = { routing: this, home, key, asked: new Set() };
+  /** Follows a call, until its `end`. */
+  follow(home: Node, key: string | undefined): FollowedCall {
+    const call: Scope = { routing: this, home, key, asked: [] };
     this.#calls.add(call);
-    try {
-      const result = await scopes.run(call, work);
-      const [node] = call.asked;
-      return node === undefined || call.asked.size > 1 ? { result } : { result, node: node.name };
-    } finally {
-      this.#calls.delete(call);
-    }
+    return {
+      run: (work) => scopes.run(call, work),
+      end: () => {
+        this.#calls.delete(call);
+        return call.asked.length === 1 ? call.asked[0]?.name : undefined;
+      },
+    };
   }
 
   #note(socket: Socket, data: unknown): void {
@@ -61,12 +68,20 @@ export class Routing implements Disposable {
     if (scope?.routing !== this) return;
     // A driver may send or repeat a request in the background, where it could belong to any call.
     const calls = (this.#calls.has(scope) ? [scope] : [...this.#calls]).filter(({ key }) => contains(data, key));
+    const known = this.#nodes.get(socket);
+    if (known !== undefined && !socket.pending) return this.#noteSent(scope, calls, known);
     whenConnected(socket, (peer) => {
       const nodes = this.#nodes.get(socket) ?? nodesAt(peer, this.run);
       this.#nodes.set(socket, nodes);
-      this.isSeen ||= nodes.length > 0 && !nodes.includes(scope.home);
-      for (const { asked } of calls) asked.add(nodes.length === 1 ? nodes[0] : undefined);
+      this.#noteSent(scope, calls, nodes);
     });
+  }
+
+  /** `nodes` are those that the connection may lead to. */
+  #noteSent({ home }: Scope, calls: readonly Scope[], nodes: readonly Node[]): void {
+    this.isSeen ||= nodes.length > 0 && !nodes.includes(home);
+    const node = nodes.length === 1 ? nodes[0] : undefined;
+    for (const { asked } of calls) if (!asked.includes(node)) asked.push(node);
   }
 }
 

@@ -36,50 +36,54 @@ export class FileClient implements Client {
 
   /** Connects ahead of the first call, unless all calls go to the primary. */
   async open(signal: AbortSignal): Promise<void> {
-    if (this.#readsAtHome) await this.#connectionTo(this.home, signal);
+    if (this.#readsAtHome && !this.#connections.has(this.home)) await this.#connectTo(this.home, signal);
   }
 
+  /** Until a node is chosen and connected, the call cannot have had an effect. Usually, neither needs a wait. */
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
-    const attempt = await this.#attempt(call, signal);
-    const { outcome } = attempt;
-    if (outcome.type === 'ok') this.#nodeOf.set(call.f, attempt.node ?? this.home);
-    const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
-    const answerer = outcome.node ?? this.#answererOf(attempt);
-    return answerer === undefined ? redacted : { ...redacted, node: answerer };
+    const { session } = this;
+    let node: Node | undefined;
+    let connection: Client;
+    try {
+      node = this.#knownNodeFor(call) ?? (await session.writerFor(this.home, signal));
+      connection = this.#connections.get(node) ?? (await this.#connectTo(node, signal));
+    } catch (error) {
+      return this.#recorded(call, { outcome: this.#unsent(node, error), node });
+    }
+    const followed = session.routing.follow(node, session.storedKey(String(call.key ?? '')));
+    let outcome: Outcome;
+    try {
+      outcome = await followed.run(() => connection.invoke(call, signal));
+    } catch (error) {
+      followed.end();
+      return this.#recorded(call, { outcome: this.#outcomeOfError(call, error), node });
+    }
+    return this.#recorded(call, { outcome, node, routedTo: followed.end() });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#connections.values()].map((connection) => connection[Symbol.asyncDispose]()));
   }
 
-  /** Chooses a node and connects to it. Until that has succeeded, the call cannot have had an effect. */
-  async #attempt(call: Call, signal: AbortSignal): Promise<Attempt> {
-    let node: Node | undefined;
-    let connection: Client;
-    try {
-      node = await this.#nodeFor(call, signal);
-      connection = await this.#connectionTo(node, signal);
-    } catch (error) {
-      if (isUsageError(error)) throw error;
-      const code = node === undefined ? 'no-primary' : 'open-failed';
-      return { outcome: { type: 'fail', error: { code, message: this.session.describe(error) } }, node };
-    }
-    return this.#send(call, node, connection, signal);
+  #recorded({ f }: Call, attempt: Attempt): Outcome {
+    const { outcome } = attempt;
+    if (outcome.type === 'ok') this.#nodeOf.set(f, attempt.node ?? this.home);
+    const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
+    const answerer = outcome.node ?? this.#answererOf(attempt);
+    return answerer === undefined ? redacted : { ...redacted, node: answerer };
   }
 
-  async #send(call: Call, node: Node, connection: Client, signal: AbortSignal): Promise<Attempt> {
+  #unsent(node: Node | undefined, error: unknown): Outcome {
+    if (isUsageError(error)) throw error;
+    const code = node === undefined ? 'no-primary' : 'open-failed';
+    return { type: 'fail', error: { code, message: this.session.describe(error) } };
+  }
+
+  #outcomeOfError({ f }: Call, error: unknown): Outcome {
     const { session } = this;
-    try {
-      const key = session.storedKey(String(call.key ?? ''));
-      const routed = await session.routing.call(node, key, () => connection.invoke(call, signal));
-      return { outcome: routed.result, node, routedTo: routed.node };
-    } catch (error) {
-      if (isUsageError(error)) throw error;
-      if (error instanceof Failed)
-        return { outcome: { type: 'fail', error: failureOf(call.f, session.formOf(call.f), error) }, node };
-      const message = session.describe(error);
-      return { outcome: { type: 'info', error: { code: opErrorOf(error).code, message } }, node };
-    }
+    if (isUsageError(error)) throw error;
+    if (error instanceof Failed) return { type: 'fail', error: failureOf(f, session.formOf(f), error) };
+    return { type: 'info', error: { code: opErrorOf(error).code, message: session.describe(error) } };
   }
 
   /** The node to record with an outcome. Undefined means the client's own, or an unknown one if its driver routes. */
@@ -100,17 +104,16 @@ export class FileClient implements Client {
   }
 
   /** A message's handle and a reader's position belong to one connection, whichever node is the primary by now. */
-  async #nodeFor(call: Call, signal: AbortSignal): Promise<Node> {
+  #knownNodeFor(call: Call): Node | undefined {
     const { session, home } = this;
     const { follows = '', atPrimary = false } = session.formOf(call.f);
     const isLocal = !atPrimary && !session.isWrite(call) && this.#readsAtHome;
-    return this.#nodeOf.get(follows) ?? (isLocal ? home : session.writerFor(home, signal));
+    return this.#nodeOf.get(follows) ?? (isLocal ? home : session.knownWriterFor(home));
   }
 
-  async #connectionTo(node: Node, signal: AbortSignal): Promise<Client> {
+  async #connectTo(node: Node, signal: AbortSignal): Promise<Client> {
     const { session } = this;
-    const connection =
-      this.#connections.get(node) ?? (await session.routing.as(node, () => connectTo(session, node, signal)));
+    const connection = await session.routing.as(node, () => connectTo(session, node, signal));
     this.#connections.set(node, connection);
     return connection;
   }
@@ -127,10 +130,10 @@ async function connectTo(session: ClientFileSession, node: Node, signal: AbortSi
   const connection = await session.connect(node, signal);
   return {
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
-    invoke: async (call, deadline) => {
-      const form = session.formOf(call.f);
-      const answer = await session.call(call.f, connection, argumentsOf(form, session.asStored(call)), deadline);
-      return interpret(session, call, resultOf(session, call, answer));
+    invoke: (call, deadline) => {
+      const args = argumentsOf(session.formOf(call.f), session.asStored(call));
+      const answering = session.call(call.f, connection, args, deadline);
+      return answering.then((answer) => interpret(session, call, resultOf(session, call, answer)));
     },
   };
 }

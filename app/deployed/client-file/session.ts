@@ -51,6 +51,14 @@ export interface Answer {
   readonly status: number;
 }
 
+/** A search for the primary. */
+interface Lookup {
+  readonly node: Promise<Node>;
+  /** The result, once there is one. */
+  found?: Node;
+  expiresNs: number;
+}
+
 /** A client file during one run. All calls into the file go through it. */
 export class ClientFileSession {
   readonly workload: Workload;
@@ -74,7 +82,11 @@ export class ClientFileSession {
   #usesAddress = false;
   /** Set until the file has talked to a node of a copy, whose original may be listening nearby. */
   #mayMissCopy: boolean;
-  #primary: { readonly node: Promise<Node>; expiresNs: number } | undefined;
+  #primary: Lookup | undefined;
+  /** Deadlines do not keep the process alive, so it would exit silently on a promise that never settles. */
+  #keepAlive: NodeJS.Timeout | undefined;
+  /** How many calls of `guarded` are in progress. They share the timer. */
+  #guards = 0;
 
   constructor(
     readonly file: ClientFile,
@@ -149,13 +161,14 @@ export class ClientFileSession {
 
   /** Runs work on behalf of the runner. Its errors name the file, and lose their passwords and their cause. */
   async guarded<T>(work: () => Promise<T>): Promise<T> {
-    // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
-    using _alive = setInterval(() => undefined, 60_000);
+    if (this.#guards++ === 0) this.#keepAlive = setInterval(() => undefined, 60_000);
     try {
       return await work();
     } catch (error) {
       const message = this.describe(error);
       throw isUsageError(error) ? mistake(`${this.file.path}: ${message}`, error.hint ?? '') : new Error(message);
+    } finally {
+      if (--this.#guards === 0) clearInterval(this.#keepAlive);
     }
   }
 
@@ -165,21 +178,15 @@ export class ClientFileSession {
     if (perform === undefined) throw mistake(`the workload ${this.run.workload} calls ${f}`, `Export ${f}.`);
     signal.throwIfAborted();
     const watch = this.#watch();
-    using _peers = this.#mayMissCopy && this.isOnTrial ? watch.notePeers() : undefined;
-    const { mayNotWait } = this.formOf(f);
-    const work = (): Promise<unknown> =>
-      this.#enter(f, () => perform(connection.db, ...args, signal)).catch((error: unknown) => {
-        throw this.#withStatus(f, error, watch.status);
-      });
-    const { result, isEarly } = this.isOnTrial
-      ? await watch.runStrictly(this.file.path, work, signal, mayNotWait === 'if-unanswered')
-      : { result: await heeding(signal, watch.run(work)), isEarly: false };
-    if (isEarly && mayNotWait !== true)
-      throw mistake(
-        `${f} returned before the server answered`,
-        `Put await before every request in ${f}, and wait for the server's acknowledgment. ` +
-          'If the driver takes a callback, wrap the call in a promise.',
-      );
+    const work = (): unknown => perform(connection.db, ...args, signal);
+    let result: unknown;
+    if (this.isOnTrial) result = await this.#callOnTrial(f, watch, work, signal);
+    else
+      try {
+        result = await watch.runUntil(signal, work);
+      } catch (error) {
+        throw error === signal.reason ? error : this.#withStatus(f, error, watch.status);
+      }
     if (f !== 'setup') this.#requireAddress(f);
     this.#requireCopy(f, watch.peers);
     // The function may have caught the error.
@@ -232,16 +239,14 @@ export class ClientFileSession {
     return this.file.primary === undefined ? home : this.primary(signal);
   }
 
+  /** What `writerFor` would return, if that is known without waiting. */
+  knownWriterFor(home: Node): Node | undefined {
+    return this.file.primary === undefined ? home : this.#currentLookup()?.found;
+  }
+
   /** All clients share one lookup, so that the file is asked at most 10 times a second. */
   primary(signal: AbortSignal): Promise<Node> {
-    const { clock } = this.run;
-    if (this.#primary === undefined || clock.now() >= this.#primary.expiresNs) {
-      const node = outsideOfCalls(() => this.#findPrimary()).finally(
-        () => (lookup.expiresNs = clock.now() + PRIMARY_INTERVAL_NS),
-      );
-      const lookup: { node: Promise<Node>; expiresNs: number } = { node, expiresNs: Infinity };
-      this.#primary = lookup;
-    }
+    this.#primary = this.#currentLookup() ?? this.#lookUp();
     return heeding(signal, this.#primary.node);
   }
 
@@ -252,6 +257,39 @@ export class ClientFileSession {
     const answer = await this.#ask('ready', this.file.ready, watch, signal);
     if (answer === false) throw new Error('ready returned false');
     if (answer !== true) watch.throwIfInDoubt();
+  }
+
+  async #callOnTrial(f: string, watch: Watch, work: () => unknown, signal: AbortSignal): Promise<unknown> {
+    using _peers = this.#mayMissCopy ? watch.notePeers() : undefined;
+    const { mayNotWait } = this.formOf(f);
+    const entered = (): Promise<unknown> =>
+      this.#enter(f, work).catch((error: unknown) => {
+        throw this.#withStatus(f, error, watch.status);
+      });
+    const { result, isEarly } = await watch.runStrictly(
+      this.file.path,
+      entered,
+      signal,
+      mayNotWait === 'if-unanswered',
+    );
+    if (!isEarly || mayNotWait === true) return result;
+    throw mistake(
+      `${f} returned before the server answered`,
+      `Put await before every request in ${f}, and wait for the server's acknowledgment. ` +
+        'If the driver takes a callback, wrap the call in a promise.',
+    );
+  }
+
+  #currentLookup(): Lookup | undefined {
+    return this.run.clock.now() < (this.#primary?.expiresNs ?? 0) ? this.#primary : undefined;
+  }
+
+  #lookUp(): Lookup {
+    const node = outsideOfCalls(() => this.#findPrimary())
+      .then((found) => (lookup.found = found))
+      .finally(() => (lookup.expiresNs = this.run.clock.now() + PRIMARY_INTERVAL_NS));
+    const lookup: Lookup = { node, expiresNs: Infinity };
+    return lookup;
   }
 
   async #findPrimary(): Promise<Node> {

@@ -33,6 +33,21 @@ export class Watch {
     return strayErrors.run(this, async () => await work());
   }
 
+  /** Like `heeding` around `run`, with a fraction of the promises. In a scope, each of them is expensive. */
+  runUntil(signal: AbortSignal, work: () => unknown): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const stop = (): void => reject(signal.reason as Error);
+      const ending = (settle: (result: unknown) => void) => (result: unknown) => {
+        signal.removeEventListener('abort', stop);
+        settle(result);
+      };
+      // A query builder starts its work only when its `then` is called.
+      void strayErrors.run(this, () => Promise.resolve(work()).then(ending(resolve), ending(reject)));
+      if (signal.aborted) stop();
+      else signal.addEventListener('abort', stop);
+    });
+  }
+
   /** Until the result is disposed, adds to `peers` the TCP servers that the call writes to. */
   notePeers(): Disposable {
     const stop = this.#onWrite((socket) => whenConnected(socket, (peer) => this.peers.push(peer)));
