@@ -76,6 +76,18 @@ describe('JournalWriter and readHistory', () => {
     expect((await readHistory(join(folder, 'long'))).ops).toEqual([op]);
   });
 
+  it('write times and integers as JSON does', () => {
+    const path = join(folder, 'numbers.ndjson');
+    const numbers = [0, 0.5, 999_999_999, 1e9, 1e9 + 7, 2 ** 31, 3e9 + 0.25, 28_800e9 + 40, Number.MAX_SAFE_INTEGER];
+    using journal = new JournalWriter(path);
+    for (const n of numbers) journal.append({ index: 1, time: n, process: 0, type: 'ok', f: 'read', value: -n });
+    journal.flush();
+    const lines = numbers.map((n) =>
+      JSON.stringify({ index: 1, time: n, process: 0, type: 'ok', f: 'read', value: -n }),
+    );
+    expect(readFileSync(path, 'utf8')).toBe(`${lines.join('\n')}\n`);
+  });
+
   it('leave a readable prefix wherever the file is cut off', async () => {
     const ops: Op[] = Array.from({ length: 6 }, (_, index) => ({
       index,

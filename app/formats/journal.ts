@@ -3,6 +3,7 @@ import { FaultlineError, messageOf } from '../../src/errors.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
+import { NS_PER_S } from '../../src/time/clock.js';
 import { HISTORY_FORMAT } from './parse-op.js';
 
 export { readHistory, type ReadResult } from './read-history.js';
@@ -112,7 +113,7 @@ export class JournalWriter implements Disposable {
     const error = op.error === undefined ? '' : `,"error":${JSON.stringify(op.error)}`;
     const requests = op.requests === undefined ? '' : `,"requests":${JSON.stringify(op.requests)}`;
     const format = op.index === 0 ? `,"format":${HISTORY_FORMAT}` : '';
-    const head = `"index":${op.index},"time":${op.time},"process":${process},"type":"${op.type}"`;
+    const head = `"index":${op.index},"time":${timeText(op.time)},"process":${process},"type":"${op.type}"`;
     const tail = `${key}${node}${routed}${readOnly}${final}${pause}${error}${requests}${format}`;
     return `{${head},"f":${this.#quote(op.f)},"value":${this.#json(op)}${tail}}\n`;
   }
@@ -120,6 +121,7 @@ export class JournalWriter implements Disposable {
   #json(op: Op): string {
     const { value } = op;
     if (value === null || value === undefined) return 'null';
+    if (isSmallInteger(value)) return String(value);
     try {
       return jsonOf(value);
     } catch (error) {
@@ -152,6 +154,17 @@ export class JournalWriter implements Disposable {
 /** The text of a journal without its format number, to compare it with one that another version wrote. */
 export function withoutFormat(journal: string): string {
   return journal.replace(FIRST_LINE_WITH_FORMAT, '$1}\n');
+}
+
+function isSmallInteger(value: unknown): value is number {
+  return typeof value === 'number' && (value | 0) === value;
+}
+
+/** V8 prints two small integers much faster than one large number. */
+function timeText(ns: number): string {
+  if (!Number.isSafeInteger(ns) || ns < NS_PER_S) return String(ns);
+  const fraction = ns % NS_PER_S;
+  return `${(ns - fraction) / NS_PER_S}${String(fraction | 0).padStart(9, '0')}`;
 }
 
 function isExisting(error: unknown): boolean {

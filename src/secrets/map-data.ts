@@ -32,6 +32,7 @@ export function mapData(data: unknown, change: Change<Leaf>, rename: Rename = St
 
 /** Like `mapData`, for the strings alone. */
 export function mapStrings<T>(data: T, change: Change<string>, rename?: Rename): T {
+  if (typeof data !== 'string' && (typeof data !== 'object' || data === null)) return data;
   return mapData(
     data,
     (leaf, name, parent) => (typeof leaf === 'string' ? change(leaf, name, parent) : leaf),

@@ -54,7 +54,8 @@ export function finderOf(passwords: readonly string[], knownNames: readonly stri
   return (text: string): Span[] => {
     const spans: Span[] = [];
     for (const { anchor, pattern, isEverywhere } of known) {
-      if (!text.includes(anchor)) continue;
+      // `matchAll` copies its pattern, which costs more than the search.
+      if (!text.includes(anchor) || text.search(pattern) < 0) continue;
       for (const { index, 0: found } of text.matchAll(pattern))
         if (isEverywhere || stands(text, index)) spans.push([index, index + found.length]);
     }

@@ -103,7 +103,7 @@ class Interpreter implements WorkerHost {
     for (let thread = 0; thread < threads; thread++) this.#workers.set(thread, this.#clientWorker(thread));
     for (const [name, invoke] of nemeses)
       this.#workers.set(nemesisThread(name), new NemesisWorker(invoke, options.nemesisTimeoutMs ?? 60_000, this));
-    this.#alarm = new Alarm(clock, () => this.#pump());
+    this.#alarm = new Alarm(clock, () => this.#resume());
     this.#turnNs = clock.now();
     // Every paused worker listens to this signal. A high listener count is therefore not a leak.
     setMaxListeners(0, this.#end.signal);
@@ -171,6 +171,12 @@ class Interpreter implements WorkerHost {
     }
   }
 
+  /** Goes on after a wait, during which the timers and sockets have had their turn. */
+  #resume(): void {
+    this.#turnNs = this.clock.now();
+    this.#pump();
+  }
+
   /** Starts one operation. Returns false if none is due. */
   #begin(): boolean {
     if (this.ended.aborted) return false;
@@ -209,8 +215,7 @@ class Interpreter implements WorkerHost {
     promise.then(
       () => {
         this.#paused = false;
-        this.#turnNs = this.clock.now();
-        this.#pump();
+        this.#resume();
       },
       (error: unknown) => this.fail(error),
     );
