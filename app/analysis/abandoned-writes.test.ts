@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { lossesOf } from '../../checkers/lost/losses.js';
 import { disappearanceOf } from '../../src/history/abandoned-damage.js';
 import { faultsOf, History, type Op, type Operation } from '../../src/index.js';
-import { renderHtml } from '../report/html/render.js';
+import { renderHtml } from '../report/testing/render-html.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
 import { judgeRun } from '../run/judge/judge.js';
 

@@ -1,7 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { clocksNote } from '../../src/history/notes.js';
 import { SpanIndex, type Span } from '../../src/history/spans.js';
-import type { Distance, LogFile } from '../store/node-logs.js';
+import type { Distance } from '../store/log-blocks.js';
+import type { LogFile } from '../store/node-logs.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { readLine, type ReadLine } from '../shared/log-text.js';
 import { remembered } from '../shared/remembered.js';

@@ -1,15 +1,18 @@
-import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { rangesToRead, type ByteRange, type Distance } from './log-blocks.js';
 import { FILES, type RunFolder } from './run-folder.js';
 
 /** The number of lines kept from the start of each file, from its end, and from around a finding in between. */
 const FIRST = 2000;
 const LAST = 6000;
 const AROUND = 6000;
-
-/** How far a line is from the moments of interest, in any unit. Undefined for a line without a time. */
-export type Distance = (line: string) => number | undefined;
+/** Of a larger file, only some blocks are decoded. */
+const LARGE_BYTES = 2 * 1024 * 1024;
+/** Blocks are dated only roughly, so those around a finding have lines to spare. */
+const WANTED = { first: FIRST, last: LAST, around: 1.5 * AROUND };
 
 /** A file that a node or the runner has logged to. */
 export interface LogFile {
@@ -69,8 +72,12 @@ async function readLines(path: string, distanceOf?: Distance): Promise<Pick<LogF
   let around: { readonly at: number; readonly line: string; readonly distance: number }[] = [];
   let distance = Infinity;
   const nearest = (): typeof around => around.sort((a, b) => a.distance - b.distance || a.at - b.at).slice(0, AROUND);
+  let skipped: number;
   try {
-    for await (const line of createInterface({ input: createReadStream(path, 'utf8'), crlfDelay: Infinity })) {
+    const parts = statSync(path).size > LARGE_BYTES ? await rangesToRead(path, WANTED, distanceOf) : undefined;
+    skipped = parts?.skipped ?? 0;
+    const input = parts ? Readable.from(bytesIn(path, parts.ranges)) : createReadStream(path, 'utf8');
+    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
       if (line === '') continue;
       if (first.length < FIRST) {
         first.push(line);
@@ -90,6 +97,10 @@ async function readLines(path: string, distanceOf?: Distance): Promise<Pick<LogF
   const middle = nearest().sort((a, b) => a.at - b.at);
   return {
     lines: [...first, ...middle.map(({ line }) => line), ...last.slice(from), ...last.slice(0, from)],
-    omitted: Math.max(0, at - LAST) - middle.length,
+    omitted: skipped + Math.max(0, at - LAST) - middle.length,
   };
+}
+
+async function* bytesIn(path: string, ranges: readonly ByteRange[]): AsyncGenerator<Buffer> {
+  for (const { start, end } of ranges) yield* createReadStream(path, { start, end: end - 1 });
 }
