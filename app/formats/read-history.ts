@@ -39,6 +39,11 @@ export async function readHistory(
   return { ops, torn: reader.torn, renumbered: reader.renumbered };
 }
 
+/** The events that `readHistory` gives for a file, in batches, to bound memory. */
+export function historyBatches(path: string): AsyncGenerator<readonly Op[]> {
+  return new OpReader(path).batches(plainText(chunksOf(path, path), path));
+}
+
 /** Like `readHistory`, but takes `plainText` and yields batches, to bound memory. Calls `onTorn` at the end. */
 export async function* readBatches(
   chunks: AsyncIterable<Uint8Array>,
