@@ -5,7 +5,7 @@ import type { RunData } from '../app/report/browser/viewer/format.js';
 import { findingOf } from '../app/report/ci/finding.js';
 import { Progress } from '../app/report/console/progress.js';
 import { summaryText } from '../app/report/console/summary.js';
-import { renderHtml } from '../app/report/html/render.js';
+import { renderHtml } from '../app/report/testing/render-html.js';
 import { isWellFormed } from '../app/report/testing/well-formed.js';
 import { NodeNames } from '../app/store/node-names.js';
 import type { RunFolder } from '../app/store/run-folder.js';

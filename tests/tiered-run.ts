@@ -1,6 +1,6 @@
 /** Small runs of systems with tiers and groups, judged as real ones are. Times are in seconds. */
 import { History } from '../src/history/history.js';
-import type { ReportInput } from '../app/report/html/render.js';
+import type { RecordedRun } from '../app/report/testing/render-html.js';
 import { syntheticRun } from '../app/report/testing/synthetic-run.js';
 import { judgeRun } from '../app/run/judge/judge.js';
 import type { StoredPlan } from '../app/store/schema.js';
@@ -9,7 +9,7 @@ import { between, fault, historyOf, leads, note } from '../checkers/testing/tier
 import type { Instance } from '../src/control/deployment.js';
 import type { Scope } from '../src/history/scope.js';
 
-export type Run = Pick<ReportInput, 'plan' | 'run' | 'results' | 'ops'>;
+export type Run = Pick<RecordedRun, 'plan' | 'run' | 'results' | 'ops'>;
 
 const service = (label: string, tier = label): Instance => ({ service: tier, label, tier, hasClients: false });
 

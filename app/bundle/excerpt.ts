@@ -4,7 +4,6 @@ import { answeredBy, type Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
-import { operationsOf } from '../report/html/operations.js';
 import { leadingIncident, type Incident } from '../analysis/incident.js';
 import { nearness, placeLines, type LogLine } from '../analysis/log-lines.js';
 import { logText } from '../shared/log-text.js';
@@ -45,7 +44,7 @@ export async function excerptOf(
   const history = AnalyzedHistory.forReport(recorded, plan);
   const { spans } = history;
   const { names } = spans;
-  const finding = anomaly && findingsOf(results, history, operationsOf(history)).get(anomaly);
+  const finding = anomaly && findingsOf(results, history, { only: new Set([anomaly]) }).get(anomaly);
   if (finding === undefined) return undefined;
   const windows = windowsOf(finding, spans, leadingIncident(results, history));
   const isNear = ({ time }: LogLine): boolean => windows.some(([from, to]) => from <= time && time <= to);

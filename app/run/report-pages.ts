@@ -8,25 +8,30 @@ import { answerOf } from '../report/answer.js';
 import { clockChart } from '../report/charts/clock.js';
 import { latencyChart } from '../report/charts/latency.js';
 import { throughputChart } from '../report/charts/throughput.js';
-import { parseExplained, type Explained } from '../report/explain/explained.js';
+import { MOST_KEYS, parseExplained, type Explained } from '../report/explain/explained.js';
 import { EXPLAIN_FILE, explainHtml, walkHtml } from '../report/explain/render.js';
 import { remarksOf, walkedOf } from '../report/explain/walked.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
-import { operationsOf } from '../report/html/operations.js';
-import { renderHtml, type ReportInput } from '../report/html/render.js';
+import { renderReport, type ReportInput } from '../report/html/render.js';
+import { landmarksOf, timesOf } from '../report/long/moments.js';
+import { isLong } from '../report/long/room.js';
+import { SUMMARY_FILE } from '../report/long/summary.js';
 import { leadingIncident } from '../analysis/incident.js';
 import { nearness } from '../analysis/log-lines.js';
 import { MESSAGES_FILE, messagesHtml } from '../report/messages/render.js';
 import { AnalyzedHistory } from '../analysis/analyzed-history.js';
 import type { Spans } from '../analysis/spans.js';
 import { defined } from '../shared/defined.js';
-import { storyTimes } from '../shared/findings.js';
+import { eventsNamed, storyTimes } from '../shared/findings.js';
 import { readLogs, type LogFile } from '../store/node-logs.js';
 import { publicPlan } from '../store/plan-secrets.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredResults } from '../store/schema.js';
 import { namedResults } from '../report/named-results.js';
 import { explainOptionsOf } from './explain-options.js';
+
+/** The report of a long run has the logs near this many findings. */
+const LOGGED_FINDINGS = 8;
 
 /** The input for a run's report pages. */
 export interface JudgedRun extends Pick<ReportInput, 'plan' | 'run' | 'results'> {
@@ -43,24 +48,37 @@ export async function writePages(folder: RunFolder, stored: JudgedRun): Promise<
     results: namedResults(stored.results),
   };
   const { plan, run, results } = judged;
-  const { ops } = judged.history;
   const history = AnalyzedHistory.forReport(judged.history, plan);
   writeCharts(folder, history);
-  const findings = decisiveReportFindings(results, history);
+  const explained = parseExplained(results);
+  const findings = decisiveReportFindings(results, history, explained);
   const messages = messagesLink(folder, judged);
-  const explanation = writeExplanation(folder, judged, history, findings, messages);
+  const explanation = writeExplanation(
+    folder,
+    judged,
+    history,
+    explained.map((one) => withLoss(one, findings)),
+    messages,
+  );
   if (messages !== undefined) writeMessages(folder, judged, history);
   const bugs = (systems[plan.system]?.bugs ?? []).filter(({ name }) => plan.bugs.includes(name));
-  const logs = await logsAround(findings[0], folder, judged, history);
+  const logs = await logsAround(findings, folder, judged, history);
   const links = defined({ explanation, messages });
-  writeIfMissing(folder, FILES.report, renderHtml({ plan, run, results, ops, bugs, logs, ...links }, history));
+  const { page, summary } = renderReport({ plan, run, results, bugs, logs, ...links }, history);
+  if (summary !== undefined) writeIfMissing(folder, SUMMARY_FILE, JSON.stringify(summary));
+  writeIfMissing(folder, FILES.report, page);
 }
 
-/** The findings that decided the verdict, the simplest first, with their operations. */
-function decisiveReportFindings(results: StoredResults, history: AnalyzedHistory): readonly ReportFinding[] {
-  const anomalies = decisiveFindings(results);
+/** The simplest findings that decided the verdict and those that get explained, with their operations. */
+function decisiveReportFindings(
+  results: StoredResults,
+  history: AnalyzedHistory,
+  explained: readonly Explained[],
+): readonly ReportFinding[] {
+  const drawn = new Set(explained.slice(0, MOST_KEYS).map(({ finding }) => finding));
+  const anomalies = decisiveFindings(results).filter((anomaly, n) => n < LOGGED_FINDINGS || drawn.has(anomaly));
   if (anomalies.length === 0) return [];
-  const all = findingsOf(results, history, operationsOf(history));
+  const all = findingsOf(results, history, { only: new Set(anomalies) });
   return anomalies.flatMap((anomaly) => all.get(anomaly) ?? []);
 }
 
@@ -87,17 +105,17 @@ function writeExplanation(
   folder: RunFolder,
   { plan, results }: JudgedRun,
   history: AnalyzedHistory,
-  findings: readonly ReportFinding[],
+  explained: readonly Explained[],
   messages: string | undefined,
 ): string | undefined {
-  const operations = findings.length === 0 ? [] : history.clientOperations;
+  const walked = explained.length > 0 ? [] : walkedOf(decisiveFindings(results));
+  const drawn = [...explained.slice(0, MOST_KEYS).flatMap(({ finding }) => finding ?? []), ...walked];
+  const operations = history.operationsAt(drawn.flatMap(eventsNamed));
   const options = { ...explainOptionsOf(plan, results), report: FILES.report, messages, operations };
-  const explained = parseExplained(results).map((one) => withLoss(one, findings));
   if (explained.length > 0) {
     writeIfMissing(folder, EXPLAIN_FILE, explainHtml(explained, options));
     return EXPLAIN_FILE;
   }
-  const walked = walkedOf(decisiveFindings(results));
   if (walked.length === 0) return undefined;
   const circumstances = { spans: history.spans, nodes: nodeNames(results), log: [] };
   writeIfMissing(folder, EXPLAIN_FILE, walkHtml(walked, { ...options, circumstances, remarks: remarksOf(results) }));
@@ -114,8 +132,7 @@ function withLoss(explained: Explained, findings: readonly ReportFinding[]): Exp
 /** The trace is not stored, so a run that is checked again keeps the diagram that it has. */
 function writeMessages(folder: RunFolder, { plan, results, trace }: JudgedRun, history: AnalyzedHistory): void {
   if (trace.length === 0) return;
-  const { ops } = history;
-  const input = { trace: hideInRecord(trace), ops, anomalies: decisiveFindings(results), nodes: nodeNames(results) };
+  const input = { trace: hideInRecord(trace), anomalies: decisiveFindings(results), nodes: nodeNames(results) };
   const options = { answer: answerOf(results), report: FILES.report, shrunk: plan.script !== undefined };
   writeIfMissing(folder, MESSAGES_FILE, messagesHtml(input, options, history));
 }
@@ -124,17 +141,21 @@ function nodeNames({ nodes }: StoredResults): readonly string[] {
   return nodes.map(({ name }) => name);
 }
 
-/** Reads the logs. Of a long one, it keeps the lines near the finding. A simulation's report omits the runner's log. */
+/** Reads the logs, and of long ones the lines near the findings. A simulation's report omits the runner's log. */
 async function logsAround(
-  finding: ReportFinding | undefined,
+  [finding, ...others]: readonly ReportFinding[],
   folder: RunFolder,
   { plan, run, results }: JudgedRun,
   history: AnalyzedHistory,
 ): Promise<readonly LogFile[]> {
   const zeroWallMs = results.zeroWallMs ?? Date.parse(run.started);
   const incident = leadingIncident(results, history);
-  const moments = finding && [...momentsOf(finding, history.spans), ...(incident ? [incident.at.time] : [])];
-  const logs = await readLogs(folder, moments && nearness(moments, zeroWallMs));
+  const moments = finding ? [...momentsOf(finding, history.spans), ...(incident ? [incident.at.time] : [])] : [];
+  if (isLong(history.recorded, results)) {
+    moments.push(...others.slice(0, LOGGED_FINDINGS - 1).flatMap((other) => timesOf(other).slice(-1)));
+    moments.push(...landmarksOf(history).map(({ time }) => time));
+  }
+  const logs = await readLogs(folder, moments.length > 0 ? nearness(moments, zeroWallMs) : undefined);
   return plan.world === undefined ? logs : logs.filter(({ source }) => source !== 'runner');
 }
 

@@ -7,8 +7,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { AnalyzedHistory } from '../../app/analysis/analyzed-history.js';
 import { decisiveFindings } from '../../app/analysis/results.js';
 import { walkHtml } from '../../app/report/explain/render.js';
-import { operationsOf } from '../../app/report/html/operations.js';
-import { renderHtml } from '../../app/report/html/render.js';
+import { renderHtml } from '../../app/report/testing/render-html.js';
 import { longCycle, lostUpdate } from '../../app/report/testing/cycles.js';
 import { axeSerious, chromiumPath, launch, skipReason, watchErrors } from './browser.js';
 import { layoutProblems, outsideFirstView, PHONE } from './layout.js';
@@ -50,7 +49,7 @@ describe.skipIf(chromiumPath === undefined)(`a cycle of transactions${skipReason
     const findings = [lostUpdate({ brief: 'first' }), lostUpdate({ brief: 'second' })].flatMap(({ results }) =>
       decisiveFindings(results),
     );
-    const operations = operationsOf(AnalyzedHistory.from(lostUpdate().ops)).list;
+    const operations = [...AnalyzedHistory.from(lostUpdate().ops).clients];
     await open('walk.html', walkHtml(findings, { title: 'a file', operations }), '#finding=1');
     const state = async (): Promise<readonly unknown[]> => [
       await page.getByRole('status').textContent(),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderHtml, type ReportInput } from '../../app/report/html/render.js';
+import { renderHtml, type RecordedRun } from '../../app/report/testing/render-html.js';
 import { runWithProof, staleRead, stuckRun, type Call } from '../../app/report/testing/proofs.js';
 import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
 import { axeSerious, chromiumPath, launch, skipReason } from './browser.js';
@@ -43,7 +43,7 @@ describe.skipIf(chromiumPath === undefined)(`the first view of a report${skipRea
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function open(run: ReportInput): Promise<void> {
+  async function open(run: RecordedRun): Promise<void> {
     const file = join(folder, `${opened++}.html`);
     writeFileSync(file, renderHtml({ ...run, messages: 'messages.html' }));
     await page.goto(pathToFileURL(file).href);

@@ -5,10 +5,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import type { Browser, Page, ViewportSize } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { messagesHtml } from '../../app/report/messages/render.js';
 import { staleRead } from '../../app/report/messages/testing/stale-read.js';
 import { axeSerious, chromiumPath, launch, skipReason, watchErrors } from './browser.js';
 import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
+import { messagesPage } from '../../app/report/messages/testing/recorded.js';
 
 const FAULTLINE = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 const TIMEOUT_MS = 90_000;
@@ -49,9 +49,9 @@ describe.skipIf(chromiumPath === undefined)(`the message diagram${skipReason}`, 
     const input = staleRead({ seed: 1, more: true, busy: 3 });
     const report = 'report.html';
     const answer = { verdict: 'invalid', sentence: 'n1 returned 3, although 7 had been written.', extent: [] } as const;
-    writeFileSync(join(folder, 'stale.html'), messagesHtml(input, { answer, report, shrunk: true }));
+    writeFileSync(join(folder, 'stale.html'), messagesPage(input, { answer, report, shrunk: true }));
     const ops = input.ops.map((op) => (op.type === 'ok' ? { ...op, type: 'fail' as const } : op));
-    writeFileSync(join(folder, 'stuck.html'), messagesHtml({ ...input, ops }, { answer: STUCK, report }));
+    writeFileSync(join(folder, 'stuck.html'), messagesPage({ ...input, ops }, { answer: STUCK, report }));
     const run = 'test --cluster sim --seed 5 --time 4s --bug local-read --results'.split(' ');
     await execa(process.execPath, [FAULTLINE, ...run, folder], { reject: false, timeout: TIMEOUT_MS });
     browser = await launch();

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderHtml } from '../../app/report/html/render.js';
+import { renderHtml } from '../../app/report/testing/render-html.js';
 import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
 import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findingsHtml } from '../../app/report/explain/render.js';
-import { renderHtml } from '../../app/report/html/render.js';
+import { renderHtml } from '../../app/report/testing/render-html.js';
 import { staleRead } from '../../app/report/testing/proofs.js';
 import { simplestFirst } from '../../app/shared/findings.js';
 import { resultAnswer } from '../../app/shared/result-answer.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { renderHtml } from '../../app/report/html/render.js';
+import { renderHtml } from '../../app/report/testing/render-html.js';
 import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
 import type { Op } from '../../src/history/op.js';
 import { chromiumPath, launch, skipReason, watchErrors } from './browser.js';

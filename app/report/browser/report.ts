@@ -2,6 +2,7 @@ import { Charts } from './viewer/charts.js';
 import { connectControls, tellState } from './viewer/controls.js';
 import { EventList } from './viewer/event-list.js';
 import { loadRun } from './viewer/load.js';
+import { offerOtherStretch } from './viewer/other-stretch.js';
 import { goTo, keepAddress } from './viewer/place.js';
 import { followPointer } from './viewer/pointer.js';
 import { View } from './viewer/view.js';
@@ -14,6 +15,7 @@ async function start(): Promise<void> {
   const events = new EventList(view);
   connectControls(view);
   followPointer(view, charts);
+  offerOtherStretch(view);
   view.onChange(() => {
     charts.draw();
     events.update();
@@ -27,6 +29,8 @@ async function start(): Promise<void> {
     });
   }
   new ResizeObserver(() => view.changed()).observe(byId('stage'));
+  const { opening } = view.run;
+  if (opening !== undefined) view.show(opening.from, opening.to);
   goTo(view, location.hash);
   window.addEventListener('hashchange', () => {
     goTo(view, location.hash);
@@ -49,8 +53,10 @@ async function copyCommand(): Promise<void> {
   }
 }
 
-byId('copy-command').hidden = false;
-byId('copy-command').addEventListener('click', () => void copyCommand());
+// The page of a single stretch has no such button.
+const copyButton = document.getElementById('copy-command');
+copyButton?.removeAttribute('hidden');
+copyButton?.addEventListener('click', () => void copyCommand());
 
 start().catch((error: unknown) => {
   const place = document.getElementById('matched');

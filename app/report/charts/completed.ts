@@ -1,6 +1,6 @@
-import { isClientOp, isLongReader, type Op } from '../../../src/history/op.js';
+import type { History } from '../../../src/history/history.js';
 
-/** How an operation ended. */
+/** How an operation ended, in the order of the codes in a table's column. */
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
@@ -11,27 +11,16 @@ export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   info: 'unknown',
 };
 
-/** A completed client operation. Times are nanoseconds since the run began. */
-export interface Completed {
-  readonly outcome: Outcome;
-  readonly invoked: number;
-  readonly ended: number;
-}
+/** `outcome` is a position in OUTCOMES. Times are nanoseconds since the run began. */
+type Visit = (outcome: number, invoked: number, ended: number) => void;
 
-/** Clients' operations in order of completion. Unfinished ones and long readers are left out: they have no latency. */
-export function completedOps(ops: readonly Op[]): readonly Completed[] {
-  const open = new Map<Op['process'], number>();
-  const completed: Completed[] = [];
-  for (const op of ops) {
-    if (!isClientOp(op) || isLongReader(op)) continue;
-    if (op.type === 'invoke') {
-      open.set(op.process, op.time);
-      continue;
-    }
-    const invoked = open.get(op.process);
-    if (invoked === undefined) continue;
-    open.delete(op.process);
-    completed.push({ outcome: op.type, invoked, ended: op.time });
+/** Visits the clients' operations in order of completion. Unfinished ones and long readers have no latency to show. */
+export function forEachCompleted({ table }: History, visit: Visit): void {
+  const { events, outcome, invoked, completed, times, isLongReader } = table;
+  for (let position = 0; position < events.length; position++) {
+    const event = events[position] as number;
+    const row = event >> 1;
+    if (event % 2 === 0 || isLongReader(row)) continue;
+    visit(outcome[row] as number, times[invoked[row] as number] as number, times[completed[row] as number] as number);
   }
-  return completed;
 }

@@ -1,11 +1,16 @@
 import { D3Node, type ContinuousScale, type SvgSelection } from 'd3-node';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { Spans } from '../../analysis/spans.js';
+import { clockStep, MOST_SECONDS, showClock } from './clock-time.js';
+import { MOST_SPANS, sharesOf } from './shares.js';
 
 /** Size of a chart in pixels, and the room around its plot. */
 export const SIZE = { width: 960, height: 330, left: 64, right: 16, top: 40, bottom: 46 } as const;
 
 const LEGEND_LEFT = 250;
+const TICKS = 10;
+/** The width of a band that stands for many faults, in pixels. */
+const SHARE_PX = 4;
 
 /** Colors that tell lines apart, light and dark. Red and green are reserved for findings and for ok. */
 const SERIES = [
@@ -89,7 +94,7 @@ export interface LegendEntry {
   readonly sample: (x: number, y: number) => void;
 }
 
-/** Starts a chart with its title, a time axis in seconds, and a band for each fault. */
+/** Starts a chart with its title, a time axis, and bands for the faults. */
 export function frame({ title, description, shaded = 'active faults' }: FrameText, spans: Spans): Frame {
   const node = new D3Node();
   const end = Math.max(spans.end, 1);
@@ -105,10 +110,12 @@ export function frame({ title, description, shaded = 'active faults' }: FrameTex
     .scaleLinear()
     .domain([0, end])
     .range([SIZE.left, SIZE.width - SIZE.right]);
-  drawFaults(svg, x, spans);
-  const seconds = node.d3.scaleLinear().domain([0, end / NS_PER_S]);
-  drawTimeAxis(svg, x, seconds.ticks(10), shaded);
-  return { svg, node, x, end };
+  const chart = { svg, node, x, end };
+  const areMany = spans.faults.length > MOST_SPANS;
+  if (areMany) drawFaultShares(chart, spans);
+  else drawFaults(chart, spans);
+  drawTimeAxis(chart, areMany ? `the share of the time with ${shaded}` : shaded);
+  return chart;
 }
 
 /** Appends an element. */
@@ -156,10 +163,10 @@ function entryWidth(label: string): number {
   return 40 + label.length * 6.6;
 }
 
-function drawFaults(svg: SvgSelection, x: ContinuousScale, { faults }: Spans): void {
+function drawFaults({ svg, x }: Frame, { faults }: Spans): void {
   const bottom = SIZE.height - SIZE.bottom;
   const group = svg.append('g');
-  for (const { from, to, label } of faults.slice(0, 200)) {
+  for (const { from, to, label } of faults) {
     const width = Math.max(1, x(to) - x(from));
     const band = group.append('g');
     band.append('title').text(label);
@@ -174,11 +181,33 @@ function drawFaults(svg: SvgSelection, x: ContinuousScale, { faults }: Spans): v
   }
 }
 
-function drawTimeAxis(svg: SvgSelection, x: ContinuousScale, ticks: readonly number[], shaded: string): void {
+/** Shades each column from the bottom, up to the share of its time in which a fault was active. */
+function drawFaultShares({ svg, x, end }: Frame, { faults }: Spans): void {
   const bottom = SIZE.height - SIZE.bottom;
-  drawPath(svg, 'grid', ticks.map((tick) => `M${x(tick * NS_PER_S).toFixed(1)} ${SIZE.top}V${bottom + 4}`).join(''));
-  for (const tick of ticks)
-    draw(svg, 'text', { x: x(tick * NS_PER_S).toFixed(1), y: bottom + 18, 'text-anchor': 'middle' }, String(tick));
+  const columns = (x(end) - x(0)) / SHARE_PX;
+  const steps = sharesOf(faults, end / columns, columns).map(
+    (share) => `V${(bottom - (share / 100) * (bottom - SIZE.top)).toFixed(1)}h${SHARE_PX}`,
+  );
+  drawPath(svg, 'band', `M${x(0)} ${bottom}${steps.join('')}V${bottom}z`);
+}
+
+function drawTimeAxis({ svg, node, x, end }: Frame, shaded: string): void {
+  const bottom = SIZE.height - SIZE.bottom;
+  const seconds = end / NS_PER_S;
+  const isLong = seconds > MOST_SECONDS;
+  const ticks = isLong ? clockTicks(seconds) : node.d3.scaleLinear().domain([0, seconds]).ticks(TICKS);
+  const across = (tick: number): string => x(tick * NS_PER_S).toFixed(1);
+  drawPath(svg, 'grid', ticks.map((tick) => `M${across(tick)} ${SIZE.top}V${bottom + 4}`).join(''));
+  for (const tick of ticks) {
+    const label = isLong ? showClock(tick) : String(tick);
+    draw(svg, 'text', { x: across(tick), y: bottom + 18, 'text-anchor': 'middle' }, label);
+  }
   const middle = (SIZE.left + SIZE.width - SIZE.right) / 2;
-  draw(svg, 'text', { x: middle, y: SIZE.height - 8, 'text-anchor': 'middle' }, `time in seconds; shaded: ${shaded}`);
+  const caption = `${isLong ? 'time' : 'time in seconds'}; shaded: ${shaded}`;
+  draw(svg, 'text', { x: middle, y: SIZE.height - 8, 'text-anchor': 'middle' }, caption);
+}
+
+function clockTicks(seconds: number): readonly number[] {
+  const step = clockStep(seconds / TICKS);
+  return Array.from({ length: Math.floor(seconds / step) + 1 }, (_, n) => n * step);
 }

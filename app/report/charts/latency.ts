@@ -1,8 +1,12 @@
 import type { ContinuousScale } from 'd3-node';
+import type { History } from '../../../src/history/history.js';
+import { firstPosition } from '../../../src/history/operation-list.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
+import { forEachCompleted, OUTCOME_WORDS, OUTCOMES, type Outcome } from './completed.js';
 import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, type Frame } from './frame.js';
+import { quantiles } from './quantiles.js';
 
 /** Side of a cell in pixels: points within one cell are drawn once, so that a chart of any history stays small. */
 const CELL = 5;
@@ -18,29 +22,48 @@ const MIN_SAMPLES = 10;
  * median and 99th percentile for each 60th of the run. Points are merged into cells, darker the more there are. None is
  * dropped, so the slowest is always visible.
  */
-export function latencyChart({ ops, spans }: AnalyzedHistory): string {
-  const completed = completedOps(ops);
+export function latencyChart({ recorded, spans }: AnalyzedHistory): string {
   const chart = frame(
     { title: 'Latency', description: 'Latency of each operation by invocation time, on a log scale.' },
     spans,
   );
-  const latencies = completed.map(latencyMs);
-  const top = latencies.reduce((most, ms) => Math.max(most, ms), 1);
-  const bottom = latencies.reduce((least, ms) => Math.min(least, ms), top / 10);
+  const { bottom, top } = rangeOf(recorded);
   const y = chart.node.d3
     .scaleLog()
     .domain([10 ** Math.floor(Math.log10(bottom)), 10 ** Math.ceil(Math.log10(top * 1.01))])
     .range([SIZE.height - SIZE.bottom, SIZE.top]);
   drawGrid(chart.svg, decades(y));
-  for (const outcome of OUTCOMES) drawPoints(chart, y, completed, outcome);
-  drawQuantile(chart, y, completed, 0.5, 'line p50');
-  drawQuantile(chart, y, completed, 0.99, 'line p99');
+  const cells = cellsOf(recorded, chart, y);
+  OUTCOMES.forEach((outcome, n) => drawPoints(chart, cells[n] ?? [], outcome));
+  const windows = quantilesOf(recorded, chart.end);
+  drawQuantile(
+    chart,
+    y,
+    windows.map((window) => window?.p50),
+    'line p50',
+  );
+  drawQuantile(
+    chart,
+    y,
+    windows.map((window) => window?.p99),
+    'line p99',
+  );
   legend(chart);
   return chart.node.svgString();
 }
 
-function latencyMs({ invoked, ended }: Completed): number {
+function latencyMs(invoked: number, ended: number): number {
   return Math.max(FLOOR_MS, (ended - invoked) / NS_PER_MS);
+}
+
+/** The latencies that the scale must have room for, in milliseconds. */
+function rangeOf(history: History): { readonly bottom: number; readonly top: number } {
+  const range = { bottom: Infinity, top: 1 };
+  forEachCompleted(history, (_outcome, invoked, ended) => {
+    range.bottom = Math.min(range.bottom, latencyMs(invoked, ended));
+    range.top = Math.max(range.top, latencyMs(invoked, ended));
+  });
+  return { bottom: Math.min(range.bottom, range.top / 10), top: range.top };
 }
 
 function decades(y: ContinuousScale): readonly { readonly y: number; readonly label: string }[] {
@@ -50,21 +73,38 @@ function decades(y: ContinuousScale): readonly { readonly y: number; readonly la
     .map((ms) => ({ y: y(ms), label: ms >= 1000 ? `${ms / 1000} s` : `${ms} ms` }));
 }
 
-function drawPoints({ svg, x }: Frame, y: ContinuousScale, completed: readonly Completed[], outcome: Outcome): void {
-  const cells = new Map<number, number>();
-  for (const point of completed) {
-    if (point.outcome !== outcome) continue;
-    const cell = Math.round(x(point.invoked) / CELL) * SIZE.height + Math.round(y(latencyMs(point)) / CELL);
-    cells.set(cell, (cells.get(cell) ?? 0) + 1);
-  }
+/** The number of a cell, and how many points it has. */
+type Cell = readonly [cell: number, count: number];
+
+/** The cells that have points, for each outcome. */
+function cellsOf(history: History, { x, end }: Frame, y: ContinuousScale): readonly (readonly Cell[])[] {
+  // A call of a scale for each of millions of operations would take most of the time.
+  const left = x(0);
+  const perNs = (x(end) - left) / end;
+  const atOneMs = y(1);
+  const perDecade = y(10) - atOneMs;
+  const cellCount = (SIZE.width / CELL + 1) * SIZE.height;
+  const outcomes = OUTCOMES.map(() => ({ counts: new Uint32Array(cellCount), used: [] as number[] }));
+  forEachCompleted(history, (outcome, invoked, ended) => {
+    const { counts, used } = outcomes[outcome] as (typeof outcomes)[number];
+    const across = Math.round((left + invoked * perNs) / CELL);
+    const down = Math.round((atOneMs + Math.log10(latencyMs(invoked, ended)) * perDecade) / CELL);
+    const cell = across * SIZE.height + down;
+    if (counts[cell] === 0) used.push(cell);
+    counts[cell] = (counts[cell] as number) + 1;
+  });
+  return outcomes.map(({ counts, used }) => used.map((cell) => [cell, counts[cell] as number]));
+}
+
+function drawPoints({ svg }: Frame, cells: readonly Cell[], outcome: Outcome): void {
   const levels = [
     { name: 'faint', holds: (count: number) => count === 1 },
     { name: 'half', holds: (count: number) => count > 1 && count < 6 },
     { name: 'full', holds: (count: number) => count >= 6 },
   ];
   for (const { name, holds } of levels) {
-    const path = [...cells].flatMap(([cell, count]) => (holds(count) ? [mark(outcome, ...place(cell))] : [])).join('');
-    const bold = outcome !== 'ok' && cells.size <= RARE;
+    const path = cells.flatMap(([cell, count]) => (holds(count) ? [mark(outcome, ...place(cell))] : [])).join('');
+    const bold = outcome !== 'ok' && cells.length <= RARE;
     if (path !== '') drawPath(svg, bold ? outcome : `${outcome} ${name}`, path);
   }
 }
@@ -85,24 +125,35 @@ function mark(outcome: Outcome, x: number, y: number): string {
   }
 }
 
+/** The quantiles of the successful operations in each window, in milliseconds. Undefined if it has too few. */
+function quantilesOf(history: History, end: number): readonly (Readonly<Record<'p50' | 'p99', number>> | undefined)[] {
+  const { size, outcome, isLongReader } = history.table;
+  const windowOf = (row: number): number => Math.min(WINDOWS - 1, Math.floor((history.invokedAt(row) / end) * WINDOWS));
+  const firstRowOf = (window: number): number => firstPosition(size, (row) => windowOf(row) >= window);
+  return Array.from({ length: WINDOWS }, (_, window) => {
+    const first = firstRowOf(window);
+    const latencies = new Float64Array(firstRowOf(window + 1) - first);
+    let count = 0;
+    for (let row = first; row < first + latencies.length; row++) {
+      if (outcome[row] !== OUTCOME.ok || isLongReader(row)) continue;
+      latencies[count++] = latencyMs(history.invokedAt(row), history.completedAt(row));
+    }
+    if (count < MIN_SAMPLES) return undefined;
+    const [p50 = 0, p99 = 0] = quantiles(latencies.subarray(0, count), [0.5, 0.99]);
+    return { p50, p99 };
+  });
+}
+
 function drawQuantile(
   { svg, x, node, end }: Frame,
   y: ContinuousScale,
-  completed: readonly Completed[],
-  q: number,
+  values: readonly (number | undefined)[],
   name: string,
 ): void {
-  const windows = Array.from({ length: WINDOWS }, (): number[] => []);
-  for (const point of completed) {
-    if (point.outcome === 'ok')
-      windows[Math.min(WINDOWS - 1, Math.floor((point.invoked / end) * WINDOWS))]?.push(latencyMs(point));
-  }
   let part: [number, number][] = [];
   const parts = [part];
-  windows.forEach((window, i) => {
-    const sorted = new Float64Array(window).sort();
-    const value = sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))];
-    if (value !== undefined && sorted.length >= MIN_SAMPLES) part.push([x(((i + 0.5) / WINDOWS) * end), y(value)]);
+  values.forEach((value, i) => {
+    if (value !== undefined) part.push([x(((i + 0.5) / WINDOWS) * end), y(value)]);
     else {
       part = [];
       parts.push(part);

@@ -1,7 +1,8 @@
+import type { History } from '../../../src/history/history.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { showCount } from '../../shared/text.js';
-import { completedOps, OUTCOME_WORDS, OUTCOMES, type Completed, type Outcome } from './completed.js';
+import { forEachCompleted, OUTCOME_WORDS, OUTCOMES } from './completed.js';
 import { peakAbove, topWithoutBurst } from './burst.js';
 import { draw, drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE } from './frame.js';
 
@@ -10,14 +11,13 @@ const WINDOWS_NS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600].map((se
 const MAX_WINDOWS = 160;
 
 /** Returns an SVG chart of the operations completed per second, by outcome. */
-export function throughputChart({ ops, spans }: AnalyzedHistory): string {
+export function throughputChart({ recorded, spans }: AnalyzedHistory): string {
   const chart = frame(
     { title: 'Throughput', description: 'Operations completed per second over time, by outcome.' },
     spans,
   );
   const windowNs = WINDOWS_NS.find((length) => chart.end / length <= MAX_WINDOWS) ?? chart.end / MAX_WINDOWS;
-  const completed = completedOps(ops);
-  const series = OUTCOMES.map((outcome) => ratesOf(completed, outcome, windowNs, chart.end));
+  const series = ratesOf(recorded, windowNs, chart.end);
   const healing = spans.phases.find(({ label }) => label === 'heal')?.from ?? Infinity;
   const top = topWithoutBurst(series, Math.floor(healing / windowNs));
   const y = chart.node.d3
@@ -56,13 +56,15 @@ export function throughputChart({ ops, spans }: AnalyzedHistory): string {
   return chart.node.svgString();
 }
 
-/** The last window may be short. Its rate uses its actual length, but at least half a window. */
-function ratesOf(completed: readonly Completed[], outcome: Outcome, windowNs: number, end: number): readonly number[] {
-  const counts = Array.from({ length: Math.max(1, Math.ceil(end / windowNs)) }, () => 0);
-  for (const { outcome: actual, ended } of completed) {
-    if (actual !== outcome) continue;
-    const at = Math.min(counts.length - 1, Math.floor(ended / windowNs));
-    counts[at] = (counts[at] ?? 0) + 1;
-  }
-  return counts.map((count, i) => (count * NS_PER_S) / Math.max(windowNs / 2, Math.min(windowNs, end - i * windowNs)));
+/** The rates by outcome. The last window may be short. Its rate uses its actual length, but at least half a window. */
+function ratesOf(history: History, windowNs: number, end: number): readonly (readonly number[])[] {
+  const windows = Math.max(1, Math.ceil(end / windowNs));
+  const series = OUTCOMES.map(() => new Uint32Array(windows));
+  forEachCompleted(history, (outcome, _invoked, ended) => {
+    const counts = series[outcome] as Uint32Array;
+    const at = Math.min(windows - 1, Math.floor(ended / windowNs));
+    counts[at] = (counts[at] as number) + 1;
+  });
+  const lengthOf = (window: number): number => Math.max(windowNs / 2, Math.min(windowNs, end - window * windowNs));
+  return series.map((counts) => Array.from(counts, (count, window) => (count * NS_PER_S) / lengthOf(window)));
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Script } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { renderHtml } from '../html/render.js';
+import { renderHtml } from '../testing/render-html.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { explainHtml } from './render.js';
 import { parseExplained, type Explained } from './explained.js';

@@ -4,6 +4,7 @@ import { briefOf, groupFindings, keyToName, MAX_SENTENCE, operationAt, titleOf }
 import { clip, plural, showTime } from '../../shared/text.js';
 import type { StoredAnomaly, StoredChecker, StoredResults } from '../../store/schema.js';
 import type { NodeNames } from '../../store/node-names.js';
+import { moreNote } from '../long/omissions.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding, Findings } from './finding.js';
 import { hitsTable } from './hits.js';
@@ -17,7 +18,7 @@ const DETAILED = 40;
 const MAX_TABLE_ROWS = 50;
 const WORST_FIRST: readonly StoredChecker['valid'][] = [false, 'crash', 'unknown', true];
 
-/** The details of `lead`, the finding in the headline, and then all findings, folded by kind. */
+/** The details of `lead`, the finding in the headline, and then all `findings`, folded by kind. */
 export function findingsSection(
   { checkers }: StoredResults,
   findings: Findings,
@@ -37,7 +38,8 @@ export function findingsSection(
       ${description(finding, isDetailed && evidence(finding, circumstances))}</details>`;
   };
   const lists = groups.map(
-    (group) => html`<details class="kind"><summary>${group.label}</summary>${group.anomalies.map(item)}</details>`,
+    ({ label, anomalies: ofKind }) => html`<details class="kind"><summary>${label}</summary>${ofKind.map(item)}
+      ${moreNote(ofKind.filter((anomaly) => !findings.has(anomaly)).length, 'finding')}</details>`,
   );
   const first =
     lead && html`<div id="anomaly-${lead.number}">${description(lead, evidence(lead, circumstances))}</div>`;
@@ -54,8 +56,10 @@ export function checkersSection({ checkers, headline }: StoredResults, findings:
   const rows = checkers
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ name, judges, valid, summary, anomalies }) => {
-      const remarks = valid === false ? [] : anomalies.map(remark);
-      const list = remarks.length > 0 && folded(plural(remarks.length, 'remark'), html`<ul>${remarks}</ul>`);
+      const remarks = valid === false ? [] : anomalies;
+      const shown = remarks.filter((anomaly) => findings.has(anomaly));
+      const items = html`<ul>${shown.map(remark)}</ul>${moreNote(remarks.length - shown.length, 'remark')}`;
+      const list = remarks.length > 0 && folded(plural(remarks.length, 'remark'), items);
       return html`<dt>${checkerMark(valid)} <b>${name}</b> <small>(${judges} check)</small></dt>
         <dd>${summary}${list}</dd>`;
     });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { TestStep } from '../../store/app-tests.js';
 import { failedAppRun, stockTrace } from '../testing/app-run.js';
-import { renderHtml, type ReportInput } from './render.js';
+import { renderHtml, type RecordedRun } from '../testing/render-html.js';
 
-const bodyOf = (input: ReportInput): string => /<header>.*<\/footer>/s.exec(renderHtml(input))?.[0] ?? '';
+const bodyOf = (input: RecordedRun): string => /<header>.*<\/footer>/s.exec(renderHtml(input))?.[0] ?? '';
 
 describe('the report of an application', () => {
   const body = bodyOf(failedAppRun());

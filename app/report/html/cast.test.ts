@@ -5,15 +5,14 @@ import { walkHtml } from '../explain/render.js';
 import { walkedOf } from '../explain/walked.js';
 import { longCycle, lostUpdate, runWithCast } from '../testing/cycles.js';
 import { staleRead } from '../testing/proofs.js';
-import { operationsOf } from './operations.js';
 import { pageData } from './page-data.js';
-import { renderHtml, type ReportInput } from './render.js';
+import { renderHtml, type RecordedRun } from '../testing/render-html.js';
 
 const figureOf = (page: string): string => /<figure.*?<\/figure>/s.exec(page)?.[0] ?? '';
 const plain = (markup: string): string => markup.replace(/(<[^>]*>|\s)+/g, ' ');
-const textOf = (run: ReportInput): string => plain(figureOf(renderHtml(run)));
+const textOf = (run: RecordedRun): string => plain(figureOf(renderHtml(run)));
 /** Each arrow is drawn for a wide and for a narrow screen. */
-const arrowsIn = (run: ReportInput): number => (figureOf(renderHtml(run)).match(/class="head"/g)?.length ?? 0) / 2;
+const arrowsIn = (run: RecordedRun): number => (figureOf(renderHtml(run)).match(/class="head"/g)?.length ?? 0) / 2;
 
 describe('the picture of named operations', () => {
   it('tells the name, the steps, the reasons, the fault and the rule in reading order', () => {
@@ -58,13 +57,12 @@ describe('the picture of named operations', () => {
 
   it('gives the timeline the names, and does not blame a witness there', () => {
     const { ops, results } = lostUpdate();
-    const { findings } = pageData(
-      ops,
-      operationsOf(AnalyzedHistory.from(ops)),
-      AnalyzedHistory.from(ops).spans,
-      results,
-      { lines: [], omitted: {} },
-    );
+    const history = AnalyzedHistory.from(ops);
+    const { findings } = pageData(history, results, {
+      operations: history.clients,
+      anomalies: results.checkers.flatMap(({ anomalies }) => anomalies),
+      logs: { lines: [], undated: [], omitted: {} },
+    });
     expect(findings).toMatchObject([{ culprit: 0, names: { 0: 'T1', 1: 'T2', 2: 'T3' } }]);
   });
 

@@ -8,7 +8,7 @@ import { walkedOf } from '../explain/walked.js';
 import { abandonmentOf, type Abandonment } from '../../analysis/abandoned-writes.js';
 import { lostWriteOf, type Course } from '../../analysis/lost-write.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { operationsAt, type Operations } from './operations.js';
+import { proofOf } from '../../analysis/incident.js';
 
 /** How many abandoned writes are shown with a proof. */
 const MAX_ABANDONED = 2;
@@ -32,15 +32,16 @@ export interface ReportFinding {
 
 export type Findings = ReadonlyMap<StoredAnomaly, ReportFinding>;
 
-/** The findings of all checkers. `page` is the name of the explanation page, if there is one. */
-export function findingsOf(
-  results: StoredResults,
-  history: AnalyzedHistory,
-  arranged: Operations,
-  page?: string,
-): Findings {
+interface FindingOptions {
+  /** Defaults to those of all checkers. */
+  readonly only?: ReadonlySet<StoredAnomaly> | undefined;
+  /** The name of the explanation page, if there is one. */
+  readonly page?: string | undefined;
+}
+
+/** The findings of a run, in the order of its checkers. */
+export function findingsOf(results: StoredResults, history: AnalyzedHistory, { only, page }: FindingOptions): Findings {
   const nodes = results.nodes.map(({ name }) => name);
-  const course: Course = { byKey: history.clientsByKey, nodes };
   const explained = parseExplained(results).slice(0, MOST_KEYS);
   const blocked = new Set(explained.map((one) => one.operations.find(({ id }) => id === one.blocked)?.begin));
   const walked = explained.length > 0 ? [] : walkedOf(decisiveFindings(results));
@@ -48,11 +49,13 @@ export function findingsOf(
   for (const { judges, valid, anomalies } of results.checkers) {
     const isViolation = judges === 'safety' && valid === false;
     for (const anomaly of anomalies) {
-      const proof = operationsAt(arranged, anomaly).flatMap((position) => arranged.list[position] ?? []);
+      if (only?.has(anomaly) === false) continue;
+      const proof = proofOf(anomaly, history);
       const culprit = isViolation ? culpritOf(anomaly, proof, blocked) : undefined;
       const key = anomaly.key ?? culprit?.invoke.key;
       const keyPosition = isViolation ? explained.findIndex((one) => one.key === key) : -1;
       const explanation = explanationLink(page, walked.indexOf(anomaly), keyPosition);
+      const course: Course = { byKey: history.clientsByKey, nodes };
       const lostWrite = isViolation ? lostWriteOf(anomaly, proof, culprit, course) : undefined;
       const lost = operationAt(proof, lostWrite?.invoke.index) ?? lostWrite;
       const abandonment = isViolation ? abandonmentOf(anomaly, history) : undefined;

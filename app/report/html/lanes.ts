@@ -24,6 +24,13 @@ export function bar(kind: string, { from, to }: Stretch): Markup {
   return html`<rect class="${kind}" x="${percent(from)}" width="${percent(to - from)}" y="20%" height="60%" rx="3"/>`;
 }
 
+/** Columns side by side across a track. Their heights are in percent. */
+export function columns(kind: string, heights: readonly number[]): Markup {
+  const steps = heights.map((height) => `V${100 - height}h1`).join('');
+  return html`<svg y="10%" height="80%" viewBox="0 0 ${heights.length} 100" preserveAspectRatio="none">
+    <path class="${kind}" d="M0 100${steps}V100z"/></svg>`;
+}
+
 /** A background as high as the track. */
 export function band(kind: string, { from, to }: Stretch): Markup {
   return html`<rect class="${kind}" x="${percent(from)}" width="${percent(to - from)}" height="100%"/>`;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { staleRead } from '../testing/proofs.js';
 import { escapeHtml } from './escape.js';
-import { renderHtml } from './render.js';
+import { renderHtml } from '../testing/render-html.js';
 
 const STAMP = '2026-01-02T03:04:07.000Z';
 const frames = (...lines: string[]): string[] => Array.from({ length: 20 }, () => lines).flat();

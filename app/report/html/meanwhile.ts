@@ -4,7 +4,9 @@ import { isRace } from '../../../src/history/race-scenes.js';
 import { lastMessages } from '../../../src/log-tail.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { formatDuration, showTime } from '../../shared/text.js';
+import { MOST_SPANS } from '../charts/shares.js';
 import { grudgeWords } from '../grudge-words.js';
+import { distance, nearest } from '../messages/nearest.js';
 import type { LogLine } from '../../analysis/log-lines.js';
 import {
   NODE_STATES,
@@ -68,7 +70,10 @@ export interface Meanwhile {
   readonly lastLines: readonly LogLine[];
 }
 
-/** The faults active at any time during the operations, the most severe for the culprit's node first. */
+/**
+ * The faults active at any time during the operations, the most severe for the culprit's node first. If a proof spans
+ * hours, they are only those nearest to its ends and its culprit.
+ */
 export function faultsDuring(
   operations: readonly Operation[],
   culprit: Operation | undefined,
@@ -81,9 +86,13 @@ export function faultsDuring(
   // Among the scenes of a steered election, that of the wrong answer matters most.
   const rank = (fault: FaultSpan): number =>
     isRace(fault.note) && fault.from <= answered && answered <= fault.to ? -1 : severityOf(fault, node, nodes);
-  return spans.faults
-    .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
+  const during = spans.faults
     .filter((fault) => fault.from <= to && fault.to >= from)
+    .map((fault) => (fault.harm.state === 'killed' ? { ...fault, to: Math.min(fault.to, fault.ending) } : fault))
+    .filter((fault) => fault.to >= from);
+  const times = [from, to, culprit?.invoke.time ?? to];
+  const away = (fault: FaultSpan): number => Math.min(distance(fault.from, times), distance(fault.to, times));
+  return [...nearest(during, MOST_SPANS, away)]
     .sort((a, b) => rank(a) - rank(b) || b.to - a.to)
     .map((fault) => withWords(fault, circumstances));
 }
@@ -134,7 +143,7 @@ export function meanwhile(operation: Operation, circumstances: Circumstances, is
   const to = completion?.type === 'ok' ? completion.time : invoke.time;
   const severity = (fault: FaultSpan): number => severityOf(fault, node, nodes);
   const active = spans.faults
-    .filter((fault) => fault.from <= to && endFor(node, fault, nodes) >= from)
+    .filter((fault) => fault.from <= to && lastOf(fault) >= from && endFor(node, fault, nodes) >= from)
     .sort((a, b) => severity(a) - severity(b));
   const isHurt = active.some((fault) => hurts(fault, node, nodes));
   // A node does not recover from one scene of a steered election when the next begins.
@@ -178,6 +187,11 @@ function endFor(node: string | undefined, fault: FaultSpan, nodes: readonly stri
   return wasKilled ? fault.ending : fault.to;
 }
 
+/** No node's `endFor` is later. It is much cheaper, and rules out most faults of a long run. */
+function lastOf({ to, ending }: FaultSpan): number {
+  return Math.max(to, ending);
+}
+
 /** Whether a fault does more to a node than disturb it. */
 function hurts(fault: FaultSpan, node: string | undefined, nodes: readonly string[]): boolean {
   return severityOf(fault, node, nodes) < NODE_STATES.indexOf('disturbed');
@@ -187,6 +201,7 @@ function hurts(fault: FaultSpan, node: string | undefined, nodes: readonly strin
 function recoveredFrom(node: string | undefined, time: number, { spans, nodes }: Circumstances): FaultSpan | undefined {
   if (node === undefined) return undefined;
   return spans.faults
+    .filter((fault) => fault.from < time && lastOf(fault) > time - RECENT_FAULT_NS)
     .map((fault) => ({ ...fault, to: endFor(node, fault, nodes) }))
     .filter((fault) => fault.to < time && fault.to > time - RECENT_FAULT_NS && hurts(fault, node, nodes))
     .sort((a, b) => b.to - a.to)[0];

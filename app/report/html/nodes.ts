@@ -2,14 +2,16 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { plural, showCount, showValue } from '../../shared/text.js';
 import type { StoredResults } from '../../store/schema.js';
 import { NodeNames } from '../../store/node-names.js';
+import type { Abridgement } from '../long/abridgement.js';
+import { listOf } from '../long/omissions.js';
 import { unexpectedExitsOf } from '../verdict.js';
 import { html, type Markup } from './escape.js';
-import { folded, listItems, section, tableOf } from './parts.js';
+import { folded, section, tableOf } from './parts.js';
 
 type Status = Readonly<Record<string, unknown>>;
 
 /** The last status of the nodes side by side, and the exits of their programs that no fault caused. */
-export function nodesSection(results: StoredResults): Markup {
+export function nodesSection(results: StoredResults, abridgement?: Abridgement): Markup {
   const { nodes, leaderChanges } = results;
   const names = new NodeNames(results);
   const exits = unexpectedExitsOf(results);
@@ -29,15 +31,15 @@ export function nodesSection(results: StoredResults): Markup {
     html`<p>${leaderChanges > 0 && `${plural(leaderChanges, 'change')} of leader.`}
       ${exits.length === 0 && ' No unexpected exits.'}
       ${silent.length > 0 && ` No status from ${names.list(silent)}.`}</p>`,
-    exits.length > 0 && html`<h3>Unexpected exits</h3><ul>${listItems(exits)}</ul>`,
+    exits.length > 0 && html`<h3>Unexpected exits</h3>${listOf(exits, 'exit', abridgement)}`,
     html`<div class="tables">${table('last status', rowsOf(plain))}${groups}</div>`,
   );
 }
 
 /** The services of an application have no status, so only their exits are shown. */
-export function servicesSection(results: StoredResults): Markup {
+export function servicesSection(results: StoredResults, abridgement?: Abridgement): Markup {
   const exits = unexpectedExitsOf(results);
-  const list = html`<h3>Unexpected exits</h3><ul>${listItems(exits)}</ul>`;
+  const list = html`<h3>Unexpected exits</h3>${listOf(exits, 'exit', abridgement)}`;
   return section('nodes', 'Services', exits.length === 0 ? html`<p>No unexpected exits.</p>` : list);
 }
 

@@ -1,6 +1,7 @@
 import { callParts, shorten } from '../../../src/history/call-text.js';
+import type { History } from '../../../src/history/history.js';
 import { answeredBy, type Operation, type ProcessId } from '../../../src/history/op.js';
-import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { firstPosition, type OperationList } from '../../../src/history/operation-list.js';
 import { eventsNamed } from '../../shared/findings.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import type { OUTCOMES } from '../browser/viewer/format.js';
@@ -35,11 +36,11 @@ export function resultOf(operation: Operation, limit: number): string {
   return error.message === undefined ? error.code : `${error.code}: ${error.message}`;
 }
 
-/** The client operations in order of invocation, with lookup tables. */
+/** Client operations in order of invocation, with lookup tables. */
 export interface Operations {
   readonly list: readonly Operation[];
-  /** Index of an event -> position in `list`. */
-  readonly positions: Pick<ReadonlyMap<number, number>, 'get'>;
+  /** The position in `list` of the operation that an event invokes or completes. */
+  readonly positionOf: (index: number) => number | undefined;
   /**
    * The lane of each operation. A client gets a new process after an unknown outcome, so processes that do not overlap
    * in time can share a lane.
@@ -47,25 +48,22 @@ export interface Operations {
   readonly lanes: readonly number[];
 }
 
-/** Arranges the clients' operations of a history. */
-export function operationsOf({ ops, clientOperations: list }: AnalyzedHistory): Operations {
-  // The events of a history are numbered from 0, so a column is much cheaper than a map.
-  const column = new Int32Array(ops.reduce((size, { index }) => Math.max(size, index + 1), 0)).fill(-1);
-  list.forEach(({ invoke, completion = invoke }, position) => {
-    column[invoke.index] = position;
-    column[completion.index] = position;
-  });
+/** Builds and arranges the operations that a page holds. */
+export function operationsOf(history: History, held: OperationList): Operations {
+  const { rows } = held;
+  const list = [...held];
   const laneOf = assignLanes(list);
-  return {
-    list,
-    positions: { get: (index) => (column[index] === -1 ? undefined : column[index]) },
-    lanes: list.map(({ invoke }) => laneOf.get(invoke.process) ?? 0),
+  const positionOf = (index: number): number | undefined => {
+    const row = history.rowOf(index) ?? -1;
+    const position = firstPosition(rows.length, (at) => (rows[at] as number) >= row);
+    return rows[position] === row ? position : undefined;
   };
+  return { list, positionOf, lanes: list.map(({ invoke }) => laneOf.get(invoke.process) ?? 0) };
 }
 
 /** Positions of the operations that an anomaly points at, in order. */
-export function operationsAt({ positions }: Operations, anomaly: StoredAnomaly): readonly number[] {
-  return [...new Set(eventsNamed(anomaly).flatMap((index) => positions.get(index) ?? []))].sort((a, b) => a - b);
+export function operationsAt({ positionOf }: Operations, anomaly: StoredAnomaly): readonly number[] {
+  return [...new Set(eventsNamed(anomaly).flatMap((index) => positionOf(index) ?? []))].sort((a, b) => a - b);
 }
 
 /** Assigns each process the lowest lane that is free from its first operation to its last. */

@@ -1,35 +1,43 @@
 import { deflateSync } from 'node:zlib';
 import { callText, isOnlyRequest } from '../../../src/history/call-text.js';
-import { isLongReader, type Op, type Operation } from '../../../src/history/op.js';
-import type { StoredResults } from '../../store/schema.js';
+import { isLongReader, type Operation } from '../../../src/history/op.js';
+import type { OperationList } from '../../../src/history/operation-list.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { clip } from '../../shared/text.js';
+import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import type { LogLine } from '../../analysis/log-lines.js';
 import { culpritOf } from '../messages/cast.js';
 import { clockReadings } from '../../analysis/notes.js';
-import type { Spans } from '../../analysis/spans.js';
-import { OUTCOMES, type ClockLine, type LogColumns, type RunData } from '../browser/viewer/format.js';
+import type { Abridgement } from '../long/abridgement.js';
+import { thinnedLogs, thinnedReadings, thinnedTrack } from '../long/thinned.js';
+import { OUTCOMES, type Abridged, type ClockLine, type LogColumns, type RunData } from '../browser/viewer/format.js';
 import type { NodeNames } from '../../store/node-names.js';
-import { nodeLabel, operationsAt, outcomeOf, resultOf, type Operations } from './operations.js';
+import { nodeLabel, operationsAt, operationsOf, outcomeOf, resultOf, type Operations } from './operations.js';
+import type { PlacedLogs } from './placed-logs.js';
 import { micros, tracksOf } from './tracks.js';
 
 /** The maximum length of a call in the timeline's data. */
 const CALL_CHARS = 160;
+/** An error may quote a whole response. */
+const ERROR_CHARS = 2000;
 
-/** Log lines in time order, and the number of omitted lines per source. */
-export interface PlacedLogs {
-  readonly lines: readonly LogLine[];
-  readonly omitted: Readonly<Record<string, number>>;
+/** What the timeline of a page holds. */
+export interface PageContent {
+  readonly operations: OperationList;
+  /** In the order of the checkers' results. */
+  readonly anomalies: readonly StoredAnomaly[];
+  readonly logs: PlacedLogs;
+  /** Set if the page has only a part of the run. */
+  readonly abridgement?: Abridgement | undefined;
 }
 
 /** Collects the data for the page's charts and lists. */
-export function pageData(
-  ops: readonly Op[],
-  operations: Operations,
-  spans: Spans,
-  results: StoredResults,
-  logs: PlacedLogs,
-): RunData {
+export function pageData(history: AnalyzedHistory, results: StoredResults, content: PageContent): RunData {
+  const { spans } = history;
+  const { abridgement } = content;
+  const operations = operationsOf(history.recorded, content.operations);
+  const logs = abridgement ? thinnedLogs(content.logs, abridgement, spans.names) : content.logs;
   const strings = new Strings();
   const { list } = operations;
   const nodes = results.nodes.map(({ name }) => name);
@@ -39,7 +47,7 @@ export function pageData(
   // Formatting and interning take most of the time, so a call that equals its request shares its text.
   const callId = (operation: Operation, i: number): number => {
     if (operation.completion?.error !== undefined)
-      return strings.id(`${callText(operation, CALL_CHARS)} → ${resultOf(operation, CALL_CHARS)}`);
+      return strings.id(`${callText(operation, CALL_CHARS)} → ${clip(resultOf(operation, CALL_CHARS), ERROR_CHARS)}`);
     return isOnlyRequest(operation) ? (request[i] ?? -1) : strings.id(callText(operation, CALL_CHARS));
   };
   return {
@@ -58,12 +66,17 @@ export function pageData(
     node: list.map((operation) => strings.id(nodeLabel(operation, spans.names) ?? '')),
     request,
     call: list.map(callId),
-    tracks: tracksOf(spans, nodes),
-    ...findingsOf(results, operations),
-    clocks: clockLines(ops, spans.names),
+    tracks: tracksOf(spans, nodes).map((track) => (abridgement ? thinnedTrack(track, abridgement) : track)),
+    ...findingsOf(content.anomalies, results, operations),
+    clocks: clockLines(history, abridgement),
     log,
     strings: strings.list,
+    ...(abridgement && { abridged: abridgedOf(abridgement) }),
   };
+}
+
+function abridgedOf({ summary, stretches }: Abridgement): Abridged {
+  return { summary, stretches: stretches.map(({ from, to }) => ({ from: micros(from), to: micros(to) })) };
 }
 
 /** Encodes the data as deflated JSON in base64, about a fifth of its original size. */
@@ -88,26 +101,33 @@ class Strings {
 }
 
 /** The findings that decided the verdict come first, so the first is the one in the headline. */
-function findingsOf(results: StoredResults, operations: Operations): Pick<RunData, 'anomalies' | 'findings'> {
-  const all = results.checkers.flatMap(({ anomalies }) => anomalies);
+function findingsOf(
+  all: readonly StoredAnomaly[],
+  results: StoredResults,
+  operations: Operations,
+): Pick<RunData, 'anomalies' | 'findings'> {
   const numbers = new Map(all.map((anomaly, n) => [anomaly, n]));
   const anomalies = all.map((anomaly) => operationsAt(operations, anomaly));
-  const findings = [...new Set([...decisiveFindings(results), ...simplestFirst(all)])].flatMap((finding) => {
+  const decisive = decisiveFindings(results).filter((finding) => numbers.has(finding));
+  const findings = [...new Set([...decisive, ...simplestFirst(all)])].flatMap((finding) => {
     const anomaly = numbers.get(finding) ?? 0;
     const proof = (anomalies[anomaly] ?? []).flatMap((position) => operations.list[position] ?? []);
-    const culprit = operations.positions.get(culpritOf(proof, finding)?.invoke.index ?? -1);
-    const named = finding.cast?.map(({ event, name }) => [operations.positions.get(event) ?? -1, name] as const);
+    const culprit = operations.positionOf(culpritOf(proof, finding)?.invoke.index ?? -1);
+    const named = finding.cast?.map(({ event, name }) => [operations.positionOf(event) ?? -1, name] as const);
     const names = named && { names: Object.fromEntries(named) };
     return culprit === undefined ? [] : [{ anomaly, brief: briefOf(finding), culprit, ...names }];
   });
   return { anomalies, findings };
 }
 
-function clockLines(ops: readonly Op[], names: NodeNames): readonly ClockLine[] {
-  return [...clockReadings(ops)].map(([node, readings]) => ({
-    node: names.of(node),
-    points: readings.map(({ time, offsetMs }) => [micros(time), offsetMs ?? null]),
-  }));
+function clockLines({ notes, spans }: AnalyzedHistory, abridgement: Abridgement | undefined): readonly ClockLine[] {
+  return [...clockReadings(notes)].map(([node, all]) => {
+    const readings = abridgement ? thinnedReadings(all, abridgement) : all;
+    return {
+      node: spans.names.of(node),
+      points: readings.map(({ time, offsetMs }) => [micros(time), offsetMs ?? null]),
+    };
+  });
 }
 
 function logColumns({ lines, omitted }: PlacedLogs, strings: Strings, names: NodeNames): LogColumns {

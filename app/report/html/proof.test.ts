@@ -3,11 +3,10 @@ import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { runWithProof, staleRead, stuckRun } from '../testing/proofs.js';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { foldTime } from './folded-time.js';
-import { operationsOf } from './operations.js';
-import { renderHtml, type ReportInput } from './render.js';
+import { renderHtml, type RecordedRun } from '../testing/render-html.js';
 
 /** The text of a report's header, or of one of its sections. */
-function textOf(run: ReportInput, id?: string): string {
+function textOf(run: RecordedRun, id?: string): string {
   const pattern = id === undefined ? /<header>.*?<\/header>/s : new RegExp(`<section id="${id}">.*?</section>`, 's');
   return (pattern.exec(renderHtml(run))?.[0] ?? '').replace(/(<[^>]*>|\s)+/g, ' ');
 }
@@ -33,9 +32,8 @@ describe('the picture of a proof', () => {
   });
 
   it('keeps the order of events, and folds only idle time', () => {
-    const { list } = operationsOf(
-      AnalyzedHistory.from(runWithProof([{ f: 'a', ms: 1500 }, { f: 'b' }, { f: 'c' }]).ops),
-    );
+    const { ops } = runWithProof([{ f: 'a', ms: 1500 }, { f: 'b' }, { f: 'c' }]);
+    const list = [...AnalyzedHistory.from(ops).clients];
     const time = foldTime(list);
     const [a, b, c] = list.map((operation) => time.stretchOf(operation));
     const places = [0, a?.from, b?.from, b?.to, a?.to, c?.from, c?.to, 1];

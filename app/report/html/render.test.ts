@@ -1,23 +1,16 @@
 import { Script } from 'node:vm';
 import { createHash } from 'node:crypto';
-import { inflateSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import fc from 'fast-check';
 import { syntheticRun } from '../testing/synthetic-run.js';
 import { isWellFormed } from '../testing/well-formed.js';
-import { renderHtml } from './render.js';
+import { renderHtml } from '../testing/render-html.js';
 import { escapeHtml, html, scriptJson } from './escape.js';
-import type { RunData } from '../browser/viewer/format.js';
+import { dataOf } from '../testing/page-data.js';
 import { runOf, type Run } from '../browser/viewer/load.js';
 import { asset } from './page.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\``;
-
-function dataOf(page: string): RunData {
-  const packed = /<script type="text\/plain" id="data">([A-Za-z0-9+/=]+)<\/script>/.exec(page)?.[1];
-  if (packed === undefined) throw new Error('the page has no data');
-  return JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString()) as RunData;
-}
 
 function runIn(page: string): Run {
   return runOf(dataOf(page));

@@ -1,9 +1,6 @@
-import { History } from '../../../src/history/history.js';
-import type { Op } from '../../../src/history/op.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
-import { placeLines, withYear } from '../../analysis/log-lines.js';
-import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { leadingIncident } from '../../analysis/incident.js';
 import { earlyEndText } from '../rounds.js';
 import { setupFacts } from '../setup.js';
@@ -23,22 +20,28 @@ import { proofFigure } from './proof.js';
 import { roundsPointer, roundsSection, scheduleSection, symptomOf } from './rounds.js';
 import { otherKinds } from './story.js';
 import { html, Markup } from './escape.js';
-import { figuresLine, figuresSection, latenciesSection, filesSection, planSection } from './tables.js';
-import { operationsOf } from './operations.js';
+import { figuresLine, figuresSection, filesSection, planSection } from './tables.js';
+import { latenciesSection } from './latencies.js';
+import { placeLogs, type PlacedLogs } from './placed-logs.js';
 import { packed, pageData } from './page-data.js';
 import { timelineSection } from './timeline.js';
 import { standalonePage } from './page.js';
-import { link, listItems, planSentence, section } from './parts.js';
+import { link, planSentence, section } from './parts.js';
 import { namedResults } from '../named-results.js';
 import { groupsSection, tiersSection } from './tiers.js';
+import type { Summary } from '../browser/viewer/format.js';
+import { abridge, type LongRun } from '../long/abridge.js';
+import { landmarksOf } from '../long/moments.js';
+import { listOf } from '../long/omissions.js';
+import { fits, fitted, isLong, roomFor } from '../long/room.js';
+import { chosenFindings } from '../long/selection.js';
+import { summaryOf } from '../long/summary.js';
 
 /** The parts of a stored run that a report needs. */
 export interface ReportInput {
   readonly plan: StoredPlan;
   readonly run: StoredRun;
   readonly results: StoredResults;
-  /** The whole history. */
-  readonly ops: readonly Op[];
   /** Descriptions of the enabled bugs. */
   readonly bugs?: readonly { readonly name: string; readonly meaning: string }[];
   /** The logs of the nodes and the runner. Defaults to none. */
@@ -49,28 +52,38 @@ export interface ReportInput {
   readonly messages?: string;
 }
 
+export interface Report {
+  readonly page: string;
+  /** Set if the run is too large for one page, which then has only a part of it in full. */
+  readonly summary?: Summary;
+}
+
 /**
  * Renders the report of a run as one HTML file that needs no network. Its content security policy allows only its own
- * styles and script, by their hashes. Throws FaultlineError `history-pairing` for a malformed history, and `no-viewer`
- * if the build is incomplete. A caller that has already analyzed the history passes it as `history`.
+ * styles and script, by their hashes. Throws FaultlineError `no-viewer` if the build is incomplete.
  */
-export function renderHtml(
-  input: ReportInput,
-  history = AnalyzedHistory.forReport(History.from(input.ops), input.plan),
-): string {
-  const { plan, run, ops, logs = [], explanation, messages } = input;
-  const results = namedResults(input.results);
-  const operations = operationsOf(history);
+export function renderReport(stored: ReportInput, history: AnalyzedHistory): Report {
+  const input = { ...stored, results: namedResults(stored.results) };
+  const zeroWallMs = input.results.zeroWallMs ?? Date.parse(input.run.started);
+  const logs = placeLogs(input.logs ?? [], history, zeroWallMs);
+  if (!isLong(history.recorded, input.results)) {
+    const page = pageOf(input, history, logs);
+    if (fits(page)) return { page };
+  }
+  const summary = summaryOf(history);
+  const landmarks = landmarksOf(history);
+  const page = fitted(roomFor(history.recorded), (room) => pageOf(input, history, logs, { summary, landmarks, room }));
+  return { page, summary };
+}
+
+function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, long?: LongRun): string {
+  const { plan, run, results, explanation, messages } = input;
   const { spans } = history;
-  const zeroWallMs = results.zeroWallMs ?? Date.parse(run.started);
-  const dated = logs.map((log) => ({ ...log, lines: log.lines.map((line) => withYear(line, zeroWallMs)) }));
-  const { lines, undated } = placeLines(dated, history.recorded, zeroWallMs);
-  const shortened = logs.filter((log) => log.omitted > 0);
-  const omitted = Object.fromEntries(shortened.map((log) => [spans.names.source(log.source), log.omitted]));
-  const data = pageData(ops, operations, spans, results, { lines, omitted });
-  const troubles = listItems(troublesOf(results));
-  const circumstances = { spans, nodes: data.nodes, log: lines, byKey: history.clientsByKey };
-  const findings = findingsOf(results, history, operations, explanation);
+  const nodes = results.nodes.map(({ name }) => name);
+  const only = long && chosenFindings(results, long.room.findings);
+  const findings = findingsOf(results, history, { only, page: explanation });
+  // Only findings need the operations by key.
+  const circumstances = { spans, nodes, log: logs.lines, ...(findings.size > 0 && { byKey: history.clientsByKey }) };
   const { tests, rounds } = results;
   const [ofTests, besidesTests] = splitFindings(results, findings);
   const decisive = decisiveFindings(besidesTests);
@@ -79,37 +92,45 @@ export function renderHtml(
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const incident = leadingIncident(besidesTests, history);
   const logsThen = incident && incidentLogs(incident, circumstances);
-  const symptom = symptomOf(lead, incident, ops);
+  const symptom = symptomOf(lead, incident, history.recorded);
+  const leadTimes = [incident?.at.time, symptom?.time].filter((time) => time !== undefined);
+  const abridged = long && abridge(history, { findings, lead, leadTimes }, long);
+  const { abridgement, operations = history.clients, note } = abridged ?? {};
+  const data = pageData(history, results, { operations, anomalies: [...findings.keys()], logs, abridgement });
+  const troubles = troublesOf(results);
+  const stuck = results.kind === 'liveness' ? simplest : undefined;
+  const extent = long ? 'a summary of the run and parts of its history,' : 'the whole history';
   const setupComesFirst = plan.deployed !== undefined && tests === undefined;
   const levels = levelsSection(results);
   const tiers = tiersSection(results, plan, spans);
   const groups = groupsSection(results, spans);
-  const setup = setupLine(setupFacts(plan, run, results, logs));
+  const setup = setupLine(setupFacts(plan, run, results, input.logs ?? []));
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
     ${originLine(plan, run)}${setupComesFirst && setup}
     ${answerBlock(results, plan, lead, { explanation, messages })}
     ${tests && testsBlock(tests, ofTests, circumstances)}
     ${results.verdict === 'valid' && figuresLine(results)}
     ${proof}${logsThen}
-    ${proof === undefined && progressFigure(operations.list, spans, results.kind === 'liveness' ? simplest : undefined)}
+    ${proof === undefined && progressFigure(history, stuck, long !== undefined)}
     ${results.calls !== undefined && ofTests.length === 0 && html`<p id="calls">${results.calls}</p>`}
     ${otherKinds(decisive, (example) => `example-${findings.get(example)?.number}`)}
     ${tests === undefined && roundsPointer(rounds, symptom, circumstances)}
     ${aboutRun(input)}${!setupComesFirst && setup}
     ${contents({ lead, levels, tiers, groups }, results)}</header><main>
-    ${troubles.length > 0 && section('troubles', 'Warnings', html`<ul>${troubles}</ul>`)}
+    ${troubles.length > 0 && section('troubles', 'Warnings', listOf(troubles, 'warning', abridgement))}
     ${findingsSection(besidesTests, findings, lead, circumstances)}
     ${levels}${tiers}${groups}
-    ${rounds && (tests ? scheduleSection(rounds) : roundsSection(rounds, symptom, circumstances))}
+    ${rounds && tests && scheduleSection(rounds, abridgement)}
+    ${rounds && !tests && roundsSection(rounds, symptom, circumstances, abridgement)}
     ${checkersSection(results, findings)}${figuresSection(results)}
-    ${timelineSection(data, undated, spans, tests === undefined)}
-    ${latenciesSection(operations, results)}
-    ${faultsSection(results, history.powerCuts, spans.names)}
-    ${tests ? servicesSection(results) : nodesSection(results)}
+    ${timelineSection(data, logs.undated, spans, tests === undefined, note)}
+    ${latenciesSection(history.recorded, results)}
+    ${faultsSection(results, history.powerCuts, spans.names, abridgement)}
+    ${tests ? servicesSection(results, abridgement) : nodesSection(results, abridgement)}
     ${exercisedSection(results)}
     ${planSection(plan, run, results)}
     ${filesSection({ explanation, messages }, data.clocks.length > 0)}
-    </main><footer>faultline ${run.version}. This page holds the whole history and needs no network.</footer>
+    </main><footer>faultline ${run.version}. This page holds ${extent} and needs no network.</footer>
     <script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
   const title = `${verdictWords(results)} – ${run.entry ?? plan.workload}, seed ${plan.seed}`;
   return standalonePage({ title, body, script: 'report.js', styles: ['report.css'] });

@@ -1,9 +1,13 @@
+import type { History } from '../../../src/history/history.js';
 import { phaseStart } from '../../../src/history/notes.js';
-import { isClientOp, type Op } from '../../../src/history/op.js';
+import { OUTCOME } from '../../../src/history/table/index.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Incident } from '../../analysis/incident.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import { showTime } from '../../shared/text.js';
 import type { PlayedRounds } from '../../store/rounds.js';
+import type { Abridgement } from '../long/abridgement.js';
+import { fewerRowsNote } from '../long/omissions.js';
 import { untestedText } from '../rounds.js';
 import { html, type Markup } from './escape.js';
 import type { ReportFinding } from './finding.js';
@@ -33,7 +37,7 @@ const SYMPTOMS = { answer: 'violation', claim: 'second claim', failure: 'failure
 export function symptomOf(
   lead: ReportFinding | undefined,
   incident: Incident | undefined,
-  ops: readonly Op[],
+  history: History,
 ): Symptom | undefined {
   if (lead === undefined) return undefined;
   if (lead.abandonment?.isOnlyFault === true)
@@ -41,8 +45,10 @@ export function symptomOf(
   if (lead.lost?.completion !== undefined) return { what: 'lost write', time: lead.lost.completion.time };
   if (lead.culprit?.completion !== undefined) return { what: 'wrong answer', time: lead.culprit.completion.time };
   if (incident !== undefined) return { what: SYMPTOMS[incident.sign], time: incident.at.time };
-  const last = ops.findLast((op) => isClientOp(op) && op.type === 'ok');
-  const heal = phaseStart(ops, 'heal');
+  const { events, outcome } = history.table;
+  const success = events.findLast((event) => event % 2 === 1 && outcome[event >> 1] === OUTCOME.ok);
+  const last = success === undefined ? undefined : history.table.operation(success >> 1).completion;
+  const heal = phaseStart(history.notes, 'heal');
   return last !== undefined && last.index < (heal?.index ?? 0) ? { what: 'last success', time: last.time } : undefined;
 }
 
@@ -51,34 +57,51 @@ export function roundsSection(
   rounds: PlayedRounds,
   symptom: Symptom | undefined,
   circumstances: Circumstances,
+  abridgement?: Abridgement,
 ): Markup {
   const flag = symptom && flagOf(symptom).mark;
-  const races = racesIn(circumstances.spans.faults).slice(0, MAX_FIGURES);
+  const shown = shownRounds(rounds, abridgement);
+  const isShown = ([first]: readonly FaultSpan[]): boolean =>
+    abridgement === undefined || shown.some(({ from, to }) => from <= (first?.to ?? 0) && (first?.to ?? 0) < to);
+  const races = racesIn(circumstances.spans.faults).filter(isShown).slice(0, MAX_FIGURES);
   const figures = new Map(races.map((scenes) => [positionOf(rounds, { time: scenes[0]?.to ?? 0 }), scenes]));
   const figure = (i: number): Markup | undefined => {
     const scenes = figures.get(i);
     return scenes && folded('Scene by scene', raceFigure(scenes, circumstances, []));
   };
   const flagged = symptom && positionOf(rounds, symptom);
-  const rows = rounds.list.map(({ fromMs, sequence, text }, i) => [
+  const rows = shown.map(({ from, sequence, text, position: i }) => [
     html`<span class="n" id="round-${i + 1}">${i + 1}.\u00a0${sequence}</span>`,
-    html`<span class="n">${showTime(fromMs * NS_PER_MS, 1)}</span>`,
+    html`<span class="n">${showTime(from, 1)}</span>`,
     html`${text} ${i === flagged && flag}${figure(i)}`,
   ]);
   const table = tableOf('Rounds', ['round', 'start', 'what happened'], rows);
-  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${untestedText(rounds, true)}</p>`, table);
+  const fewer = fewerRowsNote(rows.length, rounds.list.length, 'round');
+  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${untestedText(rounds, true)}</p>`, fewer, table);
+}
+
+/** The rounds that get a row. Each lasts until the next one begins. */
+function shownRounds({ list }: PlayedRounds, abridgement: Abridgement | undefined) {
+  const all = list.map((round, position) => ({
+    ...round,
+    position,
+    from: round.fromMs * NS_PER_MS,
+    to: (list[position + 1]?.fromMs ?? Infinity) * NS_PER_MS,
+  }));
+  return abridgement?.rows(all, (round) => round) ?? all;
 }
 
 /** The same for an application. There, a round is something else: a few calls of one test. */
-export function scheduleSection(rounds: PlayedRounds): Markup {
-  const { list } = rounds;
-  const rows = list.map(({ fromMs, text }) => [html`<span class="n">${showTime(fromMs * NS_PER_MS, 1)}</span>`, text]);
+export function scheduleSection(rounds: PlayedRounds, abridgement?: Abridgement): Markup {
+  const shown = shownRounds(rounds, abridgement);
+  const rows = shown.map(({ from, text }) => [html`<span class="n">${showTime(from, 1)}</span>`, text]);
   const untested = untestedText(rounds);
   const left = untested !== undefined && html`<p>${untested}</p>`;
   const table = rows.length > 0 && tableOf('Schedule', ['start', 'what happened'], rows);
   return section(
     'rounds',
     'Schedule of the faults',
+    fewerRowsNote(rows.length, rounds.list.length, 'step'),
     table || html`<p>The load ended before the first fault.</p>`,
     left,
   );

@@ -1,13 +1,8 @@
-import { groupBy } from '../../../src/history/group-by.js';
-import { isLongReader } from '../../../src/history/op.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
-import { clipWords, plural, showCount, showMs } from '../../shared/text.js';
-import { OUTCOMES } from '../browser/viewer/format.js';
+import { clipWords, plural, showMs } from '../../shared/text.js';
 import { html, type Markup } from './escape.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
-import { outcomeOf, type Operations } from './operations.js';
-import { link, outcomeMark, section, tableOf } from './parts.js';
+import { link, section, tableOf } from './parts.js';
 import { figuresText, figureValue } from '../../shared/result-answer.js';
 import { runnableCommand } from '../../shared/invocation.js';
 
@@ -17,7 +12,6 @@ export interface PagesBeside {
   readonly messages: string | undefined;
 }
 
-const QUANTILES = [0.5, 0.9, 0.99, 0.999, 1] as const;
 const MAX_FIGURES = 240;
 
 /** The settings of the run, and the command that repeats it. */
@@ -83,40 +77,6 @@ export function filesSection({ explanation, messages }: PagesBeside, withClocks:
   ];
   const items = files.map(([name, words]) => html`<li>${link(name, name)}: ${words}</li>`);
   return section('files', 'Files of the run', html`<ul>${items}</ul>`);
-}
-
-/** Operation counts and latencies by function and outcome, with a summary of availability. */
-export function latenciesSection({ list }: Operations, { figures }: StoredResults): Markup {
-  const groups = groupBy(list, ({ invoke }) => (isLongReader(invoke) ? `${invoke.f} with a pause` : invoke.f));
-  const rows = [...groups.keys()].sort().flatMap((f) => {
-    const outcomes = groupBy(groups.get(f) ?? [], outcomeOf);
-    return OUTCOMES.flatMap((outcome) => {
-      const times = outcomes
-        .get(outcome)
-        ?.map(({ invoke, completion = invoke }) => (completion.time - invoke.time) / NS_PER_MS);
-      if (times === undefined) return [];
-      const sorted = new Float64Array(times).sort();
-      const quantiles = QUANTILES.map((q) => sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]);
-      const latencies = quantiles.map((ms) => (outcome === 'open' ? '–' : showMs(ms ?? null)));
-      return [[html`<code>${f}</code>`, outcomeMark(outcome), showCount(sorted.length), ...latencies]];
-    });
-  });
-  const head = ['operation', 'outcome', 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'];
-  const table = tableOf('Operations by function and outcome', head, rows, 2);
-  const content = rows.length === 0 ? html`<p>No operation was recorded.</p>` : [serviceWords(figures), table];
-  return section('latencies', 'Operations and latencies', content);
-}
-
-function serviceWords(figures: StoredResults['figures']): Markup | undefined {
-  if (figures === undefined) return undefined;
-  const percent = (share: number): string => `${(share * 100).toFixed(share > 0.99 && share < 1 ? 2 : 1)}%`;
-  const { okPerSecond, okDuringFaults, okOtherwise, recoveryMs } = figures;
-  const words: string[] = [];
-  if (okPerSecond !== null) words.push(`${showCount(okPerSecond)} operations per second succeeded under load.`);
-  if (okDuringFaults !== null && okOtherwise !== null)
-    words.push(`${percent(okDuringFaults)} succeeded during faults, and ${percent(okOtherwise)} at other times.`);
-  if (recoveryMs !== null) words.push(`After healing, the system recovered within ${showMs(recoveryMs)}.`);
-  return words.length === 0 ? undefined : html`<p>${words.join(' ')}</p>`;
 }
 
 function clientsOf({ concurrency, regularClients = concurrency }: StoredPlan): string {

@@ -19,17 +19,21 @@ const LATENCY_KEY = html`<span><b class="ok">■</b> ok</span><span><b class="fa
 const THROUGHPUT_KEY = html`<span><i class="line ok"></i>ok</span><span><i class="line fail dashed"></i>failed</span>
   <span><i class="line unknown dotted"></i>unknown</span>`;
 
-/** The containers for the charts and the event list, which the viewer (app/report/browser) fills. */
+/**
+ * The containers for the charts and the event list, which the viewer (app/report/browser) fills. `note` says what an
+ * abridged page leaves out.
+ */
 export function timelineSection(
   data: RunData,
   undated: PlacedLines['undated'],
   { names, groups }: Spans,
   mayHaveLeader: boolean,
+  note?: Markup,
 ): Markup {
   const leaders = mayHaveLeader && 'leaders, ';
   const fewerGroups =
     groups.length > MAX_GROUP_TRACKS && ` Of ${groups.length} groups, those with the most leaders have a row.`;
-  return html`<section id="timeline"><h2>The run over time</h2>${controls(data, mayHaveLeader)}
+  return html`<section id="timeline"><h2>The run over time</h2>${note}${controls(data, mayHaveLeader)}
     <div class="stage" id="stage">
       <canvas id="overview" role="img" aria-label="The whole run, with a frame around the visible range"></canvas>
       <canvas id="timeline-canvas" tabindex="0" role="application"
@@ -71,10 +75,12 @@ function controls(data: RunData, mayHaveLeader: boolean): Markup {
       <option value="node">node</option></select></label>
     <span class="buttons" id="timeline-buttons"><button type="button" id="zoom-in">Zoom in</button>
       <button type="button" id="zoom-out">Zoom out</button><button type="button" id="zoom-all">Whole run</button>
-      ${data.findings.length > 0 && html`<button type="button" id="next-finding">Next finding</button>`}</span></div>
+      ${data.findings.length > 0 && html`<button type="button" id="next-finding">Next finding</button>`}
+      ${data.abridged && html`<a id="load-stretch" hidden>Load the operations of this range</a>`}</span></div>
     <p class="meta" id="matched" role="status"></p>
     <div class="key">${OUTCOMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}
       <span><b class="bad">▼</b> part of a finding</span>
+      ${data.abridged && html`<span>In summary, the height of a row is a share of the time.</span>`}
       ${mayHaveLeader && html`<span><i class="leads"></i>leader</span>`}</div>`;
 }
 

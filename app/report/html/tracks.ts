@@ -1,5 +1,4 @@
 /** The rows at the top of the timeline: phases, leaders, administrative calls, faults and the states of the nodes. */
-import { NS_PER_MS } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { fateWords, messageWords } from '../../analysis/hits.js';
 import {
@@ -14,6 +13,9 @@ import type { Track } from '../browser/viewer/format.js';
 
 /** The maximum number of groups whose leaders get a row. The rows of the nodes show all. */
 export const MAX_GROUP_TRACKS = 12;
+
+/** The page's data counts in microseconds. */
+export const NS_PER_MICRO = 1000;
 
 export function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
   const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
@@ -31,7 +33,7 @@ export function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track
 
 /** Converts nanoseconds to the unit of the page's data. */
 export function micros(ns: number): number {
-  return Math.round((ns * 1000) / NS_PER_MS);
+  return Math.round(ns / NS_PER_MICRO);
 }
 
 function trackOf(label: string, group: Track['group'], spans: readonly Span[]): Track {

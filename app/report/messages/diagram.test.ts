@@ -3,10 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { TraceEvent } from '../../../src/history/trace.js';
 import { isWellFormed } from '../testing/well-formed.js';
 import { drawScene } from './diagram.js';
-import type { MessagesInput } from './input.js';
 import { sceneOf } from './scene.js';
-import { storyOf } from './story.js';
 import { staleRead } from './testing/stale-read.js';
+import { storyIn, type RecordedInput } from './testing/recorded.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\`\u202e`;
 const NODES = ['n1', 'n2', 'n3'];
@@ -47,19 +46,19 @@ const event: fc.Arbitrary<TraceEvent> = fc.oneof(
 );
 const trace = fc.array(event, { maxLength: 80 });
 
-function withoutFindings(events: readonly TraceEvent[]): MessagesInput {
+function withoutFindings(events: readonly TraceEvent[]): RecordedInput {
   return { trace: events, ops: [], anomalies: [], nodes: NODES };
 }
 
-function messageDiagram(input: MessagesInput): string {
-  return drawScene(sceneOf(storyOf(input, input.anomalies[0]), 1240), '').text;
+function messageDiagram(input: RecordedInput): string {
+  return drawScene(sceneOf(storyIn(input, input.anomalies[0]), 1240), '').text;
 }
 
 describe('the layout of any trace', () => {
   it('keeps events in order within and across lanes', () => {
     fc.assert(
       fc.property(trace, (events) => {
-        const { time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
+        const { time: layout } = sceneOf(storyIn(withoutFindings(events), undefined), 1240);
         const ys = layout.timesNs.map((ns) => layout.y(ns));
         ys.slice(1).forEach((y, i) => expect(y).toBeGreaterThan(ys[i] ?? Infinity));
       }),
@@ -69,7 +68,7 @@ describe('the layout of any trace', () => {
   it('draws every arrow from its sending to its arrival, never upward', () => {
     fc.assert(
       fc.property(trace, (events) => {
-        const { arrows, lanes, time: layout } = sceneOf(storyOf(withoutFindings(events), undefined), 1240);
+        const { arrows, lanes, time: layout } = sceneOf(storyIn(withoutFindings(events), undefined), 1240);
         const xOf = (id: string): number | undefined => lanes.find((one) => one.id === id)?.x;
         for (const { x1, y1, x2, y2, fate, message } of arrows) {
           expect([x1, y1]).toEqual([xOf(message.from), layout.y(message.sentNs)]);
@@ -101,7 +100,7 @@ describe('drawScene', () => {
   });
 
   it('emphasizes possible carriers: for the stale read, only its request and reply', () => {
-    const { arrows } = sceneOf(storyOf(input, input.anomalies[0]), 1240);
+    const { arrows } = sceneOf(storyIn(input, input.anomalies[0]), 1240);
     const carrying = arrows
       .filter(({ carries }) => carries)
       .map(({ between, message }) => `${message.sort} ${between}`);

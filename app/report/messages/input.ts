@@ -1,5 +1,3 @@
-import type { TraitsByNemesis } from '../../../src/history/harm.js';
-import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent, TracedMessage, TracedNote, TracedState } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 
@@ -7,13 +5,9 @@ import type { StoredAnomaly } from '../../store/schema.js';
 export interface MessagesInput {
   /** In any order. */
   readonly trace: readonly TraceEvent[];
-  /** The whole history. */
-  readonly ops: readonly Op[];
   readonly anomalies: readonly StoredAnomaly[];
   /** In the order of their lanes. */
   readonly nodes: readonly string[];
-  /** What each nemesis harms; without it, only the built-in ones are known. */
-  readonly nemesisTraits?: TraitsByNemesis | undefined;
 }
 
 /** The events of a trace by kind, in time order. Simultaneous events keep their trace order. */

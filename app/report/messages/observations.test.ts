@@ -3,8 +3,9 @@ import type { TracedMessage, TracedState, TraceEvent } from '../../../src/histor
 import { fold } from './fold.js';
 import { observations } from './observations.js';
 import { sceneOf } from './scene.js';
-import { storyOf, type Story } from './story.js';
+import type { Story } from './story.js';
 import { staleRead } from './testing/stale-read.js';
+import { storyIn } from './testing/recorded.js';
 
 const send = (from: string, to: string, sentNs: number): TracedMessage => ({
   kind: 'message',
@@ -34,13 +35,13 @@ function storyWith(events: readonly TraceEvent[], f = 'read', type: 'ok' | 'fail
     { ...call, index: 1, time: 1000, type },
   ];
   const trace = [send('0', 'a', 10), ...events, send('a', '0', 999)];
-  return storyOf({ trace, ops, anomalies: [], nodes: ['a', 'b', 'c', 'd', 'e'] }, { kind, message: '', ops: [0] });
+  return storyIn({ trace, ops, anomalies: [], nodes: ['a', 'b', 'c', 'd', 'e'] }, { kind, message: '', ops: [0] });
 }
 
 describe('observations', () => {
   it('put the most informative first', () => {
     const input = staleRead({ seed: 1 });
-    const facts = observations(storyOf(input, input.anomalies[0])).map(({ text }) => text);
+    const facts = observations(storyIn(input, input.anomalies[0])).map(({ text }) => text);
     expect(facts[0]).toBe('n1 answered this read without asking anyone');
     expect(facts[1]).toMatch(/^n1 and n3 both acted as leader for at least /);
     expect(facts.at(-1)).toMatch(/did not arrive: \d+ cut/);

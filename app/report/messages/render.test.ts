@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { Script } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { isWellFormed } from '../testing/well-formed.js';
-import { messagesHtml } from './render.js';
 import { staleRead } from './testing/stale-read.js';
 import { asset } from '../html/page.js';
+import { messagesPage } from './testing/recorded.js';
 
 const HOSTILE = `</script></style><img src=x onerror=alert(1)><!-- "'\``;
 const OPTIONS = {
@@ -12,9 +12,9 @@ const OPTIONS = {
   report: 'report.html',
 } as const;
 
-describe('messagesHtml', () => {
+describe('messagesPage', () => {
   const input = staleRead({ seed: 1 });
-  const page = messagesHtml(input, OPTIONS);
+  const page = messagesPage(input, OPTIONS);
 
   it("links the events of the finding's sentence to their boxes", () => {
     for (const [, target = ''] of page.matchAll(/<a href="#(d0-[mo]\d+)">/g)) expect(page).toContain(`id="${target}"`);
@@ -23,7 +23,7 @@ describe('messagesHtml', () => {
 
   it('suggests shrinking a run, and replaying a shrunk one', () => {
     expect(page.match(/faultline \w+/g)).toEqual(['faultline shrink']);
-    expect(messagesHtml(input, { ...OPTIONS, shrunk: true }).match(/faultline \w+/g)).toEqual(['faultline replay']);
+    expect(messagesPage(input, { ...OPTIONS, shrunk: true }).match(/faultline \w+/g)).toEqual(['faultline replay']);
   });
 
   it('lists every arrow of the diagram in the table', () => {
@@ -34,7 +34,7 @@ describe('messagesHtml', () => {
   });
 
   it('escapes untrusted text', () => {
-    const hostile = messagesHtml(
+    const hostile = messagesPage(
       { ...staleRead({ seed: 1, hostile: HOSTILE }), nodes: ['n1', 'n2', 'n3', HOSTILE] },
       { ...OPTIONS, answer: { ...OPTIONS.answer, sentence: HOSTILE, cause: HOSTILE, advice: HOSTILE } },
     );
@@ -58,7 +58,7 @@ describe('messagesHtml', () => {
   it('draws the first findings, with ids of their own, and counts the others', () => {
     const [anomaly] = input.anomalies;
     if (anomaly === undefined) throw new Error('no anomaly');
-    const many = messagesHtml(
+    const many = messagesPage(
       { ...input, anomalies: Array.from({ length: 6 }, (_, i) => ({ ...anomaly, kind: `kind-${i}` })) },
       OPTIONS,
     );
@@ -70,7 +70,7 @@ describe('messagesHtml', () => {
   });
 
   it('renders an empty run', () => {
-    expect(messagesHtml({ trace: [], ops: [], anomalies: [], nodes: [] }, OPTIONS)).toContain(
+    expect(messagesPage({ trace: [], ops: [], anomalies: [], nodes: [] }, OPTIONS)).toContain(
       'No messages in this time.',
     );
   });

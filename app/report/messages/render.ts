@@ -1,4 +1,4 @@
-import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import { html, type Markup } from '../html/escape.js';
 import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
@@ -39,15 +39,8 @@ const HOW_TO_READ = html`<h2>How to read the diagram</h2>
     state at the top of the view and, after an arrow, at the bottom. Unfold the diagram for retries, other clients,
     and the remaining faults and elections.</p>${legend()}`;
 
-/**
- * Who sent what to whom around each finding, as one HTML file that needs no network. It opens on the first finding.
- * Throws FaultlineError `history-pairing` for a malformed history.
- */
-export function messagesHtml(
-  input: MessagesInput,
-  options: MessagesOptions,
-  history = AnalyzedHistory.from(input.ops, input.nemesisTraits),
-): string {
+/** Who sent what to whom around each finding, as one HTML file that needs no network. It opens on the first finding. */
+export function messagesHtml(input: MessagesInput, options: MessagesOptions, history: AnalyzedHistory): string {
   const drawn = input.anomalies.slice(0, MAX_DIAGRAMS);
   const sections = (drawn.length === 0 ? [undefined] : drawn).map((anomaly, i) =>
     section(storyOf(input, anomaly, history), i, options),

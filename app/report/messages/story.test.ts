@@ -4,15 +4,15 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { messagesBetween } from './causal.js';
 import { linksText } from './captions.js';
 import { livesOf } from './lives.js';
-import { storyOf } from './story.js';
 import { staleRead } from './testing/stale-read.js';
+import { storyIn } from './testing/recorded.js';
 
 const ms = (ns: number): number => ns / NS_PER_MS;
 
-describe('storyOf', () => {
+describe('storyIn', () => {
   it('begins with the fault that led to the anomaly and ends with its last operation', () => {
     const input = staleRead({ seed: 1 });
-    const { window, operations } = storyOf(input, input.anomalies[0]);
+    const { window, operations } = storyIn(input, input.anomalies[0]);
     const ends = operations.map(({ operation }) => operation.completion?.time ?? 0);
     expect(ms(window.fromNs)).toBe(200);
     expect(window.toNs).toBe(Math.max(...ends));
@@ -21,7 +21,7 @@ describe('storyOf', () => {
 
   it("begins at the new leader's candidacy if no fault is active", () => {
     const input = staleRead({ seed: 1 });
-    const { window } = storyOf(
+    const { window } = storyIn(
       { ...input, ops: input.ops.filter(({ process }) => typeof process === 'number') },
       input.anomalies[0],
     );
@@ -31,13 +31,13 @@ describe('storyOf', () => {
 
   it('has lanes for the clients that the anomaly names and those on the same key, not for all', () => {
     const input = staleRead({ seed: 1, busy: 30 });
-    const { lanes } = storyOf(input, input.anomalies[0]);
+    const { lanes } = storyIn(input, input.anomalies[0]);
     expect(lanes.map(({ label }) => label)).toEqual(['process 2', 'process 1', 'n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
   it('omits routine messages, then distant ones, but never carriers, and says so', () => {
     const input = staleRead({ seed: 2, busy: 80 });
-    const { messages, leftOut, routes } = storyOf(input, input.anomalies[0]);
+    const { messages, leftOut, routes } = storyIn(input, input.anomalies[0]);
     expect(messages.length).toBe(250);
     expect(messages.some(({ message }) => message.routine)).toBe(false);
     expect(leftOut.join()).toMatch(/\d+ routine messages.*far in time/);
@@ -48,7 +48,7 @@ describe('storyOf', () => {
   it('caps clients and operations, and counts those it leaves out', () => {
     const input = staleRead({ seed: 1, busy: 40 });
     const writes = input.ops.filter(({ process }) => typeof process === 'number').map(({ index }) => index);
-    const { lanes, leftOut } = storyOf(input, { kind: 'lost-update', message: '', ops: writes });
+    const { lanes, leftOut } = storyIn(input, { kind: 'lost-update', message: '', ops: writes });
     expect(lanes.filter(({ kind }) => kind === 'client')).toHaveLength(8);
     expect(leftOut.at(-1)).toBe('35 clients involved in the finding');
     const ops = Array.from({ length: 200 }, (_, i) => ({
@@ -59,7 +59,7 @@ describe('storyOf', () => {
       f: 'read',
       value: null,
     }));
-    const many = storyOf({ ...input, ops }, { kind: 'stuck', message: '', ops: ops.map(({ index }) => index) });
+    const many = storyIn({ ...input, ops }, { kind: 'stuck', message: '', ops: ops.map(({ index }) => index) });
     expect(many.operations).toHaveLength(60);
     expect(many.leftOut).toContain('40 operations');
   });
@@ -67,7 +67,7 @@ describe('storyOf', () => {
   it('leaves nothing out of a short run', () => {
     const input = staleRead({ seed: 1, nodes: 3 });
     const few = { ...input, anomalies: [], trace: input.trace.slice(0, 20) };
-    expect(storyOf(few, undefined).leftOut).toEqual([]);
+    expect(storyIn(few, undefined).leftOut).toEqual([]);
   });
 });
 

@@ -2,11 +2,12 @@ import type { Operation } from '../../../src/history/op.js';
 import type { TracedMessage, TracedNote } from '../../../src/history/trace.js';
 import type { StoredAnomaly } from '../../store/schema.js';
 import { lostWriteOf } from '../../analysis/lost-write.js';
-import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { proofOf } from '../../analysis/incident.js';
 import type { FaultSpan } from '../../analysis/spans.js';
 import { storyTimes } from '../../shared/findings.js';
 import { plural } from '../../shared/text.js';
-import { castOf, culpritOf, namedBy, type Lane, type ShownOperation } from './cast.js';
+import { castOf, culpritOf, type Lane, type ShownOperation } from './cast.js';
 import { arrived, sortTrace, type MessagesInput } from './input.js';
 import { livesOf, markOldLeaders, type Life } from './lives.js';
 import { distance, nearest } from './nearest.js';
@@ -54,23 +55,19 @@ const MAX_MESSAGES = 250;
 const MAX_NOTES = 120;
 const COMFORTABLE = 60;
 
-/**
- * Selects the events that explain a finding. Without a finding, selects as much of the run as fits. Throws
- * FaultlineError `history-pairing` for a malformed history.
- */
+/** Selects the events that explain a finding. Without a finding, selects as much of the run as fits. */
 export function storyOf(
-  { trace, ops, nodes, nemesisTraits }: MessagesInput,
+  { trace, nodes }: MessagesInput,
   anomaly: StoredAnomaly | undefined,
-  history = AnalyzedHistory.from(ops, nemesisTraits),
+  history: AnalyzedHistory,
 ): Story {
   const sorted = sortTrace(trace);
   const { faults } = history.spans;
-  const all = history.clientOperations;
-  const named = namedBy(anomaly, all);
+  const named = anomaly === undefined ? [] : proofOf(anomaly, history);
   const times = named.length === 0 ? storyTimes(anomaly) : [];
   const window = times.length > 0 ? windowAround(sorted, times) : windowOf(sorted, faults, named);
   const culprit = culpritOf(named, anomaly);
-  const { lanes, operations, leftOut } = castOf(named, all, nodes, window, culprit);
+  const { lanes, operations, leftOut } = castOf(named, operationsIn(window, named, history), nodes, window, culprit);
   const moments = [
     ...changesOf(sorted, faults).flatMap(({ sinceNs, atNs }) => [sinceNs, atNs]),
     ...named.flatMap(({ invoke, completion }) => [invoke.time, completion?.time ?? invoke.time]),
@@ -106,6 +103,14 @@ export function storyOf(
     faults: faults.filter(({ from, to }) => from <= window.toNs && to >= window.fromNs),
     leftOut: [...messages.leftOut, ...moreNotes, ...leftOut],
   };
+}
+
+/** The `named` operations and those that touch the window, in order of invocation. */
+function operationsIn({ fromNs, toNs }: Window, named: readonly Operation[], { recorded }: AnalyzedHistory) {
+  const touching = recorded.clients.invokedBetween(0, toNs).where((row) => recorded.completedAt(row) >= fromNs);
+  // The named objects replace their copies, because the diagram knows them by their identity.
+  const byIndex = new Map([...touching, ...named].map((operation) => [operation.invoke.index, operation]));
+  return [...byIndex.values()].sort((a, b) => a.invoke.index - b.invoke.index);
 }
 
 /** Messages close to one of the `moments`, in nanoseconds, take priority. */

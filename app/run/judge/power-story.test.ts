@@ -4,7 +4,7 @@ import type { Op } from '../../../src/history/op.js';
 import type { DurableFile, LostFile, PowerRecord } from '../../../src/history/power.js';
 import { BANK } from '../../../src/plugin/bank.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { renderHtml } from '../../report/html/render.js';
+import { renderHtml } from '../../report/testing/render-html.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { judgeRun, type RunFacts } from './judge.js';

@@ -44,7 +44,7 @@ export class Charts {
       const plot = this.#prepared(canvas, panel.height(this.#view), this.#view);
       if (plot !== undefined) panel.draw(plot);
     }
-    const { run, matches, arrangement, tracks, brush, from, to } = this.#view;
+    const { run, matches, arrangement, tracks, brush, filter, from, to } = this.#view;
     const whole = this.#prepared(this.overview, 34, {
       run,
       matches,
@@ -53,6 +53,7 @@ export class Charts {
       finding: undefined,
       tracks,
       brush,
+      filter,
       cursor: undefined,
       ...wholeRun(run),
     });

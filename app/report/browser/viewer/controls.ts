@@ -93,7 +93,7 @@ export function tellState(view: View): void {
   const { run, selected, finding, matched, arrangement, note } = view;
   const heading = finding === undefined ? '' : `Finding ${finding.number} of ${run.findings.length}: ${finding.brief}`;
   setText('said', `${heading}\n${selected >= 0 ? describe(run, selected).replaceAll('\n', ' · ') : note}`.trim());
-  const total = plural(run.total, 'operation');
+  const total = plural(run.total, 'operation') + (run.abridged === undefined ? '' : ' in this page');
   const count = matched === run.total ? total : `${showCount(matched)} of ${total} match`;
   setText('matched', count + (arrangement.more === 0 ? '' : `; filter to see ${plural(arrangement.more, 'more row')}`));
 }

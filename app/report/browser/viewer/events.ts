@@ -83,23 +83,16 @@ function merged(run: Run, others: readonly OtherEvent[]): Omit<Events, 'spans'> 
 }
 
 /** The invocations and completions in history order, each coded as twice its operation's index plus its kind. */
-function operationEvents(run: Run): Int32Array {
-  const byIndex = new Int32Array(1 + Math.max(run.invoke.at(-1) ?? 0, lastCompletion(run))).fill(-1);
-  for (let i = 0; i < run.total; i++) {
-    byIndex[run.invoke[i] ?? 0] = 2 * i + KINDS.invoke;
-    const completion = run.completion[i] ?? -1;
-    if (completion >= 0) byIndex[completion] = 2 * i + KINDS.completion;
-  }
-  return byIndex.filter((code) => code !== -1);
+function operationEvents({ total, invoke, completion }: Run): readonly number[] {
+  const indexOf = (code: number): number => ((code & 1) === KINDS.invoke ? invoke : completion)[code >> 1] ?? -1;
+  return Array.from({ length: 2 * total }, (_, code) => code)
+    .filter((code) => indexOf(code) >= 0)
+    .sort((a, b) => indexOf(a) - indexOf(b));
 }
 
 function timeOf(code: number, run: Run): number {
   const times = (code & 1) === KINDS.invoke ? run.start : run.stop;
   return times[code >> 1] ?? 0;
-}
-
-function lastCompletion(run: Run): number {
-  return run.completion.reduce((most, index) => Math.max(most, index), 0);
 }
 
 /** The kinds of event that the list includes. */

@@ -1,3 +1,6 @@
+import type { Histogram } from '../../charts/histogram.js';
+import type { Range } from './axis.js';
+
 /**
  * The data that the renderer embeds in a report for the browser. Operations are stored by column, in order of
  * invocation. Times are microseconds since the run began. Strings are indices into `strings`, or -1 for none.
@@ -40,6 +43,34 @@ export interface RunData {
   readonly clocks: readonly ClockLine[];
   /** The log lines of the nodes and the runner, in time order. */
   readonly log: LogColumns;
+  /** Set if the page has only a part of a long run. */
+  readonly abridged?: Abridged;
+  /** The range to show at first. Defaults to the whole run. */
+  readonly opening?: Range;
+}
+
+export interface Abridged {
+  readonly summary: Summary;
+  /** The page has every operation that was invoked in these. They are in order of time, and do not overlap. */
+  readonly stretches: readonly Range[];
+}
+
+/** All operations of a run, counted in equal intervals. Each column has an entry for each interval. */
+export interface Summary {
+  readonly end: number;
+  /** The length of an interval. */
+  readonly step: number;
+  readonly operations: number;
+  readonly load: Range;
+  /** How many operations were invoked, and how many of those succeeded. */
+  readonly begun: readonly number[];
+  readonly succeeded: readonly number[];
+  /** How many completed, in a column for each outcome except `open`. */
+  readonly ended: readonly (readonly number[])[];
+  /** The latencies of those that were invoked, in a column for each of the same outcomes. */
+  readonly latencies: readonly (readonly Histogram[])[];
+  /** The percentage of the time in which any fault was active. */
+  readonly faults: readonly number[];
 }
 
 export interface FindingData {
@@ -63,6 +94,11 @@ export interface Track {
   readonly label: string;
   readonly group: 'phase' | 'leader' | 'admin' | 'fault' | 'hit' | 'node';
   readonly spans: readonly (readonly [from: number, to: number, label: string, kind: string])[];
+  /**
+   * Set if `spans` has only those in the stretches of an abridged page. For each interval of its summary, this is the
+   * percentage of the time that all spans cover.
+   */
+  readonly shares?: readonly number[];
 }
 
 export interface ClockLine {

@@ -1,5 +1,8 @@
+import type { Summary } from './format.js';
 import { describe, firstFrom, milliseconds } from './load.js';
-import { drawLevel, drawLine, drawOnGrid, innerWidth, type Hit, type Panel, type Plot } from './plot.js';
+import { drawLevel, drawLine, drawOnGrid, drawWithin, innerWidth, type Hit, type Panel, type Plot } from './plot.js';
+import { fullParts, summaryParts } from './stretches.js';
+import { drawLatencies, latencyRange, quantileLine } from './summary.js';
 import type { View } from './view.js';
 
 const HEIGHT = 170;
@@ -14,6 +17,12 @@ const MIN_SAMPLES = 10;
 const STEPS = 2 * (HEIGHT - TOP - BOTTOM);
 /** Shorter latencies are drawn at this value, in microseconds. */
 const FLOOR = 10;
+/** The quantiles that have a line, with its dashes. */
+const LINES = [
+  { q: 0.5, dashes: [] },
+  { q: 0.99, dashes: [5, 3] },
+];
+const LINE_WIDTH = 1.6;
 
 /**
  * Charts the latency of each matching, completed operation against its invocation time on a log scale, with the median
@@ -34,12 +43,12 @@ interface Scale {
 function scaleOf({ run }: View): Scale {
   let least = Infinity;
   let most = 1000;
-  for (let i = 0; i < run.total; i++) {
-    if (run.hasLatency[i] === 0) continue;
-    const took = Math.max(FLOOR, (run.stop[i] ?? 0) - (run.start[i] ?? 0));
-    least = Math.min(least, took);
+  const include = (took: number): void => {
+    least = Math.min(least, Math.max(FLOOR, took));
     most = Math.max(most, took);
-  }
+  };
+  for (let i = 0; i < run.total; i++) if (run.hasLatency[i] === 1) include((run.stop[i] ?? 0) - (run.start[i] ?? 0));
+  if (run.abridged !== undefined) latencyRange(run.abridged.summary).forEach(include);
   const low = Math.floor(Math.log10(Math.min(least, most / 10)));
   const high = Math.ceil(Math.log10(most * 1.01));
   return {
@@ -52,11 +61,24 @@ function scaleOf({ run }: View): Scale {
 function draw(plot: Plot, scale: Scale): void {
   for (let power = scale.low; power <= scale.high; power++)
     drawLevel(plot, scale.y(10 ** power), power >= 6 ? `${10 ** (power - 6)} s` : `${10 ** (power - 3)} ms`);
+  const { view } = plot;
+  const summary = view.run.abridged?.summary;
   drawOnGrid(plot, () => {
-    const windows = drawPoints(plot, scale);
-    drawQuantile(plot, windows, 0.5, []);
-    drawQuantile(plot, windows, 0.99, [5, 3]);
+    if (summary !== undefined) drawWithin(plot, summaryParts(view), () => drawSummary(plot, summary, scale));
+    drawWithin(plot, fullParts(view), () => {
+      const windows = drawPoints(plot, scale);
+      for (const { q, dashes } of LINES) drawQuantile(plot, windows, q, dashes);
+    });
   });
+}
+
+function drawSummary(plot: Plot, summary: Summary, scale: Scale): void {
+  drawLatencies(plot, summary, scale.y);
+  for (const { q, dashes } of LINES) {
+    const latencies = quantileLine(plot, summary, q, WINDOW, MIN_SAMPLES);
+    const line = latencies.map(({ x, y }) => ({ x, y: y === undefined ? undefined : scale.y(y) }));
+    drawLine(plot, line, plot.colors.ink, dashes, LINE_WIDTH);
+  }
 }
 
 /** Draws the visible operations and builds the quantile histograms in a single pass. */
@@ -113,7 +135,7 @@ function drawCells({ pen, colors, left }: Plot, cells: Uint16Array, across: numb
 
 function drawQuantile(plot: Plot, windows: readonly (Uint32Array | undefined)[], q: number, dashes: number[]): void {
   const line = windows.map((window, n) => ({ x: plot.left + (n + 0.5) * WINDOW, y: window && quantile(window, q) }));
-  drawLine(plot, line, plot.colors.ink, dashes, 1.6);
+  drawLine(plot, line, plot.colors.ink, dashes, LINE_WIDTH);
 }
 
 /** Buckets are numbered from the top of the chart, so the slowest comes first. */

@@ -1,5 +1,5 @@
 import { showMs, showTime } from '../../../shared/text.js';
-import { OUTCOME_LABELS, type FindingData, type RunData } from './format.js';
+import { OUTCOME_LABELS, type Abridged, type FindingData, type RunData } from './format.js';
 
 /** A finding that can be shown in the timeline. */
 export interface TimelineFinding extends FindingData {
@@ -11,6 +11,9 @@ export interface TimelineFinding extends FindingData {
 
 /** The decoded run, with its columns as typed arrays of absolute values. */
 export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks' | 'anomalies' | 'clocks'> {
+  readonly abridged: Abridged | undefined;
+  readonly opening: RunData['opening'];
+  /** The number of operations in the page. */
   readonly total: number;
   readonly findings: readonly TimelineFinding[];
   /** Index of an operation's invocation and of its completion (-1: none) in the history. */
@@ -70,6 +73,8 @@ export function runOf(data: RunData): Run {
       operations: data.anomalies[finding.anomaly] ?? [],
     })),
     clocks: data.clocks,
+    abridged: data.abridged,
+    opening: data.opening,
     total,
     invoke,
     completion: invoke.map((index, i) => (data.span[i] === 0 ? -1 : index + (data.span[i] ?? 0))),

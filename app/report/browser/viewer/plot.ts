@@ -1,6 +1,8 @@
+import { clockStep, MOST_SECONDS } from '../../charts/clock-time.js';
 import { roundStep } from '../../charts/round-step.js';
 import { LINEAR, type Range } from './axis.js';
 import type { Run } from './load.js';
+import { fullParts } from './stretches.js';
 import type { View } from './view.js';
 
 /** The margins of every plot, in pixels. The left one holds the labels. */
@@ -50,7 +52,18 @@ export function readColors(): Colors {
 /** The part of the view state that drawing needs. */
 export type Seen = Pick<
   View,
-  'run' | 'from' | 'to' | 'matches' | 'arrangement' | 'selected' | 'finding' | 'cursor' | 'axis' | 'tracks' | 'brush'
+  | 'run'
+  | 'from'
+  | 'to'
+  | 'matches'
+  | 'arrangement'
+  | 'selected'
+  | 'finding'
+  | 'cursor'
+  | 'axis'
+  | 'tracks'
+  | 'brush'
+  | 'filter'
 >;
 
 /** Where times lie on a canvas. It is the same for all charts. */
@@ -77,6 +90,8 @@ export interface Hit {
   readonly words: string;
   readonly operation?: number;
   readonly isFold?: boolean;
+  /** The range that a click shows. */
+  readonly range?: Range;
 }
 
 /** A chart of the run over time. */
@@ -128,6 +143,17 @@ export function clipped(plot: Plot, draw: () => void): void {
   pen.restore();
 }
 
+/** Clips drawing to some ranges of time. */
+export function drawWithin({ pen, height, x }: Plot, ranges: readonly Range[], draw: () => void): void {
+  if (ranges.length === 0) return;
+  pen.save();
+  pen.beginPath();
+  for (const { from, to } of ranges) pen.rect(x(from), 0, x(to) - x(from), height);
+  pen.clip();
+  draw();
+  pen.restore();
+}
+
 /** Draws a chart's data over the fault bands and the time grid, and under the cursor. */
 export function drawOnGrid(plot: Plot, drawData: () => void): void {
   clipped(plot, () => {
@@ -162,18 +188,26 @@ export function drawFaultBands(plot: Plot, top = 0): void {
   const { pen, colors, view, x, height } = plot;
   pen.globalAlpha = 0.28;
   pen.fillStyle = colors.fault;
-  for (const track of view.run.tracks) {
-    if (track.group !== 'fault') continue;
-    for (const [from, to] of track.spans)
-      if (to >= view.from && from <= view.to) pen.fillRect(x(from), top, Math.max(1, x(to) - x(from)), height - top);
+  for (const { group, spans, shares } of view.run.tracks) {
+    if (group !== 'fault') continue;
+    drawWithin(plot, shares === undefined ? [view] : fullParts(view), () => {
+      for (const [from, to] of spans)
+        if (to >= view.from && from <= view.to) pen.fillRect(x(from), top, Math.max(1, x(to) - x(from)), height - top);
+    });
   }
   pen.globalAlpha = 1;
+}
+
+/** Whether the time axis is so long that it is labeled in minutes and hours. */
+export function isInMinutes(view: Seen): boolean {
+  return view.axis.length(view) > MOST_SECONDS * 1e6;
 }
 
 /** Round times outside the folds, at least one between two folds. All are multiples of `step`. */
 export function ticksOf(plot: Plot): { readonly times: readonly number[]; readonly step: number } {
   const { view } = plot;
-  const step = roundStep(view.axis.length(view) / Math.max(4, innerWidth(plot) / 110));
+  const least = view.axis.length(view) / Math.max(4, innerWidth(plot) / 110);
+  const step = isInMinutes(view) ? clockStep(least / 1e6) * 1e6 : roundStep(least);
   const times: number[] = [];
   const fine = 10 ** Math.floor(Math.log10(Math.max(1, view.axis.foldLength)));
   let finest = step;

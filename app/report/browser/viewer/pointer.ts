@@ -34,6 +34,7 @@ function followChart(chart: Chart, view: View, charts: Charts): void {
     click: ({ offsetX, offsetY }) => {
       const hit = charts.at(chart, offsetX, offsetY);
       if (hit?.isFold === true) view.toggleFolds();
+      else if (hit?.range !== undefined) view.show(hit.range.from, hit.range.to);
       else view.select(hit?.operation ?? -1, hit?.operation === undefined ? hit?.words : '');
     },
     hover: (event) => {

@@ -1,88 +1,26 @@
 import { showCount } from '../../../shared/text.js';
 import { peakAbove, topWithoutBurst } from '../../charts/burst.js';
 import { roundStep } from '../../charts/round-step.js';
+import { binsOf, lengthOf, type Bins } from './bins.js';
 import { nameRow, writeOnPaper } from './labels.js';
-import { firstFrom, seconds, type Run } from './load.js';
+import { seconds, type Run } from './load.js';
 import {
   drawFaultBands,
   drawLevel,
   drawLine,
   drawOnGrid,
   type Point,
-  innerWidth,
   drawCursor,
   type Hit,
   type Panel,
   type Plot,
 } from './plot.js';
+import { markStretches } from './summary.js';
 import type { View } from './view.js';
 
 const HEIGHT = 110;
 const TOP = 8;
 const BOTTOM = 8;
-/** The minimum width of a bin, in pixels. */
-const BIN = 7;
-
-/**
- * Counts of matching operations in equal time intervals: completions by outcome (ok, failed, unknown), and invocations.
- */
-interface Bins {
-  /** Microseconds. */
-  readonly length: number;
-  /** The index of the first bin, counted from the start of the run so that bins do not shift during panning. */
-  readonly first: number;
-  readonly ended: readonly Uint32Array[];
-  readonly begun: Uint32Array;
-  /** How many of the operations invoked in each bin succeeded. */
-  readonly succeeded: Uint32Array;
-}
-
-/** Caches the bins of the visible range and of the whole run. Two charts and the overview need them in every frame. */
-const counted: { matches: Uint8Array; from: number; to: number; length: number; bins: Bins }[] = [];
-
-function binsOf(plot: Plot): Bins {
-  const { run, matches, from, to } = plot.view;
-  const length = roundStep(((to - from) / innerWidth(plot)) * BIN);
-  const known = counted.find(
-    (one) => one.matches === matches && one.from === from && one.to === to && one.length === length,
-  );
-  if (known !== undefined) return known.bins;
-  const bins = countBins(run, matches, from, to, length);
-  counted.unshift({ matches, from, to, length, bins });
-  // The overview is drawn last in each frame, so its entry stays in the cache.
-  counted.length = Math.min(counted.length, 3);
-  return bins;
-}
-
-function countBins(run: Run, matches: Uint8Array, from: number, to: number, length: number): Bins {
-  const first = Math.floor(from / length);
-  const count = Math.floor(to / length) - first + 1;
-  const bins: Bins = {
-    length,
-    first,
-    ended: [0, 1, 2].map(() => new Uint32Array(count)),
-    begun: new Uint32Array(count),
-    succeeded: new Uint32Array(count),
-  };
-  const add = (column: Uint32Array | undefined, time: number): void => {
-    const bin = Math.floor(time / length) - first;
-    if (column !== undefined && bin >= 0 && bin < count) column[bin] = (column[bin] ?? 0) + 1;
-  };
-  const end = (first + count) * length;
-  for (let i = firstFrom(run.start, first * length - run.longest); i < run.total && (run.start[i] ?? 0) < end; i++) {
-    if (matches[i] !== 1) continue;
-    const outcome = run.outcome[i] ?? 0;
-    if (outcome < 3) add(bins.ended[outcome], run.stop[i] ?? 0);
-    add(bins.begun, run.start[i] ?? 0);
-    if (outcome === 0) add(bins.succeeded, run.start[i] ?? 0);
-  }
-  return bins;
-}
-
-/** The length of a bin within the run, in microseconds. The last bin may be short. */
-function lengthOf({ length, first }: Bins, n: number, end: number): number {
-  return Math.max(length / 4, Math.min(length, end - (first + n) * length));
-}
 
 /** The bin in which healing begins. */
 function healingBin({ tracks }: Run, { length, first }: Bins): number {
@@ -103,9 +41,7 @@ export function throughputPanel(): Panel {
     height: () => HEIGHT,
     draw: (plot) => {
       const bins = binsOf(plot);
-      const rates = bins.ended.map((column) =>
-        Array.from(column, (count, n) => (count * 1e6) / lengthOf(bins, n, plot.view.run.end)),
-      );
+      const rates = bins.ended.map((column) => Array.from(column, (count, n) => (count * 1e6) / lengthOf(bins, n)));
       const top = topWithoutBurst(rates, healingBin(plot.view.run, bins));
       const step = roundStep(top / 4);
       const most = Math.ceil(top / step) * step;
@@ -126,7 +62,7 @@ export function throughputPanel(): Panel {
       hit(x, plot, (bins, n) =>
         ['ok', 'failed', 'unknown']
           .map((name, outcome) => {
-            const perSecond = ((bins.ended[outcome]?.[n] ?? 0) * 1e6) / lengthOf(bins, n, plot.view.run.end);
+            const perSecond = ((bins.ended[outcome]?.[n] ?? 0) * 1e6) / lengthOf(bins, n);
             return `${name} ${perSecond.toFixed(1)}/s`;
           })
           .join(', '),
@@ -181,6 +117,7 @@ export function drawOverview(plot: Plot, { from, to }: Pick<View, 'from' | 'to'>
   pen.fillRect(plot.left, 0, x(from) - plot.left, height);
   pen.fillRect(x(to), 0, plot.right - x(to), height);
   pen.globalAlpha = 1;
+  markStretches(plot, 0, 5);
   pen.strokeStyle = colors.ink;
   pen.lineWidth = 1.5;
   pen.strokeRect(x(from) + 0.75, 0.75, Math.max(3, x(to) - x(from)) - 1.5, height - 1.5);

@@ -1,6 +1,7 @@
 import { showMs, showTime } from '../../../shared/text.js';
+import { showClock } from '../../charts/clock-time.js';
 import { nameRow } from './labels.js';
-import { ticksOf, visibleFolds, type Plot, type Seen } from './plot.js';
+import { isInMinutes, ticksOf, visibleFolds, type Plot, type Seen } from './plot.js';
 
 const HEIGHT = 24;
 /** The extra line that says how long each fold is. */
@@ -17,6 +18,8 @@ export function drawRuler(plot: Plot): void {
   const { pen, colors, x, left, right } = plot;
   const { times, step } = ticksOf(plot);
   const decimals = Math.max(0, 6 - Math.floor(Math.log10(step)));
+  const show = (time: number): string =>
+    isInMinutes(plot.view) ? showClock(time / 1e6) : showTime(time * 1000, decimals);
   const writeLine = (y: number, labels: readonly { readonly text: string; readonly middle: number }[]): void => {
     const taken: (readonly [number, number])[] = [];
     for (const { text, middle } of labels) {
@@ -31,7 +34,7 @@ export function drawRuler(plot: Plot): void {
   pen.fillStyle = colors.soft;
   writeLine(
     11,
-    times.map((time) => ({ text: showTime(time * 1000, decimals), middle: x(time) })),
+    times.map((time) => ({ text: show(time), middle: x(time) })),
   );
   const longestFirst = visibleFolds(plot).toSorted((a, b) => b.to - b.from - (a.to - a.from));
   if (longestFirst.length > 0) nameRow(plot, 'folded', 11 + FOLD_LINE, colors.soft);

@@ -1,4 +1,5 @@
 import { drawMarks, drawRow, hatchOf } from './bars.js';
+import { isEmpty } from './filter.js';
 import { nameRow } from './labels.js';
 import { describe, seconds } from './load.js';
 import {
@@ -15,7 +16,9 @@ import {
 import { drawProof, proofAt, proofHeight } from './proof.js';
 import { firstAt, processesOf, type Row } from './rows.js';
 import { drawRuler, rulerHeight } from './ruler.js';
-import { drawTrack, TRACK, trackWords } from './tracks.js';
+import { fullParts } from './stretches.js';
+import { markStretches, shadeGaps, stretchAt } from './summary.js';
+import { drawTrack, summaryWords, TRACK, trackWords } from './tracks.js';
 
 /** Pixels: how far the pointer may miss a bar, the gap below the tracks, and all rows of operations together. */
 const REACH = 4;
@@ -27,10 +30,15 @@ const WIDE_MARGIN = 100;
 /** From the top: the time axis, the selected finding's proof, phases, leaders, faults, nodes, and all operations. */
 export function timelinePanel(): Panel {
   return {
-    height: (view) => rowsTop(view) + view.arrangement.rows.length * rowHeight(view) + 8,
+    height: (view) => rowsTop(view) + (showsRows(view) ? view.arrangement.rows.length * rowHeight(view) : TRACK) + 8,
     draw,
     at,
   };
+}
+
+/** Where a long run is seen only in summary, one row that marks its stretches replaces those of the operations. */
+function showsRows(view: Seen): boolean {
+  return fullParts(view).length > 0 || view.finding !== undefined || !isEmpty(view.filter);
 }
 
 function rowHeight({ arrangement }: Seen): number {
@@ -47,12 +55,14 @@ function rowsTop(view: Seen): number {
 
 function draw(plot: Plot): void {
   const { view } = plot;
-  const { rows } = view.arrangement;
+  const rows = showsRows(view) ? view.arrangement.rows : [];
   const hatch = hatchOf(plot);
   const proof = new Set(view.finding?.operations);
   const top = rowsTop(view);
   const height = rowHeight(view);
   clipped(plot, () => {
+    if (showsRows(view)) shadeGaps(plot, top);
+    else markStretches(plot, top, TRACK);
     drawFaultBands(plot, top);
     drawTimeGrid(plot, rulerHeight(view) - 6);
     drawFolds(plot, rulerHeight(view) - 6);
@@ -74,6 +84,7 @@ function nameRows(plot: Plot): void {
     pen.fillRect(0, tracksTop(view) - 3, plot.width, 1);
   }
   view.tracks.forEach(({ label }, n) => nameRow(plot, label, tracksTop(view) + (n + 0.5) * TRACK, colors.ink));
+  if (!showsRows(view)) return nameRow(plot, 'shown in full', rowsTop(view) + TRACK / 2, colors.ink);
   let free = 0;
   view.arrangement.rows.forEach((row, n) => {
     const y = rowsTop(view) + (n + 0.5) * rowHeight(view);
@@ -96,7 +107,9 @@ function at(x: number, y: number, plot: Plot): Hit | undefined {
     return fold && { words: `Folded: ${seconds(fold.from)} – ${seconds(fold.to)}\nClick to unfold`, isFold: true };
   }
   const track = view.tracks[Math.floor((y - tracksTop(view)) / TRACK)];
-  if (track !== undefined) return { words: trackWords(track, time(x - REACH), time(x + REACH)) };
+  if (track !== undefined)
+    return { words: summaryWords(plot, track, x) ?? trackWords(track, time(x - REACH), time(x + REACH)) };
+  if (!showsRows(view)) return stretchAt(plot, x);
   const row = view.arrangement.rows[Math.floor((y - rowsTop(view)) / rowHeight(view))];
   const operation = row === undefined ? proofAt(plot, x, y - rulerHeight(view)) : nearest(plot, row, x);
   return operation === undefined ? undefined : { operation, words: describe(view.run, operation) };

@@ -1,7 +1,9 @@
 import type { Track } from './format.js';
 import { labelFor, PADDING, writeOnPaper } from './labels.js';
 import { seconds } from './load.js';
-import { drawLine, innerWidth, type Colors, type Plot } from './plot.js';
+import { drawLine, drawWithin, innerWidth, type Colors, type Plot } from './plot.js';
+import { fullParts, summaryParts } from './stretches.js';
+import { drawShares, shareWords } from './summary.js';
 
 /** The height of a track in pixels, and of its bars. */
 export const TRACK = 20;
@@ -30,6 +32,16 @@ const EMPTY: Readonly<Record<Track['group'], string>> = {
   node: 'no fault aimed at it',
 };
 
+/** What the spans of a track mean, and their color, where only their share of the time is shown. */
+const SHARES: Readonly<Record<Track['group'], readonly [string, keyof Colors]>> = {
+  phase: ['in a phase', 'phase'],
+  leader: ['known', 'leader'],
+  admin: ['a call was running', 'admin'],
+  fault: ['active', 'cutoff'],
+  hit: ['cut or held', 'cutoff'],
+  node: ['under a fault', 'paused'],
+};
+
 /** A stretch of pixels in which one span is on top, or none. */
 interface Piece {
   readonly left: number;
@@ -39,8 +51,18 @@ interface Piece {
 
 /** Draws a row of phases, leaders or faults, or the states of a node. */
 export function drawTrack(plot: Plot, track: Track, rowTop: number): void {
-  const { pen, colors, view, x } = plot;
+  const { pen, colors, view } = plot;
+  const { shares, group } = track;
   const top = rowTop + (TRACK - BAR) / 2;
+  if (shares === undefined) return drawSpans(plot, track, top);
+  const [, color] = SHARES[group];
+  pen.fillStyle = colors[color];
+  drawWithin(plot, summaryParts(view), () => drawShares(plot, shares, top, BAR));
+  drawWithin(plot, fullParts(view), () => drawSpans(plot, track, top));
+}
+
+function drawSpans(plot: Plot, track: Track, top: number): void {
+  const { pen, colors, view, x } = plot;
   const y = top + BAR / 2;
   if (track.group === 'node') {
     pen.fillStyle = colors.rule;
@@ -106,6 +128,12 @@ function wordingsOf({ label: name, group }: Track, label: string): readonly stri
 function withoutName(label: string, name: string): string {
   const prefix = [`${name}: `, `${name} `].find((text) => label.startsWith(text)) ?? '';
   return label.slice(prefix.length);
+}
+
+/** The tooltip of a track at a point where it is drawn in summary. Undefined at other points. */
+export function summaryWords(plot: Plot, { label, group, shares }: Track, x: number): string | undefined {
+  const [words] = SHARES[group];
+  return shares && shareWords(plot, shares, x, `${label}: ${words}`);
 }
 
 /** What a track shows between two times, for its tooltip. */

@@ -92,7 +92,8 @@ export class View {
   #chooseTracks(): void {
     if (!this.#tracksHeld)
       this.tracks = this.run.tracks.filter(
-        ({ group, spans }) => group !== 'fault' || spans.some(([from, to]) => to >= this.from && from <= this.to),
+        ({ group, spans, shares }) =>
+          group !== 'fault' || shares !== undefined || spans.some(([from, to]) => to >= this.from && from <= this.to),
       );
     this.changed();
   }

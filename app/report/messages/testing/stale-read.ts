@@ -2,7 +2,7 @@ import type { Op } from '../../../../src/history/op.js';
 import type { TraceEvent } from '../../../../src/history/trace.js';
 import { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
-import type { MessagesInput } from '../input.js';
+import type { RecordedInput } from './recorded.js';
 
 /** The options of the synthetic run. */
 export interface StaleReadOptions {
@@ -24,7 +24,7 @@ type Unplaced = Omit<Op, 'index'>;
  * is elected, and a write is chosen without n1. Then n1, which still believes it leads, answers a read from its own
  * state. The finding refers to that write and that read.
  */
-export function staleRead(options: StaleReadOptions): MessagesInput {
+export function staleRead(options: StaleReadOptions): RecordedInput {
   const script = new Script(options);
   script.elect('n1', '1.1', 4);
   script.write({ client: 0, leader: 'n1', ballot: '1.1', key: 'x', value: 3, at: 40 });
@@ -158,7 +158,7 @@ class Script {
       for (const other of this.#others(leader)) this.#send(leader, other, at, 'heartbeat', undefined, true);
   }
 
-  end(): MessagesInput {
+  end(): RecordedInput {
     const ops = [...this.#ops].sort((a, b) => a.time - b.time).map((op, index): Op => ({ index, ...op }));
     const write = ops.filter(({ process }) => process === 2);
     const read = ops.filter(({ process }) => process === 1);
