@@ -7,6 +7,7 @@ import { assetUrl, messagePage } from './pages/layout.js';
 import { addPages } from './routes/pages.js';
 import { addRunPages } from './routes/run.js';
 import { addStored } from './routes/stored.js';
+import { StretchPages } from './stretch/stretch-pages.js';
 import { asset, type Asset } from '../report/html/page.js';
 
 export interface BrowserOptions {
@@ -26,7 +27,7 @@ export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono
   // Without an index the first listing is slow, so do it before the first request.
   catalog.list();
   app.use('*', guard(local));
-  const sources = { root, catalog, live: new LiveRuns(), clock, signal };
+  const sources = { root, catalog, live: new LiveRuns(), stretches: new StretchPages(root), clock, signal };
   addPages(app, sources);
   addRunPages(app, sources);
   addStored(app, sources);

@@ -1,3 +1,4 @@
+import { clockStep, MOST_SECONDS, showClock } from '../report/charts/clock-time.js';
 import { roundStep } from '../report/charts/round-step.js';
 
 /** An axis of a chart. */
@@ -32,7 +33,9 @@ export function logAxis(values: readonly number[], label: Label): Axis {
 
 /** An axis of seconds. */
 export function timeAxis(from: number, to: number): Axis {
-  return evenAxis(from, to, roundStep((to - from) / (MAX_INTERVALS + 1)), (seconds) => showLength(seconds * 1000));
+  const least = (to - from) / (MAX_INTERVALS + 1);
+  if (to - from > MOST_SECONDS) return evenAxis(from, to, clockStep(least), showClock);
+  return evenAxis(from, to, roundStep(least), (seconds) => showLength(seconds * 1000));
 }
 
 /** Milliseconds without trailing zeros: `0.5 ms`, `30 s`. */

@@ -16,6 +16,8 @@ export interface Range {
   readonly from: number;
   readonly to: number;
   readonly label?: string;
+  /** For a range that stands for many faults, the share of its time in which any was active. */
+  readonly share?: number;
 }
 
 interface Line {
@@ -77,8 +79,8 @@ export function valuesOf(lines: readonly Line[]): readonly number[] {
 
 function drawLine({ x, y, lines }: LineChart, { points, look, faults = [] }: Line, number: number): Markup {
   const height = lines.length > 1 ? html`y="${(number - lines.length - 1.5) * STRIP}" height="4"` : html`height="100%"`;
-  const shade = ({ from, to, label }: Range): Markup => html`<rect x="${across(x, from)}%" ${height}
-    width="${(across(x, to) - across(x, from)).toFixed(2)}%"><title>${label}</title></rect>`;
+  const shade = ({ from, to, label, share = 1 }: Range): Markup => html`<rect x="${across(x, from)}%" ${height}
+    fill-opacity="${share}" width="${(across(x, to) - across(x, from)).toFixed(2)}%"><title>${label}</title></rect>`;
   const isGap = (i: number): boolean => (points[i]?.y ?? null) === null;
   const path = points.map(
     (point, i) => point.y !== null && `${isGap(i - 1) ? 'M' : 'L'}${across(x, point.x)} ${down(y, point.y)}`,

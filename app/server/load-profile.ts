@@ -30,9 +30,14 @@ const INTERVALS = 60;
 const MAX_INTERVALS = 100 * INTERVALS;
 const MIN_INTERVAL_S = 0.1;
 
+/** The length of an interval in seconds, for a load of this length. */
+export function stepOf(lengthMs: number): number {
+  return roundStep(Math.max(MIN_INTERVAL_S, lengthMs / 1000 / INTERVALS));
+}
+
 /** Reads a history block by block. Profiles with the same `lengthMs` have the same intervals. */
 export async function readLoadProfile(path: string, lengthMs: number, signal: AbortSignal): Promise<LoadProfile> {
-  const step = roundStep(Math.max(MIN_INTERVAL_S, lengthMs / 1000 / INTERVALS));
+  const step = stepOf(lengthMs);
   const tracker = new RunTracker(readRunFiles(dirname(path)).plan);
   const invoked = new Map<number, number>();
   const completed = new Map<number, { latencies: number[]; notOk: number }>();

@@ -1,10 +1,13 @@
-import { lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../src/errors.js';
 import { defined } from '../shared/defined.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import { namedResults } from '../report/named-results.js';
+import type { Summary } from '../report/browser/viewer/format.js';
+import { SUMMARY_FILE, summarySchema } from '../report/long/summary.js';
+import { findInside, type RunPlace } from './inside.js';
 import { filesBelow } from './stored-file.js';
 
 /** The parsed files of a run. Unreadable files are omitted, and `troubles` has the reasons. */
@@ -37,6 +40,17 @@ export function readRunFiles(path: string): RunFiles {
   const run = read((folder) => (folder.has(FILES.run) ? folder.run() : undefined));
   const results = read((folder) => (folder.has(FILES.results) ? namedResults(folder.results()) : undefined));
   return { ...defined({ plan, run, results }), troubles };
+}
+
+/** Only a run whose report is abridged has a summary. A damaged one counts as missing. */
+export function readSummary(root: string, { dir }: RunPlace): Summary | undefined {
+  const file = findInside(root, [...dir.split('/'), SUMMARY_FILE]);
+  if (file?.stats.isFile() !== true) return undefined;
+  try {
+    return summarySchema.parse(JSON.parse(readFileSync(file.path, 'utf8')));
+  } catch {
+    return undefined;
+  }
 }
 
 /** All files of a run with their sizes. */

@@ -6,11 +6,14 @@ const NEWLINE = 0x0a;
 /** Reads a growing file line by line. Each call continues after the last one and holds back an incomplete line. */
 export class Tail {
   readonly #path: string;
-  #offset = 0;
+  readonly #blockBytes: number;
+  #offset: number;
   #rest = Buffer.alloc(0);
 
-  constructor(path: string) {
+  constructor(path: string, offset = 0, blockBytes = BLOCK_BYTES) {
     this.#path = path;
+    this.#offset = offset;
+    this.#blockBytes = blockBytes;
   }
 
   /**
@@ -18,21 +21,24 @@ export class Tail {
    * if another call may return further lines immediately.
    */
   async read(): Promise<{ readonly lines: readonly string[]; readonly more: boolean }> {
+    const { bytes, more } = await this.readBytes();
+    return { lines: bytes.length === 0 ? [] : bytes.toString('utf8', 0, bytes.length - 1).split('\n'), more };
+  }
+
+  /** Like `read`, without decoding the lines. Each ends with a newline. */
+  async readBytes(): Promise<{ readonly bytes: Buffer; readonly more: boolean }> {
     const block = await this.#block();
-    if (block.length === 0) return { lines: [], more: false };
+    if (block.length === 0) return { bytes: block, more: false };
     const bytes = Buffer.concat([this.#rest, block]);
     const end = bytes.lastIndexOf(NEWLINE) + 1;
     this.#rest = Buffer.from(bytes.subarray(end));
-    return {
-      lines: end === 0 ? [] : bytes.toString('utf8', 0, end - 1).split('\n'),
-      more: block.length === BLOCK_BYTES,
-    };
+    return { bytes: bytes.subarray(0, end), more: block.length === this.#blockBytes };
   }
 
   async #block(): Promise<Buffer> {
     try {
       await using file = await open(this.#path, 'r');
-      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(BLOCK_BYTES), 0, BLOCK_BYTES, this.#offset);
+      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(this.#blockBytes), { position: this.#offset });
       this.#offset += bytesRead;
       return buffer.subarray(0, bytesRead);
     } catch (error) {

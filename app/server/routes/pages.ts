@@ -7,11 +7,13 @@ import type { LiveRuns } from '../live/live-run.js';
 import { chooseTwoPage, comparePage } from '../pages/compare.js';
 import { runsPage } from '../pages/runs.js';
 import { trendsPage } from '../pages/trends.js';
-import { readRunFiles } from '../run-files.js';
+import { readRunFiles, readSummary } from '../run-files.js';
 import { FILES } from '../../store/run-folder.js';
 import { readLoadProfile, type LoadProfile } from '../load-profile.js';
 import { findInside, findRun, runAt, type RunPlace } from '../inside.js';
 import { parseQuery } from '../run-query.js';
+import type { StretchPages } from '../stretch/stretch-pages.js';
+import { summarizedProfile } from '../summarized-profile.js';
 import { RecordedBatches } from '../../store/latest-night.js';
 
 /** The maximum lifetime of an event stream, in milliseconds. The client must reconnect after that. */
@@ -21,6 +23,7 @@ export interface PageSources {
   readonly root: string;
   readonly catalog: RunCatalog;
   readonly live: LiveRuns;
+  readonly stretches: StretchPages;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -53,8 +56,10 @@ async function comparisonOf(root: string, a: RunPlace, b: RunPlace, signal: Abor
   const lengthMs = Math.max(
     ...[first, second].map(({ files }) => files.results?.rounds?.loadMs ?? files.plan?.timeMs ?? 0),
   );
-  const profileOf = async ({ dir }: RunPlace): Promise<LoadProfile | undefined> => {
-    const history = findInside(root, [...dir.split('/'), FILES.history]);
+  const profileOf = async (place: RunPlace): Promise<LoadProfile | undefined> => {
+    const summary = readSummary(root, place);
+    if (summary !== undefined) return summarizedProfile(summary, lengthMs);
+    const history = findInside(root, [...place.dir.split('/'), FILES.history]);
     return history?.stats.isFile() === true ? await readLoadProfile(history.path, lengthMs, signal) : undefined;
   };
   return comparePage({ ...first, profile: await profileOf(a) }, { ...second, profile: await profileOf(b) });

@@ -54,19 +54,25 @@ function pathWithoutLatest(names: readonly string[], runs: readonly ListedRun[])
   return [latest.dir, ...names.slice(at + 1)].join('/');
 }
 
-/** `name` is the path of the page within the run's folder. It is empty for the report. */
+/**
+ * `name` is the path of the page within the run's folder. It is empty for the report. If that is abridged, `?at=` asks
+ * for another stretch of the run instead.
+ */
 async function answerWithPage(c: Context, place: RunPlace, name: string, sources: PageSources): Promise<Response> {
   const { dir, path } = place;
   const isReport = name === '' || name === FILES.report;
   // Every page has one address, which stays valid when `latest` moves on.
   const address = runUrl(isReport ? dir : `${dir}/${name}`);
-  if (new URL(c.req.url).pathname !== address) return c.redirect(address);
+  const { pathname, search } = new URL(c.req.url);
+  if (pathname !== address) return c.redirect(address + search);
 
   const context = contextOf(place, sources.catalog.list().runs);
   if (address === runFilesUrl(dir))
     return c.html(runFilesPage({ place, context, files: readRunFiles(path), entries: await fileEntries(path) }));
-  const stored = await readStoredPage(sources.root, dir, isReport ? FILES.report : name);
-  const page = withNavigation(stored ?? '', dir, navigation(isReport ? 'Report' : undefined, context));
+  const at = isReport ? c.req.query('at') : undefined;
+  const stretch = at === undefined ? undefined : await sources.stretches.pageOf(place, at);
+  const text = stretch ?? (await readStoredPage(sources.root, dir, isReport ? FILES.report : name));
+  const page = withNavigation(text ?? '', dir, navigation(isReport ? 'Report' : undefined, context));
   if (page !== undefined) return new Response(page, { headers: PAGE_HEADERS });
   return isReport ? c.html(await pageWithoutReport(place, context, sources)) : c.redirect(fileUrl(`${dir}/${name}`));
 }
