@@ -3,8 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
-import { readLines } from '../formats/lines.js';
+import { readLines, type Line } from '../formats/lines.js';
 import { notice, type CliContext } from '../shared/context.js';
+import { PackedTexts } from '../shared/packed-texts.js';
 import { maskLogs } from '../store/mask-logs.js';
 import { replaceFile } from '../store/replace-file.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
@@ -13,27 +14,31 @@ import { withSecretsLocated } from './sources/sources.js';
 
 /** Hides the secrets in the events of a run, and remembers the originals of those that had any. */
 export class EventFilter {
-  /** By index, as lines of a history. A client may still change the value that it returned. */
-  readonly #originals = new Map<number, string>();
+  /** As lines of a history, because a client may still change the value that it returned. */
+  readonly #originals = new PackedTexts();
+  /** The index of each of those events. */
+  readonly #indices: number[] = [];
 
   get hasHidden(): boolean {
-    return this.#originals.size > 0;
+    return this.#indices.length > 0;
   }
 
   hide(op: Op): Op {
     const hidden = hideInEvent(op);
-    if (hidden !== op) this.#originals.set(op.index, jsonOf({ ...op, value: op.value ?? null }));
+    if (hidden === op) return op;
+    this.#originals.add(jsonOf({ ...op, value: op.value ?? null }));
+    this.#indices.push(op.index);
     return hidden;
   }
 
   /** Puts the originals back into the text of the stored history. */
   async *restore(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const lines of readLines(chunks, FILES.history)) {
-      const texts = lines.map(({ number, text, terminated }) =>
-        terminated ? `${this.#originals.get(number - 1) ?? text}\n` : text,
-      );
-      yield Buffer.from(texts.join(''));
-    }
+    let next = 0;
+    const restored = ({ number, text, terminated }: Line): string => {
+      if (!terminated) return text;
+      return `${this.#indices[next] === number - 1 ? this.#originals.at(next++) : text}\n`;
+    };
+    for await (const lines of readLines(chunks, FILES.history)) yield Buffer.from(lines.map(restored).join(''));
   }
 }
 

@@ -2,7 +2,7 @@ import { canonical } from '../../../src/history/canonical.js';
 import type { Op, Operation } from '../../../src/history/op.js';
 import type { OpTable, TableBuilder } from '../../../src/history/table/index.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
-import { PackedTexts } from './packed-texts.js';
+import { PackedTexts } from '../../shared/packed-texts.js';
 
 /**
  * Keeps what the columns of a table cannot say about the events of a run, so that they can be given back exactly. That
