@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
@@ -8,7 +8,7 @@ import { parseJson } from '../../src/history/json.js';
 import { deadlineIn } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { printable } from '../shared/text.js';
-import { MODELS, DEFAULT_LIMITS, type TimedLimits } from '../registry/models.js';
+import { MODELS, DEFAULT_LIMITS, limitsFor, type TimedLimits } from '../registry/models.js';
 import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { beforePage, explainTarget, writeExplanation } from '../run/explain-file.js';
 import {
@@ -59,7 +59,7 @@ const OPTIONS = {
   timeLimit: option({
     flag: '--time-limit <duration>',
     help: 'stop reading and checking a history after this long; the verdict is then "unknown"',
-    defaultText: '60s',
+    defaultText: '60s, or that for each 100 MB of a stored run',
     parse: duration(1),
   }),
   memoryLimit: option({
@@ -105,9 +105,10 @@ async function check(
   options: CheckOptions,
   context: CliContext,
 ): Promise<number> {
-  const limits = limitsOf(options, context.uptimeMs?.());
   for (const source of sources) assertExists(source);
   const isRun = options.model === undefined && sources.some(isStoredRun);
+  const history = isRun ? statSync(join(sources[0], 'history.ndjson'), { throwIfNoEntry: false }) : undefined;
+  const limits = limitsOf(options, context.uptimeMs?.(), limitsFor(history?.size ?? 0));
   if (isRun && sources.length > 1) {
     const hint = 'Pass a single run, or add --model to check only the histories.';
     throw usageError('stored runs are checked one at a time', hint);
@@ -130,9 +131,9 @@ function assertExists(source: string): void {
 }
 
 /** The limits for one history, on which `spentMs` have been spent already. */
-function limitsOf({ timeLimit, memoryLimit }: CheckOptions, spentMs?: number): TimedLimits {
-  const timeLimitMs = timeLimit ?? DEFAULT_LIMITS.timeLimitMs;
-  const memoryLimitBytes = memoryLimit ?? DEFAULT_LIMITS.memoryLimitBytes;
+function limitsOf({ timeLimit, memoryLimit }: CheckOptions, spentMs?: number, defaults = DEFAULT_LIMITS): TimedLimits {
+  const timeLimitMs = timeLimit ?? defaults.timeLimitMs;
+  const memoryLimitBytes = memoryLimit ?? defaults.memoryLimitBytes;
   return { timeLimitMs, memoryLimitBytes, deadline: deadlineIn(timeLimitMs, spentMs) };
 }
 

@@ -34,3 +34,12 @@ export interface JudgeLimits extends Limits {
 export type TimedLimits = JudgeLimits & { readonly deadline: Deadline };
 
 export const DEFAULT_LIMITS: JudgeLimits = { timeLimitMs: 60_000, memoryLimitBytes: 2 * 1024 ** 3 };
+
+/** A run's history gets the default time once for each this many bytes, because nobody can raise its limit at night. */
+const BYTES_PER_LIMIT = 100e6;
+
+/** The default limits for a run whose history has this size. */
+export function limitsFor(historyBytes: number): JudgeLimits {
+  const parts = Math.max(1, Math.ceil(historyBytes / BYTES_PER_LIMIT));
+  return { ...DEFAULT_LIMITS, timeLimitMs: parts * DEFAULT_LIMITS.timeLimitMs };
+}
