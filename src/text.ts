@@ -24,11 +24,14 @@ function joined(items: readonly string[], conjunction: string): string {
   return items.length <= 1 ? items.join('') : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 }
 
-/** A duration in a sentence: `250 ms`, `1.5 s`, `30 s`, `2 min 5 s`. */
+/** A duration in a sentence: `250 ms`, `1.5 s`, `30 s`, `2 min 5 s`, `8 h`. */
 export function formatDuration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`;
   const seconds = Math.round(ms / 100) / 10;
   if (seconds < 60) return `${seconds} s`;
+  const minutes = Math.round(seconds / 60);
+  if (minutes > 90)
+    return minutes % 60 === 0 ? `${minutes / 60} h` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   const whole = Math.round(seconds);
   const rest = whole % 60;
   return rest === 0 ? `${Math.floor(whole / 60)} min` : `${Math.floor(whole / 60)} min ${rest} s`;

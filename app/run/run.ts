@@ -1,4 +1,4 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
@@ -12,6 +12,7 @@ import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
+import { limitsFor } from '../registry/models.js';
 import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -44,6 +45,8 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
+import { roomWith, spareIn } from './record/room.js';
+import { tooLongText } from './room-words.js';
 import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
 import { sourcesOf } from './sources/sources.js';
 
@@ -105,6 +108,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const { folder, plan, run, log, finish, crash } = createRun(draft, options, { id: started?.runId, ...setup });
   const runId = run.id;
   if (!silent) notice(context, headerText(plan, folder, runId));
+  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0));
+  if (tooLong !== undefined) warn(context, [tooLong]);
 
   const trace: TraceEvent[] = [];
   const leftovers: string[] = [];
@@ -128,12 +133,8 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     history = await originalHistory(folder, plan, filter);
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
-    const judged = await judgeRun(plan, history, {
-      ...recorded.outcome,
-      runId,
-      durationMs,
-      ...logs,
-    });
+    const limits = limitsFor(statSync(folder.path(FILES.history)).size);
+    const judged = await judgeRun(plan, history, { ...recorded.outcome, runId, durationMs, ...logs }, limits);
     const wereLogsMasked = hideLogs(folder, context);
     const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(judged), ...(sawSecrets && { sawSecrets }) };

@@ -73,13 +73,19 @@ function fullDisk(message: string, hint: string, cause?: unknown): FaultlineErro
 
 /** Whether the disk that holds a folder has no room for this user. */
 export function isFull(folder: string): boolean {
+  return freeBytes(folder) < LEAST_BYTES;
+}
+
+/** How much can still be written to a folder. Infinity if that is unknown. */
+export function freeBytes(folder: string): number {
   try {
     const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(folder);
-    const free = process.getuid?.() === 0 ? bfree : bavail;
+    if (files > 0 && ffree === 0) return 0;
     // A file system without a limit reports a total of zero.
-    return (blocks > 0 && free * bsize < LEAST_BYTES) || (files > 0 && ffree === 0);
+    if (blocks === 0) return Infinity;
+    return (process.getuid?.() === 0 ? bfree : bavail) * bsize;
   } catch {
-    return false;
+    return Infinity;
   }
 }
 

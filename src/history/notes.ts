@@ -130,6 +130,18 @@ export const AUDIT_END = 'audit-end';
 /** The runner's note that the load ends because the history already shows a violation. */
 export const VIOLATED = 'violated';
 
+/** The runner's note that the load ends because a longer history could not be judged. Its value is a `Resource`. */
+export const SHORTAGE = 'shortage';
+const RESOURCES = ['memory', 'heap', 'disk'] as const;
+export type Resource = (typeof RESOURCES)[number];
+
+/** The resource that has ended the load, and when. */
+export function shortageIn(notes: readonly Op[]): { readonly resource: Resource; readonly time: number } | undefined {
+  const note = notes.find((op) => isRunnerNote(op, SHORTAGE));
+  const resource = RESOURCES.find((name) => name === note?.value);
+  return note && resource && { resource, time: note.time };
+}
+
 /** The runner's note that the load ends because a membership change is taking too long. */
 export const MEMBERS_MISSING = 'members-missing';
 

@@ -1,6 +1,9 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
+import { FILES } from '../../store/run-folder.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
@@ -12,6 +15,7 @@ import { promisedCheckers } from '../../registry/promised.js';
 import type { EventLog } from '../record/event-log.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
+import { RoomWatch } from '../record/room-watch.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
 
@@ -63,7 +67,8 @@ async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSig
   const isChecked = plan.stopsEarly === true && safetyCheckers(plan).some(takesPartialHistories);
   await using interim = isChecked ? new InterimThread(plan) : undefined;
   const suspectedLag = suspectedLagOf(plan, interim);
-  return await recordRun(plan, { ...parts, ...defined({ interim, suspectedLag }) }, sinks, signal);
+  const room = existsSync(join(sinks.runDir, FILES.history)) ? new RoomWatch(sinks.runDir) : undefined;
+  return await recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal);
 }
 
 /** A simulation keeps the history of its seed, and --fail-fast does not wait. */

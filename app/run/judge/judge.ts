@@ -17,6 +17,7 @@ import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
+import { shortageWarnings } from '../room-words.js';
 import { adminChecker } from './admin-calls.js';
 import { applicationAnswer } from './application.js';
 import { planContext } from './check-context.js';
@@ -178,7 +179,11 @@ function resultsOf(
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
     ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
     ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
-    troubles: [...facts.troubles, ...checkWarnings(judgement, recorded, endedEarly, isShortInVain)],
+    troubles: [
+      ...facts.troubles,
+      ...shortageWarnings(history.notes, plan),
+      ...checkWarnings(judgement, recorded, endedEarly, isShortInVain),
+    ],
     interrupted: facts.interrupted,
     ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
     durationMs: Math.round(facts.durationMs),

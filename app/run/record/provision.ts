@@ -1,3 +1,4 @@
+import type { RoomWatch } from './room-watch.js';
 import type { Capability } from '../../../src/control/capability.js';
 import type { Cluster } from '../../../src/control/cluster.js';
 import type { Deployment } from '../../../src/control/deployment.js';
@@ -47,6 +48,8 @@ export interface RunParts {
   readonly suspectedLag?: SuspectedLag;
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
+  /** Set for a run that is stored, and may be long. */
+  readonly room?: RoomWatch;
   readonly hasPluginWorkload?: boolean;
   /** Whether the workload and its checkers allow audits, and whether some violations show only in one. */
   readonly mayAudit?: boolean;

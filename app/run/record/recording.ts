@@ -2,7 +2,7 @@ import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
-import { isRunnerNote, LIMITS, PROGRESS, type LimitsNote, type Phase } from '../../../src/history/notes.js';
+import { isRunnerNote, LIMITS, PROGRESS, SHORTAGE, type LimitsNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
@@ -49,7 +49,7 @@ export class Recording {
   readonly log = new EventLog();
   /** Aborts when the run is interrupted or halted, or the cluster is lost. */
   readonly halted: AbortSignal;
-  /** Also aborts when a violation ends the load. The rest of the run then goes on. */
+  /** Also aborts when a violation or a shortage ends the load. The rest of the run then goes on. */
   readonly loadOver: AbortSignal;
   /** Receives every event after it has been recorded. */
   observer: ((op: Op) => void) | undefined;
@@ -62,11 +62,13 @@ export class Recording {
   readonly #looksBack: boolean;
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
+  readonly #shortage = new AbortController();
   readonly #shardNotes: ShardNotes;
   readonly #disruptions: DisruptionWatch | undefined;
   #progress = { words: '', atNs: -Infinity };
   #events: Op[] | undefined;
   #loadNs = 0;
+  #phase: Phase | undefined;
   #latestRound: RoundEnd | undefined;
   #processes: readonly number[] | undefined;
   /** The number of calls to each nemesis. */
@@ -80,8 +82,8 @@ export class Recording {
     readonly signal: AbortSignal,
   ) {
     this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
-    this.loadOver = AbortSignal.any([this.halted, this.#proven.signal]);
     this.#looksBack = (parts.awaiting ?? parts.suspectedLag ?? parts.workload.confirm) !== undefined;
+    this.loadOver = AbortSignal.any([this.halted, this.#proven.signal, this.#shortage.signal]);
     this.activity = new Activity(parts.nemeses.flatMap(({ name, insideOperations }) => (insideOperations ? name : [])));
     this.#disruptions = plan.keepsLastWrites === true ? new DisruptionWatch(parts.nemeses) : undefined;
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
@@ -156,6 +158,7 @@ export class Recording {
   begin(phase: Phase, limitMs?: number): void {
     this.#progress = { words: '', atNs: -Infinity };
     if (phase === 'load') this.#loadNs = this.run.clock.now();
+    this.#phase = phase;
     this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
   }
@@ -271,6 +274,16 @@ export class Recording {
     this.sinks.event?.(op);
     this.observer?.(op);
     if (this.failFast.observe(op)) this.#failFast();
+    if (this.#phase === 'load' && isClientOp(op)) this.#endIfShort();
+  }
+
+  /** Ends the load while its history can still be judged. Unlike after a violation, the rest of the run is as usual. */
+  #endIfShort(): void {
+    const resource = this.parts.room?.shortage();
+    if (resource === undefined || this.loadOver.aborted) return;
+    this.recorder.note('runner', SHORTAGE, resource);
+    this.run.log(`ending the load: short of ${resource}`);
+    this.#shortage.abort(new Error(`short of ${resource}`));
   }
 
   /** Records the violation that a monitor has found, and ends the load. */

@@ -1,5 +1,5 @@
 import { html, type Markup } from '../../report/html/escape.js';
-import { plural, showCount } from '../../shared/text.js';
+import { plural, showBytes } from '../../shared/text.js';
 import type { FileEntry } from '../run-files.js';
 import { fileUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
@@ -53,10 +53,4 @@ function table(dir: string, entries: readonly FileEntry[]): Markup {
     <thead><tr><th scope="col">File</th><th scope="col" class="n">Size</th></tr></thead>
     <tbody>${entries.slice(0, MAX_LISTED).map(row)}</tbody></table>
     ${unlisted > 0 && html`<p class="meta">${plural(unlisted, 'more file')} in the zip.</p>`}`;
-}
-
-function showBytes(bytes: number): string {
-  if (bytes < 1000) return `${bytes} B`;
-  if (bytes < 1e6) return `${(bytes / 1000).toFixed(1)} kB`;
-  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${showCount(bytes / 1e9)} GB`;
 }

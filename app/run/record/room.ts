@@ -1,0 +1,57 @@
+/** How long a history this machine can store and judge. The factors come from `npm run bench -- long-run`. */
+import { freemem, totalmem } from 'node:os';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import type { Resource } from '../../../src/history/notes.js';
+import { hasPluginOf } from '../../registry/registered.js';
+import { freeBytes } from '../../shared/full-disk.js';
+
+/** What is still to be had of each resource, in bytes. */
+export type Spare = Readonly<Record<Resource, number>>;
+
+/** The size of the longest history that fits, and the resource that limits it. */
+export interface Room {
+  readonly bytes: number;
+  readonly resource: Resource;
+}
+
+/** What judging takes for each byte of a history. A plug-in's checker may ask for an object for each event. */
+const USUAL_NEEDS = { memory: 1.5, heap: 0.75 };
+const PLUGIN_NEEDS = { memory: 5, heap: 4 };
+/** The final reads and the report need some of the disk too. */
+const DISK_NEED = 1.25;
+/** A history of this size is judged in little more than an empty one, so ending its load would not help. */
+const SMALL_BYTES = 10e6;
+/** Beyond this share of the heap's limit, Node.js spends most of its time collecting garbage. */
+const HEAP_SHARE = 0.75;
+/** The part of the heap's limit that is reserved for young objects. */
+const YOUNG_BYTES = 48 * 2 ** 20;
+
+/** `historyBytes` is the part that has been written already. */
+export function roomWith(spare: Spare, historyBytes: number, hasPlugin = hasPluginOf('workload', 'checker')): Room {
+  const needs = hasPlugin ? PLUGIN_NEEDS : USUAL_NEEDS;
+  const rooms: readonly Room[] = [
+    { resource: 'memory', bytes: Math.max(SMALL_BYTES, spare.memory / needs.memory) },
+    { resource: 'disk', bytes: Math.max(SMALL_BYTES, (historyBytes + spare.disk) / DISK_NEED) },
+    // A client that leaks can fill the heap, however short the history is.
+    { resource: 'heap', bytes: spare.heap / needs.heap },
+  ];
+  return rooms.reduce((least, room) => (room.bytes < least.bytes ? room : least));
+}
+
+/** Measures the machine. `dir` is the folder of a run. */
+export function spareIn(dir: string): Spare {
+  return { memory: spareMemory(), heap: spareHeap(), disk: freeBytes(dir) };
+}
+
+function spareMemory(): number {
+  // Elsewhere, the free memory leaves out the caches, which are most of it.
+  const ofMachine = process.platform === 'linux' ? freemem() : totalmem() / 2;
+  const ofContainer = (process.constrainedMemory() || Infinity) - process.memoryUsage.rss();
+  return Math.min(ofMachine, ofContainer);
+}
+
+function spareHeap(): number {
+  const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('new_'));
+  const usedBytes = old.reduce((sum, space) => sum + space.space_used_size, 0);
+  return HEAP_SHARE * (getHeapStatistics().heap_size_limit - YOUNG_BYTES) - usedBytes;
+}

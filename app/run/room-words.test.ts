@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import type { Op } from '../../src/history/op.js';
+import { roomWith } from './record/room.js';
+import { shortageWarnings, tooLongText } from './room-words.js';
+
+const AMPLE = { memory: 16e9, heap: 3e9, disk: 100e9 };
+const NIGHT = { rate: 200, timeMs: 8 * 3_600_000 };
+
+describe('a plan that may not fit', () => {
+  it('gets no warning on an ordinary machine, or without a rate', () => {
+    expect(tooLongText(NIGHT, roomWith(AMPLE, 0, false))).toBeUndefined();
+    expect(tooLongText({ ...NIGHT, rate: 0 }, roomWith({ ...AMPLE, disk: 1e8 }, 0, false))).toBeUndefined();
+  });
+
+  it.each([
+    [{ disk: 5e8 }, false, /disk space will run short after about 1 h 51 min\..*free some space, or lower --rate\.$/],
+    [{ memory: 1e9 }, false, /but memory will run short .* with --runs\.$/],
+    [{}, true, /but Node's heap will run short .*--max-old-space-size/],
+  ])('is told what runs short with %j', (spare, hasPlugin, words) => {
+    const text = tooLongText(NIGHT, roomWith({ ...AMPLE, ...spare }, 0, hasPlugin));
+    expect(text).toContain('a history of 1.7 GB');
+    expect(text).toMatch(words);
+  });
+});
+
+describe('the room during a run', () => {
+  it('counts the history that is on the disk already', () => {
+    expect(roomWith({ ...AMPLE, disk: 3e8 }, 1e9, false).bytes).toBeGreaterThan(1e9);
+    expect(roomWith({ ...AMPLE, disk: 2e8 }, 1e9, false)).toMatchObject({ resource: 'disk', bytes: 9.6e8 });
+  });
+
+  it('leaves a short run alone on a crowded machine, unless the heap is full', () => {
+    expect(roomWith({ ...AMPLE, memory: 0, disk: 0 }, 5e6, false).bytes).toBeGreaterThan(5e6);
+    expect(roomWith({ ...AMPLE, heap: 0 }, 5e6, false)).toEqual({ resource: 'heap', bytes: 0 });
+  });
+});
+
+it('says how much of the load a verdict covers', () => {
+  const note = (time: number, f: string, value: string): Op => ({
+    index: 0,
+    time,
+    process: 'runner',
+    type: 'info',
+    f,
+    value,
+  });
+  const notes = [note(5e9, 'phase', 'load'), note(5e9 + 3 * 3600e9, 'shortage', 'memory')];
+  expect(shortageWarnings(notes.slice(0, 1), NIGHT)).toEqual([]);
+  expect(shortageWarnings(notes, NIGHT)[0]).toMatch(/^memory ran short, so the load ended after 3 h of 8 h, and/);
+});

@@ -1,0 +1,49 @@
+import { phaseStart, shortageIn, type Resource } from '../../src/history/notes.js';
+import type { Op } from '../../src/history/op.js';
+import { NS_PER_MS } from '../../src/time/clock.js';
+import { formatDuration, showBytes } from '../shared/text.js';
+import type { StoredPlan } from '../store/schema.js';
+import type { Room } from './record/room.js';
+
+/** The usual size of an operation in a history, with its share of the notes. */
+const OPERATION_BYTES = 300;
+
+const NAMES: Readonly<Record<Resource, string>> = {
+  memory: 'memory',
+  heap: "Node's heap",
+  disk: 'disk space',
+};
+
+const SPLIT = 'lower --rate, or split the time into several runs with --runs';
+const REMEDIES: Readonly<Record<Resource, string>> = {
+  memory: `use a machine with more memory, ${SPLIT}`,
+  heap: `raise --max-old-space-size in NODE_OPTIONS, ${SPLIT}`,
+  disk: 'free some space, or lower --rate',
+};
+
+/** A warning for the start of a run whose history would not fit. Without a rate, nothing can be foreseen. */
+export function tooLongText({ rate, timeMs }: Pick<StoredPlan, 'rate' | 'timeMs'>, room: Room): string | undefined {
+  const bytes = (rate * timeMs * OPERATION_BYTES) / 1000;
+  if (bytes <= room.bytes) return undefined;
+  const minutes = Math.max(1, Math.floor((timeMs * room.bytes) / bytes / 60_000));
+  return (
+    `at its full rate, this load writes a history of ${showBytes(bytes)}, but ${NAMES[room.resource]} will run short ` +
+    `after about ${formatDuration(minutes * 60_000)}. The load then ends, and gets the verdict so far. ` +
+    adviceFor(room.resource)
+  );
+}
+
+/** The warning for a run whose load was ended so that it could still be judged. */
+export function shortageWarnings(notes: readonly Op[], { timeMs }: Pick<StoredPlan, 'timeMs'>): readonly string[] {
+  const shortage = shortageIn(notes);
+  if (shortage === undefined) return [];
+  const loadMs = (shortage.time - (phaseStart(notes, 'load')?.time ?? 0)) / NS_PER_MS;
+  return [
+    `${NAMES[shortage.resource]} ran short, so the load ended after ${formatDuration(loadMs)} of ` +
+      `${formatDuration(timeMs)}, and the verdict covers only that. ${adviceFor(shortage.resource)}`,
+  ];
+}
+
+function adviceFor(resource: Resource): string {
+  return `To test for the whole time, ${REMEDIES[resource]}.`;
+}
