@@ -47,8 +47,8 @@ const TAG_PX = 13;
  * no clock readings. The scale is linear up to 20 ms and logarithmic beyond. A line has a gap where its node did not
  * answer.
  */
-export function clockChart({ ops, spans }: AnalyzedHistory): string | undefined {
-  const readings = new Map([...clockReadings(ops)].map(([node, ofNode]) => [spans.names.of(node), ofNode]));
+export function clockChart({ notes, spans }: AnalyzedHistory): string | undefined {
+  const readings = new Map([...clockReadings(notes)].map(([node, ofNode]) => [spans.names.of(node), ofNode]));
   if (readings.size === 0) return undefined;
   const faults = spans.faults.filter(({ harm }) => harm.part === 'clocks');
   const chart = frame(
@@ -133,7 +133,7 @@ function lineOf({ x, end }: Frame, y: ContinuousScale, readings: readonly Readin
 type Point = Reading & { readonly px: number };
 
 function columnsOf(readings: readonly Reading[], x: ContinuousScale): readonly (readonly Point[])[] {
-  const points = readings.map((reading) => ({ ...reading, px: Math.round(x(reading.time)) }));
+  const points = readings.map(({ time, offsetMs }) => ({ time, offsetMs, px: Math.round(x(time)) }));
   return [...groupBy(points, ({ px }) => px).values()].map(thinned);
 }
 

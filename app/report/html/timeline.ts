@@ -56,10 +56,9 @@ export function timelineSection(
 }
 
 function controls(data: RunData, mayHaveLeader: boolean): Markup {
+  const collator = new Intl.Collator('en', { numeric: true });
   const names = (ids: readonly number[]): readonly string[] =>
-    [...new Set(ids)]
-      .flatMap((id) => data.strings[id] ?? [])
-      .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+    [...new Set(ids)].flatMap((id) => data.strings[id] ?? []).sort((a, b) => collator.compare(a, b));
   const options = (values: readonly string[], labels = values): Markup =>
     html`<option value="">all</option>${values.map((name, n) => html`<option value="${name}">${labels[n]}</option>`)}`;
   const keys = names(data.key).slice(0, MAX_SUGGESTED_KEYS);
@@ -80,7 +79,6 @@ function controls(data: RunData, mayHaveLeader: boolean): Markup {
     <p class="meta" id="matched" role="status"></p>
     <div class="key">${OUTCOMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}
       <span><b class="bad">▼</b> part of a finding</span>
-      ${data.abridged && html`<span>In summary, the height of a row is a share of the time.</span>`}
       ${mayHaveLeader && html`<span><i class="leads"></i>leader</span>`}</div>`;
 }
 
