@@ -10,45 +10,83 @@ import type { Tally } from './tally.js';
 export interface Chains {
   /** For each state, the next one of its chain, or NONE. */
   readonly next: Int32Array;
-  /** For each state, its chain and its position there. */
+  /** For each state, its chain. */
   readonly chainOf: Int32Array;
-  readonly position: Int32Array;
-  /** For each chain, its first and last state. */
+  /** For each chain, its first and last state, and the number of its states. */
   readonly first: Int32Array;
   readonly last: Int32Array;
+  readonly length: Int32Array;
   /** The other chains of key k are numbered from `firstOpen[k]` to `firstOpen[k + 1] - 1`. */
   readonly firstOpen: Int32Array;
 }
 
 export function chainsOf(history: Observed, next: Int32Array): Chains {
-  const { steps, keys, key, isBroken } = history;
-  const follows = new Uint8Array(steps);
+  const heads = headsOf(history, hasPredecessor(next));
+  const firstOpen = firstOpenChains(history, heads);
+  const first = firstStates(history, heads, firstOpen);
+  const length = new Int32Array(first.length).fill(1);
+  const chains = { next, chainOf: nones(next.length), first, last: first.slice(), length, firstOpen };
+  follow(chains, history);
+  return chains;
+}
+
+/** For each state: 1 if it follows another. */
+function hasPredecessor(next: Int32Array): Uint8Array {
+  const follows = new Uint8Array(next.length);
   for (let state = 0; state < next.length; state++) if (next[state] !== NONE) follows[next[state]!] = 1;
-  const heads: number[] = [];
+  return follows;
+}
+
+/** The states with which the open chains begin. */
+function headsOf(history: Observed, follows: Uint8Array): Int32Array {
+  const { steps } = history;
+  const heads = new Int32Array(steps);
+  let count = 0;
+  for (let step = 0; step < steps; step++) if (follows[step] === 0 && isState(history, step)) heads[count++] = step;
+  return heads.subarray(0, count);
+}
+
+function firstOpenChains({ keys, key }: Observed, heads: Int32Array): Int32Array {
   const firstOpen = new Int32Array(keys + 1);
-  for (let step = 0; step < steps; step++) {
-    if (follows[step] === 1 || !isState(history, step)) continue;
-    heads.push(step);
-    firstOpen[key[step]! + 1]!++;
-  }
+  for (let i = 0; i < heads.length; i++) firstOpen[key[heads[i]!]! + 1]!++;
   firstOpen[0] = keys;
   for (let k = 0; k < keys; k++) firstOpen[k + 1]! += firstOpen[k]!;
+  return firstOpen;
+}
+
+function firstStates({ steps, keys, key }: Observed, heads: Int32Array, firstOpen: Int32Array): Int32Array {
   const first = new Int32Array(keys + heads.length);
   const free = firstOpen.slice();
   for (let k = 0; k < keys; k++) first[k] = steps + k;
-  for (const head of heads) first[free[key[head]!]!++] = head;
-  const last = first.slice();
-  const chainOf = nones(steps + keys);
-  const position = new Int32Array(steps + keys);
+  for (let i = 0; i < heads.length; i++) first[free[key[heads[i]!]!]!++] = heads[i]!;
+  return first;
+}
+
+/** Fills in `chainOf`, `last` and `length`. */
+function follow({ next, chainOf, first, last, length }: Chains, { keys, isBroken }: Observed): void {
   for (let chain = 0; chain < first.length; chain++) {
-    if (isBroken[chain] === 1) continue;
-    for (let state = first[chain]!, at = 0; state !== NONE; state = next[state]!) {
+    if (chain < keys && isBroken[chain] === 1) continue;
+    let states = 0;
+    for (let state = first[chain]!; state !== NONE; state = next[state]!) {
       chainOf[state] = chain;
-      position[state] = at++;
       last[chain] = state;
+      states++;
+    }
+    length[chain] = states;
+  }
+}
+
+/** For each state, its position in its chain. */
+export function positionsIn({ next, first, length }: Chains): Int32Array {
+  const position = new Int32Array(next.length);
+  for (let chain = 0; chain < first.length; chain++) {
+    let state = first[chain]!;
+    for (let at = 1; at < length[chain]!; at++) {
+      state = next[state]!;
+      position[state] = at;
     }
   }
-  return { next, chainOf, position, first, last, firstOpen };
+  return position;
 }
 
 /**

@@ -96,13 +96,12 @@ function writeSeenBy(
   return list < 0 ? NONE : writerOf[listLast[list]!]!;
 }
 
-function openPairs(keys: number, { firstOpen, position, last }: Chains): number {
+function openPairs(keys: number, { firstOpen, length }: Chains): number {
   let pairs = 0;
   for (let key = 0; key < keys; key++) {
     for (let chain = firstOpen[key]!, before = 0; chain < firstOpen[key + 1]!; chain++) {
-      const length = position[last[chain]!]! + 1;
-      pairs += before * length;
-      before += length;
+      pairs += before * length[chain]!;
+      before += length[chain]!;
     }
   }
   return pairs;

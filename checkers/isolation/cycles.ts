@@ -28,9 +28,9 @@ export function shortCycles({ graph, closing }: LevelGraph): readonly (readonly 
 
 /** The shortest cycle through an edge that closes one, or a still shorter cycle through one of its `rw` edges. */
 function shortCycleNear(graph: Graph, closing: number): readonly number[] {
-  const { to, rank } = graph;
-  const first = cycleThrough(graph, closing, rank[to[closing]!]!)!;
-  const floor = first.reduce((lowest, edge) => Math.min(lowest, rank[to[edge]!]!), Infinity);
+  const rankOfTarget = (edge: number): number => graph.rank[graph.targetOf(edge)]!;
+  const first = cycleThrough(graph, closing, rankOfTarget(closing))!;
+  const floor = first.reduce((lowest, edge) => Math.min(lowest, rankOfTarget(edge)), Infinity);
   let best = first;
   let bestLength = lengthOf(graph, first);
   // The edge may lie on a long cycle only because the pass took a detour. Anomalies are where reads miss writes.
@@ -47,7 +47,7 @@ function shortCycleNear(graph: Graph, closing: number): readonly number[] {
 
 /** `limit` is the greatest length of the path that leads back to the edge. */
 function cycleThrough(graph: Graph, edge: number, floor: number, limit?: number): readonly number[] | undefined {
-  const path = graph.path(graph.to[edge]!, graph.from[edge]!, floor - SLACK, limit);
+  const path = graph.path(graph.targetOf(edge), graph.from[edge]!, floor - SLACK, limit);
   return path && [edge, ...path];
 }
 

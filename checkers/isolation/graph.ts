@@ -1,5 +1,3 @@
-import { NONE } from './steps.js';
-
 /** The kinds of edge. Those from INNER on lead to no further transaction, so they add nothing to a path's length. */
 export const WW = 0;
 export const WR = 1;
@@ -26,11 +24,13 @@ export class Graph {
   edges = 0;
   /** The edges that searches have looked at, as a measure of effort that does not depend on the machine. */
   work = 0;
-  /** For each node, its first incoming edge, and for each edge, the next one into the same node. */
+  /**
+   * For each node, its first incoming edge, and for each edge, the next one into the same node. A list ends with the
+   * complement of its node, which is negative. That saves a column for the targets of the edges.
+   */
   firstIn: Int32Array = new Int32Array(0);
   nextIn: Int32Array = new Int32Array(1024);
   from: Int32Array = new Int32Array(1024);
-  to: Int32Array = new Int32Array(1024);
   /** 8 * step + kind. */
   label: Int32Array = new Int32Array(1024);
   /** After `sort`, every edge that it did not return leads to a higher rank. */
@@ -48,12 +48,13 @@ export class Graph {
     this.work = 0;
     if (this.firstIn.length < nodes) this.firstIn = new Int32Array(3 * nodes);
     if (this.from.length < expectedEdges) this.#grow(expectedEdges);
-    this.firstIn.fill(NONE, 0, nodes);
+    const { firstIn } = this;
+    for (let node = 0; node < nodes; node++) firstIn[node] = ~node;
   }
 
   node(): number {
     if (this.nodes === this.firstIn.length) this.firstIn = resized(this.firstIn, 2 * this.nodes + 1);
-    this.firstIn[this.nodes] = NONE;
+    this.firstIn[this.nodes] = ~this.nodes;
     return this.nodes++;
   }
 
@@ -61,11 +62,17 @@ export class Graph {
     const edge = this.edges++;
     if (edge === this.from.length) this.#grow(2 * edge);
     this.from[edge] = from;
-    this.to[edge] = to;
     this.label[edge] = 8 * step + kind;
     this.nextIn[edge] = this.firstIn[to]!;
     this.firstIn[to] = edge;
     return edge;
+  }
+
+  /** The node into which an edge leads. It takes a step for each earlier edge into that node. */
+  targetOf(edge: number): number {
+    let next = edge;
+    while (next >= 0) next = this.nextIn[next]!;
+    return ~next;
   }
 
   kindOf(edge: number): number {
@@ -82,8 +89,9 @@ export class Graph {
 
   remove(edge: number): void {
     const { firstIn, nextIn } = this;
-    let before = firstIn[this.to[edge]!]!;
-    if (before === edge) firstIn[this.to[edge]!] = nextIn[edge]!;
+    const target = this.targetOf(edge);
+    let before = firstIn[target]!;
+    if (before === edge) firstIn[target] = nextIn[edge]!;
     else {
       while (nextIn[before] !== edge) before = nextIn[before]!;
       nextIn[before] = nextIn[edge]!;
@@ -92,7 +100,9 @@ export class Graph {
 
   /** Removes the latest edges, so that `count` remain. */
   truncate(count: number): void {
-    while (this.edges > count) this.remove(--this.edges);
+    const { nodes, firstIn, nextIn } = this;
+    for (let node = 0; node < nodes; node++) while (firstIn[node]! >= count) firstIn[node] = nextIn[firstIn[node]!]!;
+    this.edges = count;
   }
 
   /**
@@ -122,7 +132,7 @@ export class Graph {
       rank[root] = ON_STACK;
       while (top >= 0) {
         const edge = cursor[top]!;
-        if (edge === NONE) {
+        if (edge < 0) {
           rank[stack[top--]!] = ranked++;
           continue;
         }
@@ -146,7 +156,7 @@ export class Graph {
   /** The edges by which the latest search came from `end` to `node`, in their own direction. */
   trail(node: number, end: number): number[] {
     const path: number[] = [];
-    for (let at = node; at !== end; at = this.to[path.at(-1)!]!) path.push(this.via[at]!);
+    for (let at = node; at !== end; at = this.targetOf(path.at(-1)!)) path.push(this.via[at]!);
     return path;
   }
 
@@ -163,7 +173,7 @@ export class Graph {
       for (const node of layer) {
         if (distance[node]! < length) continue;
         if (node === begin) return this.trail(begin, end);
-        for (let edge = firstIn[node]!; edge !== NONE; edge = nextIn[edge]!) {
+        for (let edge = firstIn[node]!; edge >= 0; edge = nextIn[edge]!) {
           const before = from[edge]!;
           const cost = this.kindOf(edge) < INNER ? 1 : 0;
           this.work++;
@@ -191,7 +201,7 @@ export class Graph {
       const moved = [source];
       let floor = ceiling - 1;
       for (const node of moved) {
-        for (let edge = firstIn[node]!; edge !== NONE; edge = nextIn[edge]!) {
+        for (let edge = firstIn[node]!; edge >= 0; edge = nextIn[edge]!) {
           const before = from[edge]!;
           this.work++;
           if (rank[before]! < ceiling) floor = Math.max(floor, rank[before]!);
@@ -213,7 +223,6 @@ export class Graph {
 
   #grow(edges: number): void {
     this.from = resized(this.from, edges);
-    this.to = resized(this.to, edges);
     this.label = resized(this.label, edges);
     this.nextIn = resized(this.nextIn, edges);
   }

@@ -30,9 +30,12 @@ export class LevelGraph {
   /** How far before its commit a writer must follow the previous one: 1 at its start, or else 0. */
   readonly #lead: number;
   readonly #isStepByStep: boolean;
+  readonly #hasExits: boolean;
   /** For each transaction, the latest `wr` edge out of it and the latest `rw` edge into it, plus one. */
   readonly #latestWr: Int32Array;
   readonly #latestRw: Int32Array;
+  /** The number of edges before those of the transaction that is being added. */
+  #earlierEdges = 0;
 
   /** With fewer `rows` than the history has, the graph is only good for finding cycles. */
   constructor(history: Observed, chains: Chains, rules: Rules, graph: Graph, rows = history.size) {
@@ -44,15 +47,16 @@ export class LevelGraph {
     this.#rows = rows;
     this.#lead = rules.writers === 'apart' ? 1 : 0;
     this.#isStepByStep = rules.view?.stepByStep === true;
+    this.#hasExits = rules.rw !== undefined;
     this.#latestWr = new Int32Array(history.size);
     this.#latestRw = new Int32Array(history.size);
-    graph.reset(this.exit(rules.rw === undefined ? 0 : chains.first.length), 2 * history.steps + 4 * history.size);
+    graph.reset(this.exit(this.#hasExits ? chains.first.length : 0), 2 * history.steps + 4 * history.size);
     this.#addTransactions(rules.ignoresReads !== true, rules.rw);
     this.#addOpenChains();
     if (rules.sessions) this.#addSessions();
     if (rules.time !== undefined) this.#addTime(rules.time);
     this.closing = graph.sort(this.#commitsInTime());
-    if (rules.rw !== undefined && this.closing.length === 0) this.#rankExitsEarly();
+    if (this.#hasExits && this.closing.length === 0) this.#rankExitsEarly();
   }
 
   start(row: number): number {
@@ -79,8 +83,26 @@ export class LevelGraph {
     const first = this.chains.first[later]!;
     const edges: Edge[] = [];
     if (last < steps) edges.push([this.commit(rowOf[last]!), this.#overwriter(first), WW, first]);
-    if (this.rules.rw !== undefined) edges.push([this.exit(earlier), this.opening(later), ONWARD, first]);
+    if (this.#hasExits) edges.push([this.exit(earlier), this.opening(later), ONWARD, first]);
     return edges;
+  }
+
+  /** Adds what `edgesBetween` lists. This and `areRanked` are called for every chain, so they allocate nothing. */
+  addBetween(earlier: number, later: number): void {
+    const { rowOf, steps } = this.history;
+    const last = this.chains.last[earlier]!;
+    const first = this.chains.first[later]!;
+    if (last < steps) this.graph.add(this.commit(rowOf[last]!), this.#overwriter(first), WW, first);
+    if (this.#hasExits) this.graph.add(this.exit(earlier), this.opening(later), ONWARD, first);
+  }
+
+  /** Whether the edges between two open chains would all lead to a higher rank. */
+  areRanked(earlier: number, later: number): boolean {
+    const { rank } = this.graph;
+    const opening = this.opening(later);
+    const closing = this.commit(this.history.rowOf[this.chains.last[earlier]!]!);
+    if (rank[closing]! >= rank[opening - this.#lead]!) return false;
+    return !this.#hasExits || rank[this.exit(earlier)]! < rank[opening]!;
   }
 
   /** Whether real time orders two nodes of transactions that write the same key. It saves the search for a path. */
@@ -117,6 +139,7 @@ export class LevelGraph {
     const { steps, firstStep, source, rowOf } = this.history;
     const start = this.start(row);
     const commit = this.commit(row);
+    this.#earlierEdges = this.graph.edges;
     if (start !== commit) this.graph.add(start, commit, INNER);
     for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
       const state = source[step]!;
@@ -134,8 +157,7 @@ export class LevelGraph {
   #addOpenChains(): void {
     const { firstOpen } = this.chains;
     for (let key = 0; key < this.history.keys; key++) {
-      for (let chain = firstOpen[key]!; chain < firstOpen[key + 1]!; chain++)
-        for (const edge of this.edgesBetween(key, chain)) this.graph.add(...edge);
+      for (let chain = firstOpen[key]!; chain < firstOpen[key + 1]!; chain++) this.addBetween(key, chain);
     }
   }
 
@@ -143,8 +165,7 @@ export class LevelGraph {
   #addWr(writer: number, start: number, read: number): void {
     const { graph } = this;
     const known = this.#latestWr[writer]! - 1;
-    if (known === NONE || graph.to[known] !== start)
-      this.#latestWr[writer] = graph.add(this.commit(writer), start, WR, read) + 1;
+    if (known < this.#earlierEdges) this.#latestWr[writer] = graph.add(this.commit(writer), start, WR, read) + 1;
     else if (!this.#isStepByStep) graph.setStep(known, read);
   }
 
@@ -172,7 +193,7 @@ export class LevelGraph {
   #addMiss(start: number, writer: number, read: number): void {
     const { graph } = this;
     const known = this.#latestRw[writer]! - 1;
-    if (known !== NONE && graph.from[known] === start) graph.setStep(known, read);
+    if (known >= this.#earlierEdges) graph.setStep(known, read);
     else this.#latestRw[writer] = graph.add(start, this.commit(writer), RW, read) + 1;
   }
 
@@ -227,8 +248,7 @@ export class LevelGraph {
     const { rank, firstIn, nextIn, from } = this.graph;
     for (let exit = this.exit(this.history.keys); exit < this.exit(this.chains.first.length); exit++) {
       let latest = -1;
-      for (let edge = firstIn[exit]!; edge !== NONE; edge = nextIn[edge]!)
-        latest = Math.max(latest, rank[from[edge]!]!);
+      for (let edge = firstIn[exit]!; edge >= 0; edge = nextIn[edge]!) latest = Math.max(latest, rank[from[edge]!]!);
       rank[exit] = latest + 0.5;
     }
   }

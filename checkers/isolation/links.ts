@@ -19,5 +19,6 @@ export interface Link {
 }
 
 export function linkOf(graph: Graph, edge: number, pair?: Pair): Link {
-  return { from: graph.from[edge]!, to: graph.to[edge]!, kind: graph.kindOf(edge), step: graph.stepOf(edge), pair };
+  const to = graph.targetOf(edge);
+  return { from: graph.from[edge]!, to, kind: graph.kindOf(edge), step: graph.stepOf(edge), pair };
 }

@@ -1,8 +1,8 @@
 import { RT, RW, WW } from './graph.js';
+import { Guess } from './guess.js';
 import type { LevelGraph } from './level-graph.js';
 import { linkOf, type Link, type Pair } from './links.js';
-import { nones } from './steps.js';
-import { misses, type Guess, type Miss } from './views.js';
+import { misses, type Miss } from './views.js';
 
 /** The rounds that settle only the pairs for which one order is impossible, before any choice is made. */
 const CAREFUL_ROUNDS = 3;
@@ -42,10 +42,11 @@ class Search {
   readonly #isOver: () => boolean;
   /** The edges from this number on belong to pairs. */
   readonly #knownEdges: number;
+  /** Those from this number on belong to the guess, and are there only while the views are checked. */
+  #firstGuessedEdge = Infinity;
   readonly #pairOfEdge: Pair[] = [];
   readonly #facts = new Map<number, Fact>();
-  /** For each key with open chains, those in the order of the guess. */
-  readonly #orders = new Map<number, number[]>();
+  readonly #guess: Guess;
   readonly #refutations: (readonly Link[])[] = [];
   #refutingLinks = 0;
   #numbered = 0;
@@ -55,16 +56,7 @@ class Search {
     this.#level = level;
     this.#isOver = isOver;
     this.#knownEdges = level.graph.edges;
-    const { firstOpen } = level.chains;
-    for (let key = 0; key < level.history.keys; key++) {
-      const length = firstOpen[key + 1]! - firstOpen[key]!;
-      if (length > 0) {
-        this.#orders.set(
-          key,
-          Array.from({ length }, (_, i) => firstOpen[key]! + i),
-        );
-      }
-    }
+    this.#guess = new Guess(level);
   }
 
   run(): readonly (readonly Link[])[] | undefined {
@@ -87,25 +79,30 @@ class Search {
   /** Settles the neighbors in the guess whose edges contradict the ranks. Returns whether there were none. */
   #repair(mayChoose: boolean): boolean {
     const level = this.#level;
-    const { rank } = level.graph;
+    const { firstOpen } = level.chains;
+    const { keys, order } = this.#guess;
     let isKept = true;
-    for (const order of this.#orders.values()) {
-      order.sort((a, b) => rank[level.opening(a)]! - rank[level.opening(b)]!);
-      level.graph.work += order.length;
-      for (let i = 1; i < order.length; i++) {
-        const pair = { earlier: order[i - 1]!, later: order[i]! };
-        if (level.edgesBetween(pair.earlier, pair.later).every(([from, to]) => rank[from]! < rank[to]!)) continue;
+    for (const key of keys) {
+      this.#guess.sort(key);
+      level.graph.work += firstOpen[key + 1]! - firstOpen[key]!;
+      for (let i = firstOpen[key]! + 1; i < firstOpen[key + 1]!; i++) {
+        if (level.areRanked(order[i - 1]!, order[i]!)) continue;
         isKept = false;
+        const pair = { earlier: order[i - 1]!, later: order[i]! };
         if (this.#fact(pair) !== undefined || this.#fact(opposite(pair)) !== undefined) continue;
-        const otherCycle = this.#cycleWith(opposite(pair));
-        const cycle = otherCycle === undefined ? this.#cycleWith(pair) : undefined;
-        if (otherCycle !== undefined) this.#conclude(pair, otherCycle);
-        else if (cycle !== undefined) this.#conclude(opposite(pair), cycle);
-        else if (mayChoose) this.#choose(pair);
+        this.#settle(pair, mayChoose);
         if (this.#mustStop()) return false;
       }
     }
     return isKept;
+  }
+
+  #settle(pair: Pair, mayChoose: boolean): void {
+    const otherCycle = this.#cycleWith(opposite(pair));
+    if (otherCycle !== undefined) return this.#conclude(pair, otherCycle);
+    const cycle = this.#cycleWith(pair);
+    if (cycle !== undefined) this.#conclude(opposite(pair), cycle);
+    else if (mayChoose) this.#choose(pair);
   }
 
   /** Changes the guess wherever a read misses a write that it must see. Returns whether there was no such read. */
@@ -113,11 +110,11 @@ class Search {
     const level = this.#level;
     const { graph, history, rules } = level;
     if (rules.view === undefined) return true;
-    const edges = graph.edges;
+    this.#addGuess();
     const cycles: (readonly Link[])[] = [];
     let isComplete = true;
     let links = 0;
-    for (const miss of misses(level, rules.view, this.#addGuess())) {
+    for (const miss of misses(level, rules.view, this.#guess)) {
       if (miss !== undefined) {
         const cycle = this.#cycleOf(miss);
         graph.work += cycle.length;
@@ -129,7 +126,8 @@ class Search {
       isComplete = links < LINKS + history.steps && !this.#mustStop();
       if (!isComplete) break;
     }
-    graph.truncate(edges);
+    graph.truncate(this.#firstGuessedEdge);
+    this.#firstGuessedEdge = Infinity;
     // The cycles with the fewest pairs leave the least to choose.
     const pairs = (cycle: readonly Link[]): number => cycle.filter(({ pair }) => pair !== undefined).length;
     for (const cycle of cycles.sort((a, b) => pairs(a) - pairs(b))) {
@@ -151,24 +149,19 @@ class Search {
   }
 
   /** Adds the edges between all neighbors in the guess, for the caller to remove. */
-  #addGuess(): Guess {
+  #addGuess(): void {
     const level = this.#level;
-    const { last, position } = level.chains;
-    const offset = new Int32Array(last.length);
-    const following = nones(last.length);
-    for (const [key, order] of this.#orders) {
-      let earlier = key;
-      for (const later of order) {
-        offset[later] = offset[earlier]! + position[last[earlier]!]! + 1;
-        following[earlier] = later;
-        if (earlier !== key && this.#fact({ earlier, later }) === undefined) {
-          for (const edge of level.edgesBetween(earlier, later))
-            this.#pairOfEdge[level.graph.add(...edge) - this.#knownEdges] = { earlier, later };
-        }
-        earlier = later;
+    const { firstOpen } = level.chains;
+    const { keys, order } = this.#guess;
+    this.#guess.link();
+    this.#firstGuessedEdge = level.graph.edges;
+    for (const key of keys) {
+      for (let i = firstOpen[key]! + 1; i < firstOpen[key + 1]!; i++) {
+        const earlier = order[i - 1]!;
+        const later = order[i]!;
+        if (this.#fact({ earlier, later }) === undefined) level.addBetween(earlier, later);
       }
     }
-    return { offset, following };
   }
 
   /** Makes sure that not all the pairs of a forbidden cycle keep their order. */
@@ -261,13 +254,17 @@ class Search {
   }
 
   #links(path: readonly number[]): readonly Link[] {
-    const pairOf = (edge: number): Pair | undefined =>
-      edge < this.#knownEdges ? undefined : this.#pairOfEdge[edge - this.#knownEdges];
-    return path.map((edge) => linkOf(this.#level.graph, edge, pairOf(edge)));
+    return path.map((edge) => linkOf(this.#level.graph, edge, this.#pairOf(edge)));
+  }
+
+  #pairOf(edge: number): Pair | undefined {
+    if (edge < this.#knownEdges) return undefined;
+    if (edge < this.#firstGuessedEdge) return this.#pairOfEdge[edge - this.#knownEdges];
+    return this.#guess.pairBefore(this.#level.graph.stepOf(edge));
   }
 
   #fact(pair: Pair): Fact | undefined {
-    return this.#facts.get(this.#id(pair));
+    return this.#facts.size === 0 ? undefined : this.#facts.get(this.#id(pair));
   }
 
   #id({ earlier, later }: Pair): number {

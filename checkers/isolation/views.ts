@@ -1,16 +1,9 @@
-import type { Chains } from './chains.js';
 import { SO, WR, WW, type Graph } from './graph.js';
+import type { Guess } from './guess.js';
 import type { LevelGraph } from './level-graph.js';
 import type { Observed } from './observed.js';
 import type { View } from './rules.js';
 import { entryOf, isEarlier, NONE, nones } from './steps.js';
-
-/** A total order of each key's states. */
-export interface Guess {
-  /** For each chain, the number of states before it, and the chain after it or NONE. */
-  readonly offset: Int32Array;
-  readonly following: Int32Array;
-}
 
 /** A read, a later state of its key, and the edges that lead from that state's transaction to the reader. */
 export interface Miss {
@@ -52,7 +45,6 @@ export function* misses(level: LevelGraph, view: View, guess: Guess): Generator<
 class ViewSearch {
   readonly #graph: Graph;
   readonly #history: Observed;
-  readonly #chains: Chains;
   readonly #view: View;
   readonly #guess: Guess;
   /** For each key, the last search whose reader read it, and its latest state among the transactions reached. */
@@ -68,10 +60,9 @@ class ViewSearch {
   #queue: number[] = [];
   #done = 0;
 
-  constructor({ graph, history, chains }: LevelGraph, view: View, guess: Guess) {
+  constructor({ graph, history }: LevelGraph, view: View, guess: Guess) {
     this.#graph = graph;
     this.#history = history;
-    this.#chains = chains;
     this.#view = view;
     this.#guess = guess;
     this.#readIn = nones(history.keys);
@@ -85,7 +76,7 @@ class ViewSearch {
     let lowest = Infinity;
     for (let read = firstStep[row]!; read < firstStep[row + 1]!; read++) {
       if (source[read] === NONE) continue;
-      const later = this.#stateAfter(source[read]!);
+      const later = this.#guess.stateAfter(source[read]!);
       if (later !== NONE) lowest = Math.min(lowest, rank[rowOf[later]!]!);
     }
     return lowest;
@@ -113,22 +104,14 @@ class ViewSearch {
     const { source, key, rowOf } = this.#history;
     this.#followEdgesThatBind(read);
     const latest = this.#latest[key[read]!]!;
-    if (!this.#isLater(latest, source[read]!)) return undefined;
+    if (!this.#guess.isLater(latest, source[read]!)) return undefined;
     return { read, missed: latest, path: this.#graph.trail(rowOf[latest]!, rowOf[read]!) };
-  }
-
-  /** The next state of the same key according to the guess, or NONE. */
-  #stateAfter(state: number): number {
-    const { next, chainOf, first } = this.#chains;
-    if (next[state] !== NONE) return next[state]!;
-    const nextChain = this.#guess.following[chainOf[state]!]!;
-    return nextChain === NONE ? NONE : first[nextChain]!;
   }
 
   #edgesInto(row: number): readonly number[] {
     const { firstIn, nextIn } = this.#graph;
     const edges: number[] = [];
-    for (let edge = firstIn[row]!; edge !== NONE; edge = nextIn[edge]!) edges.push(edge);
+    for (let edge = firstIn[row]!; edge >= 0; edge = nextIn[edge]!) edges.push(edge);
     return edges.sort((a, b) => this.#arrival(a) - this.#arrival(b));
   }
 
@@ -163,7 +146,7 @@ class ViewSearch {
     const { firstIn, nextIn } = this.#graph;
     const queue = this.#queue;
     for (; this.#done < queue.length; this.#done++) {
-      for (let edge = firstIn[queue[this.#done]!]!; edge !== NONE; edge = nextIn[edge]!) {
+      for (let edge = firstIn[queue[this.#done]!]!; edge >= 0; edge = nextIn[edge]!) {
         if (this.#mayBeInLongerPath(edge)) this.#follow(edge);
       }
     }
@@ -194,14 +177,7 @@ class ViewSearch {
     for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
       const ofKey = key[step]!;
       const isStateOfReadKey = this.#readIn[ofKey] === this.#search && lastWrite[step] === step;
-      if (isStateOfReadKey && this.#isLater(step, latest[ofKey]!)) latest[ofKey] = step;
+      if (isStateOfReadKey && this.#guess.isLater(step, latest[ofKey]!)) latest[ofKey] = step;
     }
-  }
-
-  /** Whether the guess puts a state after another state of its key. */
-  #isLater(state: number, other: number): boolean {
-    const { chainOf, position } = this.#chains;
-    const { offset } = this.#guess;
-    return offset[chainOf[state]!]! + position[state]! > offset[chainOf[other]!]! + position[other]!;
   }
 }
