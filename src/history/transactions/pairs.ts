@@ -1,6 +1,11 @@
 /** Returns a copy of a column with twice the length. */
 export function doubled<T extends Int32Array | Uint8Array | Float64Array>(column: T): T {
-  const wider = new (column.constructor as new (length: number) => T)(2 * column.length);
+  return widened(column, 2 * column.length);
+}
+
+/** Returns a copy of a column with a greater length. */
+export function widened<T extends Int32Array | Uint8Array | Float64Array>(column: T, length: number): T {
+  const wider = new (column.constructor as new (length: number) => T)(length);
   wider.set(column);
   return wider;
 }
@@ -15,6 +20,7 @@ export class Pairs {
   #buckets = new Int32Array(512);
 
   id(first: number, second: number): number {
+    if (this.#buckets.length === 0) this.#index();
     const bucket = this.#bucketOf(first, second);
     const known = this.#buckets[bucket] as number;
     if (known > 0) return known - 1;
@@ -22,8 +28,18 @@ export class Pairs {
     this.first[id] = first;
     this.second[id] = second;
     this.#buckets[bucket] = id + 1;
-    if (this.size === this.first.length) this.#grow();
+    if (this.size === this.first.length) this.#grow(2 * this.size);
     return id;
+  }
+
+  /** Makes room for this many pairs. */
+  expect(pairs: number): void {
+    if (pairs >= this.first.length) this.#grow(2 ** Math.ceil(Math.log2(pairs + 1)));
+  }
+
+  /** Frees the memory that only `id` needs. If that is called again, it first has to index all pairs. */
+  dropIndex(): void {
+    this.#buckets = new Int32Array(0);
   }
 
   #bucketOf(first: number, second: number): number {
@@ -35,9 +51,14 @@ export class Pairs {
     }
   }
 
-  #grow(): void {
-    this.first = doubled(this.first);
-    this.second = doubled(this.second);
+  /** `length` is a power of two. */
+  #grow(length: number): void {
+    this.first = widened(this.first, length);
+    this.second = widened(this.second, length);
+    this.#index();
+  }
+
+  #index(): void {
     const buckets = (this.#buckets = new Int32Array(2 * this.first.length));
     const mask = buckets.length - 1;
     for (let id = 0; id < this.size; id++) {

@@ -3,9 +3,12 @@ import { isNumber } from '../exact-number.js';
 import { isRecord } from '../is-record.js';
 import type { OpTable } from '../table/index.js';
 import { Codes } from './codes.js';
-import { doubled, Pairs } from './pairs.js';
+import { doubled, Pairs, widened } from './pairs.js';
 import { Spelling } from './spelling.js';
 import { INITIAL, UNKNOWN_READ, type Transactions } from './transactions.js';
+
+/** The latest read is remembered for this many lists. Others take longer to read. */
+export const REMEMBERED_KEYS = 2 ** 15;
 
 /** What the keys of a history hold. */
 export interface TransactionOptions {
@@ -39,8 +42,9 @@ export class Steps extends Codes {
   /** The other lists, as pairs of a list and the version that follows it, and the number of each. */
   readonly #forks = new Pairs();
   readonly #listOfFork: number[] = [];
-  /** For each key, the longest list of its recent reads: each element, followed by the list that ends with it. */
+  /** For some keys, the longest list of their recent reads: each element, followed by the list that ends with it. */
   readonly #chains: number[][] = [];
+  readonly #keyOfChain: number[] = [];
   readonly #initial: unknown;
   /** For each register, its initial value. */
   readonly #initials: number[] = [];
@@ -51,12 +55,18 @@ export class Steps extends Codes {
     this.#initial = initial;
   }
 
+  /** Makes room for this many steps and versions. */
+  expect(steps: number, versions: number): void {
+    this.#versions.expect(versions);
+    if (steps >= this.key.length) this.#widen(steps + 1);
+  }
+
   keyOf(group: number, name: number): number {
     const known = this.#keys.size;
     const key = this.#keys.id(group, name);
     if (key < known) return key;
-    if (this.hasLists) this.#chains.push([]);
-    else this.#initials.push(this.codeOf(initialOf(this.#initial, this.decode(name))));
+    if (!this.hasLists) this.#initials.push(this.codeOf(initialOf(this.#initial, this.decode(name))));
+    else if (key < REMEMBERED_KEYS) this.#addChain(key);
     return key;
   }
 
@@ -97,10 +107,13 @@ export class Steps extends Codes {
     this.isWrite[step] = written === UNKNOWN_READ ? 0 : 1;
     this.key[step] = key;
     this.value[step] = written;
-    if (this.size < this.key.length) return;
-    this.isWrite = doubled(this.isWrite);
-    this.key = doubled(this.key);
-    this.value = doubled(this.value);
+    if (this.size === this.key.length) this.#widen(2 * this.size);
+  }
+
+  #widen(length: number): void {
+    this.isWrite = widened(this.isWrite, length);
+    this.key = widened(this.key, length);
+    this.value = widened(this.value, length);
   }
 
   endRow(): void {
@@ -128,6 +141,7 @@ export class Steps extends Codes {
   /** Joins the steps with the table whose rows they belong to. */
   of(table: OpTable): Transactions {
     const keys = this.#keys;
+    this.#versions.dropIndex();
     const { size, process, outcome, invoked, completed, events } = table;
     return {
       size,
@@ -157,7 +171,7 @@ export class Steps extends Codes {
 
   /** Nearly every read is a prefix of an earlier one, or adds little to it. */
   #listOf(key: number, codes: Float64Array, from: number, count: number): number {
-    const chain = this.#chains[key] as number[];
+    const chain = this.#chainOf(key);
     const most = Math.min(count, chain.length >> 1);
     let same = 0;
     while (same < most && chain[2 * same] === codes[from + same]) same++;
@@ -169,6 +183,20 @@ export class Steps extends Codes {
       chain.push(element, list);
     }
     return list;
+  }
+
+  #addChain(key: number): void {
+    this.#chains.push([]);
+    this.#keyOfChain.push(key);
+  }
+
+  /** A key takes over the chain of an older one, so that memory does not grow with all the lists of a long history. */
+  #chainOf(key: number): number[] {
+    const place = key % REMEMBERED_KEYS;
+    const chain = this.#chains[place] as number[];
+    if (this.#keyOfChain[place] !== key) chain.length = 0;
+    this.#keyOfChain[place] = key;
+    return chain;
   }
 
   /** Returns the list that is `parent` followed by a version. */
