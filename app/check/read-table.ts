@@ -59,7 +59,7 @@ export async function readTable(
   const { sessions } = FORMATS[format];
   if (mayScan && sessions !== undefined && row.transactions?.hasLists === false) {
     const initial = options.init === undefined ? sessions.initial : options.init.value;
-    const list = await sessions.read(text.chunks, { ...opening, source: opening.name });
+    const list = await sessions.read(text.chunks, { ...opening, source: opening.name, lines: text.lines });
     return { table: step(options.timer, Infinity, 'events', () => list.table(initial)), torn: undefined, initial };
   }
   if (!mayScan || !canScan(format)) return parseTable(await eventsIn(text, opening), source, options, row, events);

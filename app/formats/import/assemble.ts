@@ -3,6 +3,7 @@ import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, OutOfOrder, type OrderWatch } from '../event-order.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
 import { isNamedClient, type IsOperation, type ReadOp, type TableBuilder } from '../../../src/history/table/index.js';
+import type { LineCount } from '../plain-text.js';
 import type { ReadTimer } from '../read-timer.js';
 import { eventOf } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -34,6 +35,8 @@ export interface ImportOptions extends OrderWatch {
   /** Identifies clients among named processes. Without it, no named process is a client. */
   readonly isOperation?: IsOperation;
   readonly timer?: ReadTimer | undefined;
+  /** A reader that counts its lines anyway can spare the front end that work. */
+  readonly lines?: LineCount;
 }
 
 /** How far a history has been read. */

@@ -24,3 +24,11 @@ it('builds the same table as its events do', async () => {
 it.each(['w(7,1,0,0))', 'w(7,1,0,0', 'w(7,,0,0)', 'w(7,1,0,0,0)', 'x(7,1,0,0)'])('refuses %s', async (line) => {
   await expect(read(line)).rejects.toThrow('h:1: expected r(…) or w(…)');
 });
+
+it('joins the steps of a transaction that others interrupt, in any order of their IDs', async () => {
+  const long = '9007199254740993';
+  const ids = [5, 7, 5, 2, 9, 7, 2, 9, long, '9007199254740992', long];
+  const list = await read(...ids.map((id, n) => `w(${n},1,0,${id})`));
+  const keys = operationsOf(list.table(0)).map(({ invoke }) => (invoke.value as number[][]).map(([, key]) => key));
+  expect(keys).toEqual([[0, 2], [1, 5], [3, 6], [4, 7], [8, 10], [9]]);
+});

@@ -5,8 +5,10 @@ import { OUTCOME, type OpTable } from '../../../src/history/table/index.js';
 import { TransactionBuilder } from '../../../src/history/transactions/builder.js';
 import { Codes } from '../../../src/history/transactions/codes.js';
 import { doubled } from '../../../src/history/transactions/pairs.js';
+import type { Steps } from '../../../src/history/transactions/steps.js';
 import { UNKNOWN_READ } from '../../../src/history/transactions/transactions.js';
 import { step, type ReadTimer } from '../read-timer.js';
+import { interleaved } from './interleaved.js';
 
 const BATCH = 8192;
 const NONE = -1;
@@ -20,12 +22,21 @@ export class SessionList {
   readonly #firstStep: number[] = [];
   readonly #lastStep: number[] = [];
   // By step. Keys and values are kept as their codes.
-  #isWrite = new Uint8Array(BATCH);
-  #key = new Float64Array(BATCH);
-  #value = new Float64Array(BATCH);
-  #nextStep = new Int32Array(BATCH);
+  #isWrite: Uint8Array;
+  #key: Float64Array;
+  #value: Float64Array;
+  #nextStep: Int32Array;
   #steps = 0;
+  #writes = 0;
   readonly #codes = new Codes();
+
+  constructor(expectedSteps = 0) {
+    const length = Math.max(BATCH, expectedSteps);
+    this.#isWrite = new Uint8Array(length);
+    this.#key = new Float64Array(length);
+    this.#value = new Float64Array(length);
+    this.#nextStep = new Int32Array(length);
+  }
 
   /** Appends an empty transaction to a session, and returns its number. */
   begin(process: number, isCommitted: boolean): number {
@@ -42,7 +53,8 @@ export class SessionList {
   add(transaction: number, isWrite: boolean, key: number, value: number | null): void {
     const added = this.#steps++;
     if (added === this.#key.length) this.#grow();
-    this.#isWrite[added] = Number(isWrite);
+    if (isWrite) this.#writes++;
+    this.#isWrite[added] = isWrite ? 1 : 0;
     this.#key[added] = this.#codes.codeOf(key);
     this.#value[added] = this.#codes.codeOf(value);
     this.#nextStep[added] = NONE;
@@ -68,9 +80,11 @@ export class SessionList {
   }
 
   *events(timer: ReadTimer | undefined): Generator<readonly Op[]> {
-    const all = step(timer, Infinity, 'events', () => this.#interleaved());
-    for (let from = 0; from < all.length; from += BATCH)
-      yield all.slice(from, from + BATCH).flatMap((transaction, i) => this.#eventsOf(transaction, 2 * (from + i)));
+    const all = step(timer, Infinity, 'events', () => interleaved([...this.#sessions.values()]));
+    for (let from = 0; from < all.length; from += BATCH) {
+      const batch = [...all.subarray(from, from + BATCH)];
+      yield batch.flatMap((transaction, i) => this.#eventsOf(transaction, 2 * (from + i)));
+    }
   }
 
   /** The table that `events` would give for registers with this initial state, built several times faster. */
@@ -79,37 +93,36 @@ export class SessionList {
     const { steps, noValue } = builder;
     const f = builder.nameId(TRANSACTION);
     const group = builder.keyId(undefined);
-    let index = 0;
-    for (const transaction of this.#interleaved()) {
+    const order = interleaved([...this.#sessions.values()]);
+    steps.expect(this.#steps, this.#writes);
+    for (let row = 0; row < order.length; row++) {
+      const transaction = order[row] as number;
       const process = this.#process[transaction] as number;
-      const isCommitted = this.#isCommitted[transaction] === true;
-      builder.invoke(index++, process, f, group, noValue, NONE);
-      for (let at = this.#firstStep[transaction] as number; at !== NONE; at = this.#nextStep[at] as number) {
-        const isWrite = this.#isWrite[at] === 1;
-        const key = steps.keyOf(group, steps.codeOf(this.#keyAt(at)));
-        const version = isWrite || isCommitted ? steps.versionOf(key, steps.codeOf(this.#valueAt(at))) : UNKNOWN_READ;
-        steps.add(key, isWrite ? version : UNKNOWN_READ);
-        // A read has its result at once.
-        steps.value[steps.size - 1] = version;
-      }
-      steps.endRow();
-      if (isCommitted) builder.complete(index++, process, OUTCOME.ok, noValue, NONE);
-      else builder.complete(index++, process, OUTCOME.fail, NONE, NONE);
+      builder.invoke(2 * row, process, f, group, noValue, NONE);
+      this.#addSteps(transaction, steps, group);
+      if (this.#isCommitted[transaction] === true) builder.complete(2 * row + 1, process, OUTCOME.ok, noValue, NONE);
+      else builder.complete(2 * row + 1, process, OUTCOME.fail, NONE, NONE);
     }
     return Object.assign(builder.build(), { hasTime: false });
   }
 
-  /**
-   * Lists the transactions as if all sessions had run for the same time. No verdict depends on this order, but the
-   * checker's guesses about the order of writes start from it.
-   */
-  #interleaved(): readonly number[] {
-    const sessions = [...this.#sessions.values()];
-    const at = new Float64Array(this.#process.length);
-    for (const session of sessions) session.forEach((transaction, i) => (at[transaction] = i / session.length));
-    const all: number[] = [];
-    for (const session of sessions) for (const transaction of session) all.push(transaction);
-    return all.sort((a, b) => (at[a] as number) - (at[b] as number));
+  #addSteps(transaction: number, steps: Steps, group: number): void {
+    const isCommitted = this.#isCommitted[transaction] === true;
+    for (let at = this.#firstStep[transaction] as number; at !== NONE; at = this.#nextStep[at] as number) {
+      const isWrite = this.#isWrite[at] === 1;
+      const key = steps.keyOf(group, this.#codeIn(steps, this.#key[at] as number));
+      const hasValue = isWrite || isCommitted;
+      const version = hasValue ? steps.versionOf(key, this.#codeIn(steps, this.#value[at] as number)) : UNKNOWN_READ;
+      steps.add(key, isWrite ? version : UNKNOWN_READ);
+      // A read has its result at once.
+      steps.value[steps.size - 1] = version;
+    }
+    steps.endRow();
+  }
+
+  /** The code that the steps have for one of this list. A natural number is its own code in both. */
+  #codeIn(steps: Steps, code: number): number {
+    return code >= 0 ? code : steps.codeOf(this.#codes.decode(code));
   }
 
   /** The invocation, with this index, and the completion of a transaction. */

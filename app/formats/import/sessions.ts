@@ -17,18 +17,19 @@ const ABORTED = -1;
 const AWDIT: StepSyntax = { pattern: /^[rw]\s+(-?\d+)\s+(-?\d+)$/, punctuation: '  ', integers: 2 };
 const AWDIT_SEPARATOR = /^(-+|=+)$/;
 const AWDIT_HINT = 'A step has two integers, as in "w 7 1". Dashes end a transaction, and equals signs a session.';
+/** The line of a step is seldom shorter. */
+const STEP_BYTES = 8;
+const MAX_EXPECTED_STEPS = 2 ** 24;
 
 /** The text format of Plume, PolySI and IsoVista. Throws FaultlineError `history-format` (usage). */
-export async function readPlume(chunks: AsyncIterable<Uint8Array>, { source }: ImportOptions): Promise<SessionList> {
-  const list = new SessionList();
-  /** For each session, its committed transactions by their IDs in the file. */
-  const committed = new Map<number, Map<unknown, number>>();
+export async function readPlume(chunks: AsyncIterable<Uint8Array>, options: ImportOptions): Promise<SessionList> {
+  const { source } = options;
+  const list = listFor(options);
+  const committed = new Map<number, TransactionIds>();
   const transactionOf = (process: number, id: number): number => {
-    const session = committed.get(process) ?? new Map<unknown, number>();
-    if (session.size === 0) committed.set(process, session);
-    const transaction = session.get(identity(id)) ?? list.begin(process, true);
-    session.set(identity(id), transaction);
-    return transaction;
+    if (!committed.has(process)) committed.set(process, new TransactionIds());
+    const ids = committed.get(process) as TransactionIds;
+    return ids.find(id) ?? ids.add(id, list.begin(process, true));
   };
   /** The steps of a transaction usually follow each other. */
   let last = { process: -1, id: ABORTED, transaction: -1 };
@@ -56,16 +57,41 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, { source }: I
   const other = (text: string, line: number): never => {
     throw formatError(source, { line }, unexpected('r(…) or w(…)', text), PLUME_HINT);
   };
-  await readSteps(chunks, source, PLUME, { step, other });
+  await readSteps(chunks, options, PLUME, { step, other });
   return list;
 }
 
+/** The committed transactions of a session, by their IDs in the file. Mostly, each new ID is the highest so far. */
+class TransactionIds {
+  readonly #ids: number[] = [];
+  readonly #transactions: number[] = [];
+  #highest = -1;
+  /** It is brought up to date only when an ID is not the highest. */
+  readonly #byId = new Map<unknown, number>();
+
+  find(id: number): number | undefined {
+    if (id > this.#highest) return undefined;
+    for (let n = this.#byId.size; n < this.#ids.length; n++)
+      this.#byId.set(identity(this.#ids[n]), this.#transactions[n] as number);
+    return this.#byId.get(identity(id));
+  }
+
+  /** Adds a new ID, and returns its transaction. */
+  add(id: number, transaction: number): number {
+    this.#highest = Math.max(this.#highest, id);
+    this.#ids.push(id);
+    this.#transactions.push(transaction);
+    return transaction;
+  }
+}
+
 /** The format of AWDIT's tests. Throws FaultlineError `history-format` (usage). */
-export async function readAwdit(chunks: AsyncIterable<Uint8Array>, { source }: ImportOptions): Promise<SessionList> {
-  const list = new SessionList();
+export async function readAwdit(chunks: AsyncIterable<Uint8Array>, options: ImportOptions): Promise<SessionList> {
+  const { source } = options;
+  const list = listFor(options);
   let process = 0;
   let open: number | undefined;
-  await readSteps(chunks, source, AWDIT, {
+  await readSteps(chunks, options, AWDIT, {
     step(isWrite, integers) {
       open ??= list.begin(process, true);
       list.add(open, isWrite, integers[0] as number, integers[1] as number);
@@ -78,6 +104,11 @@ export async function readAwdit(chunks: AsyncIterable<Uint8Array>, { source }: I
     },
   });
   return list;
+}
+
+/** Room that is never used costs nothing, whereas growing copies every column. */
+function listFor({ timer }: ImportOptions): SessionList {
+  return new SessionList(Math.min(MAX_EXPECTED_STEPS, Math.ceil((timer?.total ?? 0) / STEP_BYTES)));
 }
 
 function unexpected(expected: string, text: string): string {

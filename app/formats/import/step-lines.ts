@@ -1,7 +1,8 @@
 /** Reads texts that have a line for each step of a transaction. The usual line is read without making a string. */
 import { exactNumber } from '../../../src/history/exact-number.js';
-import { isDigit, NEWLINE, RETURN, ZERO } from '../ascii.js';
+import { NEWLINE, RETURN, ZERO } from '../ascii.js';
 import { longLineError, MAX_EVENT_BYTES } from '../lines.js';
+import type { ImportOptions } from './assemble.js';
 
 /** How a line with a step is written. It begins with r or w. */
 export interface StepSyntax {
@@ -28,11 +29,12 @@ const UNUSUAL = -1;
 /** Throws FaultlineError `history-line-length` (usage). */
 export async function readSteps(
   chunks: AsyncIterable<Uint8Array>,
-  source: string,
+  { source, lines }: ImportOptions,
   syntax: StepSyntax,
   visitor: StepVisitor,
 ): Promise<void> {
   const reader = new StepReader(syntax, visitor);
+  lines?.follow(() => reader.line);
   /** The line that the earlier chunks left unfinished. */
   let tail: Buffer[] = [];
   let tailBytes = 0;
@@ -56,12 +58,14 @@ class StepReader {
   /** The number of the next line. */
   line = 1;
   readonly #integers: number[];
+  readonly #punctuation: Buffer;
 
   constructor(
     private readonly syntax: StepSyntax,
     private readonly visitor: StepVisitor,
   ) {
     this.#integers = new Array<number>(syntax.integers).fill(0);
+    this.#punctuation = Buffer.from(syntax.punctuation);
   }
 
   /** Reads lines that all end in a newline. */
@@ -81,18 +85,20 @@ class StepReader {
   /** Reads a step that has only short natural numbers, and no extra blanks. Returns the position of its newline. */
   #usualEnd(bytes: Buffer, from: number): number {
     if (bytes[from] !== R && bytes[from] !== W) return UNUSUAL;
-    const { punctuation, integers } = this.syntax;
+    const punctuation = this.#punctuation;
+    const { integers } = this.syntax;
     let at = from + 1;
     for (let n = 0; n < integers; n++) {
-      if (bytes[at++] !== punctuation.charCodeAt(n)) return UNUSUAL;
+      if (bytes[at++] !== punctuation[n]) return UNUSUAL;
       const first = at;
       let number = 0;
-      for (; isDigit(bytes[at] as number); at++) number = 10 * number + (bytes[at] as number) - ZERO;
+      for (let digit = (bytes[at] as number) - ZERO; digit >>> 0 <= 9; digit = (bytes[++at] as number) - ZERO)
+        number = 10 * number + digit;
       if (at === first || at - first > EXACT_DIGITS) return UNUSUAL;
       this.#integers[n] = number;
     }
     const isClosed = punctuation.length > integers;
-    if (isClosed && bytes[at++] !== punctuation.charCodeAt(integers)) return UNUSUAL;
+    if (isClosed && bytes[at++] !== punctuation[integers]) return UNUSUAL;
     if (bytes[at] === RETURN) at++;
     return bytes[at] === NEWLINE ? at : UNUSUAL;
   }
