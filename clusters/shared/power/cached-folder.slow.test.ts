@@ -180,6 +180,20 @@ describe.runIf(process.platform === 'linux')('the folder with a write cache, aga
     expect(read()).toBe('synced\0\0\0\0\0\0');
   });
 
+  it('takes back the truncation of a preallocated file, and keeps only the pages that have had data', () => {
+    const { folder, log, read } = withLog('synced');
+    folder.resize(log, 100 * PAGE);
+    folder.write(log, Buffer.from('too'), 2 * PAGE);
+    folder.syncFile(log, false);
+    const before = read();
+    const keep = vi.spyOn(DirtyFile.prototype, 'keep');
+    folder.resize(log, 3);
+    expect(keep.mock.lastCall?.at(-1)).toBe(2 * PAGE + 3);
+    folder.write(log, Buffer.from('unsynced'), 50 * PAGE);
+    folder.cut({ strict: true });
+    expect(read()).toBe(before);
+  });
+
   it('reports the numbers that were lost and those that were durable, with their ages', () => {
     const { subject, folder, append } = withLog('k1=101 t=0.250 7\n');
     subject.perform({ is: 'wait', ms: 5 });
@@ -215,8 +229,8 @@ describe.runIf(process.platform === 'linux')('the folder with a write cache, aga
   const real = { ...Object.getOwnPropertyDescriptors(file), ...Object.getOwnPropertyDescriptors(folder) };
   const MUTANTS = {
     'forgets a page': () =>
-      vi.spyOn(file, 'keep').mockImplementation(function (this: DirtyFile, descriptor, from, to, atMs) {
-        real.keep.value?.call(this, descriptor, from, to - from > 2 * PAGE ? to - PAGE : to, atMs);
+      vi.spyOn(file, 'keep').mockImplementation(function (this: DirtyFile, descriptor, from, to, ...rest) {
+        real.keep.value?.call(this, descriptor, from, to - from > 2 * PAGE ? to - PAGE : to, ...rest);
       }),
     'never makes a truncation durable': () => vi.spyOn(file, 'commitResize').mockReturnValue(),
     'keeps data that depends on a lost truncation': () => vi.spyOn(file, 'loseResize').mockReturnValue(),

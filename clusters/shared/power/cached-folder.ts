@@ -17,6 +17,8 @@ const WRITE_BACK_MS = 30_000;
 /** With more overwritten data than this, everything is written back, as under memory pressure. */
 const MOST_KEPT_BYTES = 256 * 2 ** 20;
 const MOST_LISTED = 8;
+/** The last sync is remembered for this many paths. A program may make up a new one for every write. */
+const MOST_SYNCED_PATHS = 10_000;
 /** The steps of an update that concern a file's data. The others go through the journal. */
 const DATA_STEPS: readonly UpdateStep[] = ['overwrite', 'write', 'sync'];
 
@@ -77,9 +79,11 @@ export class CachedFolder {
   readonly #journaled = new Set<Entry>();
   #syncedMs = new WeakMap<Entry, number>();
   /** The same by path, for a file that was removed and created again. */
-  readonly #pathSyncedMs = new Map<string, number>();
+  #pathSyncedMs = new Map<string, number>();
   /** For each folder, how often a synced file was renamed to each name since the folder itself was synced. */
   #renames = new WeakMap<Entry, Map<string, number>>();
+  /** How far each file has ever had data. A log may be preallocated, and cut back to its data at every start. */
+  readonly #dataEnds = new WeakMap<Entry, number>();
   readonly #durable: DurableLog;
   #keptBytes = 0;
   #hasData = false;
@@ -133,7 +137,7 @@ export class CachedFolder {
 
   /** Returns how many bytes were written. */
   write(file: Entry, bytes: Buffer, at: number): number {
-    const { size } = this.#keep(file, at, at + bytes.length);
+    const { size } = this.#keep(file, at, at + bytes.length, true);
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
     const place = this.tree.placeOf(file);
     if (place !== undefined) {
@@ -153,7 +157,7 @@ export class CachedFolder {
       fs.ftruncateSync(descriptor, to);
       return this.writeBack(0);
     }
-    const dirty = this.#keep(file, to, from);
+    const dirty = this.#keep(file, to, from, false);
     fs.ftruncateSync(descriptor, to);
     const place = this.tree.placeOf(file);
     this.#note({
@@ -174,10 +178,11 @@ export class CachedFolder {
     this.#makeDurable(file);
     const place = this.tree.placeOf(file);
     if (place === undefined) return;
-    this.#pathSyncedMs.set(shown(place), this.#nowMs());
+    const path = shown(place);
+    this.#notePathSynced(path);
     // Whatever its name, a file that the program syncs matters to it.
     this.#hasData ||= dirty !== undefined && !/\.(pid|lock)$/.test(place.name);
-    this.onStep({ step: 'sync', path: shown(place) });
+    this.onStep({ step: 'sync', path });
   }
 
   syncFolder(folder: Entry): void {
@@ -236,6 +241,13 @@ export class CachedFolder {
     };
     const places = distinctPlaces(undone);
     return { loss, atMs, places, entries: new Set([...changed, ...places.map(({ folder }) => folder)]) };
+  }
+
+  #notePathSynced(path: string): void {
+    const times = this.#pathSyncedMs;
+    times.delete(path);
+    times.set(path, this.#nowMs());
+    if (times.size > MOST_SYNCED_PATHS) this.#pathSyncedMs = new Map([...times].slice(-MOST_SYNCED_PATHS / 2));
   }
 
   /** Whether a sync of the file commits the journal. */
@@ -326,12 +338,14 @@ export class CachedFolder {
     return { entries: [entry], commit: () => tree.erase(entry, hidden), undo: () => tree.move(entry, hidden, place) };
   }
 
-  #keep(file: Entry, from: number, to: number): DirtyFile {
+  #keep(file: Entry, from: number, to: number, isWrite: boolean): DirtyFile {
     const descriptor = this.tree.open(file);
     const dirty = this.#dirty.get(file) ?? new DirtyFile(descriptor, this.#nowMs());
     this.#dirty.set(file, dirty);
+    const dataEnd = Math.max(this.#dataEnds.get(file) ?? dirty.size, isWrite ? to : 0);
+    this.#dataEnds.set(file, dataEnd);
     this.#keptBytes -= dirty.keptBytes;
-    dirty.keep(descriptor, from, to, this.#nowMs());
+    dirty.keep(descriptor, from, to, this.#nowMs(), dataEnd);
     this.#keptBytes += dirty.keptBytes;
     return dirty;
   }

@@ -62,10 +62,11 @@ export class DirtyFile {
     return this.#changes.at(-1)?.end;
   }
 
-  /** Must precede every change of the bytes from `from` to `to`. */
-  keep(descriptor: number, from: number, to: number, atMs: number): void {
+  /** Must precede every change of the bytes from `from` to `to`. Those from `dataEnd` on are zeros, and remain so. */
+  keep(descriptor: number, from: number, to: number, atMs: number, dataEnd: number): void {
     this.#changes.push({ atMs, end: to });
-    for (let page = from - (from % PAGE); from < to && page < to; page += PAGE) {
+    const end = Math.min(to, dataEnd);
+    for (let page = from - (from % PAGE); from < end && page < end; page += PAGE) {
       if (this.#pages.has(page)) continue;
       const length = page < this.size ? fs.readSync(descriptor, READ, 0, Math.min(PAGE, this.size - page), page) : 0;
       // Preallocated files are mostly zeros, which need no memory.
