@@ -10,6 +10,7 @@ const KEEP_ALIVE_MS = 1000;
 const NOT_ASCII = /[\x80-\xff]/;
 
 interface Pending {
+  readonly request: string;
   readonly reader: ResponseReader;
   readonly settle: (exchange: Exchange) => void;
 }
@@ -27,7 +28,7 @@ export class HttpConnection {
     const onread = { buffer: READ, callback: (length: number) => this.#receive(READ.toString('latin1', 0, length)) };
     this.#socket = connect({ host, port, onread, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS })
       .unref()
-      .on('connect', () => (this.#hasConnected = true))
+      .on('connect', () => this.#connected())
       .on('end', () => this.#ended())
       .on('error', (error) => this.#lose(messageOf(error)))
       .on('close', () => this.#lose('socket hang up'));
@@ -39,8 +40,8 @@ export class HttpConnection {
 
   /** Sends the text of a request. `settle` is called once, and never before this returns. */
   send(request: string, settle: Pending['settle']): void {
-    this.#pending = { reader: new ResponseReader(), settle };
-    this.#socket.write(request);
+    this.#pending = { request, reader: new ResponseReader(), settle };
+    if (this.#hasConnected) this.#socket.write(request);
   }
 
   /** Stops waiting for the response, and closes the connection. */
@@ -50,6 +51,12 @@ export class HttpConnection {
 
   close(): void {
     this.#socket.destroy();
+  }
+
+  /** If the request had been written earlier, every refused connection would cost a second error. */
+  #connected(): void {
+    this.#hasConnected = true;
+    if (this.#pending !== undefined) this.#socket.write(this.#pending.request);
   }
 
   #receive(bytes: string): true {
