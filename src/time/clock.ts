@@ -1,4 +1,3 @@
-import { setTimeout as timer } from 'node:timers/promises';
 import { within } from './within.js';
 
 /** The clock of a run, in real or simulated time. All delays and timeouts must use it. */
@@ -29,14 +28,7 @@ export function realClock(): Clock {
   return {
     now: () => Number(process.hrtime.bigint() - origin),
     wallMs: () => wallClock().getTime(),
-    sleep: async (ms, signal) => {
-      signal?.throwIfAborted();
-      try {
-        await timer(ms, undefined, signal === undefined ? undefined : { signal });
-      } catch (error) {
-        throw signal?.aborted === true ? signal.reason : error;
-      }
-    },
+    sleep,
     after: (ms, run) => {
       const timeout = setTimeout(run, ms).unref();
       return () => clearTimeout(timeout);
@@ -44,6 +36,22 @@ export function realClock(): Clock {
     within,
     turn: () => new Promise((resolve) => setImmediate(resolve)),
   };
+}
+
+/** Some waits poll every few milliseconds, and the timer of `node:timers/promises` costs several times as much. */
+function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const abort = (): void => {
+      clearTimeout(timer);
+      reject(signal?.reason as Error);
+    };
+    const timer = setTimeout(() => {
+      signal?.removeEventListener('abort', abort);
+      resolve();
+    }, ms);
+    signal?.addEventListener('abort', abort, { once: true });
+  });
 }
 
 /** The wall clock, for names and reports. */
