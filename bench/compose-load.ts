@@ -24,9 +24,9 @@ const PARTS: readonly (readonly [name: RegExp, part: string])[] = [
 ];
 
 /**
- * Compares the processor time of faultline and all its containers with that of etcd, during the load of a compose run
- * with the default faults and rate. The load is cut to a minute, or to `--time=DURATION`; `--time=default` leaves it
- * as it is. The time of etcd includes its health checks. The Docker engine is not counted on either side.
+ * Compares the processor time of faultline and all its containers with that of etcd, during the first minute of load of
+ * a default compose run. `--seconds=N` measures longer, up to the whole load. The time of etcd includes its health
+ * checks. The Docker engine is not counted on either side.
  */
 export async function benchComposeLoad(
   print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),
@@ -35,19 +35,14 @@ export async function benchComposeLoad(
   if (obstacle !== undefined) return print(`a compose run: skipped: ${obstacle}`);
   const { docker, isHere } = await connectEngine();
   if (!isHere) return print('a compose run: skipped: the engine is on another machine');
-  const time = optionOf('time') ?? '60s';
-  const args = [
-    '--compose',
-    PROJECT,
-    '--seed',
-    optionOf('seed') ?? '1',
-    ...(time === 'default' ? [] : ['--time', time]),
-  ];
+  const args = ['--compose', PROJECT, '--seed', optionOf('seed') ?? '1'];
+  const limitMs = Number(optionOf('seconds') ?? 60) * 1000;
   const env = await imageVariables(standIn);
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-bench-')));
   try {
     using containers = await ContainerUsage.watch(docker, cwd, partOf);
-    for (const line of linesOf(await duringLoad(args, { cwd, env, others: () => containers.usage() }))) print(line);
+    const load = await duringLoad(args, { cwd, env, limitMs, others: () => containers.usage() });
+    for (const line of linesOf(load)) print(line);
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
@@ -64,8 +59,8 @@ function linesOf({ seconds, operations, faults, usage, exitCode }: LoadUsage): r
   const row = ([part, used]: readonly [string, number]): string =>
     `  ${part.padEnd(26)} ${used.toFixed(2).padStart(7)} s CPU ${(used / system).toFixed(2).padStart(6)} times etcd`;
   return [
-    `a compose run on etcd: ${seconds.toFixed(0)} s of load, ${showCount(operations)} operations, ${faults} faults, ` +
-      `exit code ${exitCode}`,
+    `a compose run on etcd: ${seconds.toFixed(0)} s of load, ${showCount(operations)} operations, ${faults} faults` +
+      (exitCode === undefined ? '' : `, exit code ${exitCode}`),
     row([SYSTEM, system]),
     ...ours.map(row),
     row(['faultline and its helpers', total]),

@@ -8,12 +8,13 @@ import { COMMAND, optionOf } from './whole-process.js';
 /** The processor seconds that each part has used so far, by its name. */
 export type Usage = ReadonlyMap<string, number>;
 
-/** What a run used from the start of its load to the start of the next phase. */
+/** What a run used during its load. */
 export interface LoadUsage {
   readonly seconds: number;
   readonly operations: number;
   readonly faults: number;
   readonly usage: Usage;
+  /** Undefined if the run was interrupted. */
   readonly exitCode: number | undefined;
 }
 
@@ -23,6 +24,8 @@ export interface Watched {
   readonly env?: Readonly<Record<string, string>>;
   /** Measures other parts than the controller. It is called all through the run. */
   readonly others?: () => Usage;
+  /** After this much load, the measurement ends and the run is interrupted. */
+  readonly limitMs?: number;
 }
 
 export const CONTROLLER = 'faultline';
@@ -30,7 +33,8 @@ const LOOK_MS = 50;
 const TICKS_PER_SECOND = 100;
 
 /** Runs `faultline test`, and measures its load. `--command=PATH` selects another build's bin/faultline.js. */
-export async function duringLoad(args: readonly string[], { cwd, env, others }: Watched): Promise<LoadUsage> {
+export async function duringLoad(args: readonly string[], watched: Watched): Promise<LoadUsage> {
+  const { cwd, env, others, limitMs = Infinity } = watched;
   const child = execa(process.execPath, [optionOf('command') ?? COMMAND, 'test', ...args], {
     cwd,
     env: { ...env, NODE_EXTRA_CA_CERTS: undefined },
@@ -46,13 +50,17 @@ export async function duringLoad(args: readonly string[], { cwd, env, others }: 
     return { atMs: performance.now(), usage: new Map([[CONTROLLER, secondsOf(child.pid)], ...(others?.() ?? [])]) };
   };
   const start = await usageOnce((phases) => phases.includes('load'));
-  const end = await usageOnce((phases) => phases.at(-1) !== 'load');
+  const isOver = (phases: readonly string[]): boolean => phases.at(-1) !== 'load';
+  const end = await usageOnce((phases) => isOver(phases) || performance.now() - start.atMs >= limitMs);
+  const counts = countsIn(latest);
+  const isCut = !isOver(phasesIn(latest));
+  if (isCut) child.kill('SIGINT');
   const { exitCode } = await child;
   return {
     seconds: (end.atMs - start.atMs) / 1000,
     usage: new Map([...end.usage].map(([name, used]) => [name, used - (start.usage.get(name) ?? 0)])),
-    ...countsIn(latest),
-    exitCode,
+    ...counts,
+    exitCode: isCut ? undefined : exitCode,
   };
 }
 

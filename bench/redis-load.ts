@@ -23,7 +23,7 @@ interface Cost {
 /**
  * Compares the processor time for an operation of faultline with that of a bare loop. Both call one Redis server as
  * fast as they can, through the same client file. Each figure covers all threads from the first call to the last, and
- * so includes the compiler's warm-up and faultline's checks during the load. They take turns, `--rounds=N` times.
+ * so includes the compiler's warm-up. A run with --time is checked only afterward. They take turns, `--rounds=N` times.
  */
 export async function benchRedisLoad(
   print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),
