@@ -10,6 +10,7 @@ import { SpanIndex } from '../../src/history/spans.js';
 import { OUTCOME } from '../../src/history/table/index.js';
 import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredPlan } from '../store/schema.js';
+import { clockReadings, type Reading } from './notes.js';
 import { powerCutsOf, type NodeCut } from './power-cuts.js';
 import { spansOf, type Spans } from './spans.js';
 import { writesOf, type Writes } from './writes.js';
@@ -26,6 +27,7 @@ export class AnalyzedHistory {
   #abandoned: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
   #unknownOutcomes: OperationList | undefined;
   #writes: Writes | undefined;
+  #clocks: ReadonlyMap<string, readonly Reading[]> | undefined;
   #spans: Spans | undefined;
   #powerCuts: readonly NodeCut[] | undefined;
 
@@ -110,6 +112,12 @@ export class AnalyzedHistory {
   get spans(): Spans {
     this.#spans ??= spansOf(this.recorded, this.faults, this.#names);
     return this.#spans;
+  }
+
+  /** The readings of each node's clock. */
+  get clocks(): ReadonlyMap<string, readonly Reading[]> {
+    this.#clocks ??= clockReadings(this.notes);
+    return this.#clocks;
   }
 
   get powerCuts(): readonly NodeCut[] {

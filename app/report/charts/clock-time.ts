@@ -14,6 +14,7 @@ export function clockStep(least: number): number {
 /** Seconds, to the nearest minute: `45 min`, `2 h`, `2 h 30 min`. */
 export function showClock(seconds: number): string {
   const minutes = Math.round(seconds / 60);
+  if (minutes === 0) return '0';
   const hours = Math.floor(minutes / 60);
   if (hours === 0) return `${minutes} min`;
   return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;

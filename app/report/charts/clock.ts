@@ -1,7 +1,7 @@
 import type { ContinuousScale } from 'd3-node';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { clockReadings, type Reading } from '../../analysis/notes.js';
+import type { Reading } from '../../analysis/notes.js';
 import type { FaultSpan } from '../../analysis/spans.js';
 import {
   draw,
@@ -47,8 +47,8 @@ const TAG_PX = 13;
  * no clock readings. The scale is linear up to 20 ms and logarithmic beyond. A line has a gap where its node did not
  * answer.
  */
-export function clockChart({ notes, spans }: AnalyzedHistory): string | undefined {
-  const readings = new Map([...clockReadings(notes)].map(([node, ofNode]) => [spans.names.of(node), ofNode]));
+export function clockChart({ clocks, spans }: AnalyzedHistory): string | undefined {
+  const readings = new Map([...clocks].map(([node, ofNode]) => [spans.names.of(node), ofNode]));
   if (readings.size === 0) return undefined;
   const faults = spans.faults.filter(({ harm }) => harm.part === 'clocks');
   const chart = frame(

@@ -3,6 +3,7 @@
 /** The number of its first class, followed by the counts from that class on. It may be empty. */
 export type Histogram = readonly number[];
 
+const UNKNOWN_WEIGHT = 10;
 const PER_DECADE = 20;
 /** The number of classes. The last one has everything from about eleven days on. */
 export const CLASSES = 12 * PER_DECADE;
@@ -15,6 +16,15 @@ export function classOf(micros: number): number {
 /** The latency at which a class begins, in microseconds. A fraction gives a point within the class. */
 export function latencyOf(number: number): number {
   return 10 ** (number / PER_DECADE);
+}
+
+/**
+ * The outcome to show in a crowded cell of a chart, given its numbers of ok, failed and unknown operations. It is the
+ * most common one, but unknown outcomes count more, because they are rare and matter most.
+ */
+export function prevailing([ok = 0, fail = 0, unknown = 0]: readonly number[]): number {
+  const weights = [ok, fail, UNKNOWN_WEIGHT * unknown];
+  return weights.indexOf(Math.max(...weights));
 }
 
 /** The histogram of the counts of all classes. */

@@ -6,12 +6,15 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { forEachCompleted, OUTCOME_WORDS, OUTCOMES, type Outcome } from './completed.js';
 import { drawPath, lineEntry, drawGrid, drawLegend, frame, SIZE, type Frame } from './frame.js';
+import { prevailing } from './histogram.js';
 import { quantiles } from './quantiles.js';
 
 /** Side of a cell in pixels: points within one cell are drawn once, so that a chart of any history stays small. */
 const CELL = 5;
 /** Failed and unknown operations are drawn at full opacity if they fill at most this many cells. */
 const RARE = 300;
+/** With more operations than this, marks would cover each other, so each cell shows only its prevailing outcome. */
+const CROWDED = 100_000;
 const FLOOR_MS = 0.01;
 const WINDOWS = 60;
 /** Fewer operations than this in a window say nothing about its p99. */
@@ -19,8 +22,8 @@ const MIN_SAMPLES = 10;
 
 /**
  * Returns an SVG chart of each completed operation's latency against its invocation time, on a log scale, with the
- * median and 99th percentile for each 60th of the run. Points are merged into cells, darker the more there are. None is
- * dropped, so the slowest is always visible.
+ * median and 99th percentile for each 60th of the run. Points are merged into cells, darker the more there are. No cell
+ * is dropped, so the slowest is always visible.
  */
 export function latencyChart({ recorded, spans }: AnalyzedHistory): string {
   const chart = frame(
@@ -34,7 +37,8 @@ export function latencyChart({ recorded, spans }: AnalyzedHistory): string {
     .range([SIZE.height - SIZE.bottom, SIZE.top]);
   drawGrid(chart.svg, decades(y));
   const cells = cellsOf(recorded, chart, y);
-  OUTCOMES.forEach((outcome, n) => drawPoints(chart, cells[n] ?? [], outcome));
+  const crowding = recorded.table.size > CROWDED ? recorded.table.size / (CROWDED / 10) : 1;
+  OUTCOMES.forEach((outcome, n) => drawPoints(chart, cells[n] ?? [], outcome, crowding));
   const windows = quantilesOf(recorded, chart.end);
   drawQuantile(
     chart,
@@ -93,14 +97,19 @@ function cellsOf(history: History, { x, end }: Frame, y: ContinuousScale): reado
     if (counts[cell] === 0) used.push(cell);
     counts[cell] = (counts[cell] as number) + 1;
   });
-  return outcomes.map(({ counts, used }) => used.map((cell) => [cell, counts[cell] as number]));
+  const isShown = (outcome: number, cell: number): boolean =>
+    history.table.size <= CROWDED || prevailing(outcomes.map(({ counts }) => counts[cell] as number)) === outcome;
+  return outcomes.map(({ counts, used }, outcome) =>
+    used.filter((cell) => isShown(outcome, cell)).map((cell) => [cell, counts[cell] as number]),
+  );
 }
 
-function drawPoints({ svg }: Frame, cells: readonly Cell[], outcome: Outcome): void {
+/** A cell needs `crowding` times as many points as in a short run to be as dark. */
+function drawPoints({ svg }: Frame, cells: readonly Cell[], outcome: Outcome, crowding: number): void {
   const levels = [
-    { name: 'faint', holds: (count: number) => count === 1 },
-    { name: 'half', holds: (count: number) => count > 1 && count < 6 },
-    { name: 'full', holds: (count: number) => count >= 6 },
+    { name: 'faint', holds: (count: number) => count <= crowding },
+    { name: 'half', holds: (count: number) => count > crowding && count < 6 * crowding },
+    { name: 'full', holds: (count: number) => count >= 6 * crowding },
   ];
   for (const { name, holds } of levels) {
     const path = cells.flatMap(([cell, count]) => (holds(count) ? [mark(outcome, ...place(cell))] : [])).join('');

@@ -8,7 +8,6 @@ import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import { briefOf, simplestFirst } from '../../shared/findings.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { culpritOf } from '../messages/cast.js';
-import { clockReadings } from '../../analysis/notes.js';
 import type { Abridgement } from '../long/abridgement.js';
 import { thinnedLogs, thinnedReadings, thinnedTrack } from '../long/thinned.js';
 import { OUTCOMES, type Abridged, type ClockLine, type LogColumns, type RunData } from '../browser/viewer/format.js';
@@ -22,6 +21,8 @@ const CALL_CHARS = 160;
 /** An error may quote a whole response. */
 const ERROR_CHARS = 2000;
 
+export type TimelineResults = Pick<StoredResults, 'nodes' | 'checkers' | 'kind'>;
+
 /** What the timeline of a page holds. */
 export interface PageContent {
   readonly operations: OperationList;
@@ -33,7 +34,7 @@ export interface PageContent {
 }
 
 /** Collects the data for the page's charts and lists. */
-export function pageData(history: AnalyzedHistory, results: StoredResults, content: PageContent): RunData {
+export function pageData(history: AnalyzedHistory, results: TimelineResults, content: PageContent): RunData {
   const { spans } = history;
   const { abridgement } = content;
   const operations = operationsOf(history.recorded, content.operations);
@@ -103,7 +104,7 @@ class Strings {
 /** The findings that decided the verdict come first, so the first is the one in the headline. */
 function findingsOf(
   all: readonly StoredAnomaly[],
-  results: StoredResults,
+  results: TimelineResults,
   operations: Operations,
 ): Pick<RunData, 'anomalies' | 'findings'> {
   const numbers = new Map(all.map((anomaly, n) => [anomaly, n]));
@@ -120,8 +121,8 @@ function findingsOf(
   return { anomalies, findings };
 }
 
-function clockLines({ notes, spans }: AnalyzedHistory, abridgement: Abridgement | undefined): readonly ClockLine[] {
-  return [...clockReadings(notes)].map(([node, all]) => {
+function clockLines({ clocks, spans }: AnalyzedHistory, abridgement: Abridgement | undefined): readonly ClockLine[] {
+  return [...clocks].map(([node, all]) => {
     const readings = abridgement ? thinnedReadings(all, abridgement) : all;
     return {
       node: spans.names.of(node),

@@ -18,6 +18,8 @@ interface Row {
 interface Look {
   readonly spans: (kind: string, spans: readonly Stretch[], end: number) => readonly Markup[];
   readonly group: (group: Group) => readonly Markup[];
+  /** How many of a group's operations succeeded. */
+  readonly tally: (successes: number, total: number) => string;
   readonly key: string;
 }
 
@@ -27,6 +29,7 @@ const MAX_ROWS = 5;
 const BARS: Look = {
   spans: (kind, spans, end) => barsOf(kind, slicesOf(spans, end)),
   group: (group) => (['fail', 'unknown', 'ok'] as const).flatMap((kind) => barsOf(kind, [...group[kind]].map(Boolean))),
+  tally: (successes, total) => `${showCount(successes)} of ${showCount(total)} ok`,
   key: 'Green: some operations were ok. Gray: all failed. Amber: unknown. Blank: none tried.',
 };
 
@@ -34,6 +37,7 @@ const BARS: Look = {
 const SHARES: Look = {
   spans: (kind, spans, end) => [columns(kind, sharesOf(spans, end / SLICES, SLICES))],
   group: stackedShares,
+  tally: (successes, total) => `${Math.floor((100 * successes) / total)}% of ${showCount(total)} ok`,
   key:
     'Heights are shares of the time, or of the operations. ' +
     'Green: ok. Amber: unknown. Gray: failed. Blank: none tried.',
@@ -61,7 +65,9 @@ export function progressFigure(history: AnalyzedHistory, stuck: Stuck, isLong: b
   if (faults.length > 0) rows.push(spansRow('faults', 'fault', faults));
   if (calls.length > 0) rows.push(spansRow('admin', 'admin', calls));
   if (leaders.length > 0) rows.push(spansRow('leader', 'leader', leaders));
-  rows.push(...shown.map((group) => ({ name: group.name, fact: factOf(group, stuck), shapes: look.group(group) })));
+  rows.push(
+    ...shown.map((group) => ({ name: group.name, fact: factOf(group, stuck, look), shapes: look.group(group) })),
+  );
 
   const room = names.hasLabels ? 32 : 16;
   const final = phases.find(({ label }) => label === 'final');
@@ -83,9 +89,9 @@ function untilWords(spans: readonly Stretch[], end: number): string {
   return latest >= end ? 'at the end' : `until ${showTime(latest, 1)}`;
 }
 
-function factOf({ total, ok, lastOk }: Group, stuck: Stuck): string {
+function factOf({ total, ok, lastOk }: Group, stuck: Stuck, look: Look): string {
   const successes = ok.reduce((sum, count) => sum + count, 0);
-  if (!stuck) return `${showCount(successes)} of ${showCount(total)} ok`;
+  if (!stuck) return look.tally(successes, total);
   return successes === 0 ? 'never ok' : `last ok at ${showTime(lastOk, 1)}`;
 }
 

@@ -33,7 +33,7 @@ import type { Summary } from '../browser/viewer/format.js';
 import { abridge, type LongRun } from '../long/abridge.js';
 import { landmarksOf } from '../long/moments.js';
 import { listOf } from '../long/omissions.js';
-import { fits, fitted, isLong, roomFor } from '../long/room.js';
+import { findingCount, fits, fitted, isLong, roomFor } from '../long/room.js';
 import { chosenFindings } from '../long/selection.js';
 import { summaryOf } from '../long/summary.js';
 
@@ -94,7 +94,7 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
   const logsThen = incident && incidentLogs(incident, circumstances);
   const symptom = symptomOf(lead, incident, history.recorded);
   const leadTimes = [incident?.at.time, symptom?.time].filter((time) => time !== undefined);
-  const abridged = long && abridge(history, { findings, lead, leadTimes }, long);
+  const abridged = long && abridge(history, { findings, total: findingCount(results), lead, leadTimes }, long);
   const { abridgement, operations = history.clients, note } = abridged ?? {};
   const data = pageData(history, results, { operations, anomalies: [...findings.keys()], logs, abridgement });
   const troubles = troublesOf(results);

@@ -17,7 +17,9 @@ export interface LongRun {
 }
 
 interface Found {
+  /** Those that the page has, and the number of all. */
   readonly findings: Findings;
+  readonly total: number;
   /** The finding in the headline, and further times that belong to it. */
   readonly lead: ReportFinding | undefined;
   readonly leadTimes: readonly number[];
@@ -50,6 +52,9 @@ export function abridge(history: AnalyzedHistory, found: Found, { summary, landm
   return {
     abridgement: new Abridgement(summary, selection.stretches, nearest, room),
     operations: selection.operations,
-    note: omissionsNote(selection, moments, summary.operations),
+    note: omissionsNote(selection, moments, {
+      operations: summary.operations,
+      lackedFindings: found.total - found.findings.size,
+    }),
   };
 }

@@ -30,7 +30,7 @@ describe('the report of a long run', () => {
 
   it('is small, and says what it leaves out', () => {
     expect(page.length).toBeLessThan(FIVE_MB / 10);
-    expect(page).toContain(`The page holds ${run.total} of its 101,000 operations: all on the keys of the findings`);
+    expect(page).toContain(`The page holds ${run.total} of the 101,000 operations: all on the keys of its findings`);
     expect(page).toMatch(/href="#at=149[\d.]+-150[\d.]+">[^<]*\(after 4 h 10 min\)<\/a>: the first finding/);
     expect(page).not.toContain('holds the whole history');
   });

@@ -13,8 +13,15 @@ import type { Selection } from './selection.js';
 /** This many stretches get a link. "Next finding" leads to the others. */
 const MOST_LINKS = 6;
 
+interface Counts {
+  /** The operations of the whole run. */
+  readonly operations: number;
+  /** The findings that the page has no room for. */
+  readonly lackedFindings: number;
+}
+
 /** The paragraphs above the timeline. `moments` has the most important first. */
-export function omissionsNote(selection: Selection, moments: readonly Moment[], total: number): Markup {
+export function omissionsNote(selection: Selection, moments: readonly Moment[], counts: Counts): Markup {
   const { operations, stretches, perKey } = selection;
   const ofMoments = moments.flatMap(({ time }) => stretches.find((stretch) => contains(stretch, time)) ?? []);
   const linked = [...new Set(ofMoments)].slice(0, MOST_LINKS).sort((a, b) => a.from - b.from);
@@ -25,16 +32,17 @@ export function omissionsNote(selection: Selection, moments: readonly Moment[], 
   ];
   const serve = html`<code>${runnableCommand('faultline serve')}</code>`;
   return html`<div id="omissions">
-    <p>This run is too large for one page, so the charts show it in summary. The page
-      holds ${showCount(operations.length)} of its ${plural(total, 'operation')}: ${keysWords(perKey)}all that began in
-      these stretches, with the faults and the logs of that time.</p><ul>${listItems(items)}</ul>
+    <p>This run is too large for one page, so the charts summarize it, and crowded rows show the share of the time that
+      they cover. The page holds ${showCount(operations.length)} of the ${plural(counts.operations, 'operation')}:
+      ${keysWords(perKey)}all that began in these stretches, with the faults and the logs of that time.</p>
+    <ul>${listItems(items)}</ul>${moreNote(counts.lackedFindings, 'finding')}
     <p>The rest is in ${link('history.ndjson', 'history.ndjson')}. To load any other stretch into this timeline, open
       the run with ${serve} and zoom in.</p></div>`;
 }
 
 function keysWords(perKey: number): string {
   if (perKey === 0) return '';
-  if (perKey === Infinity) return 'all on the keys of the findings, and ';
+  if (perKey === Infinity) return 'all on the keys of its findings, and ';
   return `up to ${showCount(perKey)} on each key of a finding, and `;
 }
 

@@ -14,17 +14,31 @@ export interface Room {
   readonly findings: number;
   /** The faults, leaders and the like in each row of the timeline. */
   readonly spans: number;
+  /** The readings of each clock in the stretches. */
+  readonly readings: number;
   readonly logLines: number;
   /** The rows of each table and the items of each list. */
   readonly rows: number;
 }
 
-export const FULL_ROOM: Room = { operations: 40_000, findings: 100, spans: 2000, logLines: 20_000, rows: 200 };
+export const FULL_ROOM: Room = {
+  operations: 40_000,
+  findings: 100,
+  spans: 2000,
+  readings: 20_000,
+  logLines: 20_000,
+  rows: 200,
+};
 
 /** Whether a run has too much for one page, however short its values and logs are. */
-export function isLong(history: History, { faults, checkers }: StoredResults): boolean {
-  const findings = checkers.reduce((sum, { anomalies }) => sum + anomalies.length, 0);
-  return history.table.size > WHOLE.operations || faults.length > WHOLE.faults || findings > WHOLE.findings;
+export function isLong(history: History, results: StoredResults): boolean {
+  if (history.table.size > WHOLE.operations) return true;
+  return results.faults.length > WHOLE.faults || findingCount(results) > WHOLE.findings;
+}
+
+/** It includes the checkers' remarks. */
+export function findingCount({ checkers }: StoredResults): number {
+  return checkers.reduce((sum, { anomalies }) => sum + anomalies.length, 0);
 }
 
 export function fits(page: string): boolean {
@@ -42,12 +56,13 @@ export function fitted(room: Room, draw: (room: Room) => string): string {
   return fits(page) || room.findings === 1 ? page : fitted(halved(room), draw);
 }
 
-function halved({ operations, findings, spans, logLines, rows }: Room): Room {
+function halved({ operations, findings, spans, readings, logLines, rows }: Room): Room {
   const half = (count: number): number => Math.ceil(count / 2);
   return {
     operations: half(operations),
     findings: half(findings),
     spans: half(spans),
+    readings: half(readings),
     logLines: half(logLines),
     rows: half(rows),
   };

@@ -6,7 +6,7 @@ import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import type { Summary } from '../browser/viewer/format.js';
 import type { Stretch } from '../charts/shares.js';
 import { html, Markup } from '../html/escape.js';
-import { packed, pageData } from '../html/page-data.js';
+import { packed, pageData, type TimelineResults } from '../html/page-data.js';
 import { standalonePage } from '../html/page.js';
 import { link, planSentence } from '../html/parts.js';
 import { placeLogs } from '../html/placed-logs.js';
@@ -17,7 +17,11 @@ import { Abridgement } from './abridgement.js';
 import { stretchWords } from './omissions.js';
 import { FULL_ROOM } from './room.js';
 
-export interface StretchInput extends Required<Pick<ReportInput, 'plan' | 'run' | 'results' | 'logs'>> {
+const NO_RESULTS: TimelineResults & Pick<StoredResults, 'zeroWallMs' | 'tests'> = { nodes: [], checkers: [] };
+
+export interface StretchInput extends Required<Pick<ReportInput, 'plan' | 'run' | 'logs'>> {
+  /** A run that was killed has none, even after `check` has written its report. */
+  readonly results: StoredResults | undefined;
   readonly summary: Summary;
   /** In nanoseconds. */
   readonly stretch: Stretch;
@@ -27,7 +31,8 @@ export interface StretchInput extends Required<Pick<ReportInput, 'plan' | 'run' 
 
 /** The timeline of a long run, with one stretch in full. `history` has its operations, and all notes. */
 export function renderStretch(input: StretchInput, history: AnalyzedHistory): string {
-  const { plan, run, results, summary, stretch, isCutShort } = input;
+  const { plan, run, summary, stretch, isCutShort } = input;
+  const results = input.results ?? NO_RESULTS;
   const logs = placeLogs(input.logs, history, results.zeroWallMs ?? Date.parse(run.started));
   const abridgement = new Abridgement(summary, [stretch], [(stretch.from + stretch.to) / 2], FULL_ROOM);
   const anomalies = findingsWithin(results, history.recorded).slice(0, FULL_ROOM.findings);
@@ -46,7 +51,7 @@ export function renderStretch(input: StretchInput, history: AnalyzedHistory): st
 }
 
 /** The findings whose operations are all in the history. */
-function findingsWithin({ checkers }: StoredResults, history: History): readonly StoredAnomaly[] {
+function findingsWithin({ checkers }: TimelineResults, history: History): readonly StoredAnomaly[] {
   return checkers
     .flatMap(({ anomalies }) => anomalies)
     .filter((anomaly) => {

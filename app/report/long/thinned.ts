@@ -29,7 +29,7 @@ export function thinnedReadings(readings: readonly Reading[], abridgement: Abrid
   const { summary, room } = abridgement;
   const width = (summary.end * NS_PER_MICRO) / CLOCK_COLUMNS;
   const columns = groupBy(readings, ({ time }) => Math.floor(time / width));
-  const near = abridgement.near(readings, room.spans, ({ time }) => ({ from: time, to: time }));
+  const near = abridgement.near(readings, room.readings, ({ time }) => ({ from: time, to: time }));
   const kept = new Set([...near, ...[...columns.values()].flatMap(extremesOf)]);
   return [...kept].sort((a, b) => a.time - b.time);
 }

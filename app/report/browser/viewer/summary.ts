@@ -1,6 +1,6 @@
 /** Draws what the page of a long run has only in summary. */
 import { plural, showCount } from '../../../shared/text.js';
-import { countsIn, latencyOf, quantileIn } from '../../charts/histogram.js';
+import { countsIn, latencyOf, prevailing, quantileIn } from '../../charts/histogram.js';
 import type { Range } from './axis.js';
 import type { Summary } from './format.js';
 import { labelFor } from './labels.js';
@@ -58,7 +58,7 @@ export function shareWords(plot: Plot, shares: readonly number[], x: number, wor
   return `${words} ${Math.ceil(meanIn(shares, column))} % of the time\n${when}`;
 }
 
-/** Draws a cell for each class of latencies, in the color of its most common outcome. `y` places microseconds. */
+/** Draws a cell for each class of latencies, in the color of its prevailing outcome. `y` places microseconds. */
 export function drawLatencies(plot: Plot, summary: Summary, y: (micros: number) => number): void {
   const { pen, colors } = plot;
   const palette = [colors.ok, colors.fail, colors.unknown];
@@ -69,7 +69,7 @@ export function drawLatencies(plot: Plot, summary: Summary, y: (micros: number) 
       const most = Math.max(...counts);
       if (most === 0) continue;
       const top = Math.round(y(latencyOf(number + 1)));
-      pen.fillStyle = palette[counts.indexOf(most)] ?? colors.ok;
+      pen.fillStyle = palette[prevailing(counts)] ?? colors.ok;
       pen.globalAlpha = Math.min(1, 0.3 + (0.7 * Math.log(most)) / Math.log(DARKEST));
       pen.fillRect(left, top, COLUMN, Math.max(1, Math.round(y(latencyOf(number))) - top));
     }
@@ -109,11 +109,11 @@ export function shadeGaps(plot: Plot, top: number): void {
 }
 
 /** Marks the stretches that the page has in full. Those with a finding have its color. */
-export function markStretches({ pen, colors, view, x }: Plot, top: number, height: number): void {
+export function markStretches({ pen, colors, view, x, left }: Plot, top: number, height: number): void {
   for (const stretch of view.run.abridged?.stretches ?? []) {
-    const width = Math.max(MARK, x(stretch.to) - x(stretch.from));
+    const width = Math.max(MARK, x(stretch.to) - Math.max(left, x(stretch.from)));
     pen.fillStyle = hasFinding(view.run, stretch) ? colors.bad : colors.link;
-    pen.fillRect(x(stretch.to) - width, top, width, height);
+    if (stretch.to >= view.from) pen.fillRect(Math.max(left, x(stretch.to) - width), top, width, height);
   }
 }
 

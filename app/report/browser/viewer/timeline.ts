@@ -26,6 +26,8 @@ const GAP = 8;
 const ROWS = 560;
 /** A narrower margin, in pixels, has no room for the word "process". */
 const WIDE_MARGIN = 100;
+/** Nor has any margin beside a number with more characters than this. */
+const LONG_NUMBER = 5;
 
 /** From the top: the time axis, the selected finding's proof, phases, leaders, faults, nodes, and all operations. */
 export function timelinePanel(): Panel {
@@ -96,7 +98,8 @@ function nameRows(plot: Plot): void {
 
 function rowName({ view, left }: Plot, row: Row): string {
   if (view.arrangement.grouping !== 'client') return row.label;
-  return `${left < WIDE_MARGIN ? 'p' : 'process '}${processesOf(view.run, row, view)}`;
+  const processes = processesOf(view.run, row, view);
+  return `${left < WIDE_MARGIN || processes.length > LONG_NUMBER ? 'p' : 'process '}${processes}`;
 }
 
 function at(x: number, y: number, plot: Plot): Hit | undefined {

@@ -3,6 +3,7 @@ import type { Track } from './format.js';
 import { matchesOf, NO_FILTER, type Filter } from './filter.js';
 import type { TimelineFinding, Run } from './load.js';
 import { arrange, type Arrangement, type Grouping } from './rows.js';
+import { stretchAround } from './stretches.js';
 
 /** The shortest time range that can be shown, in microseconds. */
 const SHORTEST = 20;
@@ -90,11 +91,12 @@ export class View {
   }
 
   #chooseTracks(): void {
-    if (!this.#tracksHeld)
-      this.tracks = this.run.tracks.filter(
-        ({ group, spans, shares }) =>
-          group !== 'fault' || shares !== undefined || spans.some(([from, to]) => to >= this.from && from <= this.to),
-      );
+    const hasSummary = stretchAround(this) === undefined;
+    const isDrawn = ({ group, spans, shares }: Track): boolean =>
+      group !== 'fault' ||
+      (hasSummary && shares !== undefined) ||
+      spans.some(([from, to]) => to >= this.from && from <= this.to);
+    if (!this.#tracksHeld) this.tracks = this.run.tracks.filter(isDrawn);
     this.changed();
   }
 
