@@ -2,8 +2,9 @@ import { dirname } from 'node:path';
 import { isLongReader, type Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { roundStep } from '../report/charts/round-step.js';
+import { MOST_SPANS, sharesOf } from '../report/charts/shares.js';
 import type { Range } from './line-chart.js';
-import { RunTracker, parseEvent } from './live/run-tracker.js';
+import { RunTracker, skimEvent } from './live/run-tracker.js';
 import { Tail } from './live/tail.js';
 import { quantile } from './statistics.js';
 import { readRunFiles } from './run-files.js';
@@ -40,7 +41,8 @@ export async function readLoadProfile(path: string, lengthMs: number, signal: Ab
   const step = stepOf(lengthMs);
   const tracker = new RunTracker(readRunFiles(dirname(path)).plan);
   const invoked = new Map<number, number>();
-  const completed = new Map<number, { latencies: number[]; notOk: number }>();
+  const completed = new Map<number, Completions>();
+  let current: Completions | undefined;
   for await (const op of eventsOf(path, signal)) {
     tracker.add(op);
     if (tracker.loadEnded) break;
@@ -50,25 +52,52 @@ export async function readLoadProfile(path: string, lengthMs: number, signal: Ab
       continue;
     }
     const number = Math.floor(tracker.seconds / step);
-    const interval = completed.get(number) ?? { latencies: [], notOk: 0 };
-    completed.set(number, interval);
-    if (op.type === 'ok') interval.latencies.push((op.time - (invoked.get(op.process) ?? op.time)) / NS_PER_MS);
-    else interval.notOk += 1;
+    if (!completed.has(number)) {
+      current?.close();
+      completed.set(number, new Completions());
+    }
+    current = completed.get(number);
+    current?.add(op.type === 'ok' ? (op.time - (invoked.get(op.process) ?? op.time)) / NS_PER_MS : undefined);
+    invoked.delete(op.process);
   }
+  current?.close();
   const { seconds } = tracker;
   // A last interval of less than half the length is too short for a rate.
   const intervals = Array.from({ length: Math.min(MAX_INTERVALS, Math.round(seconds / step)) }, (_, i) => {
-    const { latencies = [], notOk = 0 } = completed.get(i) ?? {};
+    const { ok, notOk, p50Ms, p99Ms } = completed.get(i) ?? new Completions();
     const length = Math.min(step, seconds - i * step);
-    return {
-      seconds: i * step + length / 2,
-      okPerSecond: latencies.length / length,
-      notOkPerSecond: notOk / length,
-      p50Ms: quantile(latencies, 0.5),
-      p99Ms: quantile(latencies, 0.99),
-    };
+    return { seconds: i * step + length / 2, okPerSecond: ok / length, notOkPerSecond: notOk / length, p50Ms, p99Ms };
   });
-  return { seconds, intervals, faults: tracker.faults() };
+  const faults = tracker.faults();
+  if (faults.length <= MOST_SPANS) return { seconds, intervals, faults };
+  const shares = sharesOf(faults, step, intervals.length);
+  return { seconds, intervals, faults: shares.map((percent, i) => faultShare(i * step, (i + 1) * step, percent)) };
+}
+
+/** A range that stands for the many faults in it. */
+export function faultShare(from: number, to: number, percent: number): Range {
+  return { from, to, share: percent / 100, label: `faults ${percent} % of the time` };
+}
+
+/** The completions in an interval. It keeps their latencies only until it is closed. */
+class Completions {
+  ok = 0;
+  notOk = 0;
+  p50Ms: number | null = null;
+  p99Ms: number | null = null;
+  #latencies: number[] = [];
+
+  /** Only a success has a latency. */
+  add(latencyMs: number | undefined): void {
+    if (latencyMs === undefined) this.notOk += 1;
+    else this.ok = this.#latencies.push(latencyMs);
+  }
+
+  close(): void {
+    this.p50Ms = quantile(this.#latencies, 0.5);
+    this.p99Ms = quantile(this.#latencies, 0.99);
+    this.#latencies = [];
+  }
 }
 
 async function* eventsOf(path: string, signal: AbortSignal): AsyncGenerator<Op> {
@@ -76,7 +105,7 @@ async function* eventsOf(path: string, signal: AbortSignal): AsyncGenerator<Op> 
   for (;;) {
     signal.throwIfAborted();
     const { lines, more } = await tail.read();
-    yield* lines.flatMap((line) => parseEvent(line) ?? []);
+    yield* lines.flatMap((line) => skimEvent(line) ?? []);
     if (!more) return;
   }
 }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { AnalyzedHistory } from '../analysis/analyzed-history.js';
@@ -16,12 +17,17 @@ const summary = summaryOf(AnalyzedHistory.from(ops));
 let folder: TestResults;
 let historyPath: string;
 
+/** The fields are in the journal's order. */
+function lineOf({ index, time, process, type, ...rest }: Op): string {
+  return `${JSON.stringify({ index, time, process, type, ...rest })}\n`;
+}
+
 beforeAll(() => {
   folder = new TestResults();
   const files = { 'plan.json': plan, 'run.json': run, 'results.json': results, 'timeline.json': summary };
   for (const [name, value] of Object.entries(files)) folder.write(`${RUN}/${name}`, value);
   for (const [name, value] of Object.entries(files)) folder.write(`${RUN}-bare/${name}`, value);
-  folder.write(`${RUN}/history.ndjson`, ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+  folder.write(`${RUN}/history.ndjson`, ops.map(lineOf).join(''));
   folder.write(`${RUN}/report.html`, '<head></head><body>The stored report</body>');
   historyPath = `${folder.root}/${RUN}/history.ndjson`;
 });
@@ -45,6 +51,13 @@ describe('a stretch of a long run', () => {
     expect(leaders.some(([from, to]) => from < 2090e6 && to > 2090e6)).toBe(true);
   });
 
+  it('needs no results, which a run that was killed lacks', async () => {
+    for (const name of ['plan.json', 'run.json', 'timeline.json', 'history.ndjson'])
+      folder.write(`${RUN}-killed/${name}`, readFileSync(`${folder.root}/${RUN}/${name}`));
+    const shown = runOf(dataOf(await textAt(`/runs/${RUN}-killed?at=10-20`)));
+    expect([...shown.invoke]).toEqual(invokedBetween(10e9, 20e9));
+  });
+
   it('ends earlier if it has too many operations', async () => {
     const { events, stretch } = await clientEventsIn(historyPath, { from: 0, to: 3000e9 }, 500);
     expect(events).toHaveLength(1000);
@@ -59,13 +72,14 @@ describe('a stretch of a long run', () => {
 describe('a comparison of long runs', () => {
   it('needs no history', async () => {
     const page = await textAt(`/compare?run=${RUN}-bare&run=${RUN}-bare`);
-    expect(page).toContain('Ok per second: line chart from 0 min to 40 min');
+    expect(page).toContain('Ok per second: line chart from 0 to 40 min');
   });
 
   it('has about the figures of the history', async () => {
     const exact = await readLoadProfile(historyPath, 30_000_000, new AbortController().signal);
     const { intervals } = summarizedProfile(summary, 30_000_000);
     expect(intervals).toHaveLength(6);
+    expect(exact.faults).toHaveLength(6);
     intervals.forEach((interval, n) => {
       for (const field of ['seconds', 'okPerSecond', 'notOkPerSecond', 'p50Ms', 'p99Ms'] as const)
         expect(Math.abs((interval[field] ?? 0) / (exact.intervals[n]?.[field] ?? 0) - 1), field).toBeLessThan(0.13);

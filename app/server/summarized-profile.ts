@@ -1,6 +1,6 @@
 import type { Summary } from '../report/browser/viewer/format.js';
 import { countsIn, quantileIn } from '../report/charts/histogram.js';
-import { stepOf, type Interval, type LoadProfile } from './load-profile.js';
+import { faultShare, stepOf, type Interval, type LoadProfile } from './load-profile.js';
 
 const MICROS_PER_S = 1e6;
 const MICROS_PER_MS = 1000;
@@ -21,10 +21,7 @@ export function summarizedProfile(summary: Summary, lengthMs: number): LoadProfi
   return {
     seconds,
     intervals: parts.map((part) => intervalOf(summary, part)),
-    faults: parts.map((part) => {
-      const percent = Math.ceil(meanIn(summary.faults, part));
-      return { from: part.from, to: part.to, share: percent / 100, label: `faults ${percent} % of the time` };
-    }),
+    faults: parts.map((part) => faultShare(part.from, part.to, Math.ceil(meanIn(summary.faults, part)))),
   };
 }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { FILES } from '../../store/run-folder.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { readRunFiles } from '../run-files.js';
-import { RunTracker, parseEvent } from './run-tracker.js';
+import { RunTracker, skimEvent } from './run-tracker.js';
 import { Tail } from './tail.js';
 
 /** The window over which the displayed rate is averaged. */
@@ -64,7 +64,7 @@ export class LiveRun {
   }
 
   #take(line: string): void {
-    const op = parseEvent(line);
+    const op = skimEvent(line);
     if (op === undefined) return;
     this.tracker.add(op);
     if (op.type !== 'ok' || typeof op.process !== 'number') return;

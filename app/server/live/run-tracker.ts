@@ -1,6 +1,6 @@
 import { nemesisIn } from '../../../src/history/faults.js';
 import { phaseOf } from '../../../src/history/notes.js';
-import type { Op } from '../../../src/history/op.js';
+import type { Op, OpType } from '../../../src/history/op.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { parseOpLine } from '../../formats/parse-op.js';
 import { Tally, type Happening } from '../../report/console/tally.js';
@@ -52,6 +52,23 @@ export class RunTracker {
   #untilNow({ time, words }: Happening): Range {
     return { from: this.secondsAt(time), to: this.seconds, label: words };
   }
+}
+
+/** How the journal begins the line of a client's event. */
+const CLIENT_EVENT = /^\{"index":(\d+),"time":(\d+),"process":(\d+),"type":"(invoke|ok|fail|info)"/;
+
+/** Like `parseEvent`, but several times as fast, because it may leave out what a client's operation was. */
+export function skimEvent(line: string): Op | undefined {
+  const [, index, time, process, type] = CLIENT_EVENT.exec(line) ?? [];
+  if (type === undefined || line.includes('"pauseMs"')) return parseEvent(line);
+  return {
+    index: Number(index),
+    time: Number(time),
+    process: Number(process),
+    type: type as OpType,
+    f: '',
+    value: null,
+  };
 }
 
 /** Parses a line of a history. Malformed lines are skipped, because these events are only displayed, not checked. */

@@ -18,7 +18,8 @@ import { clientEventsIn, notesIn } from './history-file.js';
 const TIME_RANGE = /^(\d+(?:\.\d+)?)-(\d+(?:\.\d+)?)$/;
 
 /** What all stretches of a run have in common. */
-interface OpenedRun extends Required<RunFiles> {
+interface OpenedRun extends Required<Pick<RunFiles, 'plan' | 'run'>> {
+  readonly results: RunFiles['results'];
   readonly summary: Summary;
   readonly historyPath: string;
   readonly notes: readonly Op[];
@@ -44,7 +45,7 @@ export class StretchPages {
 
     const { events, stretch } = await clientEventsIn(historyPath, { ...asked, to }, FULL_ROOM.operations);
     const history = History.from([...notes, ...events].sort((a, b) => a.index - b.index));
-    const zeroWallMs = results.zeroWallMs ?? Date.parse(run.started);
+    const zeroWallMs = results?.zeroWallMs ?? Date.parse(run.started);
     const logs = await readLogs(RunFolder.open(place.path), nearness([(stretch.from + stretch.to) / 2], zeroWallMs));
     const input = { plan, run, results, logs, summary, stretch, isCutShort: stretch.to < to };
     return renderStretch(input, AnalyzedHistory.forReport(history, plan));
@@ -73,7 +74,7 @@ async function openRun(root: string, place: RunPlace): Promise<OpenedRun | undef
   const summary = readSummary(root, place);
   const history = findInside(root, [...place.dir.split('/'), FILES.history]);
   if (summary === undefined || history?.stats.isFile() !== true) return undefined;
-  const { plan, run, results, troubles } = readRunFiles(place.path);
-  if (plan === undefined || run === undefined || results === undefined) return undefined;
-  return { plan, run, results, troubles, summary, historyPath: history.path, notes: await notesIn(history.path) };
+  const { plan, run, results } = readRunFiles(place.path);
+  if (plan === undefined || run === undefined) return undefined;
+  return { plan, run, results, summary, historyPath: history.path, notes: await notesIn(history.path) };
 }
