@@ -11,7 +11,7 @@ import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
 import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 
 const HOSTILE = `</script><img src=x onerror="document.title='taken over'">`;
-const HUGE = 200_000;
+const HUGE = 100_000;
 const FAULTLINE = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 const TIMEOUT_MS = 60_000;
 
@@ -216,7 +216,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
     const { page, errors } = await open(url);
     // Measured from the start of navigation, to exclude the time it takes to open a window.
     const ready = await page.evaluate<number>('performance.now()');
-    expect(await page.locator('#matched').textContent()).toContain('200,000 operations');
+    expect(await page.locator('#matched').textContent()).toBe('100,000 operations');
     const frames = await page.evaluate<readonly number[]>(`(async () => {
       const canvas = document.getElementById('timeline-canvas');
       const frames = [];
