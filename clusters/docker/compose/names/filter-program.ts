@@ -16,8 +16,9 @@ import { unknownName, without } from './answers.js';
  */
 const [, , folder = '', nowhere = ''] = process.argv;
 const PORT = 53;
-/** Longer than any resolver waits. */
-const FORGET_MS = 30_000;
+/** A message begins with an ID of 16 bits. */
+const ID_BYTES = 2;
+const IDS = 2 ** 16;
 
 const [engine = ''] = getServers();
 const self =
@@ -39,15 +40,26 @@ function serve(address: string, onQuery: (query: Buffer, respond: Respond) => vo
   return server.bind(PORT, address);
 }
 
+/** The open questions, by the ID under which they were passed on. Without an answer, one stays until that is reused. */
+const waiting = new Map<number, (response: Buffer) => void>();
+let lastId = 0;
+
+/** All questions share a socket, because the peers of a dead node may ask for it many times a second. */
+const upstream = createSocket('udp4', (response) => {
+  if (response.length >= ID_BYTES) waiting.get(response.readUInt16BE())?.(response);
+}).on('error', () => undefined);
+
 function forward(query: Buffer, respond: Respond): void {
-  const socket = createSocket('udp4');
-  const timer = setTimeout(() => socket.close(), FORGET_MS);
-  socket.on('error', () => undefined).send(query, PORT, engine);
-  socket.once('message', (response) => {
-    clearTimeout(timer);
-    socket.close();
+  if (query.length < ID_BYTES) return;
+  const clientId = query.readUInt16BE();
+  const id = (lastId = (lastId + 1) % IDS);
+  waiting.set(id, (response) => {
+    waiting.delete(id);
+    response.writeUInt16BE(clientId);
     respond(() => without(dead, response));
   });
+  query.writeUInt16BE(id);
+  upstream.send(query, PORT, engine);
 }
 
 /** Points each resolv.conf at the filter. It runs repeatedly, because a restart may make the engine rewrite one. */
