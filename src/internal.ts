@@ -69,7 +69,7 @@ export { claimsToLead } from './plugin/leaders.js';
 export { callOff, heeding, timeoutError } from './time/within.js';
 export { usableResult } from './plugin/check-result.js';
 export { INITIAL, UNKNOWN_READ, type Transactions } from './history/transactions/transactions.js';
-export { transactionsIn, transactionsOf } from './history/transactions/builder.js';
+export { storedSteps, transactionsIn, transactionsOf } from './history/transactions/builder.js';
 export { MalformedTransaction } from './history/transactions/micro-ops.js';
 export { identity } from './history/table/values.js';
 export { rebuilt } from './history/table/lazy-values.js';

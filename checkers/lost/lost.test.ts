@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, type Op } from '../../src/index.js';
+import { transactionsOf } from '../../src/internal.js';
 import { modelOf } from '../linearizable/index.js';
 import { historyOf, operationsOf } from '../testing/arbitrary.js';
 import { bruteForce } from '../testing/brute-force.js';
@@ -198,7 +199,7 @@ describe('a write to a register', () => {
 
 describe('the final reads of transactions', () => {
   /** Steps such as `n1 x + 1` (an append), `n2 x [1]` (a read), `final` and `wait`, which lets 0.6 s pass. */
-  function judge(text: string, livenessBoundMs = 60_000) {
+  async function judge(text: string, livenessBoundMs = 60_000) {
     const ops: Omit<Op, 'index'>[] = [];
     let time = 0;
     for (const step of text.split('; ')) {
@@ -211,7 +212,13 @@ describe('the final reads of transactions', () => {
       const op = { process: 0, f: 'txn', node, key, time };
       ops.push({ ...op, type: 'invoke', value: [asked] }, { ...op, type: 'ok', value: [done] });
     }
-    return lost.check(history(...ops), { ...CONTEXT, livenessBoundMs });
+    const recorded = history(...ops);
+    const context = { ...CONTEXT, livenessBoundMs };
+    const result = await lost.check(recorded, context);
+    // A table that has been taken apart into steps lets the checker skip the keys that are intact.
+    transactionsOf(recorded.table, { hasLists: true });
+    expect(await lost.check(recorded, context)).toEqual(result);
+    return result;
   }
   const START = 'n1 x + 1; n1 y + 2; final; n1 y + -1';
 

@@ -2,6 +2,7 @@
 import { canonical, type Call, type History, type Key, type Op, type Operation } from '../../src/index.js';
 import { groupBy, isTransaction, type OperationList } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
+import { intactLists } from './intact-lists.js';
 import { itemsOf, valuesIn, type Item, type Read, type Write } from './items.js';
 import type { LostElement } from './lost-element.js';
 import { caughtUp, isProbed, onlyReads } from './probes.js';
@@ -19,7 +20,7 @@ export interface Survival {
   readonly unread: ReadonlySet<Key | undefined>;
   /** The keys with missing writes that may only be late. */
   readonly behind: ReadonlySet<Key | undefined>;
-  /** The keys that the final phase wrote to. */
+  /** The keys that the final phase wrote to. Empty if no write can be missing. */
   readonly probed: ReadonlySet<Key | undefined>;
 }
 
@@ -41,7 +42,9 @@ export function lostInTransactions(
 ): Survival {
   const final = finalPhaseOf(history);
   const keys = history.table.names.some(isTransaction) ? [...history.clientsByKey] : [];
-  const probed = probedItems(keys, final);
+  const intact = intactLists(history, final);
+  const suspects = keys.filter(([key]) => !intact.has(key) && only?.has(key) !== false);
+  const probed = suspects.length === 0 ? [] : probedItems(keys, final);
   const isCaughtUp = caughtUp(
     probed.map(({ item }) => item),
     final,
@@ -52,7 +55,11 @@ export function lostInTransactions(
   const elements: LostElement[] = [];
   let acknowledged = 0;
   let isOverdue = false;
-  for (const { key, item } of itemsIn(keys.filter(([of]) => only?.has(of) !== false))) {
+  for (const [key, count] of intact) {
+    acknowledged += count;
+    if (count > 0) written.add(key);
+  }
+  for (const { key, item } of itemsIn(suspects)) {
     const due = item.writes.filter(({ operation }) => final.follows(operation));
     acknowledged += due.length;
     if (due.length === 0 || !final.hasBegun) continue;
@@ -83,9 +90,8 @@ function* itemsIn(keys: readonly OfKey[]): Iterable<KeyedItem> {
 }
 
 function probedItems(keys: readonly OfKey[], final: FinalPhase): readonly KeyedItem[] {
-  if (keys.length === 0) return [];
-  const writes = final.operations.filter((operation) => operation.completion?.type === 'ok' && !onlyReads(operation));
-  const written = new Set([...writes].map(({ invoke }) => invoke.key));
+  const written = new Set<Key | undefined>();
+  for (const operation of final.operations) if (!onlyReads(operation)) written.add(operation.invoke.key);
   return [...itemsIn(keys.filter(([key]) => written.has(key)))].filter(({ item }) => isProbed(item, final));
 }
 

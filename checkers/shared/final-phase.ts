@@ -7,6 +7,8 @@ export const WAIT_LONGER = 'If the nodes may take longer to catch up, raise --li
 /** The phase of a run that follows the healing. In a history file, it is empty. */
 export interface FinalPhase {
   readonly hasBegun: boolean;
+  /** The event that began it, or Infinity. */
+  readonly startIndex: number;
   /** The operations that it invoked. */
   readonly operations: OperationList;
   readonly includes: (operation: Operation) => boolean;
@@ -28,6 +30,7 @@ export function finalPhaseOf(history: History): FinalPhase {
   for (const row of ofPhase.rows) asked.add(sentTo(row));
   return {
     hasBegun: start < Infinity,
+    startIndex: start,
     operations: ofPhase,
     includes,
     beginsAfter: ({ invoke }, ms) => invoke.time > startNs + ms * NS_PER_MS,

@@ -123,6 +123,12 @@ export function transactionsOf(table: OpTable, options: TransactionOptions): Tra
   return steps.of(table);
 }
 
+/** The steps of a table that was built as transactions, unless one of them is malformed. They cost nothing. */
+export function storedSteps(table: OpTable): Transactions | undefined {
+  const built = BUILDERS.get(table);
+  return built?.malformed.size === 0 ? built.steps.of(table) : undefined;
+}
+
 /** Like `transactionsOf`, for operations in memory. */
 export function transactionsIn(operations: readonly Operation[], options: TransactionOptions): Transactions {
   return transactionsOf(tableBy(new TransactionBuilder(options, operations.length), operations), options);
