@@ -1,4 +1,12 @@
-import { mergeVerdicts, tableOf, type CheckResult, type Clock, type Operation, type OpTable } from '../../src/index.js';
+import {
+  mergeVerdicts,
+  tableOf,
+  type CheckResult,
+  type Clock,
+  type Key,
+  type Operation,
+  type OpTable,
+} from '../../src/index.js';
 import { plural, showCount } from '../../src/internal.js';
 import {
   atMost,
@@ -59,6 +67,15 @@ export async function checkInParallel(
   return parts.result();
 }
 
+/** The keys that no fast algorithm proves valid, or undefined if the time ran out. Throws what checkTable does. */
+export function unprovedKeys(
+  table: OpTable,
+  model: AnyModel,
+  options: CheckOptions,
+): ReadonlySet<Key | undefined> | undefined {
+  return new Parts(table, model, { ...options, explain: false }).unproved();
+}
+
 /** Threads start only for this many operations, and only once a trial of this length fails to halve what is left. */
 const MIN_FOR_THREADS = 50_000;
 const TRIAL_MS = 500;
@@ -107,6 +124,14 @@ class Parts {
     const left = (): number => this.#hard.reduce((sum, { history }) => sum + history.size, 0);
     const mayPay = this.#hard.length > 1 && this.#objects.table.size >= MIN_FOR_THREADS;
     return mayPay && this.#stage(() => this.#stalls(left)) === true;
+  }
+
+  unproved(): ReadonlySet<Key | undefined> | undefined {
+    if (this.#isCut) return undefined;
+    return new Set([
+      ...this.#hard.map(({ history }) => history.key),
+      ...this.#notValid.map(({ finding }) => finding.key),
+    ]);
   }
 
   #stalls(left: () => number): boolean {

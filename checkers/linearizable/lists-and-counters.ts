@@ -3,21 +3,23 @@
  * summarize the findings by kind.
  */
 import {
+  isUsageError,
   mergeVerdicts,
   type Anomaly,
   type CheckContext,
   type Checker,
   type CheckResult,
   type History,
+  type Key,
   type Verdict,
 } from '../../src/index.js';
 import { plural } from '../../src/internal.js';
-import { interpretedOperations } from '../meaning/index.js';
+import { interpretedOperations, likelyTable } from '../meaning/index.js';
 import { budgetOf, outOfTime, remainingMs, within } from '../shared/budget.js';
 import { listOf } from '../shared/words.js';
-import { checkOperations } from './check.js';
+import { checkOperations, unprovedKeys } from './check.js';
 import { resultsOf } from './object-history.js';
-import { inOrder } from './judge.js';
+import { inOrder, type CheckOptions } from './judge.js';
 import { modelOf } from './models/index.js';
 
 interface KeyResults {
@@ -92,12 +94,19 @@ export const counter: Checker = {
 /** Shorter keys share one watchdog, because starting one for each would take longer than checking them. */
 const SHORT_KEY = 500;
 
-/** Checks one key at a time, smallest first. Keys share few states, and this way each gets all of the memory. */
+const PROVED: CheckResult = { valid: true, summary: '', anomalies: [], details: { searched: 0 } };
+
+/**
+ * Proves most keys on the whole table, and checks the others one at a time, smallest first. Keys share few states, and
+ * this way each gets all of the memory.
+ */
 function checkKeys(history: History, modelName: string, context: CheckContext): KeyResults {
   const model = modelOf(modelName);
   const results = resultsOf(history.table, model);
   const budget = budgetOf(context);
-  const all = [...history.clientsByKey.values()].sort((a, b) => a.length - b.length);
+  const unproved = within(budget, () => unprovedIn(history, modelName, { ...context, results, draw: false }));
+  const all = [...history.clientsByKey].sort(([, a], [, b]) => a.length - b.length);
+  const suspects = all.filter(([key]) => unproved?.has(key) !== false).map(([, ofKey]) => ofKey);
   const judged: CheckResult[] = [];
   const limitsFor = ({ length }: readonly unknown[]) => ({
     timeLimitMs: remainingMs(budget),
@@ -105,7 +114,7 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
   });
   // If this is interrupted, the verdicts so far stand.
   within(budget, () => {
-    for (const ofKey of all) {
+    for (const ofKey of suspects) {
       judged.push(
         interpretedOperations([...ofKey], modelName, { ...context, isRun: true }, (meant) =>
           checkOperations(meant, model, { ...context, ...limitsFor(meant), results, draw: false }),
@@ -113,7 +122,8 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
       );
     }
   });
-  const keys = all.map((_, i) => judged[i] ?? outOfTime(budget.timeMs));
+  const proved = Array.from({ length: all.length - suspects.length }, () => PROVED);
+  const keys = [...suspects.map((_, i) => judged[i] ?? outOfTime(budget.timeMs)), ...proved];
   const valid = mergeVerdicts(keys.map((key) => key.valid));
   const open = keys.filter((key) => key.valid === 'unknown');
   const affected = keys.filter((key) => key.valid === false).length;
@@ -127,4 +137,18 @@ function checkKeys(history: History, modelName: string, context: CheckContext): 
     resultsJudged: results === 'judge',
     size: `${plural(keys.length, 'key')}, ${plural(history.table.size, 'operation')}`,
   };
+}
+
+/** Undefined if every key must be checked by itself, which then also reports a malformed operation. */
+function unprovedIn(
+  { table }: History,
+  model: string,
+  options: CheckOptions,
+): ReadonlySet<Key | undefined> | undefined {
+  try {
+    return unprovedKeys(likelyTable(table, model, { initial: options.initial, isRun: true }), modelOf(model), options);
+  } catch (error) {
+    if (isUsageError(error)) return undefined;
+    throw error;
+  }
 }
