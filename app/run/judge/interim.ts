@@ -36,7 +36,7 @@ export function takesPartialHistories(checker: Checker): boolean {
 
 /**
  * Checks the history of a run that is still going on, with the checkers that allow it. If they judge each key by
- * itself, a check looks only at the keys that have new results, so its cost does not grow with the run.
+ * itself, a check looks only at the notes and at the keys that have new results.
  */
 export class RunningJudge implements InterimJudge {
   readonly #checkers: readonly Checker[];

@@ -16,7 +16,8 @@ class BareBuilder extends TableBuilder {
 export function tableOfEvents(ops: readonly Op[], clients: readonly Operation[]): TimedTable {
   const builder = new BareBuilder(clients.length);
   builder.circumstances = new Circumstances();
-  builder.circumstances.expect(ops.length + 32);
+  // The indices of an excerpt have gaps.
+  builder.circumstances.expect(Math.max(ops.length, ops.at(-1)?.index ?? 0) + 32);
   for (const op of ops) builder.add(op);
   // As in every other table, each call gives new objects. Code that relies on their identity thus fails in any test.
   const operation = (row: number): Operation => {

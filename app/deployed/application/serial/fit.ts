@@ -54,12 +54,13 @@ export function fitOf(round: Round, references: References): Fit | undefined {
     references.samplesOf(sequenceOf(order)).map((reference) => ({ order, reference })),
   );
   const judged = { round, read, sequences, candidates };
-  const alike = candidates.filter(({ reference }) => references.areAlike(read, reference.read));
-  const objections = alike.map((candidate) => objectionTo(candidate, references.test.ignore));
-  if (objections.includes(undefined)) return { ...judged, verdict: 'fits' };
+  const isAlike = ({ reference }: Candidate): boolean => references.areAlike(read, reference.read);
+  const explains = (one: Candidate): boolean => isAlike(one) && objectionTo(one, references.test.ignore) === undefined;
+  if (candidates.some(explains)) return { ...judged, verdict: 'fits' };
   if (!isComplete) return undefined;
   if (sequences.some((sequence) => references.of(sequence).length === 0)) return { ...judged, verdict: 'open' };
-  const [objection] = objections;
+  const alike = candidates.find(isAlike);
+  const objection = alike && objectionTo(alike, references.test.ignore);
   if (objection !== undefined) return { ...judged, verdict: 'misfit', fields: [answersOf(objection.call)], objection };
   return { ...judged, verdict: 'misfit', fields: fewestDifferences(read, candidates, references) };
 }
