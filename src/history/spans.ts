@@ -44,19 +44,17 @@ export class SpanIndex<Item> {
 
   /** The items whose spans touch the one given, in their original order. Without `to`, those that contain `from`. */
   touching(from: number, to = from): Item[] {
-    const count = this.#startedBy(to);
     const found: number[] = [];
-    const visit = (node: number, first: number, width: number): void => {
-      if (first >= count || (this.#tree[node] as number) < from) return;
-      if (width === 1) {
-        found.push(this.#order[first] as number);
-        return;
-      }
-      visit(2 * node, first, width / 2);
-      visit(2 * node + 1, first + width / 2, width / 2);
-    };
-    visit(1, 0, this.#tree.length / 2);
+    this.#search(from, to, (position) => {
+      found.push(position);
+      return false;
+    });
     return found.sort((a, b) => a - b).map((position) => this.#items[position] as Item);
+  }
+
+  /** Whether an item whose span touches the one given passes a test. It stops at the first that does. */
+  some(from: number, to: number, test: (item: Item) => boolean): boolean {
+    return this.#search(from, to, (position) => test(this.#items[position] as Item));
   }
 
   /** The first item that starts after a point. */
@@ -69,6 +67,17 @@ export class SpanIndex<Item> {
   lastBefore(point: number): Item | undefined {
     const items = this.#items;
     return items[firstPosition(items.length, (position) => (this.#earliestEnds[position] as number) >= point) - 1];
+  }
+
+  /** Passes the positions of the items that touch a span to a function, until that returns true. */
+  #search(from: number, to: number, isDone: (position: number) => boolean): boolean {
+    const count = this.#startedBy(to);
+    const visit = (node: number, first: number, width: number): boolean => {
+      if (first >= count || (this.#tree[node] as number) < from) return false;
+      if (width === 1) return isDone(this.#order[first] as number);
+      return visit(2 * node, first, width / 2) || visit(2 * node + 1, first + width / 2, width / 2);
+    };
+    return visit(1, 0, this.#tree.length / 2);
   }
 
   /** How many spans start at this point or before it. */

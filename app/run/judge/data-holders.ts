@@ -1,7 +1,8 @@
 import { storingTiers } from '../../../src/control/tiers.js';
+import { groupBy } from '../../../src/history/group-by.js';
 import { groupsNote } from '../../../src/history/notes.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
-import { begunBetween, lastBegun } from '../../analysis/in-order.js';
+import { countBegun, lastBegun } from '../../analysis/in-order.js';
 import type { LeaderSpan } from '../../analysis/spans.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
@@ -21,12 +22,15 @@ export class DataHolders {
   readonly #groups: readonly Nodes[];
   /** The leaders of the whole system, and those of each group. */
   readonly #successions: readonly (readonly LeaderSpan[])[];
+  /** The same by node. */
+  readonly #offices: readonly ReadonlyMap<string, readonly LeaderSpan[]>[];
 
   constructor(plan: StoredPlan, { notes, spans }: AnalyzedHistory) {
     const stores = storingTiers(tiersOf(plan) ?? []).map(({ nodes }) => nodes);
     this.#stores = stores.length > 0 ? stores : [nodesWithData(plan)];
     this.#groups = Object.values(notes.map(groupsNote).findLast((note) => note !== undefined) ?? {});
     this.#successions = [spans.leaders, ...spans.groups.map(({ leaders }) => leaders)];
+    this.#offices = this.#successions.map((leaders) => groupBy(leaders, ({ node }) => node));
   }
 
   leadersAt(time: number): Nodes {
@@ -35,10 +39,10 @@ export class DataHolders {
 
   /** The nodes that took over from another leader between two times. */
   successorsBetween(start: number, end: number): Nodes {
-    return this.#successions.flatMap((leaders) => {
+    return this.#successions.flatMap((leaders, i) => {
       const before = lastBegun(leaders, start)?.node;
-      const later = begunBetween(leaders, start, end);
-      return later.map(({ node }) => node).filter((node) => node !== before);
+      const tookOffice = (own: readonly LeaderSpan[]): boolean => (own[countBegun(own, start)]?.from ?? end) < end;
+      return [...(this.#offices[i] ?? [])].flatMap(([node, own]) => (node !== before && tookOffice(own) ? node : []));
     });
   }
 

@@ -9,7 +9,7 @@
  *     fault.to        they are up
  */
 import { isReadStep, stepsOf, writtenValue } from '../../../src/history/changes.js';
-import type { RecordedFault } from '../../../src/history/faults.js';
+import { inForce, type RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { answeredBy, type Key, type Operation } from '../../../src/history/op.js';
 import { SpanIndex } from '../../../src/history/spans.js';
@@ -60,6 +60,13 @@ interface PowerFailure {
 /** The write that a symptom lacks, supposing that a certain power failure took it. */
 type Loss = Pick<Suspicion, 'lost' | 'acknowledged' | 'isNamed'>;
 
+/** The faults of other nemeses that can take a write. */
+interface Rivals {
+  readonly damagingFiles: SpanIndex<RecordedFault>;
+  /** Those that stop nodes or cut them off, if that can lose data. */
+  readonly others: SpanIndex<RecordedFault>;
+}
+
 /** Findings about sums, whose proofs need not name the writes that are missing. */
 const OF_SUMS = ['lost-add', 'wrong-balance', 'missing-account'];
 
@@ -71,8 +78,8 @@ export class PowerLosses {
   readonly #failures: readonly PowerFailure[];
   /** The successful operations that the decisive findings blame, in order of acknowledgment. */
   readonly #culprits: readonly Operation[];
-  /** The faults that damage files. */
-  readonly #fileDamage: readonly RecordedFault[];
+  /** By the nemesis of a power failure. */
+  readonly #rivals = new Map<string, Rivals>();
   readonly #keys = new Map<Key | undefined, KeyCalls>();
   #openNumbers: ReadonlyMap<PowerFailure, readonly number[]> | undefined;
 
@@ -84,7 +91,6 @@ export class PowerLosses {
     const events = new Set(decisiveFindings(results).flatMap(({ culprit }) => culprit ?? []));
     const culprits = history.operationsAt([...events]).filter(({ invoke }) => events.has(invoke.index));
     this.#culprits = successfulInOrder(culprits);
-    this.#fileDamage = history.faults.filter(({ harm }) => harm.losesData === true && harm.state === 'disturbed');
   }
 
   /** Lists the suspicions for a finding in the order in which to try them, the earliest power failure first. */
@@ -96,7 +102,7 @@ export class PowerLosses {
       if (loss === undefined) return [];
       if (!this.#hitHolder(failure, loss)) return [];
       if (this.#failedOver(failure, loss)) return [];
-      if (wasSeenAfter(failure.fault.from, loss, symptom)) return [];
+      if (lastSeen(loss, symptom) > failure.fault.from) return [];
       if (this.#hasOtherExplanation(failure, loss, symptom)) return [];
       return this.#suspicionsAbout(failure, loss, symptom);
     });
@@ -115,18 +121,25 @@ export class PowerLosses {
 
   /** Whether a fault of another nemesis can have taken the write. */
   #hasOtherExplanation(failure: PowerFailure, loss: Loss, symptom: Symptom): boolean {
-    const canHaveTakenIt = ({ nemesis, from, undoing, to }: RecordedFault, atRiskUntil: number): boolean => {
-      const wasActiveThen = from < atRiskUntil && undoing > loss.acknowledged;
-      return nemesis !== failure.fault.nemesis && wasActiveThen && !wasSeenAfter(to, loss, symptom);
-    };
+    const { nemesis } = failure.fault;
+    const { damagingFiles, others } = remembered(this.#rivals, nemesis, () => this.#rivalsOf(nemesis));
+    const { acknowledged } = loss;
+    const lastThere = Math.max(acknowledged, lastSeen(loss, symptom));
+    const anyActive = (faults: SpanIndex<RecordedFault>, atRiskUntil: number): boolean =>
+      faults.some(lastThere, atRiskUntil, ({ from, undoing }) => from < atRiskUntil && undoing > acknowledged);
     // Damage to files can take a write at any later time.
-    const missed = acknowledgedAt(symptom.finding.wrong);
-    if (this.#fileDamage.findLast((fault) => canHaveTakenIt(fault, missed)) !== undefined) return true;
-    const stopsOrCutsOffNodes = ({ harm }: RecordedFault): boolean => harm.state !== 'disturbed';
-    const isHarmful = (fault: RecordedFault): boolean =>
-      stopsOrCutsOffNodes(fault) && (this.#canFailOver || fault.harm.losesData === true);
-    const meanwhile = this.#history.faultsDuring(loss.acknowledged, failure.time);
-    return meanwhile.some((fault) => isHarmful(fault) && canHaveTakenIt(fault, failure.time));
+    return anyActive(damagingFiles, acknowledgedAt(symptom.finding.wrong)) || anyActive(others, failure.time);
+  }
+
+  #rivalsOf(nemesis: string): Rivals {
+    const faults = this.#history.faults.filter((fault) => fault.nemesis !== nemesis);
+    const disturbing = faults.filter(({ harm }) => harm.state === 'disturbed');
+    const stopping = faults.filter(({ harm }) => harm.state !== 'disturbed');
+    const losesData = ({ harm }: RecordedFault): boolean => harm.losesData === true;
+    return {
+      damagingFiles: inForce(disturbing.filter(losesData)),
+      others: inForce(this.#canFailOver ? stopping : stopping.filter(losesData)),
+    };
   }
 
   /** If a node that kept its power took over without the write, no sync would have saved it. */
@@ -240,9 +253,9 @@ function lostPower(node: string | undefined, { cuts }: PowerFailure): boolean {
   return cuts.some((cut) => cut.node === node);
 }
 
-/** Whether the node that gave the wrong answer still had the write after some time. */
-function wasSeenAfter(time: number, { lost, isNamed }: Loss, symptom: Symptom): boolean {
-  return symptom.lastSeen(isNamed ? lost : undefined) > time;
+/** When the node that gave the wrong answer last had the write. */
+function lastSeen({ lost, isNamed }: Loss, symptom: Symptom): number {
+  return symptom.lastSeen(isNamed ? lost : undefined);
 }
 
 /** The middle and the last of the later writes that the wrong answer lacks too. Only a whole collection shows them. */

@@ -1,9 +1,10 @@
 /** Tells how a power failure led to a wrong answer, and what cures it. It states as fact only what the run shows. */
 import { callText } from '../../../src/history/call-text.js';
 import { groupBy } from '../../../src/history/group-by.js';
-import { firstPosition } from '../../../src/history/operation-list.js';
+import { SpanIndex } from '../../../src/history/spans.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
+import { remembered } from '../../shared/remembered.js';
 import { andList, capitalized, clip, plural, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { nodesWithData } from './data-holders.js';
@@ -69,9 +70,9 @@ function bestOf(blames: readonly Blame[], plan: StoredPlan, cuts: readonly NodeC
   const ofDamage = blames.filter(({ culprit }) => culprit !== 'program');
   if (ofDamage.length > 0) return earliestOf(ofDamage, ({ culprit }) => culprit === 'cut');
   const isKnownToLose = knownRisk(plan) !== undefined;
-  const inOrder = cuts.toSorted((a, b) => a.time - b.time);
+  const isHarmedElsewhere = harmElsewhereTest(cuts);
   const ofProgram = blames.filter(
-    ({ suspicion }) => (suspicion.isNamed || isKnownToLose) && !isHarmedElsewhere(suspicion, inOrder),
+    ({ suspicion }) => (suspicion.isNamed || isKnownToLose) && !isHarmedElsewhere(suspicion),
   );
   // A write that no sync followed shows that the program buffers, whatever a sync has caught of an earlier one.
   return earliestOf(ofProgram, ({ saved }) => saved.length === 0);
@@ -84,13 +85,19 @@ function earliestOf(blames: readonly Blame[], isPreferred: (blame: Blame) => boo
 }
 
 /** In a system with tiers or shards, a write may depend on a node that another power failure hit. */
-function isHarmedElsewhere({ cuts, acknowledged, missed }: Suspicion, inOrder: readonly NodeCut[]): boolean {
-  const timeAt = (position: number): number => (inOrder[position] as NodeCut).time;
-  const first = firstPosition(inOrder.length, (position) => timeAt(position) > acknowledged);
-  const end = firstPosition(inOrder.length, (position) => timeAt(position) >= missed);
-  const isElsewhere = ({ node }: NodeCut): boolean => !cuts.some((cut) => cut.node === node);
-  const didHarm = (cut: NodeCut): boolean => damageOf(cut, acknowledged).some(({ isMinor }) => !isMinor);
-  return inOrder.slice(first, end).some((cut) => isElsewhere(cut) && didHarm(cut));
+function harmElsewhereTest(allCuts: readonly NodeCut[]): (suspicion: Suspicion) => boolean {
+  // Each later failure asks about the same write again.
+  const harmedNodes = new Map<string, readonly string[]>();
+  const byTime = new SpanIndex(allCuts, ({ time }) => [time, time]);
+  const nodes = [...new Set(allCuts.map(({ node }) => node))];
+  return ({ cuts, acknowledged, missed }) => {
+    const didHarm = (cut: NodeCut): boolean =>
+      cut.time > acknowledged && cut.time < missed && damageOf(cut, acknowledged).some(({ isMinor }) => !isMinor);
+    const wasHarmed = (node: string): boolean =>
+      byTime.some(acknowledged, missed, (cut) => cut.node === node && didHarm(cut));
+    const harmed = remembered(harmedNodes, `${acknowledged} ${missed}`, () => nodes.filter(wasHarmed));
+    return harmed.some((node) => !cuts.some((cut) => cut.node === node));
+  };
 }
 
 function isConclusive({ culprit, keptIn }: Blame): boolean {
