@@ -34,6 +34,13 @@ describe('summaryText', () => {
     expect(text).toMatch(/warning {2}4\d more: see the report/);
   });
 
+  it('lists only the latest of thousands of warnings with --verbose', () => {
+    const troubles = Array.from({ length: 3000 }, (_, i) => `trouble ${i + 1}`);
+    const text = summaryText({ ...results, troubles }, STEPS, OPTIONS);
+    expect(text).toContain('  These are the last 100 of 3,000. results.json has all.\n  trouble 2901\n');
+    expect(text.split('\n').length).toBeLessThan(200);
+  });
+
   it.each([false, true])('fits the width (verbose: %s)', (verbose) => {
     for (const columns of [40, 60, 80])
       for (const line of summaryText(results, STEPS, { ...OPTIONS, columns, verbose }).split('\n'))

@@ -12,6 +12,8 @@ import { table } from './table.js';
 /** The maximum number of findings listed per checker. The report has them all. */
 const MAX_LISTED = 3;
 const MAX_EDGES = 20;
+/** The maximum number of rounds or warnings in a list. A night's run has thousands. */
+const MAX_ITEMS = 100;
 
 interface Page {
   readonly width: number;
@@ -40,14 +42,25 @@ export function detailsText(results: StoredResults, { columns, color }: Layout):
 
 /** A run without rounds, such as a shrunk one, may still have steered elections. */
 function roundLines({ rounds, faults }: StoredResults, { width }: Page): readonly string[] {
-  if (rounds === undefined)
-    return faults.flatMap(({ kind, story }) =>
-      story === undefined ? [] : wrap(printable(`${kind}: ${story}`), width),
+  if (rounds === undefined) {
+    const stories = faults.flatMap(({ kind, story }) => (story === undefined ? [] : `${kind}: ${story}`));
+    return latest(stories).flatMap((story) => wrap(printable(story), width));
+  }
+  const numbered = rounds.list.map((round, i) => ({ ...round, number: i + 1 }));
+  const lines = numbered
+    .slice(-MAX_ITEMS)
+    .flatMap(({ number, sequence, text }) =>
+      hang(`${String(number).padStart(4)}  `, printable(`${sequence}: ${text}`), width),
     );
-  const lines = rounds.list.flatMap(({ sequence, text }, i) =>
-    hang(`${String(i + 1).padStart(4)}  `, printable(`${sequence}: ${text}`), width),
-  );
-  return [...wrap(printable(rounds.summary), width), ...lines];
+  return [...wrap(printable(rounds.summary), width), ...omission(numbered), ...lines];
+}
+
+function latest(items: readonly string[]): readonly string[] {
+  return [...omission(items), ...items.slice(-MAX_ITEMS)];
+}
+
+function omission({ length }: readonly unknown[]): readonly string[] {
+  return length > MAX_ITEMS ? [`These are the last ${MAX_ITEMS} of ${showCount(length)}. results.json has all.`] : [];
 }
 
 /** Lists the node counters that stayed at zero. They point to untested behavior. */
@@ -132,5 +145,10 @@ function faults({ faults }: StoredResults, { width, paint }: Page): readonly str
 function warnings(title: string, items: readonly string[], { width, paint }: Page): readonly string[] {
   return items.length === 0
     ? []
-    : [paint('yellow', title), ...items.flatMap((item) => wrapLines(item, width - 2)).map((line) => `  ${line}`)];
+    : [
+        paint('yellow', title),
+        ...latest(items)
+          .flatMap((item) => wrapLines(item, width - 2))
+          .map((line) => `  ${line}`),
+      ];
 }
