@@ -83,7 +83,7 @@ it('starts no call while one that has outlasted its limit is still running', asy
 
 it('replays the calls with the same random choices', async () => {
   const first = await record(mixed, ['none']);
-  const again = await record(mixed, ['none'], { script: { faults: scriptedFaults(first.ops).slice(1) } });
+  const again = await record(mixed, ['none'], { script: { faults: scriptedFaults(History.from(first.ops)).slice(1) } });
   const words = ({ calls }: typeof first) => calls.map(({ invoke, completion = invoke }) => adminWords(completion));
   expect(words(first).length).toBeGreaterThan(4);
   expect(words(again)).toEqual(words(first).slice(1));

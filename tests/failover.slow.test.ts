@@ -120,7 +120,12 @@ describe('a store that names no leader and reacts after 12 s', () => {
     const plan = planOf({ kind: 'stubborn', broken: true });
     const fails = async (each: StoredPlan) => (await runInMemory(each, signal)).results.verdict === 'invalid';
     const { ops } = await runInMemory(plan, signal);
-    const fewer = await fewerRounds(plan, ops, async ([first]) => (first && (await fails(first)) ? 0 : -1), true);
+    const fewer = await fewerRounds(
+      plan,
+      History.from(ops),
+      async ([first]) => (first && (await fails(first)) ? 0 : -1),
+      true,
+    );
     expect(fewer?.rounds?.map(({ sequence }) => sequence)).toEqual(['probe']);
   });
 });

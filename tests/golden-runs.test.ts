@@ -34,7 +34,7 @@ describe('a seed in virtual time', () => {
     const histories = await Promise.all(
       PLANS.slice(0, 3).map(
         async (plan) =>
-          [plan.seed, hash(courseOf((await runInMemory(plan, never)).ops).map(({ text }) => text))] as const,
+          [plan.seed, hash([...courseOf((await runInMemory(plan, never)).ops)].map(({ text }) => text))] as const,
       ),
     );
     expect(Object.fromEntries(histories)).toEqual(GOLDEN);

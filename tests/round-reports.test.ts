@@ -115,7 +115,7 @@ describe('the report of a run with rounds', () => {
 
 describe('shrinking a run with rounds', () => {
   it('drops rounds and steps, and keeps the aim of the rest', async () => {
-    const fewer = await fewerRounds(plan, ops, async (plans) =>
+    const fewer = await fewerRounds(plan, History.from(ops), async (plans) =>
       plans.findIndex((each) => each.nemeses.includes('kill')),
     );
     expect(fewer?.rounds?.map(({ steps }) => steps)).toEqual([[{ ...KILL, from: { plus: 0 } }]]);

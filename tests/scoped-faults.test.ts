@@ -23,7 +23,7 @@ describe('a fault that is aimed at some nodes', () => {
     const { plan, ops, verdict, faults } = await simulate('kill/all:n2+n4');
     expect(verdict).toBe('valid');
     expect(new Set(faults.map(({ targets }) => targets.toSorted().join()))).toEqual(new Set(['n2,n4']));
-    expect(onFewerNodes({ ...plan, script: { faults: [...scriptedFaults(ops)] } }, 3)).toBeUndefined();
+    expect(onFewerNodes({ ...plan, script: { faults: [...scriptedFaults(History.from(ops))] } }, 3)).toBeUndefined();
   });
 
   it('is not valid if it had no turn', async () => {

@@ -74,7 +74,7 @@ describe('the correct service', () => {
 
   it('takes the same course in a replay', async () => {
     const plan = planOf(['second-winner', 'comeback']);
-    const course = async () => courseOf((await runInMemory(plan, never)).ops).map(({ text }) => text);
+    const course = async () => [...courseOf((await runInMemory(plan, never)).ops)].map(({ text }) => text);
     expect(await course()).toEqual(await course());
   });
 });
@@ -227,7 +227,7 @@ describe('steered rounds among others', async () => {
 
   it('are shrunk as they were played', async () => {
     const tried: StoredPlan[] = [];
-    await fewerRounds(plan, ops, async (plans) => (tried.push(...plans), -1), true);
+    await fewerRounds(plan, History.from(ops), async (plans) => (tried.push(...plans), -1), true);
     // All turns of the probe count as one round.
     const played = sequences.filter((sequence, i) => i === 0 || sequence !== 'probe');
     const alone = tried.slice(0, played.length).flatMap((each) => each.rounds ?? []);

@@ -46,7 +46,7 @@ it('passes the correct service, and does not change the course of its run', asyn
   const [checked, unchecked] = [await runInMemory(plan, signal), await runInMemory(older, signal)];
   expect(checked.results.checkers.find(({ name }) => name === 'terms')).toMatchObject({ valid: true });
   expect(unchecked.results.checkers.map(({ name }) => name)).not.toContain('terms');
-  const [course, oldCourse] = [checked, unchecked].map(({ ops }) => courseOf(ops).map(({ text }) => text));
+  const [course, oldCourse] = [checked, unchecked].map(({ ops }) => [...courseOf(ops)].map(({ text }) => text));
   expect(course).toEqual(oldCourse);
 });
 

@@ -1,7 +1,7 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
-import type { Op } from '../../src/history/op.js';
+import type { History } from '../../src/history/history.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { withReplayedHolds } from '../check/stored-holds.js';
@@ -9,13 +9,14 @@ import { withStartCommand } from '../check/stored-start.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
 import { requireConsent } from '../deployed/consent.js';
 import { reopenTarget } from '../deployed/resolve.js';
-import { readHistory, withoutFormat } from '../formats/journal.js';
+import { journalDigest } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { withStoredLinks } from '../run/plan/target.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
-import { courseOf } from '../run/course.js';
+import { firstDifference } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
 import { noteUnkept } from '../run/keep-running.js';
+import { readRunHistory } from '../run/read-run.js';
 import { faultsOf } from '../run/record/script.js';
 import { runAndStore, type HeldRun, type StoreOptions } from '../run/run.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -120,11 +121,13 @@ async function replayVirtual(
   context: CliContext,
 ): Promise<number> {
   // A history that cannot be compared is reported before anything is stored.
-  const { ops } = await readHistory(folder.path(FILES.history));
+  await historyIn(folder, plan);
   const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, folder, options, context);
-  const events = (run: RunFolder): string => withoutFormat(readFileSync(run.path(FILES.history), 'utf8'));
-  const isIdentical = events(folder) === events(again.folder);
-  const difference = isIdentical ? undefined : await firstDifference(ops, again.folder);
+  const digestOf = (stored: RunFolder): Promise<string> => journalDigest(stored.path(FILES.history));
+  const isIdentical = (await digestOf(folder)) === (await digestOf(again.folder));
+  const difference = isIdentical
+    ? undefined
+    : firstDifference(await historyIn(folder, plan), await historyIn(again.folder, plan));
   if (difference === undefined) {
     const how = isIdentical ? 'byte for byte' : 'apart from notes and wording';
     notice(context, `the same history, ${how}: ${again.results.events} events\n`);
@@ -139,12 +142,9 @@ async function replayVirtual(
   return worstExitCode([exitCodeOf(again.results), EXIT.unknown]);
 }
 
-/** The index of the first event at which two runs took a different course, if they did. */
-async function firstDifference(first: readonly Op[], second: RunFolder): Promise<number | undefined> {
-  const { ops } = await readHistory(second.path(FILES.history));
-  const before = courseOf(first);
-  const after = courseOf(ops);
-  return (before.find(({ text }, i) => text !== after[i]?.text) ?? after[before.length])?.index;
+async function historyIn(folder: RunFolder, plan: StoredPlan): Promise<History> {
+  const { history } = await readRunHistory(folder.path(FILES.history), plan);
+  return history;
 }
 
 /** Injects the same faults at the same times. The timing of clients and the network is not reproducible. */
@@ -177,8 +177,8 @@ async function replayLive(
 }
 
 async function withRecordedFaults(plan: StoredPlan, { folder, results }: Original): Promise<StoredPlan> {
-  const { ops } = await readHistory(folder.path(FILES.history));
-  const faults = plan.script?.faults ?? [...faultsOf(ops)];
+  const history = await historyIn(folder, plan);
+  const faults = plan.script?.faults ?? [...faultsOf(history)];
   // A violation may have ended the load before its first fault.
   const isCutShort = results !== undefined && hasEndedEarly(results);
   // An application's races need no faults.

@@ -7,7 +7,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
 import { reopenTarget } from '../deployed/resolve.js';
-import { readHistory } from '../formats/journal.js';
+import { readRunHistory } from '../run/read-run.js';
 import { clusters } from '../registry/built-ins.js';
 import { withStoredLinks } from '../run/plan/target.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
@@ -71,16 +71,18 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
       const plan = withStoredLinks(stored);
       if (results.verdict !== 'invalid')
         throw usageError(`${path}: this run is ${results.verdict}, not invalid`, 'Only an invalid run can be shrunk.');
-      const { ops } = await readHistory(folder.path(FILES.history));
-      const run = { folder, plan, ops, results };
+      const { history } = await readRunHistory(folder.path(FILES.history), plan);
+      const run = { folder, plan, history, results };
       if (clusters[plan.cluster]?.virtual !== undefined) done(await shrinkSimulated(run, options, context));
       else done(await new RealShrink(run, { ...REAL_DEFAULTS, ...defined(options) }, context).run());
     });
 }
 
 async function shrinkSimulated(run: RecordedRun, options: ShrinkOptions, context: CliContext): Promise<number> {
-  const { folder, plan, ops, results } = run;
+  const { folder, plan, history, results } = run;
   const { timeLimit = 60_000, jobs } = options;
+  // A script has every operation, so it needs all events.
+  const ops = [...history.events()];
   const task = { plan, ops, failure: failureOf(results), signal: context.signal, ...progress(context, timeLimit) };
   const shrunk = await inVirtualTime(task, jobs);
   if (context.terminal) context.err('\r\u001b[2K');

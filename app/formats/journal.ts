@@ -1,4 +1,5 @@
-import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { closeSync, createReadStream, fsyncSync, openSync, writeSync } from 'node:fs';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { jsonOf } from '../../src/history/json.js';
@@ -151,9 +152,16 @@ export class JournalWriter implements Disposable {
   }
 }
 
-/** The text of a journal without its format number, to compare it with one that another version wrote. */
-export function withoutFormat(journal: string): string {
-  return journal.replace(FIRST_LINE_WITH_FORMAT, '$1}\n');
+/** A hash of a journal without its format number, to compare it with one that another version wrote. */
+export async function journalDigest(path: string): Promise<string> {
+  const hash = createHash('sha256');
+  let isFirst = true;
+  // In this encoding, a character is a byte, so none is split between two chunks.
+  for await (const chunk of createReadStream(path, 'latin1') as AsyncIterable<string>) {
+    hash.update(isFirst ? chunk.replace(FIRST_LINE_WITH_FORMAT, '$1}\n') : chunk, 'latin1');
+    isFirst = false;
+  }
+  return hash.digest('hex');
 }
 
 function isSmallInteger(value: unknown): value is number {

@@ -51,7 +51,7 @@ export function scriptOf({ concurrency }: Pick<StoredPlan, 'concurrency'>, ops: 
     phaseStart(ops, phase),
   );
   // The reads that wait for the nodes to catch up depend on their results, so every run makes its own.
-  const calls = history.clientOperations().filter(({ invoke }) => invoke.final !== true);
+  const calls = [...history.clients].filter(({ invoke }) => invoke.final !== true);
   const between = (from: Op | undefined, to: Op | undefined): readonly StoredTimedOp[] =>
     from === undefined
       ? []
@@ -61,7 +61,7 @@ export function scriptOf({ concurrency }: Pick<StoredPlan, 'concurrency'>, ops: 
   const plan = corePhaseOf(ops);
   return {
     load: [...between(load, heal)],
-    faults: [...faultsOf(ops, history)],
+    faults: [...faultsOf(history)],
     core:
       plan === undefined
         ? null
@@ -88,11 +88,11 @@ function timedOp(
  * Extracts each fault's start and requested end. A fault that the heal phase ended lasts to the end of the load. A
  * replay on real nodes repeats only these and the administrative calls, because clients are not reproducible there.
  */
-export function faultsOf(ops: readonly Op[], history = History.from(ops)): readonly StoredTimedFault[] {
-  const load = phaseStart(ops, 'load');
+export function faultsOf({ notes, noteOperations, lastEvent }: History): readonly StoredTimedFault[] {
+  const load = phaseStart(notes, 'load');
   if (load === undefined) return [];
-  const { faults, failed } = pairFaults(history.operations);
-  const end = phaseStart(ops, 'heal')?.time ?? ops.at(-1)?.time ?? load.time;
+  const { faults, failed } = pairFaults(noteOperations);
+  const end = phaseStart(notes, 'heal')?.time ?? lastEvent?.time ?? load.time;
   const begun = [
     ...faults.map(({ nemesis, start, stop }) => ({
       nemesis,
@@ -110,7 +110,7 @@ export function faultsOf(ops: readonly Op[], history = History.from(ops)): reado
         endNs: start.completion?.time ?? end,
       })),
   ];
-  const calls = recordedCalls(ops).map(({ invoke, completion }) => ({
+  const calls = recordedCalls(notes).map(({ invoke, completion }) => ({
     nemesis: ADMIN,
     start: { invoke, ...defined({ completion }) },
     endNs: completion?.time ?? end,

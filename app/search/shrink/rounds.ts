@@ -1,5 +1,5 @@
+import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, phaseStart, roundEndNote, roundStartNote } from '../../../src/history/notes.js';
-import type { Op } from '../../../src/history/op.js';
 import type { RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { nemeses } from '../../registry/built-ins.js';
@@ -30,12 +30,12 @@ export function playsRounds({ rounds, script }: StoredPlan): boolean {
  */
 export async function fewerRounds(
   plan: StoredPlan,
-  ops: readonly Op[],
+  history: History,
   first: Trials['first'],
   aloneFirst = false,
 ): Promise<ScriptedPlan | undefined> {
-  const played = timedRounds(plan, ops);
-  const planOf = planner(plan, ops);
+  const played = timedRounds(plan, history);
+  const planOf = planner(plan, history);
   const firstOf = (candidates: readonly (readonly TimedRound[])[]): Promise<number> => first(candidates.map(planOf));
   const alone = aloneFirst ? played[await firstOf(played.map((round) => [round]))] : undefined;
   let kept = await ddmin(alone === undefined ? played : [alone], firstOf);
@@ -51,8 +51,8 @@ export async function fewerRounds(
 type Turn = RoundStart & Times;
 
 /** The rounds that a run has played, in order. */
-export function timedRounds({ rounds = [] }: StoredPlan, ops: readonly Op[]): readonly TimedRound[] {
-  const turns = turnsIn(ops);
+export function timedRounds({ rounds = [] }: StoredPlan, history: History): readonly TimedRound[] {
+  const turns = turnsIn(history);
   const isProbe = ({ sequence }: Turn | Round): boolean => sequence === PROBE;
   const otherTurns = turns.filter((turn) => !isProbe(turn));
   const otherRounds = rounds.filter((round) => !isProbe(round));
@@ -65,13 +65,13 @@ export function timedRounds({ rounds = [] }: StoredPlan, ops: readonly Op[]): re
   return probe === undefined || probeMs === 0 ? others : [{ ...probe, startNs, ms: probeMs }, ...others];
 }
 
-function turnsIn(ops: readonly Op[]): readonly Turn[] {
-  const notes = ops.filter((op) => isRunnerNote(op, 'round'));
-  const end = phaseStart(ops, 'heal') ?? ops.at(-1);
-  return notes.map(({ time, value }, i) => ({
+function turnsIn({ notes, lastEvent }: History): readonly Turn[] {
+  const starts = notes.filter((op) => isRunnerNote(op, 'round'));
+  const end = phaseStart(notes, 'heal') ?? lastEvent;
+  return starts.map(({ time, value }, i) => ({
     ...(value as RoundStart),
     startNs: time,
-    ms: (((notes[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS,
+    ms: (((starts[i + 1] ?? end)?.time ?? time) - time) / NS_PER_MS,
   }));
 }
 
@@ -104,12 +104,12 @@ function matched(rounds: readonly Round[], turns: readonly Turn[]): readonly Tim
 const allowedMs = (round: TimedRound): number => (isRace(round) ? 2 : 1) * round.ms;
 
 /** Makes plans that are just long enough for their rounds. They keep the measured election, so they need no probe. */
-export function planner(original: StoredPlan, ops: readonly Op[]) {
+export function planner(original: StoredPlan, { notes }: History) {
   const { leastTimeMs: _least, families: _families, sequences: _sequences, ...plan } = original;
   const mostMs = isOpenEnded(original) ? Infinity : plan.timeMs;
-  const unitMs = ops.flatMap((op) => roundEndNote(op) ?? []).at(-1)?.unitMs;
-  const loadNs = phaseStart(ops, 'load')?.time ?? 0;
-  const warmUpMs = ((ops.find(roundStartNote)?.time ?? loadNs) - loadNs) / NS_PER_MS;
+  const unitMs = notes.flatMap((op) => roundEndNote(op) ?? []).at(-1)?.unitMs;
+  const loadNs = phaseStart(notes, 'load')?.time ?? 0;
+  const warmUpMs = ((notes.find(roundStartNote)?.time ?? loadNs) - loadNs) / NS_PER_MS;
   return (rounds: readonly TimedRound[]): ScriptedPlan => ({
     ...plan,
     ...defined({ faultLengthMs: unitMs }),

@@ -1,3 +1,4 @@
+import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import { Random } from '../../../src/random/random.js';
 import { scriptOf } from '../../run/record/script.js';
@@ -107,7 +108,7 @@ async function withFewerRounds({ plan, ops, signal }: ShrinkTask, trials: Trials
     leftMs -= costOf(found < 0 ? affordable.length : found + 1);
     return found;
   };
-  const fewer = await fewerRounds(plan, ops, first, true);
+  const fewer = await fewerRounds(plan, History.from(ops), first, true);
   if (fewer === undefined || signal.aborted) return undefined;
   const run = await runInMemory(fewer, signal);
   return { plan: fewer, ops: run.ops, failure: failureOf(run.results) };

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { History } from '../../../../src/history/history.js';
 import { planRun } from '../../../run/plan/plan.js';
 import { runInMemory } from '../../../run/run.js';
 import type { Round } from '../../../store/rounds.js';
@@ -22,22 +23,22 @@ function withCrashes(...crashes: readonly (readonly [quote: string, event: numbe
 }
 
 it('plays a round once and to its end, although the original cut it short', async () => {
-  const candidate = scheduleOf(plan, ops).keeping([1]);
+  const candidate = scheduleOf(plan, History.from(ops)).keeping([1]);
   expect(candidate.text).toBe('the round long (pause/one)');
   const again = await runInMemory({ ...candidate.plan, core: false }, signal);
   expect(again.results.faults.map(({ fromMs, toMs }) => Math.round(((toMs ?? 0) - fromMs) / 1000))).toEqual([22]);
-  expect(scheduleOf(candidate.plan, again.ops).keeping([0]).id).toBe(candidate.id);
+  expect(scheduleOf(candidate.plan, History.from(again.ops)).keeping([0]).id).toBe(candidate.id);
 });
 
 it('keeps the whole load when it drops every fault', () => {
-  const { timeMs, nemeses, playsOnce } = scheduleOf({ ...plan, playsOnce: true }, ops).keeping([]).plan;
+  const { timeMs, nemeses, playsOnce } = scheduleOf({ ...plan, playsOnce: true }, History.from(ops)).keeping([]).plan;
   expect([timeMs > plan.timeMs, nemeses, playsOnce]).toEqual([true, [], undefined]);
 });
 
 it('moves a timed fault to where the first one began', () => {
   const fault = (nemesis: string, atMs: number) => ({ nemesis, atMs, untilMs: atMs + 500, value: null });
   const script = { faults: [fault('kill', 1000), fault('pause', 5000)] };
-  const smaller = scheduleOf({ ...plan, script }, ops).keeping([1]).plan;
+  const smaller = scheduleOf({ ...plan, script }, History.from(ops)).keeping([1]).plan;
   expect(smaller).toMatchObject({ nemeses: ['pause'], script: { faults: [fault('pause', 1000)] } });
 });
 
@@ -48,5 +49,5 @@ it('keeps to the line of a crash, whatever its node and numbers', () => {
   expect(shows(withCrashes(['panic: bad term', 10]), name)).toBe(false);
   const both = withCrashes(['panic: bad term', 10], ['panic: n3 lacks entry 9', 90], ['panic: n2 lacks entry 12', 60]);
   expect(shows(both, name)).toBe(true);
-  expect(firstProof(both, ops, name).toNs).toBe(ops[60]?.time);
+  expect(firstProof(both, History.from(ops), name).toNs).toBe(ops[60]?.time);
 });

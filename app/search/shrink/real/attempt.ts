@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
-import type { Op } from '../../../../src/history/op.js';
-import { readHistory } from '../../../formats/journal.js';
+import type { History } from '../../../../src/history/history.js';
+import { readRunHistory } from '../../../run/read-run.js';
 import type { FinishedRun } from '../../../run/report.js';
 import { runAndStore } from '../../../run/run.js';
 import type { CliContext } from '../../../shared/context.js';
@@ -14,7 +14,7 @@ import { scheduleOf } from './schedule.js';
 import type { Witness } from './search.js';
 
 export interface RecordedRun extends FinishedRun {
-  readonly ops: readonly Op[];
+  readonly history: History;
 }
 
 /** Runs a smaller plan. An invalid run stays in the folder `root`, because a second one might not fail. */
@@ -30,11 +30,11 @@ export async function runAttempt(
   };
   const options = { root, argv: ['shrink', dir], silent: true, isLatest: false, isIndexed: false, onRow };
   const run = await runAndStore(shrunkFrom(dir, endingAt(original.results, plan)), options, context);
-  const { ops } = await readHistory(run.folder.path(FILES.history));
+  const { history } = await readRunHistory(run.folder.path(FILES.history), plan);
   if (run.results.verdict !== 'invalid') await rm(run.folder.dir, { recursive: true });
-  return { ...run, ops };
+  return { ...run, history };
 }
 
-export function witnessOf({ plan, ops, results }: RecordedRun, name: string): Witness {
-  return { schedule: scheduleOf(plan, ops), proof: firstProof(results, ops, name) };
+export function witnessOf({ plan, history, results }: RecordedRun, name: string): Witness {
+  return { schedule: scheduleOf(plan, history), proof: firstProof(results, history, name) };
 }

@@ -1,5 +1,5 @@
 /** Recognizes the finding that is being shrunk in other runs, where other operations and nodes show it. */
-import type { Op } from '../../../../src/history/op.js';
+import type { History } from '../../../../src/history/history.js';
 import { LOST } from '../../../analysis/lost-write.js';
 import { decisiveChecker, decisiveFindings } from '../../../analysis/results.js';
 import { nameOf } from '../../../shared/finding-names.js';
@@ -24,9 +24,9 @@ export function shows(results: StoredResults, name: string): boolean {
 }
 
 /** When a run first showed the finding of this name. */
-export function firstProof(results: StoredResults, ops: readonly Op[], name: string): ProofTime {
+export function firstProof(results: StoredResults, history: History, name: string): ProofTime {
   const proofs = examplesOf(results, name).flatMap((finding) => {
-    const times = eventsNamed(finding).flatMap((event) => ops[event]?.time ?? []);
+    const times = eventsNamed(finding).flatMap((event) => history.event(event)?.time ?? []);
     const sorted = (times.length > 0 ? times : storyTimes(finding)).toSorted((a, b) => a - b);
     const [fromNs] = sorted;
     return fromNs === undefined ? [] : { fromNs, toNs: sorted.at(-1) ?? fromNs };

@@ -1,7 +1,7 @@
 /** Takes the faults of a run on real nodes apart, and makes plans of some of them. */
 import { faultNote } from '../../../../src/history/faults.js';
+import type { History } from '../../../../src/history/history.js';
 import { phaseStart } from '../../../../src/history/notes.js';
-import type { Op } from '../../../../src/history/op.js';
 import { asWritten } from '../../../../src/history/scope.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { faultsOf } from '../../../run/record/script.js';
@@ -38,17 +38,17 @@ const TAIL_MS = 3000;
 const SLACK = 2;
 const MOST_NAMES = 4;
 
-export function scheduleOf(plan: StoredPlan, ops: readonly Op[]): Schedule {
-  return playsRounds(plan) ? roundSchedule(plan, ops) : timedSchedule(plan, ops);
+export function scheduleOf(plan: StoredPlan, history: History): Schedule {
+  return playsRounds(plan) ? roundSchedule(plan, history) : timedSchedule(plan, history);
 }
 
 /** Rounds stay rounds: another node leads in each run, so recorded times and targets would miss it. */
-function roundSchedule(original: StoredPlan, ops: readonly Op[]): Schedule {
-  const played = timedRounds(original, ops);
-  const planOf = planner(original, ops);
+function roundSchedule(original: StoredPlan, history: History): Schedule {
+  const played = timedRounds(original, history);
+  const planOf = planner(original, history);
   const candidateOf = (rounds: readonly TimedRound[]): Candidate => {
     const plan = planOf(rounds);
-    if (rounds.length === 0) return withoutFaults(plan, ops);
+    if (rounds.length === 0) return withoutFaults(plan, history);
     // The finding may have cut the last round short.
     const expectedMs = roundsMs(rounds, plan.faultLengthMs ?? assumedElectionMs(plan));
     // The waits within a round are shares of `timeMs`, so it must not fall. The load ends with its last round anyway.
@@ -63,12 +63,12 @@ function roundSchedule(original: StoredPlan, ops: readonly Op[]): Schedule {
   };
 }
 
-function timedSchedule(original: StoredPlan, ops: readonly Op[]): Schedule {
-  const { fromNs, ms } = loadOf(ops);
-  const played = (original.script?.faults ?? faultsOf(ops)).filter(({ atMs }) => atMs < ms);
+function timedSchedule(original: StoredPlan, history: History): Schedule {
+  const { fromNs, ms } = loadOf(history);
+  const played = (original.script?.faults ?? faultsOf(history)).filter(({ atMs }) => atMs < ms);
   const planOf = (faults: readonly StoredTimedFault[]) => withFaults({ ...original, command: '', script: {} }, faults);
   const candidateOf = (faults: readonly StoredTimedFault[]): Candidate => {
-    if (faults.length === 0) return withoutFaults(planOf([]), ops);
+    if (faults.length === 0) return withoutFaults(planOf([]), history);
     const idleMs = (faults[0]?.atMs ?? 0) - (played[0]?.atMs ?? 0);
     const plan = planOf(faults.map((each) => ({ ...each, atMs: each.atMs - idleMs, untilMs: each.untilMs - idleMs })));
     return {
@@ -88,14 +88,14 @@ function timedSchedule(original: StoredPlan, ops: readonly Op[]): Schedule {
 }
 
 /** A bug that needs no fault may still need all of the load. */
-function withoutFaults({ playsOnce: _playsOnce, ...plan }: StoredPlan, ops: readonly Op[]): Candidate {
-  const timeMs = Math.ceil(loadOf(ops).ms) + TAIL_MS;
+function withoutFaults({ playsOnce: _playsOnce, ...plan }: StoredPlan, history: History): Candidate {
+  const timeMs = Math.ceil(loadOf(history).ms) + TAIL_MS;
   return { plan: { ...plan, nemeses: [], timeMs }, text: 'no faults', id: '[]' };
 }
 
-function loadOf(ops: readonly Op[]): { readonly fromNs: number; readonly ms: number } {
-  const fromNs = phaseStart(ops, 'load')?.time ?? 0;
-  const toNs = (phaseStart(ops, 'heal') ?? ops.at(-1))?.time ?? fromNs;
+function loadOf({ notes, lastEvent }: History): { readonly fromNs: number; readonly ms: number } {
+  const fromNs = phaseStart(notes, 'load')?.time ?? 0;
+  const toNs = (phaseStart(notes, 'heal') ?? lastEvent)?.time ?? fromNs;
   return { fromNs, ms: (toNs - fromNs) / NS_PER_MS };
 }
 
