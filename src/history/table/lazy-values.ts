@@ -5,8 +5,21 @@ import type { Draft } from './rows.js';
 
 const VALUE_COLUMNS = ['values', 'argument', 'argument2', 'result', 'result2'] as const;
 
-/** The tables whose columns of values are computed on first use. */
-const LAZY = new WeakSet<OpTable>();
+/** The tables whose columns of values are computed on first use, each with the table that has them by now. */
+const LAZY = new WeakMap<OpTable, OpTable | undefined>();
+
+const GETTERS: PropertyDescriptorMap = Object.fromEntries(VALUE_COLUMNS.map((column) => [column, getterOf(column)]));
+
+function getterOf(column: (typeof VALUE_COLUMNS)[number]): PropertyDescriptor {
+  return {
+    enumerable: true,
+    get(this: OpTable) {
+      const whole = LAZY.get(this) ?? rebuilt(this, new TableBuilder(this.size));
+      LAZY.set(this, whole);
+      return whole[column];
+    },
+  };
+}
 
 /**
  * Completes a table that was built without its values. `valueAt` rebuilds the value of an invocation, or of a
@@ -24,13 +37,13 @@ export function withLazyValues(bare: OpTable, valueAt: (event: number) => unknow
   return withLazyColumns({ ...bare, operation });
 }
 
-/** Makes a table compute its columns of values from its operations, when they are first used. */
+/** A copy of a table that computes its columns of values from its operations, when they are first used. */
 export function withLazyColumns(table: OpTable): OpTable {
-  let whole: OpTable | undefined;
-  const all = (): OpTable => (whole ??= rebuilt(table, new TableBuilder(table.size)));
-  for (const column of VALUE_COLUMNS) Object.defineProperty(table, column, { get: () => all()[column] });
-  LAZY.add(table);
-  return table;
+  // If the getters replaced fields, or differed between tables, V8 would look up every column in a hash table.
+  const { values: _v, argument: _a, argument2: _a2, result: _r, result2: _r2, ...others } = table;
+  const lazy = Object.defineProperties(others, GETTERS) as OpTable;
+  LAZY.set(lazy, undefined);
+  return lazy;
 }
 
 /** Whether it is cheaper to read the values of a table from its operations than from its columns. */

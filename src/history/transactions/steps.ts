@@ -122,7 +122,7 @@ export class Steps extends Codes {
     this.firstStep[this.rows] = this.size;
   }
 
-  /** Rebuilds the value of a row's invocation, or that of its completion as `ok`, in `spelling` or else the short one. */
+  /** Rebuilds the value of a row's invocation, or that of its completion as `ok`, in `spelling` or the short one. */
   microOps(row: number, withReads: boolean): unknown[] {
     const { read = 'r', write = this.hasLists ? 'append' : 'w', isEmptyNull = false } = this.spelling;
     const microOps: unknown[] = [];
