@@ -3,7 +3,7 @@ import { abandonsWrites, plural } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import type { Layout } from '../shared/layout.js';
 import { failoverEvidence } from './failover-evidence.js';
-import { failoversOf, reignsOf } from './failovers.js';
+import type { Leadership } from './failovers.js';
 import { events, name, tookEffect } from './fault-words.js';
 import { fewWrites } from './few-writes.js';
 import { oneShard, sparedData } from './spared-data.js';
@@ -29,17 +29,13 @@ export function earned(
   history: History,
   all: readonly RecordedFault[],
   layout: Layout,
+  leadership: Leadership,
   context: CheckContext,
 ): Earned | undefined {
   const { timing, optionalNemeses = [] } = context;
   if (timing === undefined) return undefined;
   const faults = all.filter(tookEffect);
-  const course = {
-    faults,
-    reigns: reignsOf(history, all, layout),
-    failovers: failoversOf(history, all, layout),
-    layout,
-  };
+  const course = { ...leadership, faults, layout };
   const { words, gap } = failoverEvidence(course, timing, context);
   const uncounted = uncountedFaults(history, course, timing);
   const notes = [...uncounted].map(([fault, why]): Anomaly => ({

@@ -6,13 +6,11 @@ import { listOf, showShards } from '../shared/words.js';
 import { electoratesOf, isolates, leaderCuts } from './cut-off.js';
 import { isAimed, maySplit } from './fault-aim.js';
 import { lengthMs, showSeconds } from './fault-words.js';
-import { isCut, isPause, reignAt, successionsOf, type Failover, type Reign } from './failovers.js';
+import { isCut, isPause, reignAt, successionsOf, type Failover, type Leadership, type Reign } from './failovers.js';
 
 /** What a run did, as far as it bears on failover. `faults` are those that took effect. */
-export interface Course {
+export interface Course extends Leadership {
   readonly faults: readonly RecordedFault[];
-  readonly reigns: readonly Reign[];
-  readonly failovers: readonly Failover[];
   readonly layout: Layout;
 }
 

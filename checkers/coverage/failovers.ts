@@ -47,7 +47,7 @@ export function isCut(fault: RecordedFault): boolean {
 export const isPause = ({ harm }: RecordedFault): boolean => harm.state === 'paused';
 
 /** Who led when, according to the monitor and the rounds. Empty if the system names no leader. */
-export function reignsOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Reign[] {
+function reignsOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Reign[] {
   const monitored = history.notes.flatMap((op): readonly Reign[] => {
     const note = leaderNote(op);
     return note === undefined ? [] : [{ time: op.time, ...note }];
@@ -96,10 +96,21 @@ export function reignAt(succession: readonly Reign[], time: number): Reign | und
   return succession[firstPosition(succession.length, (position) => (succession[position] as Reign).time > time) - 1];
 }
 
-/** The times at which another node took over from a leader that a fault had hit, in any group. */
-export function failoversOf(history: History, faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
+/** Who led when, and the failovers between them. */
+export interface Leadership {
+  readonly reigns: readonly Reign[];
+  readonly failovers: readonly Failover[];
+}
+
+export function leadershipOf(history: History, faults: readonly RecordedFault[], layout: Layout): Leadership {
   const reigns = reignsOf(history, faults, layout);
-  if (reigns.length === 0) return inferred(history, faults, replicasOf(layout));
+  const failovers =
+    reigns.length === 0 ? inferred(history, faults, replicasOf(layout)) : failoversOf(reigns, faults, layout);
+  return { reigns, failovers };
+}
+
+/** The times at which another node took over from a leader that a fault had hit, in any group. */
+function failoversOf(reigns: readonly Reign[], faults: readonly RecordedFault[], layout: Layout): readonly Failover[] {
   const active = inForce(faults);
   const failovers = successionsOf(reigns).flatMap((succession) => failoversIn(succession, active, layout));
   return failovers.sort((a, b) => a.time - b.time);

@@ -14,6 +14,7 @@ import { shorten } from '../shared/brief.js';
 import { layoutOf, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';
 import { earned, type Earned } from './earned.js';
+import { leadershipOf } from './failovers.js';
 import { events, name, tookEffect } from './fault-words.js';
 import { neverAcknowledged } from './few-writes.js';
 import { reachPhrases, shardsNotToldApart } from './reach-words.js';
@@ -117,16 +118,17 @@ function check(history: History, context: CheckContext): CheckResult {
 
 function reviewOf(history: History, faults: readonly RecordedFault[], context: CheckContext): Review {
   const layout = layoutOf(history, context);
-  const evidence = earned(history, faults, layout, context);
+  const leadership = leadershipOf(history, faults, layout);
+  const evidence = earned(history, faults, layout, leadership, context);
   const untested = untestedNemeses(faults, history, context);
   return {
     history,
     context,
     layout,
     faults,
-    rounds: reviewRounds(history, faults, layout),
+    rounds: reviewRounds(history, leadership),
     evidence,
-    reach: reachOf(history, faults, layout),
+    reach: reachOf(history, faults, layout, leadership),
     unknownShards: shardsNotToldApart(history, faults, layout),
     untested,
     bypasses: pastLinks(history),

@@ -1,17 +1,22 @@
 import type { History, RecordedFault, Tier } from '../../src/index.js';
 import { groupBy, talksNote, type FaultCounts, type PairReach, type Reach } from '../../src/internal.js';
 import { isDivided, type Layout } from '../shared/layout.js';
-import { failoversOf, isCut } from './failovers.js';
+import { isCut, type Leadership } from './failovers.js';
 import { hits } from './fault-aim.js';
 import { tookEffect } from './fault-words.js';
 
 /** Derives what each tier, each pair of tiers that talk, and each group got. Undefined if the system has none. */
-export function reachOf(history: History, all: readonly RecordedFault[], layout: Layout): Reach | undefined {
+export function reachOf(
+  history: History,
+  all: readonly RecordedFault[],
+  layout: Layout,
+  leadership: Leadership,
+): Reach | undefined {
   const { tiers, groups } = layout;
   if (!isDivided(layout)) return undefined;
   const faults = all.filter(tookEffect);
   const faultsAt = (nodes: readonly string[]): FaultCounts => countsOf(faults.filter((fault) => hits(fault, nodes)));
-  const failovers = groupBy(failoversOf(history, all, layout), ({ group }) => group);
+  const failovers = groupBy(leadership.failovers, ({ group }) => group);
   return {
     tiers: tiers.map(({ name, nodes }) => ({ name, faults: faultsAt(nodes) })),
     pairs: talkingPairs(history, tiers).map(([a, b]) => pairReach(a, b, faults)),

@@ -1,7 +1,6 @@
-import type { Anomaly, History, RecordedFault } from '../../src/index.js';
+import type { Anomaly, History } from '../../src/index.js';
 import { isRunnerNote, roundEndNote } from '../../src/internal.js';
-import { failoversOf, reignsOf } from './failovers.js';
-import type { Layout } from '../shared/layout.js';
+import type { Leadership } from './failovers.js';
 import { countBelow } from '../shared/sorted.js';
 
 /** What the rounds of a run did to its leader. */
@@ -13,19 +12,13 @@ export interface RoundsReview {
 }
 
 /** Returns undefined if the faults were independent. A round lasts until the next one has found its leader. */
-export function reviewRounds(
-  history: History,
-  faults: readonly RecordedFault[],
-  layout: Layout,
-): RoundsReview | undefined {
+export function reviewRounds(history: History, { reigns, failovers }: Leadership): RoundsReview | undefined {
   const starts = history.notes.filter((op) => isRunnerNote(op, 'round')).map(({ time }) => time);
   if (starts.length === 0) return undefined;
   const waited = history.notes.some((op) => (roundEndNote(op)?.elections.length ?? 0) > 0);
-  if (reignsOf(history, faults, layout).length === 0) return { withFailover: undefined, waited };
+  if (reigns.length === 0) return { withFailover: undefined, waited };
   // The rounds are numbered from 1.
-  const rounds = failoversOf(history, faults, layout)
-    .map(({ time }) => countBelow(starts, time))
-    .filter((round) => round > 0);
+  const rounds = failovers.map(({ time }) => countBelow(starts, time)).filter((round) => round > 0);
   return { withFailover: new Set(rounds).size, waited };
 }
 

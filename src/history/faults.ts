@@ -114,11 +114,27 @@ export function pairFaults(operations: readonly Operation[]): FaultPairs {
   return { faults: faults.map(({ nemesis, start, stop }) => ({ nemesis, start, stop })), failed };
 }
 
+interface RecordedFaults {
+  readonly faults: readonly RecordedFault[];
+  readonly failed: readonly FailedFault[];
+}
+
+/** The results of `faultsOf`. Nearly every checker asks for them. */
+const RECORDED = new WeakMap<History, Map<TraitsByNemesis | undefined, RecordedFaults>>();
+
 /** Returns the faults of a history in start order, and the failed attempts. `traits` comes from the run's plan. */
 export function faultsOf(
   history: History,
   traits?: TraitsByNemesis,
 ): { readonly faults: readonly RecordedFault[]; readonly failed: readonly FailedFault[] } {
+  const byTraits = RECORDED.get(history) ?? new Map<TraitsByNemesis | undefined, RecordedFaults>();
+  const known = byTraits.get(traits) ?? recordedFaults(history, traits);
+  RECORDED.set(history, byTraits.set(traits, known));
+  // A plug-in may sort the lists in place.
+  return { faults: [...known.faults], failed: [...known.failed] };
+}
+
+function recordedFaults(history: History, traits: TraitsByNemesis | undefined): RecordedFaults {
   const { faults, failed } = trackFaults(history.noteOperations);
   return { faults: faults.flatMap((fault) => recordedFault(fault, traits) ?? []), failed: failed.map(failedFault) };
 }
