@@ -8,7 +8,7 @@ import { answerOf } from '../report/answer.js';
 import { clockChart } from '../report/charts/clock.js';
 import { latencyChart } from '../report/charts/latency.js';
 import { throughputChart } from '../report/charts/throughput.js';
-import { MOST_KEYS, parseExplained, type Explained } from '../report/explain/explained.js';
+import { drawnKeys, parseExplained, type Explained } from '../report/explain/explained.js';
 import { EXPLAIN_FILE, explainHtml, walkHtml } from '../report/explain/render.js';
 import { remarksOf, walkedOf } from '../report/explain/walked.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
@@ -75,7 +75,7 @@ function decisiveReportFindings(
   history: AnalyzedHistory,
   explained: readonly Explained[],
 ): readonly ReportFinding[] {
-  const drawn = new Set(explained.slice(0, MOST_KEYS).map(({ finding }) => finding));
+  const drawn = new Set(drawnKeys(explained).map(({ finding }) => finding));
   const anomalies = decisiveFindings(results).filter((anomaly, n) => n < LOGGED_FINDINGS || drawn.has(anomaly));
   if (anomalies.length === 0) return [];
   const all = findingsOf(results, history, { only: new Set(anomalies) });
@@ -109,7 +109,7 @@ function writeExplanation(
   messages: string | undefined,
 ): string | undefined {
   const walked = explained.length > 0 ? [] : walkedOf(decisiveFindings(results));
-  const drawn = [...explained.slice(0, MOST_KEYS).flatMap(({ finding }) => finding ?? []), ...walked];
+  const drawn = [...drawnKeys(explained).flatMap(({ finding }) => finding ?? []), ...walked];
   const operations = history.operationsAt(drawn.flatMap(eventsNamed));
   const options = { ...explainOptionsOf(plan, results), report: FILES.report, messages, operations };
   if (explained.length > 0) {

@@ -12,6 +12,13 @@ import { asset } from '../html/page.js';
 const { finding: _, ...real } = await explain('cas-register', STALE_READ);
 const page = explainHtml([real], { title: 'a test' });
 
+it('draws fewer keys if their explanations are large, and says so', () => {
+  const large = [...Array(50).keys()].map((key) => ({ ...real, key, message: 'word '.repeat(30_000) }));
+  const text = explainHtml(large, { title: 'a test' });
+  expect(text).toContain('13 of 50 keys');
+  expect(text.length).toBeLessThan(5_000_000);
+});
+
 describe('parseExplained', () => {
   it('reads what the checker stores, alone and among the checkers of a run', () => {
     const result = { anomalies: [], details: { findings: [{ valid: false, explained: real }, { valid: false }] } };

@@ -4,6 +4,8 @@ import { simplestFirst, type Anomaly } from '../../shared/findings.js';
 
 /** The maximum number of keys that get a diagram. */
 export const MOST_KEYS = 50;
+/** Their explanations may have this many characters as JSON. The page needs about twice as many bytes. */
+const MOST_CHARS = 2_000_000;
 
 const stepSchema = z.object({ operation: z.int(), state: z.string() });
 
@@ -77,6 +79,14 @@ export function parseExplained(results: Checked | { readonly checkers: readonly 
   const rank = ({ finding }: Explained): number => (finding && ranks.get(finding)) ?? ranks.size;
   const simplest = checkers.flatMap(explainedBy).sort((a, b) => rank(a) - rank(b));
   return firstOfEachKey(simplest);
+}
+
+/** The explanations that get a diagram: the first, and as many more as the page has room for. */
+export function drawnKeys(all: readonly Explained[]): readonly Explained[] {
+  const first = all.slice(0, MOST_KEYS);
+  let chars = 0;
+  const tooMany = first.findIndex((explained) => (chars += JSON.stringify(explained).length) > MOST_CHARS);
+  return tooMany < 0 ? first : first.slice(0, Math.max(1, tooMany));
 }
 
 function explainedBy({ anomalies, details }: Checked): readonly Explained[] {

@@ -7,7 +7,7 @@ import { otherKinds } from '../html/story.js';
 import { namedBy } from '../messages/cast.js';
 import { html, type Markup, type Part, scriptJson } from '../html/escape.js';
 import { plural, printable } from '../../shared/text.js';
-import { MOST_KEYS, type Explained, type ExplainedOperation } from './explained.js';
+import { drawnKeys, MOST_KEYS, type Explained, type ExplainedOperation } from './explained.js';
 import { explainData, type ExplainData } from './page-data.js';
 import { shorten } from '../../../src/history/call-text.js';
 import { standalonePage } from '../html/page.js';
@@ -62,7 +62,7 @@ const DETAILS = html`<section class="details" aria-label="Details">
  * visualizer (Athalye) and the diagrams of Herlihy and Wing (1990).
  */
 export function explainHtml(explained: readonly Explained[], options: ExplainOptions): string {
-  const shown = explained.slice(0, MOST_KEYS);
+  const shown = drawnKeys(explained);
   const data = shown.map((one) => explainData(withNames(one, options.names)));
   const items = data.map(
     ({ key, message }) => html`<li>${key !== '' && html`key <code>${key}</code>: `}${message}</li>`,

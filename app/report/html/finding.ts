@@ -3,7 +3,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { operationAt, type Anomaly } from '../../shared/findings.js';
 import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import { decisiveFindings } from '../../analysis/results.js';
-import { MOST_KEYS, parseExplained } from '../explain/explained.js';
+import { drawnKeys, parseExplained } from '../explain/explained.js';
 import { walkedOf } from '../explain/walked.js';
 import { abandonmentOf, type Abandonment } from '../../analysis/abandoned-writes.js';
 import { lostWriteOf, type Course } from '../../analysis/lost-write.js';
@@ -42,7 +42,7 @@ interface FindingOptions {
 /** The findings of a run, in the order of its checkers. */
 export function findingsOf(results: StoredResults, history: AnalyzedHistory, { only, page }: FindingOptions): Findings {
   const nodes = results.nodes.map(({ name }) => name);
-  const explained = parseExplained(results).slice(0, MOST_KEYS);
+  const explained = drawnKeys(parseExplained(results));
   const blocked = new Set(explained.map((one) => one.operations.find(({ id }) => id === one.blocked)?.begin));
   const walked = explained.length > 0 ? [] : walkedOf(decisiveFindings(results));
   const findings = new Map<StoredAnomaly, ReportFinding>();
