@@ -39,13 +39,13 @@ describe.skipIf(chromiumPath === undefined)(`a long run in a browser${skipReason
     const page = await newPage();
     const errors = watchErrors(page);
     await page.goto(pathToFileURL(`${folder.root}/${RUN}/report.html`).href);
-    await expect.poll(() => textsOf(page), POLL).toEqual(expect.arrayContaining(['4 h', 'kill', 'shown in full']));
+    await expect.poll(() => textsOf(page), POLL).toEqual(expect.arrayContaining(['4 h', 'kill', 'in full']));
     await screenshot(page, 'long-run');
     expect(await axeSerious(page)).toEqual([]);
 
     await page.locator('#omissions li', { hasText: 'the first finding' }).getByRole('link').click();
     await expect.poll(() => textsOf(page), POLL).toContain('15000 s');
-    expect(await textsOf(page)).not.toContain('shown in full');
+    expect(await textsOf(page)).not.toContain('in full');
     await page.locator('#zoom-out').click();
     await expect.poll(() => textsOf(page), POLL).toContain('only in summary');
     expect(await page.locator('#load-stretch').isVisible()).toBe(false);

@@ -86,7 +86,7 @@ function nameRows(plot: Plot): void {
     pen.fillRect(0, tracksTop(view) - 3, plot.width, 1);
   }
   view.tracks.forEach(({ label }, n) => nameRow(plot, label, tracksTop(view) + (n + 0.5) * TRACK, colors.ink));
-  if (!showsRows(view)) return nameRow(plot, 'shown in full', rowsTop(view) + TRACK / 2, colors.ink);
+  if (!showsRows(view)) return nameRow(plot, 'in full', rowsTop(view) + TRACK / 2, colors.ink);
   let free = 0;
   view.arrangement.rows.forEach((row, n) => {
     const y = rowsTop(view) + (n + 0.5) * rowHeight(view);
