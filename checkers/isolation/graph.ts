@@ -52,6 +52,12 @@ export class Graph {
     for (let node = 0; node < nodes; node++) firstIn[node] = ~node;
   }
 
+  /** Two zeros for each node, which the caller may use until `sort`. They lie in the memory of the ranks. */
+  scratch(): Int32Array {
+    this.#makeRoomForRanks();
+    return new Int32Array(this.rank.buffer, 0, 2 * this.nodes).fill(0);
+  }
+
   node(): number {
     if (this.nodes === this.firstIn.length) this.firstIn = resized(this.firstIn, 2 * this.nodes + 1);
     this.firstIn[this.nodes] = ~this.nodes;
@@ -111,13 +117,7 @@ export class Graph {
    */
   sort(roots: Int32Array): readonly number[] {
     const { nodes, firstIn, nextIn, from } = this;
-    if (this.rank.length < nodes) {
-      this.rank = new Float64Array(firstIn.length);
-      this.reachedIn = new Int32Array(firstIn.length);
-      this.via = new Int32Array(firstIn.length);
-      this.#distance = new Int32Array(firstIn.length);
-    }
-
+    this.#makeRoomForRanks();
     const rank = this.rank.fill(UNSEEN, 0, nodes);
     const stack = this.#distance;
     const cursor = this.via;
@@ -219,6 +219,15 @@ export class Graph {
       moved.sort((a, b) => rank[a]! - rank[b]!).forEach((node, i) => (rank[node] = floor + (i + 1) * gap));
     }
     return this.add(source, target, kind, step);
+  }
+
+  #makeRoomForRanks(): void {
+    if (this.rank.length >= this.nodes) return;
+    const { length } = this.firstIn;
+    this.rank = new Float64Array(length);
+    this.reachedIn = new Int32Array(length);
+    this.via = new Int32Array(length);
+    this.#distance = new Int32Array(length);
   }
 
   #grow(edges: number): void {

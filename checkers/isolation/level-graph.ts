@@ -31,7 +31,7 @@ export class LevelGraph {
   readonly #lead: number;
   readonly #isStepByStep: boolean;
   readonly #hasExits: boolean;
-  /** For each transaction, the latest `wr` edge out of it and the latest `rw` edge into it, plus one. */
+  /** While edges are added: each transaction's latest `wr` edge out of it and `rw` edge into it, plus one. */
   readonly #latestWr: Int32Array;
   readonly #latestRw: Int32Array;
   /** The number of edges before those of the transaction that is being added. */
@@ -48,9 +48,10 @@ export class LevelGraph {
     this.#lead = rules.writers === 'apart' ? 1 : 0;
     this.#isStepByStep = rules.view?.stepByStep === true;
     this.#hasExits = rules.rw !== undefined;
-    this.#latestWr = new Int32Array(history.size);
-    this.#latestRw = new Int32Array(history.size);
     graph.reset(this.exit(this.#hasExits ? chains.first.length : 0), 2 * history.steps + 4 * history.size);
+    const scratch = graph.scratch();
+    this.#latestWr = scratch.subarray(0, history.size);
+    this.#latestRw = scratch.subarray(history.size, 2 * history.size);
     this.#addTransactions(rules.ignoresReads !== true, rules.rw);
     this.#addOpenChains();
     if (rules.sessions) this.#addSessions();

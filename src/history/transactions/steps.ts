@@ -141,7 +141,9 @@ export class Steps extends Codes {
   /** Joins the steps with the table whose rows they belong to. */
   of(table: OpTable): Transactions {
     const keys = this.#keys;
+    // Both serve only the reading, and come back if it goes on.
     this.#versions.dropIndex();
+    for (const chain of this.#chains) chain.length = 0;
     const { size, process, outcome, invoked, completed, events } = table;
     return {
       size,
