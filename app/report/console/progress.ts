@@ -2,7 +2,16 @@ import type { TraitsByNemesis } from '../../../src/history/harm.js';
 import { isRunnerNote, NEWS, type Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, realClock, type Clock } from '../../../src/time/clock.js';
-import { clip, clipWords, plural, printableLines, showCount, showTime, wrap } from '../../shared/text.js';
+import {
+  clip,
+  clipWords,
+  formatDuration,
+  plural,
+  printableLines,
+  showCount,
+  showTime,
+  wrap,
+} from '../../shared/text.js';
 import { painter, type Paint } from '../../shared/style.js';
 import { termWords } from '../../analysis/notes.js';
 import type { NodeNames } from '../../store/node-names.js';
@@ -42,6 +51,7 @@ const MAX_PAUSE_NS = 540 * NS_PER_S;
 const PROGRESS_PAUSE_NS = 60 * NS_PER_S;
 /** The window over which the displayed rate is measured. */
 const RATE_NS = NS_PER_S;
+const LONGEST_IN_SECONDS_MS = 20 * 60_000;
 /** The last calls of a load end a little after its time. */
 const OVERRUN_MS = 2000;
 const LABELS: Readonly<Record<Phase, string>> = {
@@ -169,15 +179,15 @@ export class Progress {
     const { totalMs, isOpenEnded = false, playsOnce } = this.#options;
     // A workload that reports its progress may get more time for it.
     const isStretched = this.#tally.progress !== undefined && this.#elapsedMs() > totalMs + OVERRUN_MS;
-    if (isStretched) return { ms: this.#elapsedMs(), words: `at least ${seconds(totalMs)}` };
-    if (!isOpenEnded) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${seconds(totalMs)}` };
+    if (isStretched) return { ms: this.#elapsedMs(), words: `at least ${timeText(totalMs)}` };
+    if (!isOpenEnded) return { ms: totalMs, words: `${playsOnce ? 'at most ' : ''}${timeText(totalMs)}` };
     const ms = Math.max(this.#tally.loadMs ?? totalMs, this.#elapsedMs());
-    return { ms, words: `about ${seconds(ms)}` };
+    return { ms, words: `about ${timeText(ms)}` };
   }
 
   #timeInPhase(): string {
     const elapsed = this.#elapsedMs();
-    return seconds(elapsed) + (elapsed < this.#limitMs ? ` of at most ${seconds(this.#limitMs)}` : '');
+    return timeText(elapsed) + (elapsed < this.#limitMs ? ` of at most ${timeText(this.#limitMs)}` : '');
   }
 
   /** Formats the progress as a single line for logs. */
@@ -185,7 +195,7 @@ export class Progress {
     const { leader, ledGroups, faults, names, progress } = this.#tally;
     const time =
       phase === 'load'
-        ? ` ${seconds(Math.min(this.#elapsedMs(), this.#load().ms))} of ${this.#load().words}`
+        ? ` ${timeText(Math.min(this.#elapsedMs(), this.#load().ms))} of ${this.#load().words}`
         : ` ${this.#timeInPhase()}`;
     const ofSystem = leader === undefined ? '' : ` · leader ${names.of(leader.node)}`;
     const leads = ledGroups === undefined ? ofSystem : `${ofSystem} · ${ledGroups}`;
@@ -213,7 +223,7 @@ export class Progress {
     const tally = this.#tally;
     const events = tally.recent(3).map(({ time, words }) => `${at(time)}  ${words}`);
     const faults = [...tally.faults.values()].map(
-      ({ time, words }) => `${words}, for ${seconds((tally.time - time) / NS_PER_MS)}`,
+      ({ time, words }) => `${words}, for ${timeText((tally.time - time) / NS_PER_MS)}`,
     );
     return [
       ...this.#rows('phase', [this.#bar(phase), ...(tally.progress === undefined ? [] : [tally.progress])]),
@@ -254,8 +264,8 @@ export class Progress {
     const width = Math.max(0, Math.min(30, this.#options.columns() - 41 - words.length));
     const filled = Math.round(share * width);
     return (
-      `${LABELS.load}  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${seconds(elapsed)} of ` +
-      `${words}, ${seconds(Math.max(0, ms - elapsed))} left`
+      `${LABELS.load}  ${'█'.repeat(filled)}${'░'.repeat(width - filled)}  ${timeText(elapsed)} of ` +
+      `${words}, ${timeText(Math.max(0, ms - elapsed))} left`
     );
   }
 
@@ -265,8 +275,9 @@ export class Progress {
   }
 }
 
-function seconds(ms: number): string {
-  return showTime(ms * NS_PER_MS, 0);
+/** Nobody can read a night in seconds. */
+function timeText(ms: number): string {
+  return ms <= LONGEST_IN_SECONDS_MS ? showTime(ms * NS_PER_MS, 0) : formatDuration(ms);
 }
 
 function at(time: number): string {
