@@ -8,8 +8,8 @@ import { isRecord } from '../src/history/is-record.js';
 import { isRunnerNote } from '../src/history/notes.js';
 import { isClientOp, type Key, type Op, type ProcessId } from '../src/history/op.js';
 
-/** Each copy adds this much to numbered keys and to terms. */
-const STRIDE = 10_000;
+/** Each copy adds this much to numbered keys, messages and terms. */
+const STRIDE = 100_000;
 /** The writes whose acknowledgements are denied for a violation, and how many of them. */
 const WRITES = ['write', 'add', 'enqueue', 'txn'];
 const DENIED = 10;
@@ -139,5 +139,11 @@ function withNewKeys(op: Op, copy: number): Op {
   const renamed = (key: Key): Key => (typeof key === 'number' ? key + copy * STRIDE : `${key}-${copy}`);
   if (op.key !== undefined) return { ...op, key: renamed(op.key) };
   const steps = stepsOf(op)?.map(([f, key, value]) => [f, renamed(key), value]);
-  return steps === undefined ? op : { ...op, value: steps };
+  return { ...op, value: steps ?? newMessages(op.value, copy) };
+}
+
+/** A queue has no keys, so its messages must differ. */
+function newMessages(value: unknown, copy: number): unknown {
+  if (Array.isArray(value)) return value.map((message) => newMessages(message, copy));
+  return typeof value === 'number' ? value + Math.sign(value) * copy * STRIDE : value;
 }
