@@ -20,7 +20,6 @@ export class AnalyzedHistory {
   readonly recorded: History;
   readonly #traits: TraitsByNemesis | undefined;
   readonly #names: NodeNames;
-  #byKey: ReadonlyMap<Key | undefined, readonly Operation[]> | undefined;
   #faults: readonly RecordedFault[] | undefined;
   #faultIndex: SpanIndex<RecordedFault> | undefined;
   #adminCalls: readonly RecordedCall[] | undefined;
@@ -81,26 +80,6 @@ export class AnalyzedHistory {
   /** The notes from the event with the index `first` up to the one before `end`. */
   notesBetween(first: number, end: number): readonly Op[] {
     return this.notes.slice(this.#notesBefore(first), this.#notesBefore(end));
-  }
-
-  get ops(): readonly Op[] {
-    return this.recorded.ops;
-  }
-
-  /** All operations of the clients, the nemeses and the runner, in order of invocation. */
-  get operations(): readonly Operation[] {
-    return this.recorded.operations;
-  }
-
-  /** In order of invocation. */
-  get clientOperations(): readonly Operation[] {
-    return this.recorded.clientOperations();
-  }
-
-  /** The client operations on each key, in order of invocation. */
-  get byKey(): ReadonlyMap<Key | undefined, readonly Operation[]> {
-    this.#byKey ??= this.recorded.byKey();
-    return this.#byKey;
   }
 
   /** In the order in which they began. */
