@@ -9,10 +9,12 @@ import type { TraceEvent } from '../../src/history/trace.js';
 import { hide, hideInRecord } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
+import { tooLongText } from '../analysis/room-words.js';
 import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { limitsFor } from '../registry/models.js';
+import { hasPluginOf } from '../registry/registered.js';
 import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -46,7 +48,6 @@ import {
   type FinishedRun,
 } from './report.js';
 import { roomWith, spareIn } from './record/room.js';
-import { tooLongText } from './room-words.js';
 import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
 import { sourcesOf } from './sources/sources.js';
 
@@ -108,7 +109,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const { folder, plan, run, log, finish, crash } = createRun(draft, options, { id: started?.runId, ...setup });
   const runId = run.id;
   if (!silent) notice(context, headerText(plan, folder, runId));
-  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0));
+  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0, hasPluginOf('workload', 'checker')));
   if (tooLong !== undefined) warn(context, [tooLong]);
 
   const trace: TraceEvent[] = [];

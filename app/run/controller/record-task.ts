@@ -11,6 +11,7 @@ import { lagCheckers } from '../judge/lag-advice.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/target.js';
 import { isBuiltInWorkload } from '../../registry/built-ins.js';
+import { hasPluginOf } from '../../registry/registered.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import type { EventLog } from '../record/event-log.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
@@ -67,7 +68,8 @@ async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSig
   const isChecked = plan.stopsEarly === true && safetyCheckers(plan).some(takesPartialHistories);
   await using interim = isChecked ? new InterimThread(plan) : undefined;
   const suspectedLag = suspectedLagOf(plan, interim);
-  const room = existsSync(join(sinks.runDir, FILES.history)) ? new RoomWatch(sinks.runDir) : undefined;
+  const isStored = existsSync(join(sinks.runDir, FILES.history));
+  const room = isStored ? new RoomWatch(sinks.runDir, hasPluginOf('workload', 'checker')) : undefined;
   return await recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal);
 }
 

@@ -11,7 +11,10 @@ const LOOK_MS = 500;
 export class RoomWatch {
   #nextLookMs = nowMs() + LOOK_MS;
 
-  constructor(private readonly dir: string) {}
+  constructor(
+    private readonly dir: string,
+    private readonly hasPlugin: boolean,
+  ) {}
 
   /**
    * Returns the resource that has run short, if any. Call it for every event: it seldom looks, and has no timer because
@@ -21,7 +24,7 @@ export class RoomWatch {
     if (nowMs() < this.#nextLookMs) return undefined;
     this.#nextLookMs = nowMs() + LOOK_MS;
     const historyBytes = statSync(join(this.dir, FILES.history), { throwIfNoEntry: false })?.size ?? 0;
-    const { bytes, resource } = roomWith(spareIn(this.dir), historyBytes);
+    const { bytes, resource } = roomWith(spareIn(this.dir), historyBytes, this.hasPlugin);
     return historyBytes > bytes ? resource : undefined;
   }
 }

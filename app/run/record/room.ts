@@ -2,7 +2,6 @@
 import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import type { Resource } from '../../../src/history/notes.js';
-import { hasPluginOf } from '../../registry/registered.js';
 import { freeBytes } from '../../shared/full-disk.js';
 
 /** What is still to be had of each resource, in bytes. */
@@ -26,8 +25,8 @@ const HEAP_SHARE = 0.75;
 /** The part of the heap's limit that is reserved for young objects. */
 const YOUNG_BYTES = 48 * 2 ** 20;
 
-/** `historyBytes` is the part that has been written already. */
-export function roomWith(spare: Spare, historyBytes: number, hasPlugin = hasPluginOf('workload', 'checker')): Room {
+/** `historyBytes` is the part that has been written already. `hasPlugin` if one defines a workload or a checker. */
+export function roomWith(spare: Spare, historyBytes: number, hasPlugin: boolean): Room {
   const needs = hasPlugin ? PLUGIN_NEEDS : USUAL_NEEDS;
   const rooms: readonly Room[] = [
     { resource: 'memory', bytes: Math.max(SMALL_BYTES, spare.memory / needs.memory) },

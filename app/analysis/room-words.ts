@@ -3,7 +3,6 @@ import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { formatDuration, showBytes } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
-import type { Room } from './record/room.js';
 
 /** The usual size of an operation in a history, with its share of the notes. */
 const OPERATION_BYTES = 300;
@@ -22,7 +21,10 @@ const REMEDIES: Readonly<Record<Resource, string>> = {
 };
 
 /** A warning for the start of a run whose history would not fit. Without a rate, nothing can be foreseen. */
-export function tooLongText({ rate, timeMs }: Pick<StoredPlan, 'rate' | 'timeMs'>, room: Room): string | undefined {
+export function tooLongText(
+  { rate, timeMs }: Pick<StoredPlan, 'rate' | 'timeMs'>,
+  room: { readonly bytes: number; readonly resource: Resource },
+): string | undefined {
   const bytes = (rate * timeMs * OPERATION_BYTES) / 1000;
   if (bytes <= room.bytes) return undefined;
   const minutes = Math.max(1, Math.floor((timeMs * room.bytes) / bytes / 60_000));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/history/op.js';
 import { roomWith } from './record/room.js';
-import { shortageWarnings, tooLongText } from './room-words.js';
+import { shortageWarnings, tooLongText } from '../analysis/room-words.js';
 
 const AMPLE = { memory: 16e9, heap: 3e9, disk: 100e9 };
 const NIGHT = { rate: 200, timeMs: 8 * 3_600_000 };
