@@ -27,11 +27,8 @@ const OPS = [
   { ...FAULT, type: 'info', f: 'stop' },
 ].map((event, index) => ({ index, time: 10 * index, ...event }) as Op);
 
-const { spans, clientOperations: operations } = new AnalyzedHistory(
-  History.from(OPS),
-  undefined,
-  new NodeNames({ nodes: NODES }),
-);
+const { spans, clients } = new AnalyzedHistory(History.from(OPS), undefined, new NodeNames({ nodes: NODES }));
+const operations = [...clients];
 const circumstances = { spans, nodes: ['n1', 'n2'], log: [] };
 const anomaly = { kind: 'lost', message: 'lost', ops: [2, 3] };
 
