@@ -8,7 +8,8 @@ import { inTurn, optionOf, printProcess, runCommand, verdictOf, type WholeProces
 
 /** Two hours of a default run. */
 const OPERATIONS = 800_000;
-const SHORT_RUN = ['--cluster', 'sim', '--nemesis', 'partition,kill,pause', '--rate', '150', '--time', '50s'];
+const SHORT_RUN = ['--cluster', 'sim', '--nemesis', 'partition,kill,pause', '--time', '20s'];
+const LOAD = ['--rate', '1000', '--concurrency', '30'];
 /** The model of each workload's history as a file. */
 const MODELS: Readonly<Record<string, string>> = { register: 'cas-register', append: 'append-list' };
 
@@ -37,7 +38,7 @@ export async function benchLongRun(): Promise<void> {
 
 async function shortRun(folder: string): Promise<string> {
   const results = join(folder, 'results');
-  await runCommand(['test', ...SHORT_RUN, '--seed', '1', '--results', results]);
+  await runCommand(['test', ...SHORT_RUN, ...LOAD, '--seed', '1', '--results', results]);
   return join(results, 'latest');
 }
 
