@@ -25,10 +25,15 @@ export function isProbed({ writes }: Item, final: FinalPhase): boolean {
 }
 
 /** Returns a test of whether a read came after its node had caught up. Without probes, every read passes. */
-export function caughtUp(probed: readonly Item[], final: FinalPhase): (read: Operation) => boolean {
-  if (probed.length === 0) return () => true;
+export function caughtUp(items: Iterable<{ readonly item: Item }>, final: FinalPhase): (read: Operation) => boolean {
   const byNode = new Map<string | undefined, Sightings>();
-  for (const item of probed) noteSightings(item, final, byNode);
+  let hasProbes = false;
+  for (const { item } of items) {
+    if (!isProbed(item, final)) continue;
+    hasProbes = true;
+    noteSightings(item, final, byNode);
+  }
+  if (!hasProbes) return () => true;
   return ({ invoke: { node, time } }) => {
     const { first = Infinity, lag = 0 } = byNode.get(node) ?? {};
     return time >= first + (lag > USUAL_LAG_NS ? LAG_FACTOR * lag : 0);

@@ -44,11 +44,8 @@ export function lostInTransactions(
   const keys = history.table.names.some(isTransaction) ? [...history.clientsByKey] : [];
   const intact = intactLists(history, final);
   const suspects = keys.filter(([key]) => !intact.has(key) && only?.has(key) !== false);
-  const probed = suspects.length === 0 ? [] : probedItems(keys, final);
-  const isCaughtUp = caughtUp(
-    probed.map(({ item }) => item),
-    final,
-  );
+  const probed = suspects.length === 0 ? [] : probedKeys(keys, final);
+  const isCaughtUp = caughtUp(itemsIn(probed), final);
   const written = new Set<Key | undefined>();
   const unread = new Set<Key | undefined>();
   const behind = new Set<Key | undefined>();
@@ -77,8 +74,8 @@ export function lostInTransactions(
       for (const element of asElements(missing, item, key, read)) elements.push(element);
     }
   }
-  const probedKeys = new Set(probed.map(({ key }) => key));
-  return { acknowledged, keys: written.size, elements, isOverdue, unread, behind, probed: probedKeys };
+  const probedNames = new Set(probed.map(([key]) => key));
+  return { acknowledged, keys: written.size, elements, isOverdue, unread, behind, probed: probedNames };
 }
 
 /** The lists, registers and tables of each key. A key's operations are built only when its turn comes. */
@@ -89,10 +86,11 @@ function* itemsIn(keys: readonly OfKey[]): Iterable<KeyedItem> {
   }
 }
 
-function probedItems(keys: readonly OfKey[], final: FinalPhase): readonly KeyedItem[] {
+function probedKeys(keys: readonly OfKey[], final: FinalPhase): readonly OfKey[] {
   const written = new Set<Key | undefined>();
   for (const operation of final.operations) if (!onlyReads(operation)) written.add(operation.invoke.key);
-  return [...itemsIn(keys.filter(([key]) => written.has(key)))].filter(({ item }) => isProbed(item, final));
+  const hasProbe = (ofKey: OfKey): boolean => [...itemsIn([ofKey])].some(({ item }) => isProbed(item, final));
+  return keys.filter((ofKey) => written.has(ofKey[0]) && hasProbe(ofKey));
 }
 
 /** Repeats the final read of each key whose missing writes may only be late, and of the keys with the probes. */
