@@ -57,17 +57,20 @@ export class ContainerUsage implements Disposable {
 
   async #add(container: Docker.Container, part: string): Promise<void> {
     const { State } = await container.inspect();
-    const life = { part, read: counterOf(State.Pid), seconds: 0 };
+    const life = { part, read: counterOf(State.Pid, container.id), seconds: 0 };
     this.#lives.push(life);
     this.#running.set(container.id, life);
   }
 }
 
 /** Returns a function that reads the processor seconds of a process's control group, of version 1 or 2. */
-function counterOf(pid: number): () => number {
+function counterOf(pid: number, container: string): () => number {
   const groups = readFileSync(`/proc/${pid}/cgroup`, 'utf8');
   const old = /cpuacct[^:]*:(.*)/.exec(groups)?.[1];
+  const group = old ?? /^0::(.*)/m.exec(groups)?.[1] ?? '';
+  // A process that has ended shows the group of the whole machine.
+  if (!group.includes(container)) return () => 0;
   if (old !== undefined) return () => Number(readFileSync(`/sys/fs/cgroup/cpuacct${old}/cpuacct.usage`, 'utf8')) / 1e9;
-  const path = `/sys/fs/cgroup${/^0::(.*)/m.exec(groups)?.[1]}/cpu.stat`;
+  const path = `/sys/fs/cgroup${group}/cpu.stat`;
   return () => Number(/usage_usec (\d+)/.exec(readFileSync(path, 'utf8'))?.[1]) / 1e6;
 }

@@ -13,7 +13,7 @@ import { optionOf, runNode } from './whole-process.js';
 const CLIENT_FILE = fileURLToPath(new URL('../../examples/clients/redis.mjs', import.meta.url));
 const LOOP = fileURLToPath(new URL('./redis-loop-program.js', import.meta.url));
 const CLIENTS = '16';
-const SECONDS = 10;
+const SECONDS = Number(optionOf('seconds') ?? 10);
 
 interface Cost {
   readonly operations: number;
@@ -23,7 +23,8 @@ interface Cost {
 /**
  * Compares the processor time for an operation of faultline with that of a bare loop. Both call one Redis server as
  * fast as they can, through the same client file. Each figure covers all threads from the first call to the last, and
- * so includes the compiler's warm-up. A run with --time is checked only afterward. They take turns, `--rounds=N` times.
+ * so includes the compiler's warm-up. A run with --time is checked only afterward. They take turns.
+ * `--rounds=N` and `--seconds=N` say how often and how long.
  */
 export async function benchRedisLoad(
   print: (line: string) => void = (line) => void process.stdout.write(`${line}\n`),
