@@ -19,8 +19,9 @@ import { promisesOf, type TimedLimits } from '../registry/models.js';
 import { choicesAmong, knows, promiseName } from '../registry/promises.js';
 import { judgedPromise } from '../registry/promised.js';
 import { defined } from '../shared/defined.js';
+import { version } from '../shared/version.js';
 import { learnSecretsOfPlan } from '../store/plan-secrets.js';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
+import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
@@ -169,11 +170,17 @@ async function writeMissingReport(
   const mayBeRunning = goesOn(controllerOf(folder.dir), folder.path(FILES.history));
   if (mayBeRunning)
     notice(context, 'This run may still be in progress. To get a report, check it again ten seconds after it ends.');
-  else await reportRun(folder, { plan, run: folder.run(), results, history: hidden(history), trace: [] }, context);
+  else
+    await reportRun(
+      folder,
+      { plan, run: folder.run(), results, history: hidden(history, folder.run()), trace: [] },
+      context,
+    );
 }
 
-/** An older version may have stored a secret. Otherwise the history stays as it is. */
-function hidden(history: History): History {
+/** This version hides secrets as it records, but another may have stored one. */
+function hidden(history: History, run: StoredRun): History {
+  if (run.version === version()) return history;
   for (const op of history.events()) if (hideInEvent(op) !== op) return History.from(history.ops.map(hideInEvent));
   return history;
 }
