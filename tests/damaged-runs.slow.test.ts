@@ -127,3 +127,10 @@ it('an index keeps its first row behind a byte order mark', () => {
   writeFileSync(join(root, 'index.ndjson'), onWindows(readFileSync(join(original, 'index.ndjson'), 'utf8')));
   expect(readIndex(root)).toEqual(readIndex(original));
 });
+
+it('refuses to check a history file together with a stored run', async () => {
+  const dir = join(original, 'latest');
+  const { code, err } = await command('check', join(dir, 'history.ndjson'), dir);
+  expect(err).toContain('stored runs are checked one at a time');
+  expect(code).toBe(EXIT.usage);
+});

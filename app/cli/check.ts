@@ -59,7 +59,7 @@ const OPTIONS = {
   timeLimit: option({
     flag: '--time-limit <duration>',
     help: 'stop reading and checking a history after this long; the verdict is then "unknown"',
-    defaultText: '60s, or that for each 100 MB of a stored run',
+    defaultText: '60s; a stored run gets 60s for every 100 MB',
     parse: duration(1),
   }),
   memoryLimit: option({
@@ -107,12 +107,12 @@ async function check(
 ): Promise<number> {
   for (const source of sources) assertExists(source);
   const isRun = options.model === undefined && sources.some(isStoredRun);
-  const history = isRun ? statSync(join(sources[0], 'history.ndjson'), { throwIfNoEntry: false }) : undefined;
-  const limits = limitsOf(options, context.uptimeMs?.(), limitsFor(history?.size ?? 0));
   if (isRun && sources.length > 1) {
     const hint = 'Pass a single run, or add --model to check only the histories.';
     throw usageError('stored runs are checked one at a time', hint);
   }
+  const history = isRun ? statSync(join(sources[0], 'history.ndjson'), { throwIfNoEntry: false }) : undefined;
+  const limits = limitsOf(options, context.uptimeMs?.(), limitsFor(history?.size ?? 0));
   const files = isRun ? [] : sources.flatMap((path) => historiesAt(path, options.format));
   if (files.length > 1) return checkFiles(files, options, limits, context);
   if (options.explain !== undefined) explainTarget(options.explain);
