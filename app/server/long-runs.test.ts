@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { AnalyzedHistory } from '../analysis/analyzed-history.js';
@@ -6,6 +6,7 @@ import { runOf } from '../report/browser/viewer/load.js';
 import { summaryOf } from '../report/long/summary.js';
 import { longRun } from '../report/testing/long-run.js';
 import { dataOf } from '../report/testing/page-data.js';
+import { FILES } from '../store/run-folder.js';
 import { readLoadProfile } from './load-profile.js';
 import { clientEventsIn } from './stretch/history-file.js';
 import { summarizedProfile } from './summarized-profile.js';
@@ -56,6 +57,17 @@ describe('a stretch of a long run', () => {
       folder.write(`${RUN}-killed/${name}`, readFileSync(`${folder.root}/${RUN}/${name}`));
     const shown = runOf(dataOf(await textAt(`/runs/${RUN}-killed?at=10-20`)));
     expect([...shown.invoke]).toEqual(invokedBetween(10e9, 20e9));
+  });
+
+  it('has no log to which a link leads out of the results folder', async () => {
+    using outside = new TestResults();
+    const time = new Date((results.zeroWallMs ?? Date.parse(run.started)) + 15_000).toISOString();
+    outside.write('private.log', `${time} a line from outside\n`);
+    folder.write(`${RUN}/nodes/n1/log/server.log`, `${time} a line of the node\n`);
+    symlinkSync(`${outside.root}/private.log`, `${folder.root}/${RUN}/${FILES.log}`);
+    const data = JSON.stringify(dataOf(await textAt(`/runs/${RUN}?at=10-20`)));
+    expect(data).toContain('a line of the node');
+    expect(data).not.toContain('a line from outside');
   });
 
   it('ends earlier if it has too many operations', async () => {

@@ -25,18 +25,22 @@ export interface LogFile {
   readonly omitted: number;
 }
 
-/** Reads the logs of the nodes and the runner, skipping unreadable files. */
-export async function readLogs(folder: RunFolder, distanceOf?: Distance): Promise<readonly LogFile[]> {
+/** Reads the logs of the nodes and the runner, skipping unreadable files. `mayRead` gets paths in the run's folder. */
+export async function readLogs(
+  folder: RunFolder,
+  distanceOf?: Distance,
+  mayRead: (path: string) => boolean = () => true,
+): Promise<readonly LogFile[]> {
   const all = logFilesOf(folder.dir);
   const files = all.map(({ node, name, path }) => ({
     source: all.some((other) => other.node === node && other.name !== name) ? `${node} ${name}` : node,
     node,
-    path: folder.path(path),
+    path,
   }));
-  const runner = folder.has(FILES.log) ? [{ source: 'runner', path: folder.path(FILES.log) }] : [];
+  const runner = folder.has(FILES.log) ? [{ source: 'runner', path: FILES.log }] : [];
   const logs: LogFile[] = [];
   for (const { path, ...of } of [...files, ...runner]) {
-    const read = await readLines(path, distanceOf);
+    const read = mayRead(path) ? await readLines(folder.path(path), distanceOf) : undefined;
     if (read !== undefined) logs.push({ ...of, ...read });
   }
   return logs;

@@ -8,7 +8,8 @@ import type { Stretch } from '../../report/charts/shares.js';
 import { NS_PER_MICRO } from '../../report/html/tracks.js';
 import { FULL_ROOM } from '../../report/long/room.js';
 import { renderStretch } from '../../report/long/stretch-page.js';
-import { readLogs } from '../../store/node-logs.js';
+import type { Distance } from '../../store/log-blocks.js';
+import { readLogs, type LogFile } from '../../store/node-logs.js';
 import { FILES, RunFolder } from '../../store/run-folder.js';
 import { findInside, type RunPlace } from '../inside.js';
 import { readRunFiles, readSummary, type RunFiles } from '../run-files.js';
@@ -46,9 +47,15 @@ export class StretchPages {
     const { events, stretch } = await clientEventsIn(historyPath, { ...asked, to }, FULL_ROOM.operations);
     const history = History.from([...notes, ...events].sort((a, b) => a.index - b.index));
     const zeroWallMs = results?.zeroWallMs ?? Date.parse(run.started);
-    const logs = await readLogs(RunFolder.open(place.path), nearness([(stretch.from + stretch.to) / 2], zeroWallMs));
+    const logs = await this.#logsOf(place, nearness([(stretch.from + stretch.to) / 2], zeroWallMs));
     const input = { plan, run, results, logs, summary, stretch, isCutShort: stretch.to < to };
     return renderStretch(input, AnalyzedHistory.forReport(history, plan));
+  }
+
+  /** Like any other file, a log is not served if a link leads out of the root to it. */
+  #logsOf({ dir, path }: RunPlace, distanceOf: Distance): Promise<readonly LogFile[]> {
+    const isInside = (log: string): boolean => findInside(this.#root, `${dir}/${log}`.split('/')) !== undefined;
+    return readLogs(RunFolder.open(path), distanceOf, isInside);
   }
 
   async #open(place: RunPlace): Promise<OpenedRun | undefined> {
