@@ -2,9 +2,11 @@ import { expect, it } from 'vitest';
 import { lossesOf } from '../../checkers/lost/losses.js';
 import { disappearanceOf } from '../../src/history/abandoned-damage.js';
 import { faultsOf, History, type Op, type Operation } from '../../src/index.js';
+import { findingsOf } from '../report/html/finding.js';
 import { renderHtml } from '../report/testing/render-html.js';
 import { syntheticRun } from '../report/testing/synthetic-run.js';
 import { judgeRun } from '../run/judge/judge.js';
+import { AnalyzedHistory } from './analyzed-history.js';
 
 type Event = Omit<Op, 'index'>;
 
@@ -64,6 +66,18 @@ it('blames the abandoned write, and not the partition under which the lost one w
   expect(proof).toMatch(/write 2<\/code> <span class="mark unknown">abandoned.*at the time: abandon writes/s);
   expect(proof).not.toContain('partition');
   expect(/<p class="meanwhile">.*?<\/p>/s.exec(page)?.[0]).not.toContain('partition');
+});
+
+it('marks a lost write that is shown only because the damage was done after it', async () => {
+  const damage = [fault('abandon', 4, 6), abandoned(5, 2), call(7, 'n1', 'read', null)];
+  const ops = historyOf(call(2, 'n1', 'write', 1), ...damage, GOOD, ...GONE);
+  const judged = await judgeRun(PLAN, History.from(ops), FACTS);
+  const [seen = 0, missed = 0] = [8e9, 12e9].map((begin) => ops.findIndex(({ time }) => time === begin));
+  const stale = { kind: 'stale-read', message: 'a stale read', ops: [seen, missed], culprit: missed };
+  const results = { ...judged, checkers: judged.checkers.slice(0, 1).map((one) => ({ ...one, anomalies: [stale] })) };
+  const finding = findingsOf(results, AnalyzedHistory.from(ops), {}).get(stale);
+  expect(finding?.lost?.invoke.index).toBe(0);
+  expect(finding?.operations[0]).toBe(finding?.lost);
 });
 
 it('blames a write that was abandoned just before the last good answer', async () => {

@@ -57,9 +57,10 @@ export function findingsOf(results: StoredResults, history: AnalyzedHistory, { o
       const explanation = explanationLink(page, walked.indexOf(anomaly), keyPosition);
       const course: Course = { byKey: history.clientsByKey, nodes };
       const lostWrite = isViolation ? lostWriteOf(anomaly, proof, culprit, course) : undefined;
-      const lost = operationAt(proof, lostWrite?.invoke.index) ?? lostWrite;
       const abandonment = isViolation ? abandonmentOf(anomaly, history) : undefined;
       const operations = withAbandoned(proof, abandonment);
+      // The pages know the lost write among the operations by its identity.
+      const lost = operationAt(operations, lostWrite?.invoke.index) ?? lostWrite;
       findings.set(anomaly, { anomaly, number: findings.size, operations, culprit, lost, abandonment, explanation });
     }
   }
