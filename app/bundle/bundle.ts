@@ -3,12 +3,11 @@ import { basename, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import yazl from 'yazl';
-import { History } from '../../src/history/history.js';
 import { messageOf } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hide } from '../../src/secrets/hide.js';
-import { readHistory } from '../formats/read-history.js';
 import { setupFacts } from '../report/setup.js';
+import { readRunHistory } from '../run/read-run.js';
 import { writePages } from '../run/report-pages.js';
 import { sourcesOf } from '../run/sources/sources.js';
 import { temporaryFolder } from '../shared/temporary-folder.js';
@@ -42,14 +41,9 @@ export async function writeBundle(folder: RunFolder, out: string, asIs: boolean,
   ];
   using scratch = temporaryFolder('faultline-bundle-');
   const copy = await copyRun(folder, scratch.path, project, sources);
-  const { ops } = await readHistory(copy.path(FILES.history));
-  const judged = {
-    plan: copy.plan(),
-    run: copy.run(),
-    results: namedResults(copy.results()),
-    history: History.from(ops),
-    trace: [],
-  };
+  const plan = copy.plan();
+  const { history } = await readRunHistory(copy.path(FILES.history), plan);
+  const judged = { plan, run: copy.run(), results: namedResults(copy.results()), history, trace: [] };
   // The stored report has the logs in compressed form, where nothing can be replaced.
   await writePages(copy, judged);
   const excerpt = await excerptOf(copy, judged);
