@@ -1,5 +1,5 @@
-import { commonestError, NS_PER_MS, OUTCOME, type History, type Op, type Operation } from '../../src/index.js';
-import type { OperationList } from '../../src/internal.js';
+import { NS_PER_MS, OUTCOME, type History, type Operation } from '../../src/index.js';
+import { commonestErrorOf, type OperationList } from '../../src/internal.js';
 import { quantiles } from './quantiles.js';
 import { isOkAt } from './rows.js';
 
@@ -38,14 +38,10 @@ export function outcomesOf({ rows }: OperationList, { table: { outcome, complete
  * `verb` stands before the quotation. Returns undefined if there are no errors.
  */
 export function reasonOf(operations: Operations, verb = ''): string | undefined {
-  const error = commonestError(completionsOf(operations));
+  const error = commonestErrorOf(operations);
   return error === undefined
     ? undefined
     : `${error.count === operations.length ? '' : 'mostly '}${verb}"${error.text}"`;
-}
-
-function* completionsOf(operations: Operations): Iterable<Op | undefined> {
-  for (const { completion } of operations) yield completion;
 }
 
 export function latenciesOf({ rows }: OperationList, history: History): Latencies | undefined {

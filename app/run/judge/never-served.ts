@@ -1,3 +1,4 @@
+import { commonestErrorOf } from '../../../src/history/commonest-error-of.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import type { History } from '../../../src/history/history.js';
@@ -5,7 +6,6 @@ import type { OpError } from '../../../src/history/op.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
 import type { Checker, UnknownReason } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import { commonestErrorOf } from '../../analysis/errors.js';
 import { clip } from '../../shared/text.js';
 
 const MAX_NAME = 28;

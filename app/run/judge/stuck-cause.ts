@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { commonestErrorOf } from '../../../src/history/commonest-error-of.js';
 import { storingTiers } from '../../../src/control/tiers.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { groupsNote } from '../../../src/history/notes.js';
@@ -8,7 +9,6 @@ import { servedInPart } from '../../../src/history/served-in-part.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { commonestErrorOf } from '../../analysis/errors.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { placeLines, type LogLine } from '../../analysis/log-lines.js';
 import { logText } from '../../shared/log-text.js';
