@@ -34,7 +34,7 @@ export class Acknowledgments {
   }
 }
 
-export function isAcknowledged({ completion }: Operation): boolean {
+export function hasSucceeded({ completion }: Operation): boolean {
   return completion?.type === 'ok';
 }
 
@@ -45,5 +45,5 @@ export function acknowledgedAt({ completion }: Operation): number {
 
 /** Like `Acknowledgments`, for a few operations. */
 export function successfulInOrder(operations: readonly Operation[]): readonly Operation[] {
-  return operations.filter(isAcknowledged).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
+  return operations.filter(hasSucceeded).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
 }

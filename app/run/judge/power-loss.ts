@@ -23,7 +23,7 @@ import { shownBy } from '../../analysis/shown-writes.js';
 import { operationAt } from '../../shared/findings.js';
 import { remembered } from '../../shared/remembered.js';
 import type { StoredAnomaly, StoredPlan } from '../../store/schema.js';
-import { acknowledgedAt, isAcknowledged, successfulInOrder } from './acknowledgments.js';
+import { acknowledgedAt, hasSucceeded, successfulInOrder } from './acknowledgments.js';
 import { DataHolders, nodesWithData } from './data-holders.js';
 import type { Evidence } from './evidence.js';
 import { isWrite, KeyCalls, readsCollection, Symptom } from './power-symptom.js';
@@ -171,7 +171,7 @@ export class PowerLosses {
       acknowledged: lost === loss.lost ? loss.acknowledged : acknowledgedAt(lost),
       missed: acknowledgedAt(wrong),
       isNamed,
-      wasOnlyRead: !isAcknowledged(lost),
+      wasOnlyRead: !hasSucceeded(lost),
       time,
       cuts,
       numbers: isNamed ? numbersOf(lost) : [],
@@ -226,13 +226,13 @@ function lossIn(failure: PowerFailure, symptom: Symptom): Loss | undefined {
     const witness = proof.findLast(isBefore);
     if (witness === undefined) return undefined;
     const wasThere = (write: Operation): boolean =>
-      isAcknowledged(write) ? isBefore(write) : write.invoke.time < failure.time;
+      hasSucceeded(write) ? isBefore(write) : write.invoke.time < failure.time;
     // The last candidate wins, so an acknowledged write is preferred to an open one.
     const candidates = isWrite(witness) ? [] : calls.writesShownBy(witness).filter(wasThere);
     const lost = missingWrite(witness, candidates, shownBy([witness]), symptom.shownAfter(from));
     if (lost !== undefined && !calls.twinsOf(lost).some(isBefore))
-      return { lost, acknowledged: acknowledgedAt(isAcknowledged(lost) ? lost : witness), isNamed: true };
-    const isAllStillThere = lost === undefined && candidates.some(isAcknowledged);
+      return { lost, acknowledged: acknowledgedAt(hasSucceeded(lost) ? lost : witness), isNamed: true };
+    const isAllStillThere = lost === undefined && candidates.some(hasSucceeded);
     if (isAllStillThere) return undefined;
   }
 

@@ -10,7 +10,7 @@ import type { OperationList } from '../../../src/history/operation-list.js';
 import { hasLazyColumns } from '../../../src/history/table/lazy-values.js';
 import { remembered } from '../../shared/remembered.js';
 import { lastShownBy, shownBy, showsValues, type ShownWrites } from '../../analysis/shown-writes.js';
-import { acknowledgedAt, Acknowledgments, isAcknowledged, successfulInOrder } from './acknowledgments.js';
+import { acknowledgedAt, Acknowledgments, hasSucceeded, successfulInOrder } from './acknowledgments.js';
 
 /** The operations on one key. */
 export class KeyCalls {
@@ -27,7 +27,7 @@ export class KeyCalls {
     this.all = all;
     this.successful = new Acknowledgments(all, history);
     const reads = all.where((row) => !history.changesData(row));
-    this.isLog = reads.some((read) => isAcknowledged(read) && readsRecords(read));
+    this.isLog = reads.some((read) => hasSucceeded(read) && readsRecords(read));
     this.#history = history;
   }
 
@@ -36,7 +36,7 @@ export class KeyCalls {
     return remembered(this.#shown, read.invoke.index, () => {
       const shown = shownBy([read]);
       const writes = showsValues(read) ? [...this.all.filter((write) => shown.includes(write))] : [];
-      return [...writes.filter((write) => !isAcknowledged(write)), ...successfulInOrder(writes).filter(isWrite)];
+      return [...writes.filter((write) => !hasSucceeded(write)), ...successfulInOrder(writes).filter(isWrite)];
     });
   }
 
@@ -45,7 +45,7 @@ export class KeyCalls {
     return remembered(this.#twins, write.invoke.index, () => {
       const value = canonical(write.invoke.value);
       const isTwin = (other: Operation): boolean =>
-        isAcknowledged(other) && isWrite(other) && canonical(other.invoke.value) === value;
+        hasSucceeded(other) && isWrite(other) && canonical(other.invoke.value) === value;
       return [...this.#mayEqual(write).filter(isTwin)].filter((other) => !isSameOperation(other, write));
     });
   }
@@ -85,7 +85,7 @@ export class Symptom {
   shownAfter(time: number): ShownWrites {
     if (!this.calls.isLog) return shownBy([this.finding.wrong]);
     if (this.#ofLog === undefined || this.#ofLog.since > time) {
-      const later = this.calls.all.invokedBetween(time, Infinity).filter(isAcknowledged);
+      const later = this.calls.all.invokedBetween(time, Infinity).filter(hasSucceeded);
       this.#ofLog = { since: time, lastShown: lastShownBy(later) };
     }
     const { lastShown } = this.#ofLog;
@@ -113,7 +113,7 @@ export class Symptom {
         ? !isWrite(call) && acknowledgedAt(call) < firstWrong.invoke.time
         : shownBy([call]).includes(write);
     const isSighting = (call: Operation): boolean =>
-      isAcknowledged(call) && answeredBy(call) === answeredBy(wrong) && showsWrite(call);
+      hasSucceeded(call) && answeredBy(call) === answeredBy(wrong) && showsWrite(call);
     return remembered(this.#lastSeen, write?.invoke.index, () => {
       const later = this.calls.all.invokedAfter(write?.invoke.index ?? -1);
       return later.findLast(isSighting)?.invoke.time ?? -Infinity;
