@@ -5,9 +5,9 @@ import type { StateTable } from '../../../store/app-tests.js';
 import { isAction, racesIn, requestsOf, statusOf } from '../round.js';
 import { disturbedIn } from '../serial/comparison.js';
 import { cellsOf, differingFields } from '../serial/fields.js';
-import { idOf, type Candidate, type Misfit, type Objection } from '../serial/fit.js';
+import type { Candidate, Misfit, Objection } from '../serial/fit.js';
 import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order } from '../serial/orders.js';
-import type { References } from '../serial/references.js';
+import { idOf, type References } from '../serial/references.js';
 import { isWhole, labelOf } from '../serial/variation.js';
 
 const MAX_FIELDS = 4;

@@ -1,12 +1,10 @@
 /** Decides whether one of a round's serial orders explains it. */
-import { jsonOf } from '../../../../src/history/json.js';
 import type { Operation } from '../../../../src/history/op.js';
 import { isRefusal } from '../../../../src/history/requests.js';
 import { hasSucceeded, isAction, isAnswered, requestsOf, statusOf } from '../round.js';
 import { differingFields } from './fields.js';
 import { distinct, orderedCallsOf, ordersOf, sequenceOf, type Order, type Sequence } from './orders.js';
-import { earlierReadsOf, lateReadsOf, type Reference, type References } from './references.js';
-import { fieldOf, isObject } from './variation.js';
+import { earlierReadsOf, idOf, lateReadsOf, type Reference, type References } from './references.js';
 
 type Round = readonly Operation[];
 
@@ -116,10 +114,4 @@ function isSameCall({ invoke: a }: Operation, { invoke: b }: Operation): boolean
 function haveOneId(a: Operation, b: Operation): boolean | undefined {
   const [first, second] = [idOf(a), idOf(b)];
   return first === undefined || second === undefined ? undefined : first === second;
-}
-
-/** As JSON. */
-export function idOf({ completion }: Operation): string | undefined {
-  const id = isObject(completion?.value) ? fieldOf(completion.value, 'id') : undefined;
-  return id === undefined || id === null ? undefined : jsonOf(id);
 }

@@ -7,7 +7,7 @@ import type { Course } from '../judge/unreadable.js';
 import { endOf, hasSucceeded, isHeldKey, racesIn, readsOf, requestsOf, statusOf } from '../round.js';
 import { outlineOf } from './fields.js';
 import { isInDoubt, nameOf, orderedCallsOf, sequenceOf, type Order, type Sequence } from './orders.js';
-import { Variation } from './variation.js';
+import { fieldOf, isObject, Variation } from './variation.js';
 
 type Round = readonly Operation[];
 
@@ -44,6 +44,12 @@ export function changedNsOf(round: Round): number {
 
 export function stateOf({ completion }: Operation): unknown {
   return completion?.value;
+}
+
+/** The id that a call has returned, as JSON. */
+export function idOf({ completion }: Operation): string | undefined {
+  const id = isObject(completion?.value) ? fieldOf(completion.value, 'id') : undefined;
+  return id === undefined || id === null ? undefined : jsonOf(id);
 }
 
 export function isAfterLoad([first]: Round, { finalNs }: Course): boolean {
@@ -111,7 +117,7 @@ export class References {
     return this.#bySequence.get(nameOf(sequence)) ?? [];
   }
 
-  /** The references of a sequence, without most of those that only repeat the state and the statuses of others. */
+  /** The references of a sequence, without most of those that only repeat what others show. */
   samplesOf(sequence: Sequence): readonly Reference[] {
     const name = nameOf(sequence);
     const samples = this.#samples.get(name) ?? this.#sampled(this.of(sequence));
@@ -141,9 +147,19 @@ export class References {
   }
 
   #sampled(references: readonly Reference[]): readonly Reference[] {
-    const groups = groupBy(references, ({ read, calls }) => jsonOf([this.maskOf(read), calls.map(statusOf)]));
+    const groups = groupBy(references, (reference) => this.#likenessOf(reference));
     const surplus = new Set([...groups.values()].flatMap((alike) => alike.slice(SAMPLES, -SAMPLES)));
     return references.filter((reference) => !surplus.has(reference));
+  }
+
+  /** Whatever a reference can explain. The only one that shows something must never be left out of the samples. */
+  #likenessOf(reference: Reference): string {
+    const { calls, read } = reference;
+    const states = new Set([read, ...earlierReadsOf(reference)].map((one) => this.maskOf(one)));
+    const statuses = [...calls, read].map((call) => requestsOf(call).map(({ status }) => status));
+    const ids = calls.map(idOf);
+    const sameIds = ids.map((id) => (id === undefined ? null : ids.indexOf(id)));
+    return jsonOf([[...states], statuses, calls.map(hasSucceeded), sameIds]);
   }
 
   /** Reads that are alike get the same object. */
