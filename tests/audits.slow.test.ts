@@ -121,6 +121,20 @@ describe.each(SCHEDULES)('audits between %s', (_, options) => {
     });
   });
 
+  it.each(['start', 'audit'])(
+    'give way to a shortage at the first %s, after which the run ends as usual',
+    async (f) => {
+      let hasBegun = false;
+      const interim = { observe: (op: Op) => void (hasBegun ||= op.f === f), check: async () => undefined };
+      const room = { shortage: () => (hasBegun ? ('disk' as const) : undefined) };
+      const run = await runOn(lists(200), false, planOf('append', 'eventual'), { interim, room });
+      expect(safetyOf(run)).toEqual(new Set([true]));
+      expect(run.phases).toEqual(['load', 'heal', 'final', 'done']);
+      expect(run.troubles).toEqual([expect.stringMatching(/^disk space ran short/)]);
+      expect(run.msOf(({ value }) => value === 'heal') - run.msOf((op) => op.f === 'shortage')).toBeLessThan(5000);
+    },
+  );
+
   it('wait until the system has settled', { tags: 'long' }, async () => {
     const rejoined = (): Promise<void> => Promise.reject(new Error('two primaries'));
     const run = await runOn(queue(), true, planOf('queue'), { rejoined });

@@ -1,4 +1,3 @@
-import type { RoomWatch } from './room-watch.js';
 import type { Capability } from '../../../src/control/capability.js';
 import type { Cluster } from '../../../src/control/cluster.js';
 import type { Deployment } from '../../../src/control/deployment.js';
@@ -23,6 +22,7 @@ import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import type { EventLog } from './event-log.js';
+import type { RoomWatch } from './room-watch.js';
 import { reviveNodes } from './run-nodes.js';
 
 /** The objects that the names in a plan refer to. */
@@ -49,7 +49,7 @@ export interface RunParts {
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
   /** Set for a run that is stored, and may be long. */
-  readonly room?: RoomWatch;
+  readonly room?: Pick<RoomWatch, 'shortage'>;
   readonly hasPluginWorkload?: boolean;
   /** Whether the workload and its checkers allow audits, and whether some violations show only in one. */
   readonly mayAudit?: boolean;

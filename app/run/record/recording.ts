@@ -45,7 +45,7 @@ export class Recording {
   readonly endedParts = new Set<string>();
   /** By nemesis, the result of a stop that the end of the run interrupted, if its fault had shown an effect. */
   readonly lateEnds = new Map<string, Partial<FaultEnd>>();
-  /** It has the clients' events only if the run may wait for nodes that lag, or confirm a suspicion. */
+  /** It has the clients' events only if the run may wait for nodes that lag, or its workload has a director. */
   readonly log = new EventLog();
   /** Aborts when the run is interrupted or halted, or the cluster is lost. */
   readonly halted: AbortSignal;
@@ -62,6 +62,7 @@ export class Recording {
   readonly #looksBack: boolean;
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
+  readonly #haltedOrProven: AbortSignal;
   readonly #shortage = new AbortController();
   readonly #shardNotes: ShardNotes;
   readonly #disruptions: DisruptionWatch | undefined;
@@ -82,8 +83,10 @@ export class Recording {
     readonly signal: AbortSignal,
   ) {
     this.halted = AbortSignal.any([signal, this.#halt.signal, ...(run.cluster.lost ? [run.cluster.lost] : [])]);
-    this.#looksBack = (parts.awaiting ?? parts.suspectedLag ?? parts.workload.confirm) !== undefined;
-    this.loadOver = AbortSignal.any([this.halted, this.#proven.signal, this.#shortage.signal]);
+    this.#haltedOrProven = AbortSignal.any([this.halted, this.#proven.signal]);
+    this.loadOver = AbortSignal.any([this.#haltedOrProven, this.#shortage.signal]);
+    const { step, confirm } = parts.workload;
+    this.#looksBack = (parts.awaiting ?? parts.suspectedLag ?? step ?? confirm) !== undefined;
     this.activity = new Activity(parts.nemeses.flatMap(({ name, insideOperations }) => (insideOperations ? name : [])));
     this.#disruptions = plan.keepsLastWrites === true ? new DisruptionWatch(parts.nemeses) : undefined;
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
@@ -218,7 +221,7 @@ export class Recording {
     if (nemesis === undefined) return undefined;
     const event = { process: `nemesis/${name}`, ...call };
     // After a violation, the members of a copy may never be restored.
-    const over = this.changesMembersOfCopy(name) && call.f === 'stop' ? this.loadOver : this.halted;
+    const over = this.changesMembersOfCopy(name) && call.f === 'stop' ? this.#haltedOrProven : this.halted;
     const signal = this.run.clock.within(CALL_MS + this.slowStartsMs, over);
     this.recorder.record({ ...event, type: 'invoke' });
     const outcome = await heeding(
