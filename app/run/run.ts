@@ -2,8 +2,8 @@ import { appendFileSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { History } from '../../src/history/history.js';
 import { messageOf } from '../../src/errors.js';
+import { History } from '../../src/history/history.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { hide, hideInRecord } from '../../src/secrets/hide.js';
@@ -37,6 +37,7 @@ import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './
 import { partsOf } from './plan/target.js';
 import { readRunHistory } from './read-run.js';
 import { LEFTOVER_MARK, requestedNeeds, type RunSinks } from './record/provision.js';
+import { roomWith, spareIn } from './record/room.js';
 import {
   conditionsOf,
   headerText,
@@ -47,7 +48,6 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
-import { roomWith, spareIn } from './record/room.js';
 import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
 import { sourcesOf } from './sources/sources.js';
 

@@ -92,7 +92,10 @@ export function lazily<T, U>(
       iterator ??= items[Symbol.iterator]();
       const result = iterator.next();
       if (result.done === true) exhausted = true;
-      else taken[count % kept] = make(result.value, count++);
+      else {
+        taken[count % kept] = make(result.value, count);
+        count++;
+      }
     }
     if (index < count - kept) throw new Error(`item ${index} of a stream is no longer kept`);
     return index < count ? taken[index % kept] : undefined;

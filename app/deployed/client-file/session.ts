@@ -180,13 +180,15 @@ export class ClientFileSession {
     const watch = this.#watch();
     const work = (): unknown => perform(connection.db, ...args, signal);
     let result: unknown;
-    if (this.isOnTrial) result = await this.#callOnTrial(f, watch, work, signal);
-    else
+    if (this.isOnTrial) {
+      result = await this.#callOnTrial(f, watch, work, signal);
+    } else {
       try {
         result = await watch.runUntil(signal, work);
       } catch (error) {
         throw error === signal.reason ? error : this.#withStatus(f, error, watch.status);
       }
+    }
     if (f !== 'setup') this.#requireAddress(f);
     this.#requireCopy(f, watch.peers);
     // The function may have caught the error.

@@ -41,14 +41,8 @@ export class EventLog {
   }
 
   add(op: Op): void {
-    if (!isClientOp(op)) return void this.notes.push(op);
-    if (this.size++ % BLOCK_EVENTS === 0) this.#beginBlock();
-    const last = this.#blocks.length - 1;
-    (this.#blocks[last] as Op[]).push(op);
-    const where = this.#byKey.get(op.key);
-    if (where === undefined) return void this.#byKey.set(op.key, { blocks: [last], events: 1 });
-    where.events++;
-    if (where.blocks.at(-1) !== last) where.blocks.push(last);
+    if (isClientOp(op)) this.#addOfClient(op);
+    else this.notes.push(op);
   }
 
   /** The clients' events that have come since the log had this `size`. */
@@ -91,6 +85,19 @@ export class EventLog {
       room -= events;
     }
     if (batch.length > 0) yield batch;
+  }
+
+  #addOfClient(op: Op): void {
+    if (this.size % BLOCK_EVENTS === 0) this.#beginBlock();
+    this.size++;
+    const last = this.#blocks.length - 1;
+    (this.#blocks[last] as Op[]).push(op);
+    const where = this.#byKey.get(op.key);
+    if (where === undefined) this.#byKey.set(op.key, { blocks: [last], events: 1 });
+    else {
+      where.events++;
+      if (where.blocks.at(-1) !== last) where.blocks.push(last);
+    }
   }
 
   #beginBlock(): void {
