@@ -42,6 +42,15 @@ describe('HttpClient', () => {
     expect(getEventListeners(limit.signal, 'abort')).toEqual([]);
   });
 
+  it('lets extra headers replace the usual ones', async () => {
+    using site = await serve((request, response) => response.end(JSON.stringify(request.headersDistinct)));
+    using http = new HttpClient();
+    const extra = { Host: 'shop', 'Content-Type': 'application/x-amz-json-1.0' };
+    expect(await http.exchange('POST', site.endpoint, '/', 1, LIMIT, extra)).toMatchObject({
+      body: { host: ['shop'], 'content-type': ['application/x-amz-json-1.0'], 'content-length': ['1'] },
+    });
+  });
+
   it('keeps the answers of simultaneous requests apart', async () => {
     using site = await serve(echo);
     using http = new HttpClient();

@@ -52,7 +52,8 @@ export class HttpClient implements Exchanger {
     return new Promise((resolve) => {
       if (signal?.aborted === true) return resolve({ kind: 'not-sent', message: 'no answer in time' });
       const address = addressOf(endpoint);
-      const request = headOf(method, address, path, extraHeaders) + contentOf(method, body);
+      const text = body === undefined ? undefined : JSON.stringify(body);
+      const request = requestText(method, path, headersOf(method, address, text, extraHeaders), text);
       const connection = this.#take(address, endpoint);
       const giveUp = (): void => connection.giveUp();
       const timer = setTimeout(giveUp, timeoutMs);
@@ -91,19 +92,26 @@ function addressOf({ host, port }: Endpoint): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-function headOf(method: string, address: string, path: string, headers: Readonly<Record<string, string>> = {}): string {
+function requestText(method: string, path: string, headers: ReadonlyMap<string, string>, body = ''): string {
   if (BREAKS_PATH.test(path)) throw new TypeError('the path of a request must not contain white space');
-  let head = `${method} ${path || '/'} HTTP/1.1\r\nHost: ${address}\r\nConnection: keep-alive\r\n`;
-  for (const [name, value] of Object.entries(headers)) {
-    if (BREAKS_HEADER.test(name + value)) throw new TypeError('a header of a request must not contain a line break');
-    head += `${name}: ${value}\r\n`;
-  }
-  return head;
+  let head = `${method} ${path || '/'} HTTP/1.1\r\n`;
+  for (const [name, value] of headers) head += `${name}: ${value}\r\n`;
+  return `${head}\r\n${body}`;
 }
 
-/** The headers that describe the body, the empty line, and the body. */
-function contentOf(method: string, body: unknown): string {
-  if (body === undefined) return method === 'POST' ? 'content-length: 0\r\n\r\n' : '\r\n';
-  const text = JSON.stringify(body);
-  return `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(text)}\r\n\r\n${text}`;
+/** The extra headers replace the usual ones of the same name. */
+function headersOf(
+  method: string,
+  address: string,
+  body: string | undefined,
+  extra: Readonly<Record<string, string>> = {},
+): ReadonlyMap<string, string> {
+  const headers = new Map<string, string>().set('host', address).set('connection', 'keep-alive');
+  if (body !== undefined) headers.set('content-type', 'application/json');
+  if (body !== undefined || method === 'POST') headers.set('content-length', String(Buffer.byteLength(body ?? '')));
+  for (const [name, value] of Object.entries(extra)) {
+    if (BREAKS_HEADER.test(name + value)) throw new TypeError('a header of a request must not contain a line break');
+    headers.set(name.toLowerCase(), value);
+  }
+  return headers;
 }
