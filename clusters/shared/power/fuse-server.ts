@@ -47,6 +47,8 @@ export class FuseServer implements WriteCache {
   #bait: { readonly id: number; readonly dirty: () => Promise<void> } | undefined;
   /** Above 0 while the bait may be clean, so that a `sync` would go unnoticed. */
   #blind = 0;
+  /** Once it is set, the device may be closed, and its number may belong to another file. */
+  #isUnmounted = false;
 
   constructor(device: number, folder: CachedFolder, clock: Clock) {
     this.#device = device;
@@ -59,7 +61,11 @@ export class FuseServer implements WriteCache {
   serve(onUnmounted: () => void): void {
     const buffer = Buffer.alloc(MOST_WRITTEN + PAGE);
     const onRequest = (length: number): void => this.#receive(new Request(buffer, length));
-    readDevice(this.#device, { buffer, onRequest, onUnmounted });
+    const end = (): void => {
+      this.#isUnmounted = true;
+      onUnmounted();
+    };
+    readDevice(this.#device, { buffer, onRequest, onUnmounted: end });
   }
 
   /** Makes `sync` and `syncfs` count, if that is possible here. */
@@ -181,6 +187,7 @@ export class FuseServer implements WriteCache {
   }
 
   #reply(unique: bigint, error: number, body: Buffer = NOTHING): void {
+    if (this.#isUnmounted) return;
     const length = HEADER + body.length;
     SHORT_ANSWER.writeUInt32LE(length, 0);
     SHORT_ANSWER.writeInt32LE(error, 4);
@@ -199,6 +206,7 @@ export class FuseServer implements WriteCache {
 
   /** Makes the kernel drop something from its caches. It may send a request first, so this must not block. */
   async #notify(code: number, body: Buffer): Promise<void> {
+    if (this.#isUnmounted) return;
     const message = Buffer.concat([pack(HEADER + body.length, code, 0n), body]);
     await promisify(fs.write)(this.#device, message).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
