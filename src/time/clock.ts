@@ -1,3 +1,4 @@
+import { clearTimeout as clearRealTimeout, setTimeout as setRealTimeout } from 'node:timers';
 import { within } from './within.js';
 
 /** The clock of a run, in real or simulated time. All delays and timeouts must use it. */
@@ -38,15 +39,18 @@ export function realClock(): Clock {
   };
 }
 
-/** Some waits poll every few milliseconds, and the timer of `node:timers/promises` costs several times as much. */
+/**
+ * Some waits poll every few milliseconds, and the timer of `node:timers/promises` costs several times as much. A sleep
+ * takes real time even if a test has replaced the global timers.
+ */
 function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     const abort = (): void => {
-      clearTimeout(timer);
+      clearRealTimeout(timer);
       reject(signal?.reason as Error);
     };
-    const timer = setTimeout(() => {
+    const timer = setRealTimeout(() => {
       signal?.removeEventListener('abort', abort);
       resolve();
     }, ms);
