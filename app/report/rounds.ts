@@ -1,5 +1,5 @@
 import { showSpan } from '../analysis/round-words.js';
-import { andList, plural } from '../shared/text.js';
+import { andList, plural, showCount } from '../shared/text.js';
 import { COMPLETE } from '../store/families.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -13,7 +13,7 @@ export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }:
   const played = `${plural(list.length, 'round')} of faults`;
   if (failovers === undefined || failovers + aimed === 0) return `The run had ${played} in ${showSpan(loadMs)}.`;
   const length = measured === true ? ` A failover takes ${showSpan(unitMs)}.` : '';
-  return `${failovers} of ${played} caused at least one failover.${length}`;
+  return `${showCount(failovers)} of ${played} caused at least one failover.${length}`;
 }
 
 /** Says why the load ended before its time, if it did. */

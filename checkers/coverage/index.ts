@@ -9,7 +9,7 @@ import {
   type History,
   type RecordedFault,
 } from '../../src/index.js';
-import { groupBy, isRace, isRunnerNote, leaderNote, plural, type Reach } from '../../src/internal.js';
+import { groupBy, isRace, isRunnerNote, leaderNote, plural, showCount, type Reach } from '../../src/internal.js';
 import { shorten } from '../shared/brief.js';
 import { layoutOf, type Layout } from '../shared/layout.js';
 import { listOf } from '../shared/words.js';
@@ -186,7 +186,9 @@ function reachEvidenceOf({ reach, evidence, unknownShards, context }: Review): r
 function validSummary({ history, context, faults, evidence, unreached }: Review, warnings: readonly Anomaly[]): string {
   if (context.nemeses.length === 0 && faults.length === 0) return 'no faults were requested';
   const effective = faults.filter(tookEffect);
-  const phrases = [`${effective.length} of ${plural(faults.length, 'fault')} took effect (${kindsIn(effective)})`];
+  const phrases = [
+    `${showCount(effective.length)} of ${plural(faults.length, 'fault')} took effect (${kindsIn(effective)})`,
+  ];
   const changes = leaderChanges(history);
   if (evidence !== undefined) phrases.push(...evidence.phrases);
   else if (changes > 0) phrases.push(plural(changes, 'leader change'));
@@ -261,7 +263,7 @@ function unhealed(faults: readonly RecordedFault[]): readonly Anomaly[] {
 /** `2 × kill/one and 1 × kill/leader` */
 function kindsIn(faults: readonly RecordedFault[]): string {
   return listOf(
-    [...countByKind(faults)].map(([kind, { started }]) => `${started} × ${kind}`),
+    [...countByKind(faults)].map(([kind, { started }]) => `${showCount(started)} × ${kind}`),
     12,
   );
 }

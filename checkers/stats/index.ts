@@ -19,6 +19,7 @@ import {
   isTransaction,
   plural,
   rangeStepsOf,
+  showCount,
   stepsOf,
   type OperationList,
 } from '../../src/internal.js';
@@ -124,7 +125,8 @@ function isDoubtful({ table }: History, row: number): boolean {
 
 function showTotal({ total, ok, fail, info, open }: Figures, doubtful: OperationList): string {
   const remark = doubtful.length === 0 ? '' : `, though there was no fault${because(doubtful)}`;
-  return `${plural(total, 'operation')}: ${ok} ok, ${fail} failed, ${info + open} unknown${remark}`;
+  const outcomes = `${showCount(ok)} ok, ${showCount(fail)} failed, ${showCount(info + open)} unknown`;
+  return `${plural(total, 'operation')}: ${outcomes}${remark}`;
 }
 
 function neverSucceeded({ f, attempts, operations }: Unanswered): Anomaly {
