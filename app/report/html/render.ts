@@ -113,7 +113,7 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
     ${proof}${logsThen}
     ${proof === undefined && progressFigure(history, stuck, long !== undefined)}
     ${results.calls !== undefined && ofTests.length === 0 && html`<p id="calls">${results.calls}</p>`}
-    ${otherKinds(decisive, (example) => `example-${findings.get(example)?.number}`)}
+    ${otherKinds(decisive, (example) => anchorOf(findings.get(example)))}
     ${tests === undefined && roundsPointer(rounds, symptom, circumstances)}
     ${aboutRun(input)}${!setupComesFirst && setup}
     ${contents({ lead, levels, tiers, groups }, results)}</header><main>
@@ -169,4 +169,9 @@ function contents(
     ['files', 'Files'],
   ] as const;
   return html`<nav aria-label="Parts of the report">${links.map(([id, words]) => link(`#${id}`, words))}</nav>`;
+}
+
+/** An abridged report may have left the finding out. */
+function anchorOf(finding: { readonly number: number } | undefined): string {
+  return finding === undefined ? 'findings' : `example-${finding.number}`;
 }
