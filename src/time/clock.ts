@@ -1,4 +1,3 @@
-import { clearTimeout as clearRealTimeout, setTimeout as setRealTimeout } from 'node:timers';
 import { within } from './within.js';
 
 /** The clock of a run, in real or simulated time. All delays and timeouts must use it. */
@@ -38,6 +37,8 @@ export function realClock(): Clock {
     turn: () => new Promise((resolve) => setImmediate(resolve)),
   };
 }
+
+const { setTimeout: setRealTimeout, clearTimeout: clearRealTimeout } = globalThis;
 
 /**
  * Some waits poll every few milliseconds, and the timer of `node:timers/promises` costs several times as much. A sleep
