@@ -1,7 +1,7 @@
 /** How the page of a long run says what it leaves out, and where that is. */
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { runnableCommand } from '../../shared/invocation.js';
-import { andList, plural, showCount } from '../../shared/text.js';
+import { andList, plural, showCount, showTime } from '../../shared/text.js';
 import { MOST_SECONDS, showClock } from '../charts/clock-time.js';
 import type { Stretch } from '../charts/shares.js';
 import { html, type Markup } from '../html/escape.js';
@@ -55,7 +55,7 @@ function stretchItem(stretch: Stretch, moments: readonly Moment[]): Markup {
 /** "9000.0 – 9040.0 s (after 2 h 30 min)" */
 export function stretchWords({ from, to }: Stretch): string {
   const decimals = to - from < NS_PER_S ? 3 : 1;
-  const seconds = `${(from / NS_PER_S).toFixed(decimals)} – ${(to / NS_PER_S).toFixed(decimals)} s`;
+  const seconds = `${(from / NS_PER_S).toFixed(decimals)} – ${showTime(to, decimals)}`;
   return from / NS_PER_S > MOST_SECONDS ? `${seconds} (after ${showClock(from / NS_PER_S)})` : seconds;
 }
 
