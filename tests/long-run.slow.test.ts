@@ -1,5 +1,5 @@
 // @module-tag own-process
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -49,6 +49,7 @@ describe('a run that does not fit in the heap', () => {
     expect(said).toContain("but Node's heap will run short after about");
     expect(said).toMatch(/Node's heap ran short, so the load ended after .* of 8 h/);
     expect(exitCode).toBe(0);
+    expect(JSON.parse(readFileSync(join(results, 'latest/results.json'), 'utf8'))).toMatchObject({ shortage: 'heap' });
     expect(statSync(join(results, 'latest/report.html')).size).toBeGreaterThan(0);
   });
 });

@@ -136,7 +136,7 @@ function headlinesOf(results: StoredResults): Pick<RunRow, 'headline' | 'namedHe
 
 function measurementsOf(results: StoredResults, plan: StoredPlan) {
   const { operations, faults, durationMs, interrupted, rounds, figures } = results;
-  const hasFullLoad = !interrupted && !hasEndedEarly(results);
+  const hasFullLoad = !interrupted && !hasEndedEarly(results) && results.shortage === undefined;
   return {
     operations: operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
     faults: faults.length,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { RESOURCES } from '../../src/history/notes.js';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { testResultSchema } from './app-tests.js';
@@ -344,6 +345,8 @@ export const resultsSchema = z.object({
   endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
   /** The length of the load in milliseconds, if a check during the run found a violation and ended it. */
   shortenedToMs: z.number().exactOptional(),
+  /** What ran short, if the load was ended so that its history could still be judged. */
+  shortage: z.enum(RESOURCES).exactOptional(),
   /** The wall-clock duration of the whole run and of its check, in milliseconds. */
   durationMs: z.number(),
   checkMs: z.number(),

@@ -132,7 +132,7 @@ export const VIOLATED = 'violated';
 
 /** The runner's note that the load ends because a longer history could not be judged. Its value is a `Resource`. */
 export const SHORTAGE = 'shortage';
-const RESOURCES = ['memory', 'heap', 'disk'] as const;
+export const RESOURCES = ['memory', 'heap', 'disk'] as const;
 export type Resource = (typeof RESOURCES)[number];
 
 /** The resource that has ended the load, and when. */

@@ -1,6 +1,6 @@
 import { EXIT } from '../../../src/errors.js';
 import type { History } from '../../../src/history/history.js';
-import { limitsIn } from '../../../src/history/notes.js';
+import { limitsIn, shortageIn } from '../../../src/history/notes.js';
 import type { Checker, CheckResult } from '../../../src/plugin/checker.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
@@ -185,7 +185,12 @@ function resultsOf(
       ...checkWarnings(judgement, recorded, endedEarly, isShortInVain),
     ],
     interrupted: facts.interrupted,
-    ...defined({ zeroWallMs: facts.zeroWallMs, endedEarly, shortenedToMs }),
+    ...defined({
+      zeroWallMs: facts.zeroWallMs,
+      endedEarly,
+      shortenedToMs,
+      shortage: shortageIn(history.notes)?.resource,
+    }),
     durationMs: Math.round(facts.durationMs),
   };
 }
