@@ -28,6 +28,8 @@ export interface Guarantee {
   readonly checkers: readonly CheckerRef[];
   /** The same check on a history in columns, which lets a file have millions of operations. */
   readonly checkTable?: (table: OpTable, options: CheckOptions) => Promise<CheckResult>;
+  /** Set if its checkers keep an object for each operation of a run, and so need far more memory. */
+  readonly keepsObjects?: boolean;
 }
 
 /** A kind of object, with its own guarantee and the promises that a system may make in its place. */
@@ -75,6 +77,7 @@ const REGISTERS: Pick<ModelRow, 'promises' | 'violation'> = {
       {
         sentence,
         checkers: [{ checker: 'consistency', options: { level } }],
+        keepsObjects: true,
         checkTable: async (table, limits) => {
           const options = withDeadline(limits);
           const judge = (meant: readonly Operation[]): CheckResult => judgeLevel(level as Level, meant, options);
@@ -175,6 +178,7 @@ function bankRow(name: string, rule: string): ModelRow {
   const guarantee = {
     sentence: `Every read showed the same total${rule}.`,
     checkers: [{ checker: 'bank', options: { model: name } }],
+    keepsObjects: true,
   };
   return {
     name,

@@ -2,6 +2,7 @@ import type { Workload } from '../../src/plugin/workload.js';
 import { readJournal, type JournalOptions, type ReadJournal } from '../formats/read-journal.js';
 import { workloads } from '../registry/built-ins.js';
 import { modelFor } from '../registry/models.js';
+import { hasPluginOf } from '../registry/registered.js';
 import type { StoredPlan } from '../store/schema.js';
 
 /** Reads the history of a run into the kind of table that its checkers work on. See `readJournal`. */
@@ -20,4 +21,11 @@ function stepsOf(workload: Workload | undefined): JournalOptions['steps'] {
     if (transactions) return { ...transactions, initial: 'checker' in ref ? ref.options?.init : undefined };
   }
   return undefined;
+}
+
+/** Whether the checkers of a run may keep an object for each operation, as those of a plug-in are free to. */
+export function mayKeepObjects({ workload, promise = '' }: Pick<StoredPlan, 'workload' | 'promise'>): boolean {
+  if (hasPluginOf('workload', 'checker')) return true;
+  const rows = (workloads[workload]?.checkers ?? []).flatMap((ref) => modelFor(ref) ?? []);
+  return rows.some((row) => (row.promises[promise] ?? row).keepsObjects === true);
 }

@@ -1,5 +1,7 @@
+// @module-tag own-process
 import { describe, expect, it } from 'vitest';
 import type { Op } from '../../src/history/op.js';
+import { mayKeepObjects } from './read-run.js';
 import { roomWith } from './record/room.js';
 import { shortageWarnings, tooLongText } from '../analysis/room-words.js';
 
@@ -16,8 +18,8 @@ describe('a plan that may not fit', () => {
     [{ disk: 5e8 }, false, /disk space will run short after about 1 h 51 min\..*free some space, or lower --rate\.$/],
     [{ memory: 1e9 }, false, /but memory will run short .* with --runs\.$/],
     [{}, true, /but Node's heap will run short .*--max-old-space-size/],
-  ])('is told what runs short with %j', (spare, hasPlugin, words) => {
-    const text = tooLongText(NIGHT, roomWith({ ...AMPLE, ...spare }, 0, hasPlugin));
+  ])('is told what runs short with %j', (spare, keepsObjects, words) => {
+    const text = tooLongText(NIGHT, roomWith({ ...AMPLE, ...spare }, 0, keepsObjects));
     expect(text).toContain('a history of 1.7 GB');
     expect(text).toMatch(words);
   });
@@ -47,4 +49,11 @@ it('says how much of the load a verdict covers', () => {
   const notes = [note(5e9, 'phase', 'load'), note(5e9 + 3 * 3600e9, 'shortage', 'memory')];
   expect(shortageWarnings(notes.slice(0, 1), NIGHT)).toEqual([]);
   expect(shortageWarnings(notes, NIGHT)[0]).toMatch(/^memory ran short, so the load ended after 3 h of 8 h, and/);
+});
+
+it('expects more memory of the checkers that keep objects', () => {
+  expect(mayKeepObjects({ workload: 'register' })).toBe(false);
+  expect(mayKeepObjects({ workload: 'list-append', promise: 'read-committed' })).toBe(false);
+  expect(mayKeepObjects({ workload: 'register', promise: 'sequential' })).toBe(true);
+  expect(mayKeepObjects({ workload: 'bank' })).toBe(true);
 });

@@ -14,7 +14,6 @@ import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { limitsFor } from '../registry/models.js';
-import { hasPluginOf } from '../registry/registered.js';
 import { verdictOf, type RunVerdict } from '../report/batch.js';
 import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -35,7 +34,7 @@ import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/target.js';
-import { readRunHistory } from './read-run.js';
+import { mayKeepObjects, readRunHistory } from './read-run.js';
 import { LEFTOVER_MARK, requestedNeeds, type RunSinks } from './record/provision.js';
 import { roomWith, spareIn } from './record/room.js';
 import {
@@ -109,7 +108,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const { folder, plan, run, log, finish, crash } = createRun(draft, options, { id: started?.runId, ...setup });
   const runId = run.id;
   if (!silent) notice(context, headerText(plan, folder, runId));
-  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0, hasPluginOf('workload', 'checker')));
+  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0, mayKeepObjects(plan)));
   if (tooLong !== undefined) warn(context, [tooLong]);
 
   const trace: TraceEvent[] = [];

@@ -11,11 +11,11 @@ import { lagCheckers } from '../judge/lag-advice.js';
 import { termCheckers } from '../judge/term-findings.js';
 import { partsOf } from '../plan/target.js';
 import { isBuiltInWorkload } from '../../registry/built-ins.js';
-import { hasPluginOf } from '../../registry/registered.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import type { EventLog } from '../record/event-log.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
+import { mayKeepObjects } from '../read-run.js';
 import { RoomWatch } from '../record/room-watch.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
@@ -69,7 +69,7 @@ async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSig
   await using interim = isChecked ? new InterimThread(plan) : undefined;
   const suspectedLag = suspectedLagOf(plan, interim);
   const isStored = existsSync(join(sinks.runDir, FILES.history));
-  const room = isStored ? new RoomWatch(sinks.runDir, hasPluginOf('workload', 'checker')) : undefined;
+  const room = isStored ? new RoomWatch(sinks.runDir, mayKeepObjects(plan)) : undefined;
   return await recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal);
 }
 

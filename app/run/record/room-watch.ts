@@ -13,7 +13,7 @@ export class RoomWatch {
 
   constructor(
     private readonly dir: string,
-    private readonly hasPlugin: boolean,
+    private readonly keepsObjects: boolean,
   ) {}
 
   /**
@@ -24,7 +24,7 @@ export class RoomWatch {
     if (nowMs() < this.#nextLookMs) return undefined;
     this.#nextLookMs = nowMs() + LOOK_MS;
     const historyBytes = statSync(join(this.dir, FILES.history), { throwIfNoEntry: false })?.size ?? 0;
-    const { bytes, resource } = roomWith(spareIn(this.dir), historyBytes, this.hasPlugin);
+    const { bytes, resource } = roomWith(spareIn(this.dir), historyBytes, this.keepsObjects);
     return historyBytes > bytes ? resource : undefined;
   }
 }

@@ -13,9 +13,9 @@ export interface Room {
   readonly resource: Resource;
 }
 
-/** What judging takes for each byte of a history. A plug-in's checker may ask for an object for each event. */
-const USUAL_NEEDS = { memory: 1.5, heap: 0.75 };
-const PLUGIN_NEEDS = { memory: 5, heap: 4 };
+/** What judging takes for each byte of a history. */
+const NEEDS_OF_TABLE = { memory: 1.5, heap: 0.75 };
+const NEEDS_OF_OBJECTS = { memory: 6, heap: 4 };
 /** The final reads and the report need some of the disk too. */
 const DISK_NEED = 1.25;
 /** A history of this size is judged in little more than an empty one, so ending its load would not help. */
@@ -25,9 +25,9 @@ const HEAP_SHARE = 0.75;
 /** The part of the heap's limit that is reserved for young objects. */
 const YOUNG_BYTES = 48 * 2 ** 20;
 
-/** `historyBytes` is the part that has been written already. `hasPlugin` if one defines a workload or a checker. */
-export function roomWith(spare: Spare, historyBytes: number, hasPlugin: boolean): Room {
-  const needs = hasPlugin ? PLUGIN_NEEDS : USUAL_NEEDS;
+/** `historyBytes` is the part that has been written already. For `keepsObjects`, see `mayKeepObjects`. */
+export function roomWith(spare: Spare, historyBytes: number, keepsObjects: boolean): Room {
+  const needs = keepsObjects ? NEEDS_OF_OBJECTS : NEEDS_OF_TABLE;
   const rooms: readonly Room[] = [
     { resource: 'memory', bytes: Math.max(SMALL_BYTES, spare.memory / needs.memory) },
     { resource: 'disk', bytes: Math.max(SMALL_BYTES, (historyBytes + spare.disk) / DISK_NEED) },
