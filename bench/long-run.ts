@@ -15,7 +15,7 @@ const MODELS: Readonly<Record<string, string>> = { register: 'cas-register', app
 
 /**
  * Judges and reports a long run with many faults, and checks its history as a file. The run repeats a short one.
- * Options: `--from=RUN` for a stored run to repeat, `--operations=N`, `--violated`, and `--keep=FOLDER`, which only
+ * Options: `--from=RUN` for a stored run of register, set, queue or list-append to repeat, `--operations=N`, `--violated`, and `--keep=FOLDER`, which only
  * writes the long run there.
  */
 export async function benchLongRun(): Promise<void> {
