@@ -15,8 +15,8 @@ const MODELS: Readonly<Record<string, string>> = { register: 'cas-register', app
 
 /**
  * Judges and reports a long run with many faults, and checks its history as a file. The run repeats a short one.
- * Options: `--from=RUN` for a stored run of register, set, queue or list-append to repeat, `--operations=N`, `--violated`, and `--keep=FOLDER`, which only
- * writes the long run there.
+ * `--from=RUN` names a stored run of register, set, queue or list-append to repeat. Other options are `--operations=N`,
+ * `--violated`, and `--keep=FOLDER`, which only writes the long run there.
  */
 export async function benchLongRun(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
