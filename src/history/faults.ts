@@ -119,12 +119,15 @@ interface RecordedFaults {
   readonly failed: readonly FailedFault[];
 }
 
+/** A plug-in may pass a copy of a history, which has only its arrays. */
+type AnyHistory = Pick<History, 'operations'> & Partial<Pick<History, 'noteOperations'>>;
+
 /** The results of `faultsOf`. Nearly every checker asks for them. */
-const RECORDED = new WeakMap<History, Map<TraitsByNemesis | undefined, RecordedFaults>>();
+const RECORDED = new WeakMap<AnyHistory, Map<TraitsByNemesis | undefined, RecordedFaults>>();
 
 /** Returns the faults of a history in start order, and the failed attempts. `traits` comes from the run's plan. */
 export function faultsOf(
-  history: History,
+  history: AnyHistory,
   traits?: TraitsByNemesis,
 ): { readonly faults: readonly RecordedFault[]; readonly failed: readonly FailedFault[] } {
   const byTraits = RECORDED.get(history) ?? new Map<TraitsByNemesis | undefined, RecordedFaults>();
@@ -134,8 +137,8 @@ export function faultsOf(
   return { faults: [...known.faults], failed: [...known.failed] };
 }
 
-function recordedFaults(history: History, traits: TraitsByNemesis | undefined): RecordedFaults {
-  const { faults, failed } = trackFaults(history.noteOperations);
+function recordedFaults(history: AnyHistory, traits: TraitsByNemesis | undefined): RecordedFaults {
+  const { faults, failed } = trackFaults(history.noteOperations ?? history.operations);
   return { faults: faults.flatMap((fault) => recordedFault(fault, traits) ?? []), failed: failed.map(failedFault) };
 }
 

@@ -301,7 +301,7 @@ export function tableOf(operations: readonly Operation[]): OpTable {
 }
 
 /** Like `tableOf`, with a given builder. */
-export function tableBy(builder: TableBuilder, operations: readonly Operation[]): OpTable {
+export function tableBy(builder: Pick<TableBuilder, 'add' | 'build'>, operations: readonly Operation[]): OpTable {
   const clients = operations.filter(({ invoke }) => isClientOp(invoke));
   // Give each operation its own process, because in a partial history one process may have several open operations.
   const ends = clients.flatMap(({ completion }, row) => (completion === undefined ? [] : [{ row, completion }]));

@@ -50,11 +50,12 @@ export class Circumstances {
     this.#places = places;
   }
 
-  /** Records a client's event. `node` is 0 if it names none, and `marks` comes from `marksOf`. */
-  record(index: number, time: number, node: number, marks: number): void {
+  /** Records a client's event. `node` is 0 if it names none, and `marks` is from `marksOf`, or true if routed. */
+  record(index: number, time: number, node: number, marks: number | boolean = 0): void {
     if (index >= this.#times.length) this.expect(2 * index);
     this.#times[index] = time;
-    if (node > 0 || marks > 0) this.#places[index] = (node << MARK_BITS) | marks;
+    const place = (node << MARK_BITS) | Number(marks);
+    if (place > 0) this.#places[index] = place;
   }
 
   add(op: Op, isClient: boolean): void {
