@@ -51,6 +51,12 @@ describe('a history in a table', () => {
     });
   });
 
+  it('keeps its arrays in a copy', () => {
+    forHistories((history, ops) => {
+      expect(structuredClone(history)).toEqual({ ops, operations: History.from(ops).operations });
+    });
+  });
+
   it('tells the times and the kind of each row', () => {
     forHistories((history, ops) => {
       for (const [row, { invoke, completion }] of History.from(ops).clientOperations().entries()) {

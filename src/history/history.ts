@@ -26,7 +26,9 @@ export class History {
   /** By row: 0 until it is known, and then 1 for a read and 2 for a write. */
   #changes: Uint8Array | undefined;
 
-  private constructor() {}
+  private constructor() {
+    Object.defineProperties(this, OWN_ARRAYS);
+  }
 
   /**
    * Pairs invocations with completions. Throws FaultlineError `history-pairing` (usage) if a completion has no
@@ -175,6 +177,19 @@ export class History {
     const isFound = position < this.table.events.length && this.#indexAt(position) === index;
     return isFound ? position : undefined;
   }
+}
+
+/** A plug-in may copy a history with `{ ...history }` or send it to a thread, and finds these two in the copy. */
+const OWN_ARRAYS: PropertyDescriptorMap = { ops: ownGetter('ops'), operations: ownGetter('operations') };
+
+function ownGetter(name: 'ops' | 'operations'): PropertyDescriptor {
+  return {
+    enumerable: true,
+    configurable: true,
+    get(this: History) {
+      return Reflect.get(History.prototype, name, this);
+    },
+  };
 }
 
 function allRows(size: number): Int32Array {
