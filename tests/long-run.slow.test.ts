@@ -42,7 +42,8 @@ describe('a run that does not fit in the heap', () => {
   it('is warned of, and ends its load with a verdict', async () => {
     const results = join(folder, 'short-of-heap');
     const argv = ['test', '--cluster', 'sim', '--time', '8h', '--seed', '1', '--results', results];
-    const { exitCode, stderr } = await execa(process.execPath, ['--max-old-space-size=64', BIN, ...argv], {
+    const heap = ['--max-old-space-size=64', '--max-semi-space-size=64'];
+    const { exitCode, stderr } = await execa(process.execPath, [...heap, BIN, ...argv], {
       reject: false,
     });
     const said = stderr.replaceAll(/\s+/g, ' ');

@@ -22,8 +22,9 @@ const DISK_NEED = 1.25;
 const SMALL_BYTES = 10e6;
 /** Beyond this share of the heap's limit, Node.js spends most of its time collecting garbage. */
 const HEAP_SHARE = 0.75;
-/** The part of the heap's limit that is reserved for young objects. */
+/** The part of the heap's limit that is reserved for young objects, at least. */
 const YOUNG_BYTES = 48 * 2 ** 20;
+const OLD_SPACE_FLAG = /--max[-_]old[-_]space[-_]size=(\d+)/g;
 
 /** `historyBytes` is the part that has been written already. For `keepsObjects`, see `mayKeepObjects`. */
 export function roomWith(spare: Spare, historyBytes: number, keepsObjects: boolean): Room {
@@ -52,5 +53,12 @@ function spareMemory(): number {
 function spareHeap(): number {
   const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('new_'));
   const usedBytes = old.reduce((sum, space) => sum + space.space_used_size, 0);
-  return HEAP_SHARE * (getHeapStatistics().heap_size_limit - YOUNG_BYTES) - usedBytes;
+  return HEAP_SHARE * oldSpaceLimit() - usedBytes;
+}
+
+/** V8 tells only the limit of the whole heap. If the flag makes that small, most of it may be for young objects. */
+function oldSpaceLimit(): number {
+  const flags = `${process.env['NODE_OPTIONS'] ?? ''} ${process.execArgv.join(' ')}`;
+  const [, mebibytes] = [...flags.matchAll(OLD_SPACE_FLAG)].at(-1) ?? [];
+  return Number(mebibytes) * 2 ** 20 || getHeapStatistics().heap_size_limit - YOUNG_BYTES;
 }
