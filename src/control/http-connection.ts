@@ -16,8 +16,8 @@ interface Pending {
 }
 
 /**
- * A connection for one HTTP request at a time. It does without `node:http` and streams, which take several times as
- * much processor time as all the rest of an operation. It does not keep the process alive.
+ * A connection for one HTTP request at a time. It does not keep the process alive. It uses no library, because a small
+ * request takes twice the processor time with undici's `dispatch`, and nearly three times with `node:http`.
  */
 export class HttpConnection {
   readonly #socket: Socket;
