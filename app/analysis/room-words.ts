@@ -27,10 +27,12 @@ export function tooLongText(
 ): string | undefined {
   const bytes = (rate * timeMs * OPERATION_BYTES) / 1000;
   if (bytes <= room.bytes) return undefined;
-  const minutes = Math.max(1, Math.floor((timeMs * room.bytes) / bytes / 60_000));
+  const fittingMs = Math.max(0, (timeMs * room.bytes) / bytes);
+  const unitMs = fittingMs < 60_000 ? 1000 : 60_000;
+  const roughMs = unitMs * Math.floor(fittingMs / unitMs);
   return (
     `at its full rate, this load writes a history of ${showBytes(bytes)}, but ${NAMES[room.resource]} will run short ` +
-    `after about ${formatDuration(minutes * 60_000)}. The load then ends, and gets the verdict so far. ` +
+    `after about ${formatDuration(roughMs)}. The load then ends, and gets the verdict so far. ` +
     adviceFor(room.resource)
   );
 }

@@ -14,11 +14,16 @@ describe('a plan that may not fit', () => {
     expect(tooLongText({ ...NIGHT, rate: 0 }, roomWith({ ...AMPLE, disk: 1e8 }, 0, false))).toBeUndefined();
   });
 
+  it('gets the time in seconds if less than a minute fits', () => {
+    const room = roomWith({ ...AMPLE, disk: 2e7 }, 0, false);
+    expect(tooLongText({ rate: 5000, timeMs: 60_000 }, room)).toContain('after about 10 s.');
+  });
+
   it.each([
     [{ disk: 5e8 }, false, /disk space will run short after about 1 h 51 min\..*free some space, or lower --rate\.$/],
     [{ memory: 1e9 }, false, /but memory will run short .* with --runs\.$/],
     [{}, true, /but Node's heap will run short .*--max-old-space-size/],
-  ])('is told what runs short with %j', (spare, keepsObjects, words) => {
+  ])('gets a warning that names the scarce resource, given %j', (spare, keepsObjects, words) => {
     const text = tooLongText(NIGHT, roomWith({ ...AMPLE, ...spare }, 0, keepsObjects));
     expect(text).toContain('a history of 1.7 GB');
     expect(text).toMatch(words);
