@@ -211,7 +211,8 @@ async function measure({ model, events, share, forms }: Part, length: number, di
     if (isPacked) writeFileSync(fileOf(n), gzipSync(readFileSync(fileOf(n))));
   }
   const runs = forms.map(({ isKeyed, isPiped }, n) => () => {
-    const args = ['check', isPiped ? '-' : fileOf(n), '--model', model, ...(isKeyed ? ['--keyed'] : [])];
+    const args = ['check', isPiped ? '-' : fileOf(n), '--model', model];
+    if (isKeyed) args.push('--keyed');
     return runCommand(args, isPiped && fileOf(n));
   });
   const all = await inTurn(Number(optionOf('rounds') ?? 3), runs);

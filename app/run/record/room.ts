@@ -59,6 +59,8 @@ function spareHeap(): number {
 /** V8 tells only the limit of the whole heap. If the flag makes that small, most of it may be for young objects. */
 function oldSpaceLimit(): number {
   const flags = `${process.env['NODE_OPTIONS'] ?? ''} ${process.execArgv.join(' ')}`;
-  const [, mebibytes] = [...flags.matchAll(OLD_SPACE_FLAG)].at(-1) ?? [];
-  return Number(mebibytes) * 2 ** 20 || getHeapStatistics().heap_size_limit - YOUNG_BYTES;
+  const lastFlag = [...flags.matchAll(OLD_SPACE_FLAG)].at(-1);
+  const mebibytes = Number(lastFlag?.[1] ?? 0);
+  if (mebibytes > 0) return mebibytes * 2 ** 20;
+  return getHeapStatistics().heap_size_limit - YOUNG_BYTES;
 }
