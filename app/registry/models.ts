@@ -35,7 +35,7 @@ export type TimedLimits = JudgeLimits & { readonly deadline: Deadline };
 
 export const DEFAULT_LIMITS: JudgeLimits = { timeLimitMs: 60_000, memoryLimitBytes: 2 * 1024 ** 3 };
 
-/** A run's history gets the default time once for each this many bytes, because nobody can raise its limit at night. */
+/** A run gets the default time limit for every 100 MB of history, because `test` has no option to raise it. */
 const BYTES_PER_LIMIT = 100e6;
 
 /** The default limits for a run whose history has this size. */

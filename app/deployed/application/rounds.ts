@@ -16,7 +16,7 @@ export interface RoundStore {
 
 /**
  * Rounds in the order in which they began. A night has a million of them, so the list holds only their keys, and each
- * pass builds the rounds anew. Compare rounds by their keys, never by identity.
+ * pass builds new objects for them. Compare rounds by their keys, never by identity.
  */
 export class Rounds implements Iterable<Round> {
   constructor(

@@ -275,7 +275,7 @@ export class Progress {
   }
 }
 
-/** Nobody can read a night in seconds. */
+/** Shows up to 20 minutes in seconds, and a longer time in minutes and hours. */
 function timeText(ms: number): string {
   return ms <= LONGEST_IN_SECONDS_MS ? showTime(ms * NS_PER_MS, 0) : formatDuration(ms);
 }

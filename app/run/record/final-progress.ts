@@ -17,7 +17,7 @@ export interface FinalLimits {
   readonly mostMs: number;
 }
 
-const NOBODY: readonly Op['process'][] = [];
+const NO_PROCESSES: readonly Op['process'][] = [];
 
 /** Follows which keys a final phase has reached, so that it can go on for as long as it reaches new ones. */
 export class FinalProgress {
@@ -39,7 +39,7 @@ export class FinalProgress {
     private readonly keys: readonly Key[],
     private readonly hasLongKeys = false,
   ) {
-    for (const key of keys) this.#processes.set(key, NOBODY);
+    for (const key of keys) this.#processes.set(key, NO_PROCESSES);
   }
 
   /** Counts the successes of these operations. */
@@ -56,7 +56,7 @@ export class FinalProgress {
 
   /** The keys on which nothing has succeeded. */
   get unread(): readonly Key[] {
-    return this.keys.filter((key) => this.#processes.get(key) === NOBODY);
+    return this.keys.filter((key) => this.#processes.get(key) === NO_PROCESSES);
   }
 
   /** Follows the operations, and ends them when their time is over. */

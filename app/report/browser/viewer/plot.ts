@@ -198,7 +198,7 @@ export function drawFaultBands(plot: Plot, top = 0): void {
   pen.globalAlpha = 1;
 }
 
-/** Whether the time axis is so long that it is labeled in minutes and hours. */
+/** Whether the time axis is labeled in minutes and hours instead of seconds. */
 export function isInMinutes(view: Seen): boolean {
   return view.axis.length(view) > MOST_SECONDS * 1e6;
 }
