@@ -16,7 +16,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
-import { bearable, nodesInScope } from '../../src/internal.js';
+import { bearable, nodesInScope, restoringMs } from '../../src/internal.js';
 import { comebackOf, comebackWords, evidenceOf, killForSure, NodeFault, type Findings } from '../shared/node-fault.js';
 
 /** The timeout for one membership change under other faults. Systems that start slowly get more time. */
@@ -135,7 +135,7 @@ class MembersFault extends NodeFault<FaultStart & z.infer<typeof PARAMETERS>, St
 
   #withinRestoreTime(signal: AbortSignal): AbortSignal {
     const restoreMs = this.run.system.members?.restoreMs ?? RESTORE_MS;
-    return this.run.clock.within(restoreMs + this.#slowStartsMs, signal);
+    return this.run.clock.within(restoreMs + this.#slowStartsMs + restoringMs(this.run, this.held.size), signal);
   }
 
   async #restartRemoved(): Promise<void> {

@@ -1,5 +1,5 @@
 import { messageOf } from '../errors.js';
-import type { System } from './system.js';
+import type { Run, System } from './system.js';
 
 type Limits = Pick<System, 'recoveryMs' | 'startMs' | 'statusMs'>;
 
@@ -26,6 +26,23 @@ export function slowStartMs(system: Limits): number {
  */
 export function recoveryLimitMs({ recoveryMs = RECOVERY_MS, startMs = 0 }: Limits): number {
   return Math.max(recoveryMs, startMs);
+}
+
+/** A new member may take this share of the run so far to fetch what has been written. */
+const CATCH_UP_SHARE = 0.05;
+
+/**
+ * Returns the extra time for a node that joins with an empty disk after `elapsedMs` of a run, in milliseconds. With a
+ * fixed limit, every attempt of a long run would be cut short, and the next would begin with an empty disk again.
+ */
+export function catchUpMs({ cluster, clock }: Pick<Run, 'cluster' | 'clock'>, elapsedMs = clock.now() / 1e6): number {
+  const isSimulated = cluster.exchange !== undefined;
+  return isSimulated ? 0 : 1000 * Math.floor((CATCH_UP_SHARE * elapsedMs) / 1000);
+}
+
+/** Like `catchUpMs`, for restoring the members. That has room for three attempts at each of these nodes. */
+export function restoringMs(run: Pick<Run, 'cluster' | 'clock'>, nodes: number, elapsedMs?: number): number {
+  return 3 * nodes * catchUpMs(run, elapsedMs);
 }
 
 /** A fault lasts up to this many times the requested length. */

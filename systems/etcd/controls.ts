@@ -18,7 +18,6 @@ import { get, put } from './store.js';
 
 const TRANSFER_MS = 3000;
 /** If a new member's first proposal is lost, it waits 7 s before the next. */
-const JOIN_MS = 15_000;
 const ATTEMPT_MS = 2000;
 
 const memberSchema = z.object({ ID: z.string(), name: z.string().default(''), peerURLs: z.array(z.string()) });
@@ -108,7 +107,8 @@ async function bootstrap(node: Node, seats: readonly Seat[], run: Run, signal: A
     put(gateway, `${namespaceOf(run)}/joined`, node.name, clock.within(ATTEMPT_MS, signal));
   const serves = (): Promise<boolean> => at(node, cluster.nodes, write).then(Boolean, () => false);
   await node.withOneOff?.(changes, async () => {
-    await waitUntil(`a write at ${labelOf(node)}`, serves, { clock, timeoutMs: JOIN_MS, intervalMs: 100, signal });
+    // The signal has the limit, which grows with the log that the member must fetch.
+    await waitUntil(`a write at ${labelOf(node)}`, serves, { clock, timeoutMs: Infinity, intervalMs: 100, signal });
   });
 }
 

@@ -53,6 +53,20 @@ it.each([
   expect(events).toEqual(order);
 });
 
+it('gives a new member more time to catch up the longer the run has lasted', async () => {
+  const catchingUp = (usual: MemberCalls): Partial<MemberCalls> => ({
+    add: async (node, via, run, signal) => {
+      await run.clock.sleep(25_000, signal);
+      await usual.add(node, via, run, signal);
+    },
+  });
+  await expect(cluster(catchingUp).add()).rejects.toThrow('members.add failed');
+  const { add, events, run } = cluster(catchingUp);
+  await run.clock.sleep(600_000);
+  await add();
+  expect(events).toEqual(['remove', 'wipe', 'start', 'add']);
+});
+
 describe('a node keeps its data', () => {
   it.each<[string, Partial<MemberCalls>, string]>([
     ['fails', { remove: refuse }, 'members.remove failed via n1: refused'],

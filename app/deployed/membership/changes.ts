@@ -2,7 +2,7 @@ import { labelOf, type Node } from '../../../src/control/cluster.js';
 import { isReplicated } from '../../../src/control/tiers.js';
 import { messageOf } from '../../../src/errors.js';
 import type { MemberCalls } from '../../../src/plugin/known-database.js';
-import { startLimitMs } from '../../../src/plugin/limits.js';
+import { catchUpMs, startLimitMs } from '../../../src/plugin/limits.js';
 import type { Members, Run } from '../../../src/plugin/system.js';
 import { whoLeads } from '../../../src/plugin/who-leads.js';
 import { retry } from '../../../src/time/retry.js';
@@ -167,7 +167,7 @@ export class MemberChanges implements Members {
     if (this.calls.addsBeforeStart === true) await this.#announce(node, via, run, signal);
     await start(node, run, signal);
     if (this.calls.addsBeforeStart !== true) await this.#announce(node, via, run, signal);
-    await persist(run, run.clock.within(CALL_MS.add, signal), async () => {
+    await persist(run, run.clock.within(limitMs('add', run), signal), async () => {
       const views = await Promise.all([this.#isListed(node, via, run, signal), this.#isListed(via, node, run, signal)]);
       if (views.includes(false)) throw new Error(`${labelOf(via)} and ${labelOf(node)} do not list each other`);
     });
@@ -215,16 +215,20 @@ export class MemberChanges implements Members {
   async #call<T>(
     name: keyof typeof CALL_MS,
     via: Node,
-    { clock }: Run,
+    run: Run,
     signal: AbortSignal,
     call: (limit: AbortSignal) => Promise<T>,
   ): Promise<T> {
     signal.throwIfAborted();
-    const limit = clock.within(CALL_MS[name], signal);
+    const limit = run.clock.within(limitMs(name, run), signal);
     return heeding(limit, call(limit)).catch((cause: unknown) => {
       throw new Error(`members.${name} failed via ${labelOf(via)}: ${messageOf(cause)}`, { cause });
     });
   }
+}
+
+function limitMs(call: keyof typeof CALL_MS, run: Run): number {
+  return CALL_MS[call] + (call === 'add' ? catchUpMs(run) : 0);
 }
 
 /** The nodes of the same tier, including this one. */

@@ -1,7 +1,8 @@
 import { clientNodes } from '../../../src/control/cluster.js';
 import { messageOf } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
-import { startLimitMs } from '../../../src/plugin/limits.js';
+import { minoritySize } from '../../../src/control/grudges.js';
+import { restoringMs, startLimitMs } from '../../../src/plugin/limits.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { retry } from '../../../src/time/retry.js';
@@ -50,8 +51,9 @@ function isHurried(recording: Recording, nemesis: string): boolean {
 }
 
 function healLimitMs({ run, activity, slowStartsMs }: Recording): number {
-  const restoreMs = activity.hasFault('members') ? run.system.members?.restoreMs : undefined;
-  return Math.max(HEAL_MS, restoreMs ?? 0) + slowStartsMs;
+  if (!activity.hasFault('members')) return HEAL_MS + slowStartsMs;
+  const restoreMs = Math.max(HEAL_MS, run.system.members?.restoreMs ?? 0);
+  return restoreMs + slowStartsMs + restoringMs(run, minoritySize(run.cluster.nodes.length));
 }
 
 /** Lets the system finish its failovers, so that the final reads see which writes survived them. */

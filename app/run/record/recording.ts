@@ -6,7 +6,7 @@ import { isRunnerNote, LIMITS, PROGRESS, SHORTAGE, type LimitsNote, type Phase }
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
-import { slowStartMs } from '../../../src/plugin/limits.js';
+import { restoringMs, slowStartMs } from '../../../src/plugin/limits.js';
 import type { FaultEnd, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
@@ -138,6 +138,13 @@ export class Recording {
     return (this.run.clock.now() - this.#loadNs) / NS_PER_MS;
   }
 
+  /** The timeout of a call to a nemesis. New members may have to catch up with the whole load. */
+  get #nemesisCallMs(): number {
+    const { plan, run } = this;
+    const joining = plan.nemeses.includes('members') ? plan.nodes : 0;
+    return CALL_MS + this.slowStartsMs + restoringMs(run, joining, plan.timeMs);
+  }
+
   /** How long a client waits for an answer. */
   get answerMs(): number {
     return this.limits?.requestMs ?? this.plan.callTimeoutMs;
@@ -209,7 +216,7 @@ export class Recording {
         return this.recorder.record(final === undefined ? event : { ...event, final });
       },
       // An administrative call has its own timeout, which must expire first.
-      nemesisTimeoutMs: CALL_MS + this.slowStartsMs + (this.plan.adminTimeoutMs ?? 0),
+      nemesisTimeoutMs: this.#nemesisCallMs + (this.plan.adminTimeoutMs ?? 0),
       signal: this.halted,
     });
     this.run.cluster.lost?.throwIfAborted();
@@ -222,7 +229,7 @@ export class Recording {
     const event = { process: `nemesis/${name}`, ...call };
     // After a violation, the members of a copy may never be restored.
     const over = this.changesMembersOfCopy(name) && call.f === 'stop' ? this.#haltedOrProven : this.halted;
-    const signal = this.run.clock.within(CALL_MS + this.slowStartsMs, over);
+    const signal = this.run.clock.within(this.#nemesisCallMs, over);
     this.recorder.record({ ...event, type: 'invoke' });
     const outcome = await heeding(
       signal,
