@@ -8,7 +8,7 @@ const BLOCK_EVENTS = 1000;
 const UNPACKED_EVENTS = 100_000;
 const FASTEST = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 } };
 
-/** The clients' events of a stretch of the run, as objects or as compressed lines of JSON. */
+/** The clients' events of a stretch of the run, as objects or as compressed lines. See `packed`. */
 type Block = Op[] | Uint8Array;
 
 /** Where the events of a key are. */
@@ -56,8 +56,11 @@ export class EventLog {
   *eventsOn(keys: Iterable<Key | undefined>): Generator<Op> {
     const wanted = new Set(keys);
     const blocks = new Set([...wanted].flatMap((key) => this.#byKey.get(key)?.blocks ?? []));
-    for (const block of [...blocks].sort((a, b) => a - b))
-      for (const op of this.#eventsIn(block)) if (wanted.has(op.key)) yield op;
+    const labels = new Set([...wanted].map(labelOf));
+    for (const number of [...blocks].sort((a, b) => a - b)) {
+      const block = this.#blocks[number] as Block;
+      yield* Array.isArray(block) ? block.filter(({ key }) => wanted.has(key)) : unpacked(block, labels);
+    }
   }
 
   /** The history with all its notes, but without the operations on other keys. */
@@ -112,13 +115,20 @@ export class EventLog {
   }
 }
 
+function labelOf(key: Key | undefined): string {
+  return jsonOf(key ?? null);
+}
+
+/** Each line has the label of a key, a tab, and the event as JSON. A reader can then skip the other keys unparsed. */
 function packed(events: readonly Op[]): Uint8Array {
-  const lines = events.map((op) => jsonOf(op));
+  const lines = events.map((op) => `${labelOf(op.key)}\t${jsonOf(op)}`);
   // The copy lets go of the larger buffer that zlib has written into.
   return new Uint8Array(brotliCompressSync(lines.join('\n'), FASTEST));
 }
 
-function unpacked(block: Uint8Array): readonly Op[] {
+/** Returns the events of the keys with these labels, by default all. */
+function unpacked(block: Uint8Array, labels?: ReadonlySet<string>): readonly Op[] {
   const lines = brotliDecompressSync(block).toString().split('\n');
-  return lines.map((line) => parseJson(line) as Op);
+  const wanted = lines.filter((line) => labels?.has(line.slice(0, line.indexOf('\t'))) !== false);
+  return wanted.map((line) => parseJson(line.slice(line.indexOf('\t') + 1)) as Op);
 }
