@@ -45,8 +45,8 @@ interface Needs {
 
 export class Confirmation {
   readonly #course: Course;
-  readonly #endNs: number;
-  readonly #unplayedEndNs: number;
+  #endNs: number;
+  #unplayedEndNs: number;
   readonly #attempts = new Map<string, number>();
   readonly #repeated = new Set<Trace>();
   readonly #comparisons = new Map<Test, Comparison>();
@@ -102,8 +102,15 @@ export class Confirmation {
 
   #needsOfAllRounds(tests: readonly Test[]): readonly Needs[] {
     this.caller.called.clear();
+    const { clock } = this.caller.run;
+    const startNs = clock.now();
     const keys = this.caller.director.keys();
-    return this.#needsOf(tests.map((test) => new Comparison(test, this.#roundsOf(test, keys), this.#courseNow)));
+    const comparisons = tests.map((test) => new Comparison(test, this.#roundsOf(test, keys), this.#courseNow));
+    // After a long run, this could use up the time that is meant for playing.
+    const comparingNs = clock.now() - startNs;
+    this.#endNs += comparingNs;
+    this.#unplayedEndNs += comparingNs;
+    return this.#needsOf(comparisons);
   }
 
   /** Leaves out the rounds that had fitted in `base`, which are most of a long run. */
