@@ -24,6 +24,8 @@ const MAX_CALLS = 64;
 /** The scenarios of a test without rules grow with the cube of this number. */
 const MAX_COMPARED_ACTIONS = 60;
 const MAX_TESTS = 100;
+/** A history has room for 255 names of operations. A few are faultline's own. */
+const MAX_ACTION_NAMES = 250;
 const MAX_LEASE_MS = 3_600_000;
 
 export interface Test extends AppTest<unknown> {
@@ -147,6 +149,12 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
   const all = testsOf(exports);
   const names = chosen === undefined ? Object.keys(all) : [...new Set(chosen)];
   const tests = names.map((one) => testOf(one, lookUp('test', one, all), settings.noErrors));
+  const actionNames = new Set(tests.flatMap(({ actions }) => Object.keys(actions)));
+  if (actionNames.size > MAX_ACTION_NAMES)
+    throw mistake(
+      `its actions have ${actionNames.size} different names, but a run can record only ${MAX_ACTION_NAMES}`,
+      'Choose some tests with --tests, or use the same names in several tests.',
+    );
   const retrying = tests.find(({ retry }) => retry);
   if (settings.connect !== undefined && retrying !== undefined)
     throw mistake(
