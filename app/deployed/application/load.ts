@@ -14,7 +14,7 @@ import { mistake } from '../client-file/mistake.js';
 import { addressedIn } from './addressed.js';
 import { Session } from './client.js';
 import { refuseUnusedFunctions, type Commands } from './commands.js';
-import { readAppFile, type AppFile } from './file.js';
+import { isCompared, readAppFile, type AppFile } from './file.js';
 import { aroundTrial } from './trial/started.js';
 import { tryTests } from './trial/trial.js';
 import { workloadOf } from './play/workload.js';
@@ -27,6 +27,8 @@ export interface Application {
   readonly choice: Deployment;
   /** The part of `choice` that a plan does not store. A replay takes it from the file. */
   readonly commands: Commands & Pick<Deployment, 'startEnv' | 'startMs'>;
+  /** Whether a test is compared with its serial orders, which keeps many of its rounds as objects. */
+  readonly keepsRounds: boolean;
   readonly system: DeployedSystem;
   readonly workload: Workload;
   /** Resolves if the tests pass their trial at the nodes with clients. */
@@ -52,6 +54,7 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
       ...commands,
       ...defined({ service, port, neverKill, leaveOut, alsoStart, internet, outside, addressed }),
     },
+    keepsRounds: file.tests.some(isCompared),
     system: systemOf(file, sessionOf),
     workload: workloadOf(file, (run) => sessionOf(run).survey),
     tryOut: (run, _copyId, signal) => inFile(path, () => tryTests(new Session(file, run), signal)),
