@@ -17,7 +17,6 @@ import { at } from './login.js';
 import { get, put } from './store.js';
 
 const TRANSFER_MS = 3000;
-/** If a new member's first proposal is lost, it waits 7 s before the next. */
 const ATTEMPT_MS = 2000;
 
 const memberSchema = z.object({ ID: z.string(), name: z.string().default(''), peerURLs: z.array(z.string()) });
