@@ -7,6 +7,8 @@ it('refuses more names of actions than a history can hold, before any load is sp
     return [`test${test}`, { actions, read: () => 1, always: () => true }] as const;
   };
   const module = { tests: Object.fromEntries(Array.from({ length: 90 }, (_, test) => testOf(test))) };
-  expect(() => readAppFile('app.mjs', module)).toThrow('its actions have 270 different names');
-  expect(readAppFile('app.mjs', module, ['test1']).tests).toHaveLength(1);
+  expect(() => readAppFile('app.mjs', module)).toThrow('its functions have 271 different names');
+  // With read, these have 253 names.
+  const fitting = Object.keys(module.tests).slice(0, 84);
+  expect(readAppFile('app.mjs', module, fitting).tests).toHaveLength(84);
 });

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Endpoint } from '../../../src/control/cluster.js';
 import { isRecord } from '../../../src/history/is-record.js';
+import { MAX_NAMES } from '../../../src/history/table/builder.js';
 import type { AppApi, AppOutcome, AppTest } from '../../../src/plugin/app-tests.js';
 import { defined } from '../../shared/defined.js';
 import { editDistance, guess, lookUp, nearestName } from '../../shared/suggest.js';
@@ -24,8 +25,6 @@ const MAX_CALLS = 64;
 /** The scenarios of a test without rules grow with the cube of this number. */
 const MAX_COMPARED_ACTIONS = 60;
 const MAX_TESTS = 100;
-/** A history has room for 255 names of operations. A few are faultline's own. */
-const MAX_ACTION_NAMES = 250;
 const MAX_LEASE_MS = 3_600_000;
 
 export interface Test extends AppTest<unknown> {
@@ -149,12 +148,7 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
   const all = testsOf(exports);
   const names = chosen === undefined ? Object.keys(all) : [...new Set(chosen)];
   const tests = names.map((one) => testOf(one, lookUp('test', one, all), settings.noErrors));
-  const actionNames = new Set(tests.flatMap(({ actions }) => Object.keys(actions)));
-  if (actionNames.size > MAX_ACTION_NAMES)
-    throw mistake(
-      `its actions have ${actionNames.size} different names, but a run can record only ${MAX_ACTION_NAMES}`,
-      'Choose some tests with --tests, or use the same names in several tests.',
-    );
+  refuseTooManyNames(tests);
   const retrying = tests.find(({ retry }) => retry);
   if (settings.connect !== undefined && retrying !== undefined)
     throw mistake(
@@ -162,6 +156,17 @@ export function readAppFile(path: string, module: Exports, chosen?: readonly str
       'Remove retry, and let the action or its client repeat the request.',
     );
   return { path, ...settings, ...commandsOf(exports), tests };
+}
+
+/** A history has room for a limited number of names. Otherwise the run would fail only after its load. */
+function refuseTooManyNames(tests: readonly Test[]): void {
+  const names = new Set(tests.flatMap(functionsOf));
+  if (tests.some(({ setup }) => setup !== undefined)) names.add(SETUP);
+  if (names.size <= MAX_NAMES) return;
+  throw mistake(
+    `its functions have ${names.size} different names, but a run can record only ${MAX_NAMES}`,
+    'Choose some tests with --tests, or use the same names in several tests.',
+  );
 }
 
 function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {

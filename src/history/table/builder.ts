@@ -13,7 +13,7 @@ import { operationIn } from './rows.js';
 import { identity, ValueTable } from './values.js';
 
 /** The maximum number of distinct operation names in a history. */
-const MAX_NAMES = 255;
+export const MAX_NAMES = 255;
 
 /** At most this many names of ignored fields are kept. */
 const MAX_IGNORED = 20;
