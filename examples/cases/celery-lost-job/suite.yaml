@@ -7,6 +7,8 @@ defaults:
 entries:
   - name: unsafe
     compose: compose.yaml
+    # Few cuts hit a reply that carries a job, so a run of 30 s can miss the bug.
+    time: 2m
     expect: invalid
     finding: jobs
   - name: safe
