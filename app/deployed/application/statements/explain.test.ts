@@ -61,6 +61,8 @@ describe('a read that misses a write', () => {
   it.each([
     ['SELECT v FROM a WHERE k = <a> AND (t >= <b>) → 1 row', 'REPLACE INTO a (k, v) VALUES (<c>, <d>)'],
     ["SELECT v FROM a WHERE k = '…000035' LIMIT 1 → 1", "UPDATE a SET v = 2 WHERE k = '…000036'"],
+    ["SELECT v FROM a WHERE k = '…000035' → 1", "UPDATE a SET v = 2 WHERE k = 'ANN-4AZV-000036'"],
+    ['SELECT v FROM a WHERE k = <a> → 1', 'UPDATE a SET v = 2 WHERE k = 2'],
     ['SELECT v FROM a WHERE (k = 1) → 1', 'DELETE FROM a WHERE k = 2'],
     ['SELECT k, v FROM a WHERE k = 1 → 1 row', 'UPDATE a SET w = NULL WHERE k = 1'],
   ])('is not blamed if %s is about other data than %s', (read, write) => {
@@ -82,6 +84,19 @@ describe('a read that misses a write', () => {
     ['SELECT v FROM a WHERE k = 1 → 1', 'UPDATE a SET w = 2, … WHERE k = 1'],
   ])('is blamed if %s may be about the data of %s', (read, write) => {
     expect(race(read, write).story).toMatch(/^A and B both read a/);
+  });
+
+  it.each([
+    ["'ann'", "'ANN'"],
+    ["'…000082'", "'SIGNUPS-LV4AZV-000082'"],
+    ['<a>', "'ANN'"],
+    ['<a>', "'…000082'"],
+  ])('is blamed if the names %s and %s may differ only in case', (one, other) => {
+    const found = explained(`A held: SELECT id FROM a WHERE name = ${one} → no rows
+      B: SELECT id FROM a WHERE name = ${other} → no rows
+      B: INSERT INTO a (name) VALUES (${other}) → 1 row
+      A: INSERT INTO a (name) VALUES (${one}) → 1 row`);
+    expect(found.story).toBe("A and B both read a without seeing the other's write, and then both inserted into it.");
   });
 
   it('is the search for other rows if each call then updates its own', () => {

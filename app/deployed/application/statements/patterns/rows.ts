@@ -6,6 +6,9 @@ import { sharedTable } from './timeline.js';
 type Pinned = ReadonlyMap<string, string>;
 
 const VALUE = /^(<[a-z]+>|'[^']*'|-?\d+|true|false)$/i;
+const STAND_IN = /^<[a-z]+>$/;
+/** A shortened id has letters, although its ending may have none. */
+const MAY_HAVE_CASE = /^…|\p{L}/u;
 const ONE_ROW = /^(?:INSERT|REPLACE) INTO \w+ ?\(([^()]*)\) VALUES ?\(([^()]*)\)$/i;
 const ASSIGNMENTS = /^UPDATE \w+ SET (.*?) WHERE /i;
 const LISTED_COLUMNS = /^SELECT \w+(, \w+)* FROM /i;
@@ -38,7 +41,20 @@ function namesIn(text: string): readonly string[] {
 /** Whether two statements on one table plainly have no row in common. */
 export function areApart(one: Traced, other: Traced): boolean {
   const pinned = pinnedBy(one);
-  return [...pinnedBy(other)].some(([column, value]) => (pinned.get(column) ?? value) !== value);
+  return [...pinnedBy(other)].some(([column, value]) => {
+    const own = pinned.get(column) ?? value;
+    return !mayStandFor(own, value) && !mayStandFor(value, own);
+  });
+}
+
+/**
+ * A database may ignore case, but a trace can show `ann-17` and `ANN-17` in different forms: only one of two ids that
+ * end alike is shortened, and a spelling that the test has not seen gets a stand-in.
+ */
+function mayStandFor(shown: string, value: string): boolean {
+  if (shown.startsWith('…')) return value.endsWith(shown.slice(1));
+  if (STAND_IN.test(shown) && !STAND_IN.test(value)) return MAY_HAVE_CASE.test(value);
+  return shown === value;
 }
 
 /** Whether an update gives its rows a value for which the read has searched. */
