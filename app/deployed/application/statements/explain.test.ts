@@ -199,6 +199,48 @@ describe('a read that misses a write', () => {
   });
 });
 
+describe('a race', () => {
+  const STORY = "A and B both read cache without seeing the other's write, and then both wrote it.";
+
+  /** Both calls fill a cache. `early` comes before the hold, and `meanwhile` during it. */
+  const besideCache = (early: string, meanwhile: string): Explained =>
+    explained(`A: ${early}
+      A held: SELECT v FROM cache WHERE k = <a> → no rows
+      B: SELECT v FROM cache WHERE k = <a> → no rows
+      B: REPLACE INTO cache (k, v) VALUES (<a>, 1) → 1 row
+      B: ${meanwhile}
+      A: REPLACE INTO cache (k, v) VALUES (<a>, 1) → 1 row`);
+
+  it.each([
+    ['SELECT * FROM pages WHERE id = 1', 'DELETE FROM pages WHERE id = 1'],
+    ['DELETE FROM pages WHERE id = 1', 'SELECT * FROM pages WHERE id = 1'],
+    ['UPDATE pages SET n = 1 WHERE id = 1', 'UPDATE pages SET n = 2 WHERE id = 1'],
+  ])('is only a candidate if %s has also come before %s', (early, meanwhile) => {
+    const found = besideCache(early, meanwhile);
+    expect(found.story).toBe(`${STORY} This is only a candidate for the cause, because the calls also raced on pages.`);
+    expect(linesOf(found)).toEqual(expect.arrayContaining([`first ${early}`, `second ${meanwhile}`]));
+  });
+
+  it.each([
+    ['SELECT * FROM pages WHERE id = 1', 'DELETE FROM pages WHERE id = 2'],
+    ['UPDATE pages SET n = 1 WHERE id = 1', 'UPDATE pages SET n = 2 WHERE id = 2'],
+    ['INSERT INTO logs VALUES (1)', 'INSERT INTO logs VALUES (2)'],
+  ])('is the cause if the order of %s and %s does not matter', (early, meanwhile) => {
+    expect(besideCache(early, meanwhile).story).toBe(STORY);
+  });
+
+  it('is the cause if the held call has simply come second on the other tables', () => {
+    const found = explained(`A held: SELECT n FROM a → 1
+      B: UPDATE a SET n = 2 → 1 row
+      B: SELECT n FROM b → 1
+      B: UPDATE b SET n = 2 → 1 row
+      A: UPDATE a SET n = 2 → 1 row
+      A: SELECT n FROM b → 2
+      A: UPDATE b SET n = 3 → 1 row`);
+    expect(found.story).toBe("A read a without seeing B's UPDATE of a, and then wrote a.");
+  });
+});
+
 describe('other races', () => {
   it('a lease that expires', () => {
     const script = `A: SET lock:a:1 <a> PX 1000 NX → OK

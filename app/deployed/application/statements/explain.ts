@@ -1,10 +1,12 @@
 /** Explains the trace of a round that has failed, by the first pattern that fits it. */
+import { defined } from '../../../shared/defined.js';
 import type { Explained, Trace, Traced } from '../../../store/stepping.js';
 import { overtakenRead, staleCache } from './patterns/cache.js';
 import { deadlock, serializationFailure, uniqueViolation } from './patterns/errors.js';
 import { betweenCommits, betweenReads } from './patterns/halves.js';
 import { expiredLease, staleRecount, staleSnapshot } from './patterns/locks.js';
 import { repeatedWrite, undoneWrite, unsentWrite } from './patterns/lost-reply.js';
+import { withRivals } from './patterns/rivals.js';
 import { staleRead } from './patterns/stale-read.js';
 import { isChange, nameOf, sharedTable, Timeline, type Account, type Pattern } from './patterns/timeline.js';
 import { standInAt } from './values.js';
@@ -31,9 +33,10 @@ export function explain(trace: Trace): Explained {
   const timeline = new Timeline(trace);
   const patterns = trace.hold.kind === 'cut' ? PATTERNS_OF_CUTS : PATTERNS_OF_HOLDS;
   const accounts = patterns.flatMap((pattern) => pattern(timeline) ?? []);
-  const { core, ...words } = accounts[0] ?? plainAccount(timeline);
+  const { core, story, cure } = withRivals(accounts[0] ?? plainAccount(timeline), timeline);
   const kept = new Set(byImportance(timeline, core).slice(0, MOST_STATEMENTS));
-  return { ...trace, statements: relettered(trace.statements.filter((one) => kept.has(one))), ...words };
+  const statements = relettered(trace.statements.filter((one) => kept.has(one)));
+  return { ...trace, statements, story, ...defined({ cure }) };
 }
 
 /** Without a pattern, it tells where the call was interrupted, and shows what happened to the tables of that place. */

@@ -33,6 +33,7 @@ export function staleCache(timeline: Timeline): Account | undefined {
         'it, so the older value stayed in the cache.',
       cure: CURES.versionedKey,
       core: [source, write, clearing, fill],
+      overtaken: source.by,
     };
   }
   return undefined;
@@ -49,5 +50,6 @@ export function overtakenRead(timeline: Timeline): Account | undefined {
     story: `A read ${tableOf(read)} before B's ${nameOf(missed)}, and went on with the old value after it.`,
     cure: CURES.checkedFill,
     core: [read, missed],
+    overtaken: read.by,
   };
 }

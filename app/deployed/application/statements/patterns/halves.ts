@@ -27,6 +27,7 @@ export function betweenCommits(timeline: Timeline): Account | undefined {
       story: `A committed ${bothOf(early, late)} separately, and B ran between them.`,
       ...cureOfHalves(early, late),
       core: [early, late, ...witnesses],
+      overtaken: early.by,
     };
   }
   return undefined;
@@ -45,6 +46,7 @@ export function betweenReads(timeline: Timeline): Account | undefined {
       story: `A read ${tableOf(early)} before B's changes, and ${second} after them.`,
       ...(isCurable && { cure: CURES.snapshot }),
       core: [early, late, ...changed],
+      overtaken: early.by,
     };
   }
   return undefined;

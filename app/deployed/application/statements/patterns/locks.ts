@@ -52,6 +52,7 @@ export function staleRecount(timeline: Timeline): Account | undefined {
       `${sharedTable(missed, recount)} as it was before the wait, without ${callOf(missed)}'s write.`,
     cure: CURES.recount,
     core: [recount, missed, lockBefore(timeline, recount)],
+    overtaken: recount.by,
   };
 }
 
@@ -71,6 +72,7 @@ export function staleSnapshot(timeline: Timeline): Account | undefined {
         `first read came before ${callOf(missed)}'s commit.`,
       cure: CURES.earlyLock,
       core: [first, wait, read, missed, lockBefore(timeline, wait)],
+      overtaken: read.by,
     };
   }
   return undefined;

@@ -42,11 +42,20 @@ export function staleRead(timeline: Timeline): Account | undefined {
       : `${callOf(read)} read ${table} without seeing ${callOf(missed)}'s ${nameOf(missed)}, and then wrote ` +
         `${tableOf(write)}.`;
   const cure = cureOf(stale);
-  return { story, ...(cure !== undefined && { cure }), core: [read, missed, write, twin ?? sameRead] };
+  return {
+    story,
+    ...(cure !== undefined && { cure }),
+    core: [read, missed, write, twin ?? sameRead],
+    overtaken: read.by,
+  };
+}
+
+export function changesOfData(timeline: Timeline): readonly Traced[] {
+  return timeline.changes.filter((one) => !TOUCH.test(one.text) && !timeline.isOnLock(one));
 }
 
 function candidatesIn(timeline: Timeline): Stale[] {
-  const changes = timeline.changes.filter((one) => !TOUCH.test(one.text) && !timeline.isOnLock(one));
+  const changes = changesOfData(timeline);
   return pairsOf(timeline.sent.filter(isRead), changes)
     .filter(([read, missed]) => hasMissed(timeline, read, missed))
     .flatMap(([read, missed]) => {
@@ -59,14 +68,14 @@ function candidatesIn(timeline: Timeline): Stale[] {
 }
 
 /** A statement that protects nothing of what it has found. A lock needs a row and a transaction. */
-function isRead(statement: Traced): boolean {
+export function isRead(statement: Traced): boolean {
   const { verb, mark, isError, inTransaction } = statement;
   if (mark === 'waited' || isError) return false;
   if (verb === 'lock') return !isRedis(statement) && (isEmpty(statement) || !inTransaction);
   return verb === 'select' || (verb === 'update' && isEmpty(statement));
 }
 
-function hasMissed(timeline: Timeline, read: Traced, write: Traced): boolean {
+export function hasMissed(timeline: Timeline, read: Traced, write: Traced): boolean {
   if (read.by === write.by || !mayMeet(write, read)) return false;
   const commit = timeline.commitOf(write);
   if (timeline.inOrder(read, commit)) return true;

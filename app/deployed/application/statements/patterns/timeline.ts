@@ -7,6 +7,8 @@ export interface Account {
   readonly cure?: string;
   /** The statements that the story is about. */
   readonly core: readonly (Traced | undefined)[];
+  /** The call that the other has overtaken, if nothing but the order of their statements points to this race. */
+  readonly overtaken?: Traced['by'];
 }
 
 export type Pattern = (timeline: Timeline) => Account | undefined;
