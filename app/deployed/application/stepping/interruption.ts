@@ -113,6 +113,7 @@ export class Interruption {
     // Amid a backlog, a job may have come first by chance. A call that has not sent it may have taken another path.
     const isTelling = isDelayed || (!isBusy && (isReached || idleShapes.has(hold.shape)));
     if (isTelling) ownership.learnDelay(hold, isDelayed);
+    if (isDelayed) ownership.learnParallel(hold, this.#scene.shapesWhileStill);
     return isDelayed;
   }
 

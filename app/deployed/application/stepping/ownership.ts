@@ -8,6 +8,8 @@ export class Ownership {
   /** By call and point, whether holding it has delayed the answer. */
   readonly #delays = new Map<string, boolean>();
   readonly #ofJobs = new Set<string>();
+  /** By call and point, the shapes that have arrived although the call was held there, and no other was running. */
+  readonly #parallel = new Map<string, readonly string[]>();
 
   learnSteps(steps: readonly Step[]): void {
     for (const { shape } of steps) if (!this.#ofJobs.has(shape)) this.shapes.add(shape);
@@ -20,6 +22,14 @@ export class Ownership {
     if (isDelayed || hold.occurrence > 0) return;
     this.#ofJobs.add(hold.shape);
     this.shapes.delete(hold.shape);
+  }
+
+  learnParallel(hold: Hold, shapes: Iterable<string>): void {
+    this.#parallel.set(nameOf(hold), [...this.parallelTo(hold), ...shapes]);
+  }
+
+  parallelTo(hold: Hold): readonly string[] {
+    return this.#parallel.get(nameOf(hold)) ?? [];
   }
 
   isProven(hold: Hold): boolean {

@@ -29,6 +29,8 @@ export class Scene {
   readonly senders = new Map<Sent, Role>();
   /** The statements that got no reply from their database until the other call went on. */
   readonly waited = new Set<Sent>();
+  /** The shapes that arrived while the first call was stopped and the second had not begun. */
+  readonly shapesWhileStill = new Set<string>();
   /** The statement of the point. */
   found: Sent | undefined;
   /** Whether the first call has been stopped there. */
@@ -37,7 +39,7 @@ export class Scene {
   #running: Role | undefined = 'first';
   #parked: readonly Parked[] = [];
   #occurrences = 0;
-  /** Set while the first call is stopped and the second has not begun, so that only jobs can send anything. */
+  /** Set while the first call is stopped and the second has not begun, so that what arrives may be a job's. */
   #isStill = false;
   readonly #ended = new Set<Role | undefined>();
 
@@ -70,6 +72,7 @@ export class Scene {
   }
 
   async onSent(sent: Sent): Promise<void> {
+    if (this.#isStill) this.shapesWhileStill.add(sent.reading.shape);
     const sender = this.#senderOf(sent);
     if (sender === undefined) return;
     this.senders.set(sent, sender);

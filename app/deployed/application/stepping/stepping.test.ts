@@ -77,6 +77,25 @@ describe('a hold', () => {
     expect(lines).toContainEqual(['first update held', 'second select', 'first delete']);
   });
 
+  it('shows a statement under the other call if that has taken it over from the held one', async () => {
+    const world = new World();
+    const settle = async (counter: Counter) => {
+      if (counter.copy !== counter.count) await world.sql('DELETE FROM counters', () => (counter.copy = 1));
+    };
+    const add = async (counter: Counter) => {
+      await world.sql(UPDATE, () => (counter.count = 1));
+      await settle(counter);
+    };
+    const read = async (counter: Counter) => {
+      await world.sql(SELECT);
+      await settle(counter);
+      return 0;
+    };
+    const { held } = await world.step({ actions: { add }, read, always: () => true }, { hasFaults: false });
+    const lines = held.filter(({ trace }) => trace?.hold.second?.f === 'read').map(linesOf);
+    expect(lines).toContainEqual(['first update held', 'second select', 'second delete']);
+  });
+
   it('gives each call of a test with rules its own n', async () => {
     const world = new World();
     const { held } = await world.step({ actions: { add: increment(world) }, noErrors: true });

@@ -73,12 +73,14 @@ function withoutJobs({ scene, memory: { ownership, idleShapes } }: Interrupted):
 
 /**
  * A call that sends several statements at once goes on while one of them is held, so the rest arrive in the turn of
- * the second call. They are those that the first call has otherwise failed to send, and that the second never sends.
+ * the second call. They are those that have also arrived while it was held there alone, that it has otherwise failed to
+ * send, and that the second does not usually send.
  */
-function sentInParallel({ scene, profile, secondProfile }: Interrupted): readonly Sent[] {
+function sentInParallel({ hold, scene, profile, secondProfile, memory }: Interrupted): readonly Sent[] {
   if (secondProfile === undefined) return [];
   const usualOfSecond = new Set(secondProfile.steps.map(({ shape }) => shape));
-  const missing = profile.steps.filter((step) => isMissing(step, scene) && !usualOfSecond.has(step.shape));
+  const parallel = profile.steps.filter(({ shape }) => memory.ownership.parallelTo(hold).includes(shape));
+  const missing = parallel.filter((step) => isMissing(step, scene) && !usualOfSecond.has(step.shape));
   const unclaimed = new Set(scene.sentBy('second').filter(({ opener }) => opener === undefined));
   return missing.flatMap(({ shape }) => {
     const sent = [...unclaimed].find(({ reading }) => reading.shape === shape);
