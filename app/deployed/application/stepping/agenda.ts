@@ -2,8 +2,9 @@
 import type { SteppingPlan } from '../../../../src/history/holds.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { plural } from '../../../shared/text.js';
+import type { Work } from './rota.js';
 import type { Solo } from './solo.js';
-import type { TestStepper, Work } from './test-stepper.js';
+import type { TestStepper } from './test-stepper.js';
 
 /** The shares of the time after which the holds give way to the cuts, and those to the leases. */
 const SHARES = { holds: 0.6, cuts: 0.85 };

@@ -49,7 +49,8 @@ export class Scout {
     }
     const { twins, neighbors, pairs, sequels } = scenariosOf(this.test, this.#traits);
     const withRead = pairs.filter(({ pair: [, b] }) => b.f === READ);
-    yield [...twins, ...neighbors, ...withRead, ...sequels.filter(mayFillCache), ...pairs];
+    const ofActions = pairs.filter((scenario) => !withRead.includes(scenario));
+    yield [...twins, ...neighbors, ...alternating(ofActions, [...withRead, ...sequels.filter(mayFillCache)])];
   }
 
   /** All pairs after each action. There are many, and they seldom show anything new. */
@@ -80,6 +81,10 @@ export function pairsOf({ prefix, pair: [a, twin] }: Scenario, test: Test): read
 /** A scenario has its read last. */
 export function scenarioOf(prefix: Sequence, a: PlannedCall, b: PlannedCall): Scenario {
   return { prefix, pair: a.f === READ ? [b, a] : [a, b] };
+}
+
+function alternating<T>(some: readonly T[], others: readonly T[]): readonly T[] {
+  return [...some.flatMap((one, i) => [one, ...others.slice(i, i + 1)]), ...others.slice(some.length)];
 }
 
 /** A rule may count on the length of a round. */

@@ -355,6 +355,20 @@ describe('stepping', () => {
     expect(linesOf(held.at(-1))).toEqual(LOST_UPDATE);
   });
 
+  it('lets the pairs of slow calls take turns, until each has had its five likely holds', async () => {
+    const world = new World();
+    const act = async () => {
+      await world.clock.sleep(500);
+      for (let i = 0; i < 6; i++) await world.sql(UPDATE);
+    };
+    const test = { actions: { edit: act, remove: act }, noErrors: true };
+    const { held } = await world.step(test, { timeMs: 120_000, usualMs: 0, hasFaults: false });
+    const pairs = ['edit edit', 'remove remove', 'edit remove', 'remove edit'];
+    const played = held.map(({ trace }) => `${trace?.hold.first.f} ${trace?.hold.second?.f}`);
+    expect([...new Set(played.slice(0, 8))]).toEqual(pairs);
+    expect(pairs.map((pair) => played.filter((one) => one === pair).length)).toEqual([5, 5, 5, 5]);
+  });
+
   it('says so if the calls bypass the proxy', async () => {
     const world = new World();
     const { held, notes } = await world.step({ actions: { add: () => 1 }, read: () => 1 });

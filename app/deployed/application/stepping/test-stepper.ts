@@ -10,14 +10,22 @@ import { nameOf, type Sequence } from '../serial/orders.js';
 import { numbered, sequencesOf, type Scenario } from '../serial/scenarios.js';
 import { Interruption, type Played } from './interruption.js';
 import { pairsOf, scenarioOf, Scout, type Pair } from './pairs.js';
-import { changesData, choresIn, isWrite, leaseBefore, likelySteps, nameOfPoint, pointAfter } from './points.js';
+import {
+  changesData,
+  choresIn,
+  isWrite,
+  leaseBefore,
+  likelySteps,
+  nameOfPoint,
+  pointAfter,
+  type Profile,
+  type Step,
+} from './points.js';
+import { Rota, type Work } from './rota.js';
 import type { Point, Sent } from './scene.js';
 import type { Solo } from './solo.js';
 
 const CHECK_MS = 200;
-
-/** Each value is the time that the next round will spend waiting for a lease, in milliseconds. */
-export type Work = AsyncGenerator<number, void>;
 
 /** The steps at which the two calls conflict, or all others. Triggers, views and cascades hide conflicts. */
 type Choice = 'likely' | 'unlikely';
@@ -30,7 +38,8 @@ export class TestStepper {
   /** The interrupted rounds in which `eventually` does not hold yet. */
   unsettled: readonly Played[] = [];
   readonly #scout: Scout;
-  /** The pairs whose likely steps have been held, by name. */
+  readonly #rota: Rota;
+  /** The pairs that have had a turn, by name. */
   readonly #pairs = new Map<string, Pair>();
 
   constructor(
@@ -40,17 +49,24 @@ export class TestStepper {
     private readonly longestLeaseMs: number,
   ) {
     this.#scout = new Scout(test, solo, survey);
+    this.#rota = new Rota(solo.caller.run.clock);
   }
 
   /** Holds the likely steps of the scenarios, the likeliest scenarios first. */
   async *holds(): Work {
     for await (const scenarios of this.#scout.scenarios()) {
       yield 0;
-      yield* this.races(scenarios);
+      yield* this.#firstTurns(scenarios);
     }
+    yield* this.#rota.finish();
   }
 
   async *races(scenarios: readonly Scenario[]): Work {
+    yield* this.#firstTurns(scenarios);
+    yield* this.#rota.finish();
+  }
+
+  async *#firstTurns(scenarios: readonly Scenario[]): Work {
     for (const pair of scenarios.flatMap((scenario) => pairsOf(scenario, this.test))) {
       const name = nameOf([...pair.prefix, pair.first, pair.second]);
       if (this.#pairs.has(name)) continue;
@@ -68,6 +84,7 @@ export class TestStepper {
   /** Holds the other steps of the pairs so far. */
   async *#unlikelyHolds(): Work {
     for (const pair of this.#pairs.values()) yield* this.#step(pair, 'unlikely');
+    yield* this.#rota.finish();
   }
 
   /** Holds the likely steps under a lease until it has expired. That takes long, so each is held in only one state. */
@@ -171,17 +188,21 @@ export class TestStepper {
     }
   }
 
+  /** Gives a pair its first turn. */
   async *#step(pair: Pair, choice: Choice): Work {
     yield 0;
     const chosen = await this.#stepsOf(pair, choice);
-    if (chosen === undefined) return;
+    if (chosen !== undefined) yield* this.#rota.turn(this.#holdsAt(pair, chosen.profile, chosen.steps));
+  }
+
+  async *#holdsAt(pair: Pair, profile: Profile, steps: readonly Step[]): Work {
     /** By its first statement, when a transaction has made the second call wait. It would do so at each later step. */
     const locked = new Map<Sent, number>();
-    for (const step of chosen.steps) {
+    for (const step of steps) {
       const { opener = step.sent, sentNs, reading } = step.sent;
       if (sentNs > (locked.get(opener) ?? Infinity) && reading.verb !== 'commit') continue;
       yield 0;
-      const played = await this.#playOnce(this.#holdOf('hold', pair, pointAfter(step, chosen.profile)));
+      const played = await this.#playOnce(this.#holdOf('hold', pair, pointAfter(step, profile)));
       if (played?.note.trace?.statements.some(({ mark }) => mark === 'waited') === true) locked.set(opener, sentNs);
     }
   }
