@@ -1,5 +1,6 @@
 /** What both the verdict and the reports read from the results of a run. */
 import { isKnown, simplestFirst } from '../shared/findings.js';
+import { APP_WORKLOAD } from '../store/app-tests.js';
 import type { StoredAnomaly, StoredChecker, StoredFault, StoredResults } from '../store/schema.js';
 
 type Judged = Pick<StoredResults, 'checkers' | 'kind'>;
@@ -37,7 +38,11 @@ export function counts({ effect, uncounted }: StoredFault): boolean {
   return effect?.observed === true && uncounted === undefined;
 }
 
-/** The number of client operations. */
-export function operationCount({ operations }: Pick<StoredResults, 'operations'>): number {
-  return operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
+/**
+ * The number of client operations. The failed calls of an application are left out, because they have tested nothing.
+ * Most are setups that find no connection while it is down.
+ */
+export function operationCount({ operations, checkers }: Pick<StoredResults, 'operations' | 'checkers'>): number {
+  const isApplication = checkers.some(({ name }) => name === APP_WORKLOAD);
+  return operations.reduce((sum, { ok, fail, info }) => sum + ok + info + (isApplication ? 0 : fail), 0);
 }

@@ -60,6 +60,19 @@ it('names a --time that gives unfinished stepping more than it has had', () => {
   );
 });
 
+it('does not count the calls that had no effect towards a pass', () => {
+  const { plan, results } = failedAppRun();
+  const checkers = results.checkers.map((checker) => ({ ...checker, details: { tests: [PASSED] } }));
+  const operations = [
+    { f: 'setup', ok: 10, fail: 2000, info: 0 },
+    { f: 'buy', ok: 80, fail: 30, info: 5 },
+  ];
+  const evidence = { results: { ...results, verdict: 'valid', checkers, operations }, history: { faults: [] } };
+  expect(applicationAnswer(plan, evidence as unknown as Evidence, { headline: '' }).headline).toBe(
+    '1 test passed, in 95 calls without faults.',
+  );
+});
+
 describe('the cause of a job that was never done', () => {
   const SECOND_NS = 1e9;
   const faultAt = (seconds: number, fault: object) => {
