@@ -229,6 +229,18 @@ describe('a race', () => {
     expect(besideCache(early, meanwhile).story).toBe(STORY);
   });
 
+  it("is shown beside the rival that names the test's data", () => {
+    const found = explained(`A: SELECT * FROM users WHERE id = 1 → 1 row
+      A: SELECT * FROM pages WHERE title = '…000019' → 1 row
+      A held: SELECT v FROM cache → 1
+      B: UPDATE users SET edits = 2 WHERE id = 1 → 1 row
+      B: UPDATE pages SET latest = 2 WHERE id = 7 → 1 row
+      B: UPDATE cache SET v = 2 → 1 row
+      A: UPDATE cache SET v = 2 → 1 row`);
+    expect(found.story).toMatch(/also raced on pages and users\.$/);
+    expect(found.statements.flatMap(({ tables }) => tables)).toEqual(['pages', 'cache', 'pages', 'cache', 'cache']);
+  });
+
   it('is the cause if the held call has simply come second on the other tables', () => {
     const found = explained(`A held: SELECT n FROM a → 1
       B: UPDATE a SET n = 2 → 1 row

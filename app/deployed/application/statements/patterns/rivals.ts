@@ -21,7 +21,8 @@ export function withRivals(account: Account, timeline: Timeline): Account {
   const { overtaken, story, core } = account;
   if (overtaken === undefined) return account;
   const told = core.flatMap((one) => one?.writes ?? []);
-  const rivals = leadsOf(overtaken, timeline).filter(({ write }) => !told.includes(tableOf(write)));
+  const untold = leadsOf(overtaken, timeline).filter(({ write }) => !told.includes(tableOf(write)));
+  const rivals = untold.toSorted((a, b) => Number(namesTestData(b)) - Number(namesTestData(a)));
   const [rival] = rivals;
   if (rival === undefined) return account;
   const tables = andList([...new Set(rivals.map(({ write }) => tableOf(write)))], MOST_NAMED);
@@ -30,6 +31,11 @@ export function withRivals(account: Account, timeline: Timeline): Account {
     story: `${story} This is only a candidate for the cause, because the calls also raced on ${tables}.`,
     core: [...core, rival.write, rival.other],
   };
+}
+
+/** A trace quotes only texts that the test has sent or read. */
+function namesTestData({ other }: Conflict): boolean {
+  return /= ?'[^']/.test(other.text);
 }
 
 /** The conflicts in which this call came first. */
