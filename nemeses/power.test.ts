@@ -29,6 +29,7 @@ const NOTHING: PowerLoss = {
 const LOG = { path: 'log', writes: 14, bytes: 900, syncedAgoMs: 830 };
 const RENAME: FileStep = { step: 'rename', path: 'new', to: 'state' };
 const WRITE: FileStep = { step: 'write', path: 'log' };
+const SYNC: FileStep = { step: 'sync', path: 'log' };
 
 interface Fate {
   /** The steps that its program takes. */
@@ -49,6 +50,10 @@ function fakeRun(...fates: readonly Fate[]) {
       freezeAfter: async (awaited: readonly UpdateStep[]) => {
         calls.push(`await ${awaited.join('|')}`);
         return steps.find(({ step }) => awaited.includes(step));
+      },
+      freezeBeforeSync: async (skipped: number) => {
+        calls.push(`hold the sync after ${skipped}`);
+        return steps.some(({ step }) => step === 'sync');
       },
       cut: async (request: PowerCut) => {
         calls.push('cut');
@@ -109,9 +114,19 @@ describe('a power failure of nodes with write caches', () => {
     expect((await power.stop()).effect.observed).toBe(true);
   });
 
+  it.each([
+    ['holds a sync back', [WRITE, SYNC], 'hold the sync after 2'],
+    ['prefers the step that was drawn to a sync', [RENAME, SYNC], undefined],
+    ['follows any write if no sync comes', [WRITE], 'hold the sync after 2, await write'],
+  ])('%s', async (_, steps, more) => {
+    const { start, calls } = fakeRun({ steps });
+    await start('mid-update', { steps: ['rename'], skippedSyncs: 2 });
+    expect(calls()).toBe(['await rename', more, 'SIGKILL, cut'].filter(Boolean).join(', '));
+  });
+
   it('waits for no write and leaves nothing to luck if it is abrupt', async () => {
     const { start, cuts, calls } = fakeRun({});
-    await start('one', { luck: 7, abrupt: true });
+    await start('one', { luck: 7, skippedSyncs: 0, abrupt: true });
     expect(calls()).toBe('SIGKILL, cut');
     expect(cuts).toMatchObject([{ seed: undefined }]);
   });
@@ -220,6 +235,7 @@ it('puts zeros only where a simulated cut has shortened an append-only file', as
 
 it.each<[Partial<PowerRecord>, string]>([
   [{}, 'lost nothing'],
+  [{ heldSync: 'log' }, 'cut during a sync of log, lost nothing'],
   [{ after: WRITE }, 'cut right after a write to log, lost nothing'],
   [
     { files: [{ path: 'log', writes: 1, bytes: 9 }], fileCount: 2 },

@@ -84,6 +84,12 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(text).toMatch(/truncat[^]*write a new file, sync it, rename it/);
   });
 
+  it('catch one that does not sync between its data and its root', { tags: 'long' }, async () => {
+    const { code, text } = await test('one-sync', 'power', '--seed', '1', '--fail-fast', '--time', '200s');
+    expect(code, text).toBe(EXIT.invalid);
+    expect(text).toMatch(/during a sync of[^]*new data is synced before the record/);
+  });
+
   it('catch one that never syncs', async () => {
     const { code, text } = await shortTest('never-syncs');
     expect(code, text).toBe(EXIT.invalid);
@@ -162,6 +168,7 @@ longerRuns(obstacle, () => {
   it.concurrent.for([
     ['renames', 'power', true],
     ['careful', 'power', false],
+    ['two-syncs', 'power', false],
     ['careful', 'power/unsynced-rename', false],
   ] as const)('a default run does not accuse the way %s under %s', async ([way, nemesis, isWarned]) => {
     const { code, text } = await test(way, nemesis);

@@ -30,6 +30,8 @@ const record = z.object({
   cutAtNs: z.number().optional().catch(undefined),
   errorMs: z.number().catch(0),
   after: step.optional().catch(undefined),
+  heldSync: z.string().optional().catch(undefined),
+  keptLastWrite: z.string().optional().catch(undefined),
   files: z.array(file).catch([]),
   fileCount: z.number().catch(0),
   names: steps,
@@ -61,7 +63,7 @@ export interface DurableCutFile {
 /** What a power failure did to one node. Times are in nanoseconds on the run's clock. */
 export interface NodeCut extends Pick<
   CutRecord,
-  'after' | 'fileCount' | 'names' | 'nameCount' | 'truncated' | 'spared'
+  'after' | 'heldSync' | 'keptLastWrite' | 'fileCount' | 'names' | 'nameCount' | 'truncated' | 'spared'
 > {
   readonly fault: RecordedFault;
   readonly node: string;

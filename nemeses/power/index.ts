@@ -1,5 +1,12 @@
 import { z } from 'zod';
-import { defineNemesis, UPDATE_STEPS, type FaultKind, type Run, type UpdateStep } from '../../src/index.js';
+import {
+  defineNemesis,
+  UPDATE_STEPS,
+  type FaultKind,
+  type Random,
+  type Run,
+  type UpdateStep,
+} from '../../src/index.js';
 import { ALIVE, targetKinds } from '../shared/node-fault.js';
 import { PowerFault } from './power-fault.js';
 
@@ -16,7 +23,8 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
   ),
   'mid-update': {
     description:
-      'Cuts the power to one node right after it truncates, renames, removes, creates, writes or syncs a file.',
+      'Cuts the power to one node right after it truncates, renames, removes, creates, writes or syncs a file, ' +
+      'or just before a sync.',
     hits: 'data',
     lengthFactor: 0.5,
     when: hasCaches,
@@ -48,6 +56,21 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
 const AWAITED = [['rename', 'remove'], ['rename'], ['remove'], ['create'], ['sync']] as const;
 const ALWAYS_AWAITED = ['truncate', 'overwrite'] as const;
 
+/** The share of the cuts that wait for a sync rather than for any write, among those that have time to wait. */
+const SYNC_SHARE = 2 / 3;
+/** A commit may have several syncs, and in a node that is often idle, the next one is usually the first of them. */
+const MOST_SKIPPED_SYNCS = 3;
+
+function drawCut(kind: string, random: Random, { cluster }: Run) {
+  const isMidUpdate = kind === 'mid-update';
+  const luck = random.int(2 ** 31);
+  const steps = isMidUpdate ? [...ALWAYS_AWAITED, ...random.pick<readonly UpdateStep[]>(AWAITED)] : undefined;
+  // Among several nodes, the other kinds must strike together, or at the moment that their round has chosen.
+  const hasTime = isMidUpdate || (kind === 'one' && cluster.nodes.length === 1);
+  const holdsSync = hasTime && random.float() < SYNC_SHARE;
+  return { luck, ...(steps && { steps }), ...(holdsSync && { skippedSyncs: random.int(MOST_SKIPPED_SYNCS + 1) }) };
+}
+
 /**
  * Simulates a power failure, in which nodes lose unsynced writes. After a plain SIGKILL, those writes would survive in
  * the page cache.
@@ -64,17 +87,10 @@ export const powerNemesis = defineNemesis({
     schema: z.object({
       luck: z.int().optional(),
       steps: z.array(z.enum(UPDATE_STEPS)).readonly().optional(),
+      skippedSyncs: z.int().optional(),
       abrupt: z.boolean().optional(),
     }),
-    draw: (kind, random, run) =>
-      hasCaches(run)
-        ? {
-            luck: random.int(2 ** 31),
-            ...(kind === 'mid-update'
-              ? { steps: [...ALWAYS_AWAITED, ...random.pick<readonly UpdateStep[]>(AWAITED)] }
-              : {}),
-          }
-        : {},
+    draw: (kind, random, run) => (hasCaches(run) ? drawCut(kind, random, run) : {}),
   },
   prepare: (start, run) => new PowerFault(run, { ...start, rule: { ...KINDS[start.kind], ...ALIVE } }),
 });

@@ -3,7 +3,8 @@ import { andList, holdsData, nameStep, plural } from '../../src/internal.js';
 import type { ZeroedFile } from './zero-tail.js';
 
 /** Describes what a cut took back, such as "lost unsynced data of aof (14 writes, last synced 0.8 s before)". */
-export function lossWords({ after, files, fileCount, names, nameCount }: PowerRecord): string {
+export function lossWords(record: PowerRecord): string {
+  const { files, fileCount, names, nameCount } = record;
   const file = files.find(({ path }) => holdsData(path)) ?? files[0];
   const lost: string[] = [];
   if (file !== undefined) {
@@ -15,8 +16,12 @@ export function lossWords({ after, files, fileCount, names, nameCount }: PowerRe
   }
   const name = names.at(-1);
   if (name !== undefined) lost.push(`${nameStep(name)}${more(nameCount, 'name change')}`);
-  const when = after === undefined ? '' : `cut right after ${nameStep(after)}, `;
-  return `${when}lost ${lost.join(', and ') || 'nothing'}`;
+  return `${momentWords(record)}lost ${lost.join(', and ') || 'nothing'}`;
+}
+
+function momentWords({ after, heldSync }: PowerRecord): string {
+  if (heldSync !== undefined) return `cut during a sync of ${heldSync}, `;
+  return after === undefined ? '' : `cut right after ${nameStep(after)}, `;
 }
 
 /** Describes the zeros that a cut left, to follow the words for its loss. */

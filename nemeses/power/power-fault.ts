@@ -18,6 +18,8 @@ import { killDuringSync, zeroedDataFiles, zeroLostTails, type ZeroedFile } from 
 
 /** How long a cut in the middle of an update waits for the steps that were drawn. */
 const STEP_MS = 1000;
+/** How long a cut waits for a sync to hold back. */
+const SYNC_MS = 500;
 /** How long any cut waits for a write. */
 const WRITE_MS = 100;
 /** How long the last sync hangs before the power fails. An acknowledgment that does not wait for it gets out. */
@@ -27,6 +29,8 @@ interface PowerStart extends DowningStart {
   /** Decides what reaches the disk without a sync. */
   readonly luck?: number | undefined;
   readonly steps?: readonly UpdateStep[] | undefined;
+  /** Set if the cut holds a sync back, unless one of the `steps` comes first. It lets this many syncs pass. */
+  readonly skippedSyncs?: number | undefined;
   /** Set if the cut waits for no write, and takes back everything that is not durable. */
   readonly abrupt?: boolean | undefined;
 }
@@ -113,9 +117,10 @@ export class PowerFault extends Downing<PowerStart> {
     return lossWords(record) + (this.#leavesZeros ? this.#noteZeros(zeroedDataFiles(loss)) : '');
   }
 
-  /** Stops the disk at a step of an update, or else after any write. Returns the step, if one was asked for. */
+  /** Stops the disk at a step of an update, or else at a sync or any write. Returns the step, if one was asked for. */
   async #freeze(cache: WriteCache, steps?: readonly UpdateStep[]): Promise<FileStep | undefined> {
     const planned = await this.#freezeAsPlanned(cache, steps);
+    if (planned === undefined && (await this.#holdSync(cache))) return undefined;
     const taken = planned ?? (await cache.freezeAfter(['write'], stretched(WRITE_MS)));
     if (taken === undefined) return undefined;
     await this.run.clock.sleep(LAST_SYNC_MS);
@@ -126,6 +131,15 @@ export class PowerFault extends Downing<PowerStart> {
     // Zeros need unsynced data, and many programs write to a log of messages first.
     if (this.#leavesZeros) return cache.freezeAfter(['write'], stretched(STEP_MS), true);
     return steps && cache.freezeAfter(steps, stretched(STEP_MS));
+  }
+
+  /** Just before a sync, the most writes are unsynced. Returns whether it holds one. */
+  async #holdSync(cache: WriteCache): Promise<boolean> {
+    const { skippedSyncs } = this.start;
+    if (skippedSyncs === undefined || cache.freezeBeforeSync === undefined) return false;
+    const isHeld = await cache.freezeBeforeSync(skippedSyncs, stretched(SYNC_MS));
+    if (isHeld) await this.run.clock.sleep(LAST_SYNC_MS);
+    return isHeld;
   }
 
   /** Returns the evidence. */

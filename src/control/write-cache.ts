@@ -21,6 +21,11 @@ export interface WriteCache {
    */
   freezeAfter(steps: readonly UpdateStep[], patienceMs: number, onlyData?: boolean): Promise<FileStep | undefined>;
   /**
+   * Like `freezeAfter`, but waits until the program asks to sync a file that has changed, and holds that sync back. The
+   * first `skipped` such syncs complete as usual. Returns whether it holds one.
+   */
+  freezeBeforeSync?(skipped: number, patienceMs: number): Promise<boolean>;
+  /**
    * Takes back what was not synced. The program must have exited. Throws FaultlineError `still-open`, and changes
    * nothing, if another process has a file open for writing.
    */

@@ -65,6 +65,10 @@ export interface PowerLoss {
   readonly truncated: readonly FileStep[];
   /** The repeated renames that survived only because the cut was not `strict`. */
   readonly spared: readonly FileStep[];
+  /** The file whose sync the program had asked for, if that sync was held back until the power failed. */
+  readonly heldSync?: string | undefined;
+  /** In such a cut, the file that was written last, if all its unsynced data survived. */
+  readonly keptLastWrite?: string | undefined;
   /** Whether the node has written data to the folder since the load began. If not, the cut tested nothing. */
   readonly hasData: boolean;
 }

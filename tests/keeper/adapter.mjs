@@ -9,7 +9,10 @@ export default defineSystem({
   name: 'keeper',
   workloads: ['set'],
   nodes: 1,
-  options: { way: ['careful', 'renames', 'in-place', 'syncs-late', 'never-syncs', 'forgets'], folder: '' },
+  options: {
+    way: ['careful', 'renames', 'in-place', 'syncs-late', 'never-syncs', 'forgets', 'two-syncs', 'one-sync'],
+    folder: '',
+  },
   start: (node, { id, systemOptions: { way, folder } }) => {
     const { host, port } = node.listen('client');
     return [process.execPath, SERVER, host, String(port), folder ? `${folder}/${id}` : `${node.dataDir}/state`, way];

@@ -4,13 +4,44 @@ import { createServer } from 'node:http';
 import { dirname } from 'node:path';
 
 const [host, port, file, way] = process.argv.slice(2);
-const text = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
-// A power failure may tear the last line.
-const whole = text.slice(0, text.lastIndexOf('\n') + 1);
-if (whole !== text) fs.truncateSync(file, whole.length);
+const PAGE = 4096;
+/** Where the two copies of a store with a root begin. The root, in the first page, says which of them is current. */
+const COPIES = [PAGE, 256 * PAGE];
+let current = 0;
+const whole = ['two-syncs', 'one-sync'].includes(way) ? readCurrentCopy() : readLines();
 const entries = whole.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
 if (way === 'forgets') entries.pop();
 const lineOf = (entry) => `${JSON.stringify(entry)}\n`;
+
+function readLines() {
+  const text = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
+  // A power failure may tear the last line.
+  const lines = text.slice(0, text.lastIndexOf('\n') + 1);
+  if (lines !== text) fs.truncateSync(file, lines.length);
+  return lines;
+}
+
+function readCurrentCopy() {
+  if (!fs.existsSync(file)) {
+    fs.writeFileSync(file, Buffer.alloc(2 * COPIES[1]));
+    sync(file);
+    sync(dirname(file));
+  }
+  const bytes = fs.readFileSync(file);
+  current = bytes[0];
+  return bytes.toString('utf8', COPIES[current], bytes.indexOf(0, COPIES[current]));
+}
+
+/** Writes the other copy, and then the root. Without a sync between them, the root can reach the disk alone. */
+function switchCopies(syncsBetween) {
+  const descriptor = fs.openSync(file, 'r+');
+  current = 1 - current;
+  fs.writeSync(descriptor, `${entries.map(lineOf).join('')}\0`, COPIES[current]);
+  if (syncsBetween) fs.fsyncSync(descriptor);
+  fs.writeSync(descriptor, Buffer.of(current), 0, 1, 0);
+  fs.fsyncSync(descriptor);
+  fs.closeSync(descriptor);
+}
 
 function sync(path) {
   const descriptor = fs.openSync(path, 'r');
@@ -35,6 +66,8 @@ const WAYS = {
     sync(file);
   },
   'in-place': () => writeAll(file),
+  'two-syncs': () => switchCopies(true),
+  'one-sync': () => switchCopies(false),
   renames: () => {
     writeAll(`${file}.new`);
     fs.renameSync(`${file}.new`, file);

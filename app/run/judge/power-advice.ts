@@ -1,6 +1,6 @@
 /** What to do about a power failure: the cures for its damage, and the kinds of cut that a valid run left out. */
 import { holdsData, isJournal } from '../../../src/history/data-files.js';
-import { showPath } from '../../analysis/power-cuts.js';
+import { showPath, type NodeCut } from '../../analysis/power-cuts.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Evidence } from './evidence.js';
 import type { Damage } from './power-damage.js';
@@ -19,6 +19,19 @@ export const CURES: Readonly<Record<Damage['kind'], string>> = {
   removed: `replace a file in one step: ${REPLACE}`,
   torn: 'never overwrite the only copy of data: append to a log, or write a new file, sync it and rename it.',
 };
+
+const SYNC_DATA_FIRST = 'Check that new data is synced before the record that points to it is written.';
+
+/** Whether a cut during a sync has kept one part of an update without another, in any order. */
+export function mayHaveReordered({ heldSync, keptLastWrite, files }: NodeCut): boolean {
+  if (heldSync === undefined) return false;
+  return files.some(({ path, isTorn }) => isTorn === true || (keptLastWrite !== undefined && holdsData(path)));
+}
+
+/** Adds the cure for writes that reached the disk out of order, if that can be what these cuts did. */
+export function withOrderAdvice(advice: string, cuts: readonly NodeCut[]): string {
+  return cuts.some(mayHaveReordered) ? `${SYNC_DATA_FIRST} ${advice}` : advice;
+}
 
 /** Unsynced writes are the most common damage, and often harmless in a program that does sync. */
 export function kindToCure(damage: readonly Damage[], doesSync: boolean): Damage['kind'] {

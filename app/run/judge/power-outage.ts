@@ -7,8 +7,8 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
-import { CURES, kindToCure, knownRisk, ZERO_TAIL_KIND } from './power-advice.js';
-import { damageOf, damageText, mainDamage, zerosWords, type Damage } from './power-damage.js';
+import { CURES, kindToCure, knownRisk, mayHaveReordered, withOrderAdvice, ZERO_TAIL_KIND } from './power-advice.js';
+import { damageOf, damageText, fileWords, mainDamage, zerosWords, type Damage } from './power-damage.js';
 import { crashOf } from './stuck-cause.js';
 
 const CUT_OFF_ZEROS = 'Let recovery treat zeros at the end of a file as an incomplete write, and cut them off.';
@@ -46,22 +46,27 @@ export function failedStartStory(
 
 function didHarm(cut: NodeCut): boolean {
   const hasZeros = zerosWords(cut, WORDING) !== undefined;
-  return hasZeros || cut.after !== undefined || damageOf(cut).some(({ isMinor }) => !isMinor);
+  return hasZeros || cut.after !== undefined || mayHaveReordered(cut) || damageOf(cut).some(({ isMinor }) => !isMinor);
 }
 
 function storyOf(plan: StoredPlan, cut: NodeCut, outcome: string): Diagnosis {
   const zeros = zerosWords(cut, WORDING);
   const damage = mainDamage(damageOf(cut)).filter((one) => one.kind !== 'unsynced' || (one.file.zeros ?? 0) === 0);
-  const after = cut.after === undefined ? '' : `, right after ${stepWords(cut.after)}`;
   const sentences = [
-    `${cut.node} ${outcome} again after it lost power at ${showTime(cut.time, 1)}${after}.`,
+    `${cut.node} ${outcome} again after it lost power at ${showTime(cut.time, 1)}${momentWords(cut)}.`,
     damageText(damage, WORDING),
     zeros && `The cut left ${zeros}, in place of unsynced data.`,
   ];
   return { cause: sentences.filter(Boolean).join(' '), advice: adviceFor(plan, cut, damage) };
 }
 
-function adviceFor(plan: StoredPlan, { files, after }: NodeCut, damage: readonly Damage[]): string {
+function momentWords({ after, heldSync }: NodeCut): string {
+  if (heldSync !== undefined) return `, during a sync of ${fileWords(heldSync)}`;
+  return after === undefined ? '' : `, right after ${stepWords(after)}`;
+}
+
+function adviceFor(plan: StoredPlan, cut: NodeCut, damage: readonly Damage[]): string {
+  const { files, after } = cut;
   const kind = kindToCure(damage, true);
   const zeroed = files.filter(({ zeros = 0 }) => zeros > 0);
   if (kind === 'unsynced' && zeroed.length > 0) {
@@ -71,7 +76,7 @@ function adviceFor(plan: StoredPlan, { files, after }: NodeCut, damage: readonly
   const known = knownRisk(plan);
   if (known !== undefined) return known;
   if (after?.step === 'overwrite') return capitalized(CURES.emptied);
-  return kind === 'unsynced' ? COPE : capitalized(CURES[kind]);
+  return withOrderAdvice(kind === 'unsynced' ? COPE : capitalized(CURES[kind]), [cut]);
 }
 
 /** Whether this was a node's last cut, after which it crashed without having served a client. */

@@ -188,6 +188,23 @@ describe('a loss after a power failure', () => {
       'Sync the new',
     ],
     ['a later update of state.json half done', { files: [file('state.json', 0, { isTorn: true })] }, 'Never overwrite'],
+    [
+      'The power failed during a sync of the file db, and only some of the unsynced pages survived. The cut left',
+      { heldSync: 'db', files: [file('db', 0, { isTorn: true })] },
+      'Check that new data is synced before',
+    ],
+    [
+      'The last write, to the file root, survived, but earlier ones to the file db did not.',
+      { heldSync: 'db', keptLastWrite: 'root', files: [file('db', 100)] },
+      'Check that new data is synced before',
+    ],
+    ['3.4 s. All that had been written', { heldSync: 'wal', files: [file('wal', 100)] }, 'Check that a restart'],
+    [
+      'pages survived. The cut took back unsynced writes',
+      { heldSync: 'db', files: [file('db', 299, { isTorn: true, changedAgoMs: 301 })] },
+      'Check that new data is synced before',
+    ],
+    ['3.4 s. The cut took back', { heldSync: 'db', files: [file('db', 500, { isTorn: true })] }, 'Sync each write'],
     ['kept the removal of the file db', { after: { step: 'remove', path: 'db' } }, 'Replace a file'],
     ["so it was only in the program's memory", {}, 'Write and sync'],
     ["so it was only in the program's memory", { names: [RENAME], namesAgoMs: 5 }, 'Write and sync'],
@@ -416,6 +433,13 @@ describe('a node that never serves again', () => {
         '"SyntaxError: no JSON".',
       advice: expect.stringMatching(/^Replace a file/) as string,
     });
+  });
+
+  it('is explained by a sync that was held back', async () => {
+    const torn = cut(3.4, { heldSync: 'db', files: [file('db', 5, { isTorn: true })] });
+    const { cause, advice } = await judged([write(1, 1), torn, ...refused], {}, facts);
+    expect(cause).toContain('after it lost power at 3.4 s, during a sync of the file db.');
+    expect(advice).toMatch(/^Check that new data is synced before/);
   });
 
   describe('after a cut that left zeros', () => {

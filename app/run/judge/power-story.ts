@@ -9,7 +9,7 @@ import { andList, capitalized, clip, plural, showTime } from '../../shared/text.
 import type { StoredPlan } from '../../store/schema.js';
 import { nodesWithData } from './data-holders.js';
 import type { Diagnosis, Evidence } from './evidence.js';
-import { CURES, kindToCure, knownRisk } from './power-advice.js';
+import { CURES, kindToCure, knownRisk, mayHaveReordered, withOrderAdvice } from './power-advice.js';
 import { blameFor, type Blame, type SavedFile } from './power-blame.js';
 import {
   damagedFiles,
@@ -110,10 +110,33 @@ function diagnosisOf(plan: StoredPlan, blame: Blame, allCuts: readonly NodeCut[]
   const zeros = culprit === 'cut' ? undefined : zerosText(suspicion, allCuts, wording);
   const sentences = [
     writeText(suspicion, plan.nodes, wording),
+    heldSyncText(reorderingCuts(blame), wording),
     ...(culprit === 'program' ? programSentences(blame, plan, wording) : damageSentences(blame, wording)),
     zeros,
   ];
   return { cause: sentences.filter(Boolean).join(' '), advice: lossAdvice(plan, blame, zeros !== undefined) };
+}
+
+/**
+ * The cuts that may have reordered writes, unless other damage explains the loss. Unsynced data does not if a sync
+ * followed the write: the next update often begins before the client has the acknowledgment.
+ */
+function reorderingCuts({ suspicion, damage, saved }: Blame): readonly NodeCut[] {
+  const mayBeLater = ({ kind }: Damage): boolean => kind === 'torn' || (kind === 'unsynced' && saved.length > 0);
+  const isExplained = damage.some((one) => !one.isMinor && !mayBeLater(one));
+  return isExplained ? [] : suspicion.cuts.filter(mayHaveReordered);
+}
+
+function heldSyncText([cut]: readonly NodeCut[], wording: Wording): Sentence {
+  if (cut?.heldSync === undefined) return undefined;
+  const moment = `The power failed during a sync of ${fileWords(cut.heldSync)}${onNodes([cut.node], wording)}`;
+  if (cut.keptLastWrite === undefined) return `${moment}, and only some of the unsynced pages survived.`;
+  const lost = andList(
+    cut.files.map(({ path }) => fileWords(path)),
+    2,
+  );
+  const kept = fileWords(cut.keptLastWrite);
+  return `${moment}. The last write, to ${kept}, survived, but earlier ones to ${lost} did not.`;
 }
 
 function wordingOf({ nodes }: StoredPlan, { suspicion, damage }: Blame): Wording {
@@ -241,10 +264,12 @@ function zerosText({ cuts, time }: Suspicion, allCuts: readonly NodeCut[], wordi
 }
 
 function lossAdvice(plan: StoredPlan, blame: Blame, hadZeros: boolean): string {
-  const { suspicion, culprit, damage, keptIn, saved } = blame;
-  if (culprit === 'cut' && suspicion.wasOnlyRead) return ADVICE.unseen;
-  const known = knownRisk(plan);
-  if (known !== undefined) return known;
+  if (blame.culprit === 'cut' && blame.suspicion.wasOnlyRead) return ADVICE.unseen;
+  return knownRisk(plan) ?? withOrderAdvice(cureFor(blame, hadZeros), reorderingCuts(blame));
+}
+
+function cureFor(blame: Blame, hadZeros: boolean): string {
+  const { culprit, damage, keptIn, saved } = blame;
   if (culprit === 'program') {
     if (wasNeverSaved(blame)) return ADVICE.memory;
     if (hadZeros) return ADVICE.zeros;

@@ -1,8 +1,9 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchFolder } from '../../../tests/command.js';
 import { CachedFolder } from './cached-folder.js';
+import { PAGE } from './dirty-file.js';
 
 const scratch = scratchFolder().folder;
 
@@ -17,4 +18,29 @@ it.each([
   folder.write(file, Buffer.from('new'), 0, isMapped);
   nowMs = 7;
   expect(folder.cut({}).loss.files).toMatchObject([{ path: 'data', changedAgoMs }]);
+});
+
+/** Changes the data and then the root, cuts in a held sync, and returns the first letter of each page that is left. */
+function afterHeldSync(seed: number, [rootFile, rootPage]: readonly [string, number]): string {
+  const path = mkdtempSync(join(scratch, 'data-'));
+  const folder = new CachedFolder(path, () => 0);
+  const create = (name: string) =>
+    folder.create({ folder: folder.tree.root, name }, (file) => writeFileSync(file, 'o'.repeat(2 * PAGE)));
+  const [data, manifest] = [create('data'), create('manifest')];
+  folder.flush();
+  folder.write(data, Buffer.from('d'), PAGE);
+  folder.write(rootFile === 'data' ? data : manifest, Buffer.from('r'), rootPage * PAGE);
+  const { keptLastWrite } = folder.cut({ seed }, 'held-sync').loss;
+  const letter = (name: string, page: number): string => readFileSync(join(path, name), 'utf8')[page * PAGE] ?? 'o';
+  if (rootFile === 'manifest') expect(keptLastWrite).toBe(letter(rootFile, rootPage) === 'r' ? rootFile : undefined);
+  return letter('data', 1) + letter(rootFile, rootPage);
+}
+
+it.each([
+  ['overwritten in the same file', ['data', 0]],
+  ['appended to another file', ['manifest', 2]],
+] as const)('a cut in a held sync can leave any of the writes, and often only a root that is %s', (_, root) => {
+  const outcomes = Array.from({ length: 100 }, (_, seed) => afterHeldSync(seed, root));
+  expect(new Set(outcomes)).toEqual(new Set(['oo', 'do', 'or', 'dr']));
+  expect(outcomes.filter((outcome) => outcome === 'or').length).toBeGreaterThan(30);
 });

@@ -20,7 +20,12 @@ const MOST_LISTED = 8;
 /** The last sync is remembered for this many paths. A program may make up a new one for every write. */
 const MOST_SYNCED_PATHS = 10_000;
 /** The steps of an update that concern a file's data. The others go through the journal. */
-const DATA_STEPS: readonly UpdateStep[] = ['overwrite', 'write', 'sync'];
+const DATA_STEPS: readonly Interrupted[] = ['overwrite', 'write', 'sync', 'held-sync'];
+/** How often the last write before a held sync is sure to survive. It is usually the one that commits the others. */
+const LAST_WRITE_SHARE = 0.75;
+
+/** Where a cut meets an update: right after one of its steps, or in a sync that was held back. */
+export type Interrupted = UpdateStep | 'held-sync';
 
 /** A change of a name or a size that is not durable yet. */
 interface Change {
@@ -47,6 +52,13 @@ interface CutJournal {
   readonly truncated: readonly Change[];
   /** The renames that survive only because the cut is not strict, and whose folder the program seems never to sync. */
   readonly spared: readonly Change[];
+}
+
+/** How a cut treats unsynced data. */
+interface Losing {
+  readonly leavesZeros: boolean;
+  /** Whether the last write survives, whatever its luck. */
+  readonly favorsLast: boolean;
 }
 
 interface SeenFile {
@@ -85,6 +97,7 @@ export class CachedFolder {
   /** How far each file has ever had data. A log may be preallocated, and cut back to its data at every start. */
   readonly #dataEnds = new WeakMap<Entry, number>();
   readonly #durable: DurableLog;
+  #lastWritten: Entry | undefined;
   #keptBytes = 0;
   #hasData = false;
 
@@ -139,6 +152,7 @@ export class CachedFolder {
   write(file: Entry, bytes: Buffer, at: number, isMapped = false): number {
     const dirty = this.#keep(file, at, at + bytes.length, true);
     dirty.hasMappedWrites ||= isMapped;
+    this.#lastWritten = file;
     const { size } = dirty;
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
     const place = this.tree.placeOf(file);
@@ -170,6 +184,12 @@ export class CachedFolder {
       commit: () => dirty.commitResize(from, to),
       undo: () => dirty.loseResize(from, to),
     });
+  }
+
+  /** The path of a file, if it has one and has changed since its last sync. */
+  unsyncedPath(file: Entry): string | undefined {
+    const place = this.#dirty.has(file) ? this.tree.placeOf(file) : undefined;
+    return place && shown(place);
   }
 
   /** An fsync of a file, or with `isDataOnly` an fdatasync. */
@@ -213,9 +233,9 @@ export class CachedFolder {
 
   /**
    * Takes back what is not durable. `interrupted` is the last step of an update, which gets its worst case: the new
-   * pages of an overwrite without the new size, or the journal without the data.
+   * pages of an overwrite without the new size, the journal without the data, or the last write without earlier ones.
    */
-  cut({ seed, strict = false, zeros = false }: PowerCut, interrupted?: UpdateStep): Cut {
+  cut({ seed, strict = false, zeros = false }: PowerCut, interrupted?: Interrupted): Cut {
     const atMs = this.#nowMs();
     const random = seed === undefined ? undefined : Random.fromSeed(seed);
     const interruptsJournal = interrupted !== undefined && !DATA_STEPS.includes(interrupted);
@@ -226,7 +246,9 @@ export class CachedFolder {
 
     for (const change of undone.toReversed()) change.undo();
     this.#commit();
-    const files = this.#loseWrites(before, luckOf(random, interrupted, zeros), zeros, atMs);
+    const luck = luckOf(random, interrupted, zeros);
+    const favorsLast = interrupted === 'held-sync' && (random?.float() ?? 1) < LAST_WRITE_SHARE;
+    const files = this.#loseWrites(before, luck, { leavesZeros: zeros, favorsLast }, atMs);
     this.#renames = new WeakMap();
 
     const names = undone.filter(({ places }) => places.length > 0);
@@ -239,6 +261,7 @@ export class CachedFolder {
       durable: this.#durable.list(atMs),
       truncated: latestSteps(truncated),
       spared: latestSteps(spared),
+      keptLastWrite: interrupted === 'held-sync' ? this.#keptLastWrite(before, files) : undefined,
       hasData: this.#hasData,
     };
     const places = distinctPlaces(undone);
@@ -287,15 +310,21 @@ export class CachedFolder {
   }
 
   /** Takes back the unsynced data of every file, and returns the files that lost some. */
-  #loseWrites(before: ReadonlyMap<Entry, SeenFile>, luck: Luck, leavesZeros: boolean, atMs: number): LostFile[] {
+  #loseWrites(
+    before: ReadonlyMap<Entry, SeenFile>,
+    luck: Luck,
+    { leavesZeros, favorsLast }: Losing,
+    atMs: number,
+  ): LostFile[] {
     const lost: LostFile[] = [];
     for (const [file, dirty] of [...this.#dirty]) {
       const seen = before.get(file);
       const place = this.tree.placeOf(file);
+      const ownLuck = favorsLast && file === this.#lastWritten ? dirty.favorLastWrite(luck) : luck;
       const { sinceMs, ...restored } =
         place === undefined
           ? lostAsWhole(dirty, seen?.size ?? 0)
-          : dirty.restore(this.tree.open(file), luck, leavesZeros);
+          : dirty.restore(this.tree.open(file), ownLuck, leavesZeros);
       this.tree.close(file);
       this.#clean(file);
       const pathNow = place && shown(place);
@@ -313,6 +342,13 @@ export class CachedFolder {
       });
     }
     return lost;
+  }
+
+  /** The data file that was written last, if it has lost nothing. */
+  #keptLastWrite(before: ReadonlyMap<Entry, SeenFile>, lost: readonly LostFile[]): string | undefined {
+    const path = this.#lastWritten && before.get(this.#lastWritten)?.path;
+    if (path === undefined || !holdsData(path)) return undefined;
+    return lost.some((file) => file.path === path) ? undefined : path;
   }
 
   /** Whether the program has replaced the file twice without syncing its folder in between. */
@@ -376,10 +412,10 @@ export class CachedFolder {
   }
 }
 
-/** In half of the seeded cuts, some of the unsynced data survives. */
-function luckOf(random: Random | undefined, interrupted: UpdateStep | undefined, leavesZeros: boolean): Luck {
+/** In half of the seeded cuts, and in all that hold a sync, some of the unsynced data survives. */
+function luckOf(random: Random | undefined, interrupted: Interrupted | undefined, leavesZeros: boolean): Luck {
   if (interrupted === 'overwrite') return { size: () => 0, page: () => 1 };
-  const isPartial = random !== undefined && random.float() < 0.5;
+  const isPartial = random !== undefined && (interrupted === 'held-sync' || random.float() < 0.5);
   const chance = isPartial ? () => random.float() : () => 0;
   return { size: chance, page: leavesZeros ? () => 0 : chance };
 }

@@ -11,7 +11,10 @@ const ZERO_PAGE = Buffer.alloc(PAGE);
 const READ = Buffer.alloc(PAGE);
 
 /** Numbers from 0 to 1 for a file's size and for each page. The higher, the more has reached the disk by chance. */
-export type Luck = Readonly<Record<'size' | 'page', () => number>>;
+export interface Luck {
+  readonly size: () => number;
+  readonly page: (offset: number) => number;
+}
 
 /** What a cut did to a file. `LostFile` describes the fields. */
 export interface Restored {
@@ -90,6 +93,17 @@ export class DirtyFile {
     this.#limit = Math.min(this.#limit, from, to);
   }
 
+  /** Improves `luck`, so that the last page of the last write has reached the disk. */
+  favorLastWrite(luck: Luck): Luck {
+    // The kernel hands over the pages of a mapping in an order of its own.
+    if (this.hasMappedWrites) return luck;
+    const end = this.lastEnd ?? 0;
+    return {
+      size: end > this.size ? () => 1 : luck.size,
+      page: (offset) => (offset < end && end <= offset + PAGE ? 1 : luck.page(offset)),
+    };
+  }
+
   /**
    * Restores the durable state, except for what survives by luck: single pages, and the start of what was appended.
    * With `leavesZeros`, the file keeps its size, and the end of what was appended reads as zeros.
@@ -133,7 +147,7 @@ export class DirtyFile {
       if (length <= 0) continue;
       // A size grows on the disk only after the data that it covers.
       const precedesNewData = length < PAGE && end > this.size;
-      const survives = precedesNewData || (page + length <= this.#limit && luck.page() > 0.5);
+      const survives = precedesNewData || (page + length <= this.#limit && luck.page(page) > 0.5);
       const durable = Buffer.concat([old], length);
       const unsynced = Buffer.alloc(length);
       fs.readSync(descriptor, unsynced, 0, length, page);

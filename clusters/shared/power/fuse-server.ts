@@ -12,8 +12,8 @@ import {
   type WriteCache,
 } from '../../../src/index.js';
 import { holdsData, stretched } from '../../../src/internal.js';
-import { readOrEmpty } from '../fallback.js';
-import type { CachedFolder } from './cached-folder.js';
+import { readOrEmpty, tryOr } from '../fallback.js';
+import type { CachedFolder, Interrupted } from './cached-folder.js';
 import { readDevice } from './device.js';
 import { PAGE } from './dirty-file.js';
 import { FuseCalls, MOST_WRITTEN, NOTHING, pack, Request } from './fuse-calls.js';
@@ -42,8 +42,10 @@ export class FuseServer implements WriteCache {
   /** While the disk is frozen, the changes that wait, by their IDs. */
   #waiting: Map<bigint, Request> | undefined;
   #thawTimer: NodeJS.Timeout | undefined;
-  /** The step after which the disk was frozen. */
-  #interrupted: UpdateStep | undefined;
+  /** Where the disk was frozen. */
+  #frozenAt: { readonly step: Interrupted; readonly path: string } | undefined;
+  /** Receives the path of each changed file that the program asks to sync, before that is done. */
+  #beforeSync: ((path: string) => void) | undefined;
   #bait: { readonly id: number; readonly dirty: () => Promise<void> } | undefined;
   /** Above 0 while the bait may be clean, so that a `sync` would go unnoticed. */
   #blind = 0;
@@ -96,18 +98,33 @@ export class FuseServer implements WriteCache {
       this.#folder.onStep = (taken) => {
         if (!steps.includes(taken.step)) return;
         if (onlyData && !holdsData(taken.path)) return;
-        this.#waiting ??= new Map();
-        this.#interrupted = taken.step;
-        clearTimeout(this.#thawTimer);
-        this.#thawTimer = setTimeout(() => this.#thaw(), stretched(FROZEN_MS));
+        this.#freeze(taken.step, taken.path);
         end(taken);
+      };
+    });
+  }
+
+  freezeBeforeSync(skipped: number, patienceMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (isHeld: boolean): void => {
+        clearTimeout(timer);
+        this.#beforeSync = undefined;
+        resolve(isHeld);
+      };
+      const timer = setTimeout(end, patienceMs, false);
+      let syncs = 0;
+      this.#beforeSync = (path) => {
+        if (++syncs <= skipped) return;
+        this.#freeze('held-sync', path);
+        end(true);
       };
     });
   }
 
   async cut(request: PowerCut): Promise<PowerLoss> {
     const beganNs = this.#clock.now();
-    const interrupted = request.seed === undefined ? undefined : this.#interrupted;
+    const interrupted = request.seed === undefined ? undefined : this.#frozenAt?.step;
+    const heldSync = this.#frozenAt?.step === 'held-sync' ? this.#frozenAt.path : undefined;
     this.#thaw();
     // The changed pages of a mapped file arrive only when it is closed.
     const open = (): readonly string[] => this.#calls.openForWriting();
@@ -122,10 +139,12 @@ export class FuseServer implements WriteCache {
       await this.#notify(FORGET_NAME, Buffer.concat([pack(BigInt(folder.id), name.length, 0), text]));
     }
     for (const { id } of entries) await this.#notify(FORGET_FILE, pack(BigInt(id), 0n, 0n));
-    return { ...loss, delays: { beforeMs: atMs - beganNs / 1e6, afterMs: this.#clock.now() / 1e6 - atMs } };
+    const delays = { beforeMs: atMs - beganNs / 1e6, afterMs: this.#clock.now() / 1e6 - atMs };
+    return { ...loss, heldSync, delays };
   }
 
   #receive(request: Request): void {
+    if (request.name === 'fsync') this.#announceSync(request);
     if (request.name === 'interrupt') {
       const waiting = this.#waiting?.get(request.from(0).readBigUInt64LE());
       if (waiting !== undefined) this.#release(waiting);
@@ -133,6 +152,12 @@ export class FuseServer implements WriteCache {
       void this.#syncAll(request, this.#bait.dirty);
     else if (this.#waiting !== undefined && request.canWait) this.#waiting.set(request.unique, request.copy());
     else this.#answer(request);
+  }
+
+  #announceSync({ entryId }: Request): void {
+    if (this.#beforeSync === undefined) return;
+    const path = tryOr(() => this.#folder.unsyncedPath(this.#folder.tree.get(entryId)), undefined);
+    if (path !== undefined) this.#beforeSync(path);
   }
 
   /**
@@ -161,11 +186,18 @@ export class FuseServer implements WriteCache {
     this.#blind--;
   }
 
+  #freeze(step: Interrupted, path: string): void {
+    this.#waiting ??= new Map();
+    this.#frozenAt = { step, path };
+    clearTimeout(this.#thawTimer);
+    this.#thawTimer = setTimeout(() => this.#thaw(), stretched(FROZEN_MS));
+  }
+
   #thaw(): void {
     const waiting = [...(this.#waiting?.values() ?? [])];
     clearTimeout(this.#thawTimer);
     this.#waiting = undefined;
-    this.#interrupted = undefined;
+    this.#frozenAt = undefined;
     for (const request of waiting) this.#answer(request);
   }
 

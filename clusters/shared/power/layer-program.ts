@@ -74,6 +74,7 @@ function main(folder: string, mountPoint: string): void {
   const perform = dispatcher(LAYER_REQUESTS, {
     flush: () => server.flush(),
     freezeAfter: ({ steps, patienceMs, onlyData }) => server.freezeAfter(steps, patienceMs, onlyData),
+    freezeBeforeSync: ({ skipped, patienceMs }) => server.freezeBeforeSync(skipped, patienceMs),
     cut: (request) => server.cut(request),
   });
   serveStandardInput(perform, (error) => {

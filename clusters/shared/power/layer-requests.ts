@@ -28,6 +28,8 @@ const loss = z.object({
   delays: z.object({ beforeMs: z.number(), afterMs: z.number() }).optional(),
   truncated: steps,
   spared: steps,
+  heldSync: z.string().optional(),
+  keptLastWrite: z.string().optional(),
   hasData: z.boolean(),
 });
 
@@ -42,6 +44,7 @@ export const LAYER_REQUESTS = {
     maybe(step),
     REPLY_MS,
   ),
+  freezeBeforeSync: request({ skipped: z.int(), patienceMs: z.number() }, z.boolean(), REPLY_MS),
   cut: request(
     { seed: z.number().optional(), strict: z.boolean().optional(), zeros: z.boolean().optional() },
     loss,

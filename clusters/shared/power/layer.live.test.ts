@@ -229,6 +229,20 @@ print('fsync returned', libc.fsync(f), flush=True)`);
     expect(await layer.cache.cut({})).toMatchObject({ files: [{ path: 'f', writes: 1, bytes: 1 }], hasData: true });
   });
 
+  it('lets some syncs of changed files pass, and holds back the next one until the program is killed', async () => {
+    await using layer = await mounted();
+    const frozen = layer.cache.freezeBeforeSync(1, 50_000);
+    await layer.cache.flush();
+    const program = layer.python(`import threading
+f = put('f', b'o'); os.fsync(f); os.fsync(f); os.write(f, b'n'); os.write(f, b'n')
+threading.Thread(target=lambda: (sys.stdin.read(), die())).start()
+print('fsync returned', libc.fsync(f), flush=True)`);
+    expect(await frozen).toBe(true);
+    program.stdin.end();
+    expect(await program).toMatchObject({ signal: 'SIGKILL', stdout: '' });
+    expect(await layer.cache.cut({})).toMatchObject({ heldSync: 'f', files: [{ path: 'f', writes: 2, size: 1 }] });
+  });
+
   it('refuses a cut while a file is open for writing, and changes nothing', async () => {
     await using layer = await mounted();
     const writer = layer.python(`put('f', b'n'); print(flush=True); sys.stdin.read()`);

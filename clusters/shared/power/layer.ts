@@ -20,7 +20,7 @@ export interface LayerOptions extends Pick<HelperOptions, 'name' | 'input' | 'ou
  * Connects to the layer's program and waits until it has mounted its folder. Throws FaultlineError `power-layer`.
  * Disposal tells the program to unmount and end.
  */
-export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<WriteCache & AsyncDisposable> {
+export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<Required<WriteCache> & AsyncDisposable> {
   const failure = (why: string): FaultlineError => {
     const remedy = reportsTimeout(why) ? timeoutHint() : 'Run faultline doctor, or remove power from --nemesis.';
     return new FaultlineError('power-layer', `${ends.name}: the file system for power failures has failed: ${why}`, {
@@ -60,6 +60,7 @@ export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<W
   return {
     flush: () => layer.flush().catch(lose),
     freezeAfter: (steps, patienceMs, onlyData) => layer.freezeAfter({ steps, patienceMs, onlyData }).catch(lose),
+    freezeBeforeSync: (skipped, patienceMs) => layer.freezeBeforeSync({ skipped, patienceMs }).catch(lose),
     cut: (request) => {
       cuts++;
       return layer

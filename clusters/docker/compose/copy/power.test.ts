@@ -13,8 +13,10 @@ it.each([
   expect([...foldersOf(disks).values()]).toEqual(expected);
 });
 
-it('a node with sidecars can wait for a write to a data file', async () => {
-  const cache = { flush: vi.fn(), cut: vi.fn(), freezeAfter: vi.fn() };
+it('a node with sidecars can wait for a write to a data file, or for a sync', async () => {
+  const cache = { flush: vi.fn(), cut: vi.fn(), freezeAfter: vi.fn(), freezeBeforeSync: vi.fn() };
   await withSidecars(cache, {} as Docker, []).freezeAfter(['write'], 500, true);
   expect(cache.freezeAfter).toHaveBeenCalledWith(['write'], 500, true);
+  await withSidecars(cache, {} as Docker, []).freezeBeforeSync?.(2, 500);
+  expect(cache.freezeBeforeSync).toHaveBeenCalledWith(2, 500);
 });

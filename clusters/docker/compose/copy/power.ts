@@ -81,8 +81,7 @@ export function withSidecars(cache: WriteCache, docker: Docker, volumes: readonl
     }
   };
   return {
-    flush: () => cache.flush(),
-    freezeAfter: (...args) => cache.freezeAfter(...args),
+    ...cache,
     cut: (request) =>
       cutAll(request).catch(async (error: unknown) => {
         if (!(error instanceof FaultlineError && error.code === 'still-open')) throw error;
