@@ -122,6 +122,14 @@ describe.skipIf(!namespaces.support().ok)('local nodes (need permission to creat
       expect(seen.hoursAhead).toBe(1);
     });
 
+    it('get a new boot ID from procfs at each power failure, which nobody else sees', () => {
+      const { before, again, after, fileSystem, others } = seen.bootIds;
+      const ofHost = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+      expect(after).toMatch(/^[\da-f-]{36}$/);
+      expect(new Set([ofHost, before, after]).size).toBe(3);
+      expect([again, fileSystem, others]).toEqual([before, 'proc', [ofHost, ofHost]]);
+    });
+
     it('report failures of the cluster itself', () => {
       expect(seen.second).toMatch(/fresh namespaces/);
       expect(seen.holder).toBe('n3: cannot set up its namespaces: no veth');

@@ -16,6 +16,7 @@ import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { noPort } from '../../shared/programs/node-errors.js';
 import { ProcessNode, type CommonNodeSpec } from '../../shared/programs/process-node.js';
 import { packetCapabilities } from '../examine.js';
+import { withBootIds } from './boot-id.js';
 import { startHolder } from './holder.js';
 import { NamespaceHome, SHARED_MEMORY } from './home.js';
 import { diskMib, fullDiskSupport, MemoryDisk } from './memory-disk.js';
@@ -45,12 +46,14 @@ export async function provisionNamespaces(
   await createNetwork(stations, folder);
   const disks = await mountDisks({ ...request, runDir }, context);
   const layered = needs.includes('power-loss') ? context.names : [];
-  const caches = await allOf(layered.map((name) => mountLayer(name, { runDir, clock }, context)));
+  const layers = await allOf(layered.map((name) => mountLayer(name, { runDir, clock }, context)));
   const members = await allOf(
-    stations.map(async (station) => {
+    stations.map(async (station, index) => {
       const setup = join(folder, `${station.name}.sh`);
       await writeFile(setup, [...joinNetwork(station, settings), ...mounts, ''].join('\n'));
-      return { ...station, ...(await startHolder(station.name, setup, { ...request, runDir }, context)) };
+      const member = { ...station, ...(await startHolder(station.name, setup, { ...request, runDir }, context)) };
+      const layer = layers[index];
+      return { ...member, cache: layer && (await withBootIds(layer, member, request)) };
     }),
   );
   const way = (to: string, port: string): Endpoint => {
@@ -58,7 +61,7 @@ export async function provisionNamespaces(
     if (host === undefined) throw new FaultlineError('no-such-way', `there is no node ${to}`);
     return { host, port: ports.get(port) ?? noPort(to, port, ports) };
   };
-  const nodes = members.map(({ name, address, pid }, index) => {
+  const nodes = members.map(({ name, address, pid, cache }, index) => {
     const home = new NamespaceHome(address, pid, clock);
     return new ProcessNode({
       ...common,
@@ -68,7 +71,7 @@ export async function provisionNamespaces(
       way,
       home,
       fill: disks[index]?.fill,
-      cache: caches[index],
+      cache,
     });
   });
   for (const node of nodes) context.defer('stop', () => node[Symbol.asyncDispose]());
@@ -77,7 +80,7 @@ export async function provisionNamespaces(
   const { net, means } = await linkUp(members, { between: 'namespaces', needs, clock, peerPorts }, await trial);
   const capabilities = new Map(packetCapabilities(means, nodeCount));
   if (disks.length === 0) capabilities.delete('full-disk');
-  if (caches.length > 0) capabilities.set('power-loss', POWER_LAYER);
+  if (layers.length > 0) capabilities.set('power-loss', POWER_LAYER);
   return { nodes, net, capabilities };
 }
 

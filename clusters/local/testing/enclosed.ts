@@ -1,8 +1,9 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf, type Node } from '../../../src/index.js';
+import { messageOf, realClock, type Node, type WriteCache } from '../../../src/index.js';
 import { HOLDER_VARIABLE } from '../../shared/programs/ledger.js';
-import { killMarked } from '../../shared/programs/process-table.js';
+import { environmentOf, killMarked, listProcesses } from '../../shared/programs/process-table.js';
+import { withBootIds } from '../namespaces/boot-id.js';
 import { startHolder } from '../namespaces/holder.js';
 import { MemoryDisk } from '../namespaces/memory-disk.js';
 import { logOf, nodeAt, provisionTest } from './cluster.js';
@@ -71,6 +72,27 @@ async function clock() {
   return Math.round((Number(await sh(n1, 'date +%s')) - Number(await sh(n2, 'date +%s'))) / 3600);
 }
 
+/** The cache is a stand-in, because an ordinary user may not be allowed to open /dev/fuse. */
+async function bootIds() {
+  const path = '/proc/sys/kernel/random/boot_id';
+  const isHolder = (pid: number): boolean =>
+    environmentOf(pid, HOLDER_VARIABLE) === runDir && environmentOf(pid, 'FAULTLINE_NODE') === 'n1';
+  const pid = listProcesses().find((info) => isHolder(info.pid))?.pid ?? 0;
+  const standIn = { cut: async () => ({}) } as unknown as WriteCache;
+  const log = (message: string): void => void process.stderr.write(`${message}\n`);
+  const cache = await withBootIds(standIn, { name: 'n1', pid }, { log, clock: realClock() });
+  const before = await sh(n1, `cat ${path}`);
+  const again = await sh(n1, `cat ${path}`);
+  await cache.cut({});
+  return {
+    before,
+    again,
+    after: await sh(n1, `cat ${path}`),
+    fileSystem: await sh(n1, `stat -f -c %T ${path}`),
+    others: [await sh(n2, `cat ${path}`), readFileSync(path, 'utf8').trim()],
+  };
+}
+
 async function failures() {
   const ignore = (): void => undefined;
   const [run, context] = [
@@ -101,6 +123,7 @@ const seen = {
   ...(await folders()),
   disk: await disk(),
   hoursAhead: await clock(),
+  bootIds: await bootIds(),
   ...(await failures()),
   lost: await loss(),
 };
