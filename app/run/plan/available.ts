@@ -5,6 +5,7 @@ import type { StoredPlan } from '../../store/schema.js';
 import { diceOf, type Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { INDEPENDENT, isDefaultSchedule, SUBJECTS } from './portfolio.js';
+import { cyclesOneKind } from './power-cycles.js';
 import { namesRaces } from './races.js';
 import { FAULT_SEQUENCES, MAINTENANCE, RACES, SEQUENCES } from './sequences.js';
 
@@ -13,6 +14,7 @@ export class Available {
   readonly faults: Faults;
   readonly table: FaultTable;
   readonly #isSingleNode: boolean;
+  readonly #hasPowerCycles: boolean;
   readonly #random: Random;
   /** Whether `--nemesis` names races, which play only in rounds. */
   readonly needsRounds: boolean;
@@ -24,6 +26,7 @@ export class Available {
     const names = [...plan.nemeses, ...added];
     this.faults = allowedFaults(names, table, plan.paces);
     this.#isSingleNode = plan.nodes === 1;
+    this.#hasPowerCycles = this.faults.includes('power/one') || cyclesOneKind(plan);
     this.table = table;
     this.#random = random;
     this.needsRounds = namesRaces(plan);
@@ -35,7 +38,7 @@ export class Available {
   allows(schedule: string): boolean {
     if (schedule === INDEPENDENT) return !this.needsRounds;
     // The only sequence for a single node is its power cycle.
-    if (this.#isSingleNode) return isDefaultSchedule(schedule) && this.faults.includes('power/one');
+    if (this.#isSingleNode) return isDefaultSchedule(schedule) && this.#hasPowerCycles;
     if (isDefaultSchedule(schedule)) return this.playable(Object.keys({ ...FAULT_SEQUENCES, ...RACES })).length > 0;
     return this.sequencesOf([schedule]).length > 0;
   }

@@ -1,21 +1,38 @@
 /** The rounds of a single node that promises durability: write briefly, cut the power, restart at once, and read. */
+import { faultNames } from '../../store/fault-names.js';
 import { POWER_CYCLE, type Round, type Step } from '../../store/rounds.js';
+import type { StoredPlan } from '../../store/schema.js';
 import type { Dice } from './dice.js';
-import { MID_UPDATE } from './power.js';
+import { MID_UPDATE, UNSYNCED_RENAME, ZERO_TAIL } from './power.js';
 
-/** `number` counts a run's power cycles from 0. Every second cut comes right after an acknowledgment. */
-export function powerCycle(dice: Dice, number: number): Round {
-  const step = number % 2 === 0 ? cutAfterAcknowledgment(dice) : cutDuringWrites(dice);
-  return { sequence: POWER_CYCLE, steps: [step], calm: 0 };
+const ONE = 'power/one';
+/** The kinds that can fill the power cycles by themselves. */
+const CYCLING = [ONE, MID_UPDATE, UNSYNCED_RENAME, ZERO_TAIL];
+
+/** Whether a run has a single node, and as its only fault a kind of power failure that suits power cycles. */
+export function cyclesOneKind(plan: StoredPlan): boolean {
+  const [fault = '', ...others] = faultNames(plan);
+  return plan.nodes === 1 && others.length === 0 && CYCLING.includes(fault);
 }
 
-/** No write follows the acknowledged ones, because its syncs could make them durable too. */
-function cutAfterAcknowledgment({ fault }: Dice): Step {
-  return { fault: fault('power/one'), at: 'any', to: {}, onlyReads: true, with: { abrupt: true } };
+/** `number` counts a run's power cycles from 0. Every second cut comes right after an acknowledgment, if it can. */
+export function powerCycle(dice: Dice, number: number): Round {
+  const afterAcknowledgment = number % 2 === 0 ? cutAfterAcknowledgment(dice) : undefined;
+  return { sequence: POWER_CYCLE, steps: [afterAcknowledgment ?? cutDuringWrites(dice)], calm: 0 };
+}
+
+/**
+ * No write follows the acknowledged ones, because its syncs could make them durable too. Undefined if the run has only
+ * kinds that need a write in progress.
+ */
+function cutAfterAcknowledgment({ fault }: Dice): Step | undefined {
+  const kind = fault(ONE) || fault(UNSYNCED_RENAME);
+  return kind === '' ? undefined : { fault: kind, at: 'any', to: {}, onlyReads: true, with: { abrupt: true } };
 }
 
 function cutDuringWrites({ fault, between }: Dice): Step {
   const from = { ms: Math.round(between(0, 200)) };
   // An update has many steps at which to cut, so that kind gets twice the share.
-  return { fault: fault(MID_UPDATE, MID_UPDATE, 'power/one'), at: 'any', from, to: {} };
+  const kind = fault(MID_UPDATE, MID_UPDATE, ONE) || fault(UNSYNCED_RENAME, ZERO_TAIL);
+  return { fault: kind, at: 'any', from, to: {} };
 }

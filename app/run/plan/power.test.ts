@@ -27,6 +27,11 @@ function hostWith(power: Support | undefined, provider = 'docker'): HostReport {
   return { provider, facts: [], capabilities: power ? capabilities.set('power-loss', power) : capabilities };
 }
 
+function unscheduled(): TargetOptions {
+  const { schedule: _schedule, ...options } = adapter();
+  return options;
+}
+
 const planOf = (options: TargetOptions, power: Support | undefined = YES, seed = 1) =>
   planRun(options, seed, 0, hostWith(power, options.cluster));
 
@@ -167,6 +172,27 @@ describe('the kinds that need the layer', () => {
     expect(firsts.slice(0, 6)).toEqual(expect.arrayContaining(['power/all', 'power/mid-update']));
     expect(firsts.slice(0, 12).filter((fault) => fault === 'power/mid-update')).toHaveLength(3);
     expect(JSON.stringify(rounds)).not.toMatch(/unsynced-rename|zero-tail/);
+  });
+
+  it.each([
+    ['one', 15],
+    ['mid-update', 0],
+    ['unsynced-rename', 15],
+    ['zero-tail', 0],
+  ])('fill the power cycles of a single node if only %s is named', (kind, afterAcknowledgments) => {
+    const { rounds = [] } = planOf({ ...unscheduled(), nodes: 1, nemesis: [`power/${kind}`] });
+    const cuts = rounds.filter(({ sequence }) => sequence === 'power-cycle').flatMap(({ steps }) => steps);
+    expect(cuts.map(({ fault }) => fault)).toEqual(Array.from({ length: 30 }, () => `power/${kind}`));
+    expect(cuts.filter(({ onlyReads }) => onlyReads === true)).toHaveLength(afterAcknowledgments);
+  });
+
+  it.each<TargetOptions>([
+    { nodes: 3 },
+    { nodes: 1, faultLength: 200 },
+    { nodes: 1, nemesis: ['power/zero-tail', 'kill'] },
+    { nodes: 1, nemesis: ['power/zero-tail', 'power/one'] },
+  ])('stay independent with %j', (options) => {
+    expect(planOf({ ...unscheduled(), nemesis: ['power/zero-tail'], ...options }).rounds).toBeUndefined();
   });
 
   it('include one that must be named, also beside the usual ones', () => {

@@ -8,9 +8,10 @@ import type { StoredPlan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
 
 export const MID_UPDATE = 'power/mid-update';
+export const UNSYNCED_RENAME = 'power/unsynced-rename';
 
 /** The kinds of fault that must watch a program's calls, which only the layer under its data folder can. */
-export const LAYER_KINDS: readonly string[] = [MID_UPDATE, 'power/unsynced-rename'];
+export const LAYER_KINDS: readonly string[] = [MID_UPDATE, UNSYNCED_RENAME];
 
 export const ZERO_TAIL = 'power/zero-tail';
 

@@ -23,6 +23,7 @@ import type { FaultTable } from './fault-table.js';
 import { meansAll, RACE } from './names.js';
 import { traitsOfNamed, windowNemeses } from './nemeses.js';
 import { INDEPENDENT, isDefaultSchedule, MIXED, PORTFOLIO, portfolioIndex, SUBJECTS } from './portfolio.js';
+import { cyclesOneKind } from './power-cycles.js';
 import { namesRaces, planRaces } from './races.js';
 import { Available } from './available.js';
 import { RoundDrawer } from './round-drawer.js';
@@ -153,8 +154,9 @@ function askedSchedule(plan: StoredPlan, { schedule: names }: Options): readonly
 
 /** Whether a run that names no schedule should get rounds. */
 function suitsRounds(plan: StoredPlan, options: Options, { detectionMs = 0 }: System): boolean {
-  // Single kinds and a fault length describe independent faults.
-  if (plan.paces !== undefined || options.faultLength !== undefined) return false;
+  // A fault length describes independent faults. So do single kinds, unless they make power cycles.
+  if (options.faultLength !== undefined) return false;
+  if (plan.paces !== undefined && !cyclesOneKind(plan)) return false;
   if (plan.nodes === 1 && (options.time ?? Infinity) < LEAST_TIME_MS.usual) return false;
   // A named nemesis must act, so it counts twice.
   const namedRounds = meansAll(options.nemesis) ? 0 : 2 * plan.nemeses.length;
