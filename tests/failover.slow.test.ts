@@ -211,6 +211,7 @@ describe('the plan', () => {
     planRun({ system, ...options }, 1, number);
 
   it('says why a run may be long', () => {
+    expect(probeLines(live('store')).join()).toContain('six minutes of load, or up to 15 min if failovers are slow.');
     expect(probeLines(live('store')).join()).toMatch(/No leader is known.*every node is taken away for 30 s/);
     expect(probeLines({ ...live('store'), client: 'client.mjs' }).join()).toContain('client file that exports status');
     expect(probeLines(live('store-named')).join()).toContain('A failover may take 1 min');

@@ -23,7 +23,7 @@ import { TOUR } from '../store/rounds.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
-import { awaitsFailover, isOpenEnded } from '../store/timing.js';
+import { awaitsFailover, isOpenEnded, loadLimitMs } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
@@ -188,7 +188,8 @@ export function probeLines(plan: StoredPlan): readonly string[] {
   const hasTour = plan.rounds?.some(({ sequence }) => sequence === TOUR) === true;
   const changesMembers = plan.families?.some(({ name }) => name === 'membership') === true;
   const shards = hasTour ? ' Shards can add a few minutes.' : '';
-  const extras = changesMembers ? `${shards} Membership changes add two to three minutes.` : shards;
+  const members = changesMembers ? ' Membership changes add two to three minutes.' : '';
+  const extras = `${shards}${members}`;
   if (declared !== undefined)
     return [`length: about ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${shards}`];
   if (namesLeader)
@@ -196,8 +197,10 @@ export function probeLines(plan: StoredPlan): readonly string[] {
       `length: two to four minutes of load, or more if failovers are slow. A failover may take ${most}.${extras}`,
     ];
   const remedy = (client ?? deployed) === undefined ? 'status in the adapter' : 'a client file that exports status';
+  const limit = formatDuration(loadLimitMs(plan));
   return [
-    `length: a few minutes. No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
+    `length: three to six minutes of load, or up to ${limit} if failovers are slow.${members} ` +
+      `No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
       `or for up to ${most} if the writes stop. With ${remedy}, faults can aim at the leader instead.`,
   ];
 }
