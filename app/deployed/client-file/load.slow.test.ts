@@ -1,17 +1,31 @@
 // @module-tag own-process
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { useTimeoutFactor } from '../../../src/time/timeout-factor.js';
 import { importScript } from '../../registry/import-module.js';
 import { loadClientFile } from './load.js';
 
 vi.mock('../../registry/import-module.js');
 
-it('gives up on top-level code that never ends', async () => {
+it.each([
+  [1, 60],
+  [4, 240],
+])('gives up on top-level code that never ends: with the timeout factor %i, after %i s', async (factor, seconds) => {
+  useTimeoutFactor(factor);
+  onTestFinished(() => useTimeoutFactor());
   const timers = vi.spyOn(globalThis, 'setTimeout');
   onTestFinished(() => timers.mockRestore());
   vi.mocked(importScript).mockReturnValue(new Promise(() => undefined));
   const loading = loadClientFile(import.meta.filename);
   timers.mock.calls[0]?.[0]();
-  await expect(loading).rejects.toThrow('it cannot be loaded: it is still waiting after 60 s');
+  await expect(loading).rejects.toThrow(`it cannot be loaded: it is still waiting after ${seconds} s`);
+});
+
+it.each([
+  ["Cannot find package 'pg' imported from C:\\shop\\client.mjs", 'the package pg is not installed'],
+  ["Cannot find module 'C:\\shop\\db.mjs' imported from C:\\shop\\client.mjs", 'it cannot be loaded: Cannot find'],
+])('tells a missing package from a missing file: %s', async (message, expected) => {
+  vi.mocked(importScript).mockRejectedValue(new Error(message));
+  await expect(loadClientFile(import.meta.filename)).rejects.toThrow(expected);
 });
 
 it.each([

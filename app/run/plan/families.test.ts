@@ -3,6 +3,7 @@ import type { HostReport } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { paceFor } from '../../../src/plugin/fault-schedule.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { isInsideGroup } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { optionalNemeses } from '../judge/rounds.js';
 import { FaultTable } from './fault-table.js';
@@ -40,6 +41,15 @@ describe('a default run', () => {
   ])('of a system with %j pauses a node for %i ms', (parts, leastMs) => {
     const pause = planOf(byDefault(adapter(parts))).rounds?.find(({ sequence }) => sequence === 'longest-pause');
     expect(pause).toMatchObject({ owed: 'once', steps: [{ to: { leastMs: leastMs - 1000 } }, { to: { leastMs } }] });
+  });
+
+  it('keeps the leader of a shard cut off until its calls have timed out, however they are stretched', () => {
+    const options = { ...byDefault(adapter()), callTimeout: 2000 };
+    const cutMs = (timeoutFactor: number) => {
+      const rounds = planOf({ ...options, timeoutFactor }).rounds?.filter(({ family }) => family === 'shards');
+      return rounds?.flatMap(({ steps }) => steps).find(isInsideGroup)?.to.leastMs;
+    };
+    expect([1, 4].map(cutMs)).toEqual([2500, 10_000]);
   });
 
   it('strikes every tier', () => {
