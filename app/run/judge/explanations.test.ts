@@ -219,8 +219,9 @@ describe('a weaker promise of registers', () => {
   it.each([
     ['a lost write', { 11: 'n1 write 1 k', 61: 'n1 read null k', 62: 'n2 read null k' }, USERS],
     ['a node that stays behind', { ...staleAt(12, 'k'), 61: 'n1 read 2 k', 62: 'n2 read 1 k' }, USERS],
+    ['a write that is never read again', { ...staleAt(12, 'k'), 12.15: 'n1 read 2 k' }, USERS],
     ['a read from the future', { 11: 'n1 read 1 k', 12: 'n1 write 1 k' }, USERS],
-    ['a bundled system', staleAt(12, 'k'), {}],
+    ['a bundled system', { ...staleAt(12, 'k'), 16: 'n1 read 2 k' }, {}],
   ])('is not offered for %s', async (_, calls, plan) => {
     const { verdict, advice = '' } = await judged(calls, plan);
     expect(verdict).toBe('invalid');
