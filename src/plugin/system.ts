@@ -121,7 +121,7 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly bugs?: readonly BugInfo[];
   /** With `--bug`, neither crashes nor `logPatterns` count, so that they do not end the search for the symptom. */
   readonly bugsMayCrash?: boolean;
-  /** Set if its programs may exit after an error and count on a restart. They always get one, and it is no finding. */
+  /** Set if its programs may exit after an error and count on a restart. Such an exit is no finding. */
   readonly countsOnRestarts?: boolean;
   /** Set if some nodes may never reach each other, as in separate networks. A run then does not check all links. */
   readonly hasUnlinkedNodes?: boolean;
