@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchFolder } from '../../../tests/command.js';
 import { CachedFolder } from './cached-folder.js';
 import { PAGE } from './dirty-file.js';
+import type { Entry } from './tree.js';
 
 const scratch = scratchFolder().folder;
 
@@ -43,4 +44,47 @@ it.each([
   const outcomes = Array.from({ length: 100 }, (_, seed) => afterHeldSync(seed, root));
   expect(new Set(outcomes)).toEqual(new Set(['oo', 'do', 'or', 'dr']));
   expect(outcomes.filter((outcome) => outcome === 'or').length).toBeGreaterThan(30);
+});
+
+/** Lets a program work on a folder with an empty, durable log, and cuts the power in a held sync with 100 seeds. */
+function cutsInHeldSync(work: (folder: CachedFolder, log: Entry) => void) {
+  return Array.from({ length: 100 }, (_, seed) => {
+    const path = mkdtempSync(join(scratch, 'data-'));
+    const folder = new CachedFolder(path, () => 0);
+    const log = createEmpty(folder, 'wal');
+    folder.flush();
+    work(folder, log);
+    const { loss } = folder.cut({ seed }, 'held-sync');
+    return { loss, hasRecord: readFileSync(join(path, 'wal')).length > 0, names: readdirSync(path) };
+  });
+}
+
+function createEmpty(folder: CachedFolder, name: string): Entry {
+  return folder.create({ folder: folder.tree.root, name }, (file) => writeFileSync(file, ''));
+}
+
+it('a cut in a held sync usually loses a lone append', () => {
+  const cuts = cutsInHeldSync((folder, log) => folder.write(log, Buffer.from('record'), 0));
+  expect(cuts.filter(({ hasRecord }) => !hasRecord).length).toBeGreaterThan(75);
+});
+
+it('an append that survives a held sync does not overtake the creation of a file', () => {
+  const cuts = cutsInHeldSync((folder, log) => {
+    folder.write(createEmpty(folder, 'segment'), Buffer.from('data'), 0);
+    folder.write(log, Buffer.from('record'), 0);
+  });
+  const kept = cuts.filter(({ hasRecord }) => hasRecord);
+  expect(kept.length).toBeGreaterThan(50);
+  expect(kept.filter(({ names }) => !names.includes('segment'))).toEqual([]);
+});
+
+it('does not say that a write has overtaken mapped pages, whose age is unknown', () => {
+  const cuts = cutsInHeldSync((folder, log) => {
+    const index = createEmpty(folder, 'index');
+    folder.write(log, Buffer.from('record'), 0);
+    folder.write(index, Buffer.from('entry'), 0, true);
+  });
+  const overtaken = cuts.filter(({ hasRecord, loss }) => hasRecord && loss.files.length > 0);
+  expect(overtaken.length).toBeGreaterThan(50);
+  expect(overtaken.flatMap(({ loss }) => loss.keptLastWrite ?? [])).toEqual([]);
 });

@@ -19,8 +19,8 @@ const MOST_KEPT_BYTES = 256 * 2 ** 20;
 const MOST_LISTED = 8;
 /** The last sync is remembered for this many paths. A program may make up a new one for every write. */
 const MOST_SYNCED_PATHS = 10_000;
-/** The steps of an update that concern a file's data. The others go through the journal. */
-const DATA_STEPS: readonly Interrupted[] = ['overwrite', 'write', 'sync', 'held-sync'];
+/** The steps of an update that concern only a file's data. The others go through the journal, as a held sync may. */
+const DATA_STEPS: readonly Interrupted[] = ['overwrite', 'write', 'sync'];
 /** How often the last write before a held sync is sure to survive. It is usually the one that commits the others. */
 const LAST_WRITE_SHARE = 0.75;
 
@@ -97,6 +97,7 @@ export class CachedFolder {
   /** How far each file has ever had data. A log may be preallocated, and cut back to its data at every start. */
   readonly #dataEnds = new WeakMap<Entry, number>();
   readonly #durable: DurableLog;
+  /** Mapped pages do not count, because they arrive long after the program changed them. */
   #lastWritten: Entry | undefined;
   #keptBytes = 0;
   #hasData = false;
@@ -152,7 +153,7 @@ export class CachedFolder {
   write(file: Entry, bytes: Buffer, at: number, isMapped = false): number {
     const dirty = this.#keep(file, at, at + bytes.length, true);
     dirty.hasMappedWrites ||= isMapped;
-    this.#lastWritten = file;
+    if (!isMapped) this.#lastWritten = file;
     const { size } = dirty;
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
     const place = this.tree.placeOf(file);
@@ -247,7 +248,7 @@ export class CachedFolder {
     for (const change of undone.toReversed()) change.undo();
     this.#commit();
     const luck = luckOf(random, interrupted, zeros);
-    const favorsLast = interrupted === 'held-sync' && (random?.float() ?? 1) < LAST_WRITE_SHARE;
+    const favorsLast = interrupted === 'held-sync' && this.#canOvertake() && (random?.float() ?? 1) < LAST_WRITE_SHARE;
     const files = this.#loseWrites(before, luck, { leavesZeros: zeros, favorsLast }, atMs);
     this.#renames = new WeakMap();
 
@@ -344,11 +345,22 @@ export class CachedFolder {
     return lost;
   }
 
-  /** The data file that was written last, if it has lost nothing. */
+  /** Whether the last write can survive without an earlier one. Appends to a single file stay in order. */
+  #canOvertake(): boolean {
+    const last = this.#lastWritten && this.#dirty.get(this.#lastWritten);
+    if (last === undefined) return false;
+    if (!last.endsWithAppend) return true;
+    return [...this.#dirty.keys()].some((file) => {
+      const path = this.unsyncedPath(file);
+      return file !== this.#lastWritten && path !== undefined && holdsData(path);
+    });
+  }
+
+  /** The data file that was written last, if it has lost nothing and all lost writes are known to be earlier. */
   #keptLastWrite(before: ReadonlyMap<Entry, SeenFile>, lost: readonly LostFile[]): string | undefined {
     const path = this.#lastWritten && before.get(this.#lastWritten)?.path;
     if (path === undefined || !holdsData(path)) return undefined;
-    return lost.some((file) => file.path === path) ? undefined : path;
+    return lost.some((file) => file.path === path || file.changedAgoMs === undefined) ? undefined : path;
   }
 
   /** Whether the program has replaced the file twice without syncing its folder in between. */

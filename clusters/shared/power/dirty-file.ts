@@ -67,6 +67,10 @@ export class DirtyFile {
     return this.#changes.at(-1)?.end;
   }
 
+  get endsWithAppend(): boolean {
+    return (this.lastEnd ?? 0) > this.size;
+  }
+
   /** Must precede every change of the bytes from `from` to `to`. Those from `dataEnd` on are zeros, and remain so. */
   keep(descriptor: number, from: number, to: number, atMs: number, dataEnd: number): void {
     this.#changes.push({ atMs, end: to });
@@ -99,7 +103,7 @@ export class DirtyFile {
     if (this.hasMappedWrites) return luck;
     const end = this.lastEnd ?? 0;
     return {
-      size: end > this.size ? () => 1 : luck.size,
+      size: this.endsWithAppend ? () => 1 : luck.size,
       page: (offset) => (offset < end && end <= offset + PAGE ? 1 : luck.page(offset)),
     };
   }
