@@ -74,7 +74,10 @@ export type TalksNote = readonly (readonly [string, string])[];
 /** How far each node's wall clock is ahead of the controller's, in milliseconds. Silent nodes are omitted. */
 export type ClocksNote = Readonly<Record<string, number>>;
 
-/** The machine was overloaded for the `ms` milliseconds before this note. Only parallel runs measure that. */
+/**
+ * The machine was overloaded for the `ms` milliseconds before this note. A run that is alone measures that only after
+ * its load.
+ */
 export interface OverloadNote {
   readonly ms: number;
   /** The most runs that could be in progress at once. */

@@ -31,7 +31,7 @@ import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
 import { withReplayWords } from './replayed-holds.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
-import { overloadWarnings, unlessStarved } from './starvation.js';
+import { overloadWarnings, stuckOverloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
 import { trustedClientCheckers } from './trusted-client.js';
@@ -207,6 +207,8 @@ function checkWarnings(
   );
   warnings.push(...unconfirmed(endedEarly, judgement));
   if (judgement.valid !== 'unknown') warnings.push(...overloadWarnings(history));
+  const isStuck = judgement.valid === false && judgement.kind === 'liveness';
+  if (isStuck) warnings.push(...stuckOverloadWarnings(history));
   if (isShortInVain) warnings.push(SHORTENED_IN_VAIN);
   return warnings;
 }

@@ -14,6 +14,7 @@ const FACTS = { runId: 'r', durationMs: 0, nodes: [], troubles: [], interrupted:
 interface Overload {
   readonly before?: number;
   readonly final?: number;
+  readonly parallel?: number;
 }
 
 async function simulate(options: TargetOptions, seed: number, change = (ops: readonly Op[]) => ops) {
@@ -21,10 +22,10 @@ async function simulate(options: TargetOptions, seed: number, change = (ops: rea
   const ops = change((await runInMemory(plan, new AbortController().signal)).ops);
   const finalNs = phaseStart(ops, 'final')?.time ?? 0;
   const endNs = ops.at(-1)?.time ?? 0;
-  return ({ before = 0, final = 0 }: Overload) => {
+  return ({ before = 0, final = 0, parallel = 4 }: Overload) => {
     const ms = (before * finalNs + final * (endNs - finalNs)) / NS_PER_MS;
     const time = finalNs + final * (endNs - finalNs);
-    const note = { process: 'monitor', type: 'info', f: 'overload', value: { ms, parallel: 4 }, time } as const;
+    const note = { process: 'monitor', type: 'info', f: 'overload', value: { ms, parallel }, time } as const;
     const all = [...ops, note].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }));
     return judgeRun(plan, History.from(all), FACTS);
   };
@@ -53,6 +54,15 @@ describe('a stuck run', () => {
     expect(results.cause).toMatch(/^With up to 4 runs at once, the machine was overloaded for 5\d s of the 6\d s/);
   });
 
+  it('stays stuck if it was alone, and warns only of an overload during the recovery', async () => {
+    const results = await judgeStuck({ final: 0.9, parallel: 1 });
+    expect(results).toMatchObject({ verdict: 'invalid', kind: 'liveness' });
+    expect(results.troubles).toEqual([
+      expect.stringMatching(/overloaded for 5\d s .* final phase\. If other programs/),
+    ]);
+    expect((await judgeStuck({ final: 0.4, parallel: 1 })).troubles).toEqual([]);
+  });
+
   it.each([{}, { final: 0.4 }, { before: 1 }])('stays stuck with the overload %j', async (overload) => {
     expect(await judgeStuck(overload)).toMatchObject({ verdict: 'invalid', kind: 'liveness' });
   });
@@ -72,6 +82,7 @@ describe('a starved run', () => {
     const judge = await simulate(CALM, 1);
     expect((await judge(STARVED)).verdict).toBe('valid');
     expect((await judge({})).troubles).toEqual([]);
+    expect((await judge({ ...STARVED, parallel: 1 })).troubles).toEqual([]);
   });
 
   it('that tested too little names the overload instead of advising a longer run', async () => {

@@ -6,8 +6,9 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showTime } from '../../shared/text.js';
 
 /*
- * Parallel runs note in their history when the machine is overloaded. A starved system may fail to make progress
- * through no fault of its own. It must still give no wrong answer, so violations are never excused.
+ * Runs note in their history when the machine is overloaded. A starved system may fail to make progress through no
+ * fault of its own. It must still give no wrong answer, so violations are never excused. Nor is a run that is alone
+ * excused for being stuck, because a busy loop in its system looks the same.
  */
 
 /** How long the machine was overloaded during some part of a run. */
@@ -59,10 +60,21 @@ export function overloadWarnings(history: History): readonly string[] {
   return isStarved(load) ? [`${overloadText(load, span.name)}; a lower --parallel gives each run more time`] : [];
 }
 
-/** The value of --parallel, if the machine was ever overloaded. */
+/** A warning for a run that was alone, and is stuck on an overloaded machine. */
+export function stuckOverloadWarnings(history: History): readonly string[] {
+  if (parallelIn(history) !== undefined) return [];
+  const span = finalPhase(history);
+  const load = loadIn(history, span);
+  if (!isStarved(load)) return [];
+  const advice = 'If other programs caused that, the system may only have been slow, so repeat the run without them';
+  return [`${overloadText(load, span.name)}. ${advice}`];
+}
+
+/** The value of --parallel, if the run was parallel and the machine was ever overloaded. */
 function parallelIn({ notes }: History): number | undefined {
   const first = notes.find((op) => overloadNote(op) !== undefined);
-  return first && overloadNote(first)?.parallel;
+  const parallel = first && overloadNote(first)?.parallel;
+  return parallel === 1 ? undefined : parallel;
 }
 
 function excused(result: CheckResult, judges: Checker['judges'], history: History, parallel: number) {
@@ -94,10 +106,14 @@ function decisiveSpans(result: CheckResult, judges: Checker['judges'], history: 
   if (judges === 'safety') return [];
   const core = corePhaseOf(history.notes);
   const isInCore = ({ ops: [first] }: Anomaly): boolean => first === core?.start.index;
-  const final = spanOf('the final phase', phaseStart(history.notes, 'final'), history.lastEvent);
+  const final = finalPhase(history);
   if (core === undefined || !anomalies.some(isInCore)) return [final];
   const quorumOnly = spanOf('the quorum-only phase', core.start, core.end ?? history.lastEvent);
   return anomalies.every(isInCore) ? [quorumOnly] : [final, quorumOnly];
+}
+
+function finalPhase(history: History): Span {
+  return spanOf('the final phase', phaseStart(history.notes, 'final'), history.lastEvent);
 }
 
 function wholeRun(history: History): Span {

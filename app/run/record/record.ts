@@ -137,7 +137,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   claims?.start(run.cluster.nodes, recording.recorder);
   await learnGroups(recording);
   const monitor = startMonitor(recording);
-  using _overload = watchOverload(recording);
+  using _overload = plan.parallel === undefined ? undefined : watchOverload(recording);
   try {
     await stepPhase(recording);
     await loadPhase(recording);
@@ -219,8 +219,8 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
   return monitor;
 }
 
-function watchOverload({ plan: { parallel }, run, recorder }: Recording): OverloadWatch | undefined {
-  if (parallel === undefined) return undefined;
+function watchOverload({ plan: { parallel = 1 }, parts, run, recorder }: Recording): OverloadWatch | undefined {
+  if (parts.provider.virtual !== undefined) return undefined;
   return new OverloadWatch(run.clock, (ms) => recorder.note('monitor', 'overload', { ms, parallel }));
 }
 
@@ -233,6 +233,8 @@ async function stepPhase(recording: Recording): Promise<void> {
 
 /** Ends the faults, and tests whether the system has survived them. */
 async function recover(recording: Recording, monitor: Monitor): Promise<void> {
+  // A parallel run watches from its start. Any other needs the load only to explain why it is stuck.
+  using _overload = recording.plan.parallel === undefined ? watchOverload(recording) : undefined;
   await healPhase(recording);
   if (recording.goesOn && !recording.hasProof && hasCorePhase(recording.plan)) await corePhase(recording, monitor);
   if (!recording.goesOn) return;
