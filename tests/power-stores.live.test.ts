@@ -47,7 +47,11 @@ describe.concurrent('a power failure', { timeout: 300_000 }, () => {
   });
 
   it('keeps Redis from starting if it leaves zeros', async (context) => {
-    const output = await test(context, 'redis', '--nodes 1 --nemesis power/zero-tail -o fsync=always', EXIT.invalid);
+    // A crash ends only a run without --time.
+    const run = runner(context, 'redis', '--nodes 1 -o fsync=always');
+    const { exitCode, stdout, stderr } = await run('--nemesis power/zero-tail');
+    const output = (stdout + stderr).replaceAll(/\s+/g, ' ');
+    context.expect(exitCode, output).toBe(EXIT.invalid);
     context.expect(output).toMatch(/Bad file format.* did not start .* zero bytes at the end of \S+\.aof/);
     context.expect(output).toContain('aof-load-corrupt-tail-max-size');
   });
