@@ -233,7 +233,7 @@ async function stepPhase(recording: Recording): Promise<void> {
 
 /** Ends the faults, and tests whether the system has survived them. */
 async function recover(recording: Recording, monitor: Monitor): Promise<void> {
-  // A parallel run watches from its start. Any other needs the load only to explain why it is stuck.
+  // A parallel run watches from its start. A run that is alone watches only its recovery, in case it gets stuck.
   using _overload = recording.plan.parallel === undefined ? watchOverload(recording) : undefined;
   await healPhase(recording);
   if (recording.goesOn && !recording.hasProof && hasCorePhase(recording.plan)) await corePhase(recording, monitor);
