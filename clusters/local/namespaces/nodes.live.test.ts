@@ -122,7 +122,7 @@ describe.skipIf(!namespaces.support().ok)('local nodes (need permission to creat
       expect(seen.hoursAhead).toBe(1);
     });
 
-    it('get a new boot ID from procfs at each power failure, which nobody else sees', () => {
+    it('get a new boot ID at each power failure, while the host and the other nodes keep theirs', () => {
       const { before, again, after, fileSystem, others } = seen.bootIds;
       const ofHost = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
       expect(after).toMatch(/^[\da-f-]{36}$/);
