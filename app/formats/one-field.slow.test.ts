@@ -23,7 +23,8 @@ const IGNORED: Readonly<Record<string, (before: Item, after: Item) => boolean>> 
   "the value of an `info` event, unless a write's value differs": (a, b) =>
     a.value !== b.value && a.type === 'info' && !(a.f === 'write' && typeof b.value === 'number'),
   'the `result` of an operation that did not succeed': (a, b) => a.result !== b.result && a.type !== 'ok',
-  'an `error` that is `false`': (a, b) => 'start' in a && a.error === undefined && b.error === false,
+  'an operation\'s `error` if it means "no error", such as `false` or `OK`': (a, b) =>
+    'start' in a && a.error === undefined && (b.error === false || b.error === 'ok'),
 };
 
 function eventsOf(random: Random): Item[] {
