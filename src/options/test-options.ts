@@ -405,9 +405,9 @@ export const TEST_OPTIONS = {
   failFast: {
     flag: '--fail-fast',
     group: 'Several runs and CI',
-    help: 'end a run as soon as a violation is proven; with --runs, stop after the first run that is not valid',
+    help: 'end a run soon after a linearizability violation; with --runs, stop after the first run that is not valid',
     ...SWITCH,
-    suiteHelp: 'end a run as soon as a violation is proven',
+    suiteHelp: 'end a run soon after a linearizability violation',
     plan: planField('failFast', z.boolean().exactOptional(), false),
   },
   known: {
