@@ -91,6 +91,7 @@ it('no other cluster takes the faults of pods', async () => {
 
 describe('test --kube refuses', () => {
   const waiting = { waiting: { reason: 'CrashLoopBackOff' } };
+  const exited = { terminated: { reason: 'Error', exitCode: 3 } };
   const lease = { metadata: { name: 'faultline-db' }, spec: { holderIdentity: 'fl-1', leaseDurationSeconds: 30 } };
   const held = { items: [{ ...lease, spec: { ...lease.spec, renewTime: '2999-01-01T00:00:00Z' } }] };
 
@@ -100,6 +101,7 @@ describe('test --kube refuses', () => {
     ['shop/pg', PAIR, {}, 'no pod belongs to pg in the namespace shop of the context staging (https://api.test:6443)'],
     ['shop/app=db', [], {}, 'choose the right context'],
     ['shop/db', [pod('db-0', 'StatefulSet/db', {}, waiting)], {}, 'db-0 is not running (CrashLoopBackOff)'],
+    ['shop/db', [pod('db-0', 'StatefulSet/db', {}, exited)], {}, 'not running (the container exited with code 3)'],
     ['shop/db', [], { config: 'error: current-context must exist' }, 'kubectl has no usable context'],
     ['shop/db', PAIR, { leases: held }, 'the run fl-1 is testing these pods'],
     ['shop/db', PAIR, {}, 'To go on, add --yes-harm-it'],

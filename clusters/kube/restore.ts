@@ -48,7 +48,7 @@ async function undo(kubectl: Kubectl, watch: PodWatch, [pod, { args = [], ...hel
   if (exitCode() === 0 || !isStaying(watch.pod(name), uid)) return;
   const why = whyNotRunning(watch.pod(name), container.name);
   throw new FaultlineError('not-restored', `the faults in ${name} could not be undone (${why})`, {
-    hint: 'Deleting the pod removes them too.',
+    hint: `See kubectl logs ${name} -c ${container.name}. Deleting the pod removes the faults too.`,
   });
 }
 
