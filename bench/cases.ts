@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { program } from 'commander';
 import { execa } from 'execa';
-import { ensureBase, imageVariables, type StandIn } from '../clusters/docker/testing/stand-in.js';
+import { imageVariables, type StandIn } from '../clusters/docker/testing/stand-in.js';
 import { messageOf } from '../src/errors.js';
 import { measureCase } from './case-times.js';
 
@@ -17,7 +17,6 @@ async function imagesFor(name: string): Promise<Record<string, string>> {
   for (const image of [...variables].filter((each) => process.env[`${each}_IMAGE`] === undefined)) {
     const path = `../clusters/docker/testing/stand-ins/${image.toLowerCase()}.js`;
     const { standIn } = (await import(path)) as { standIn: StandIn };
-    await ensureBase(standIn.base);
     standIns.push(standIn);
   }
   return imageVariables(...standIns);

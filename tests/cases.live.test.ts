@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
-import { condaObstacle, ensureBase, imageVariables } from '../clusters/docker/testing/stand-in.js';
+import { condaObstacle, imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as dqlite } from '../clusters/docker/testing/stand-ins/dqlite.js';
 import { standIn as minio } from '../clusters/docker/testing/stand-ins/minio.js';
 import { standIn as mongo } from '../clusters/docker/testing/stand-ins/mongo.js';
@@ -77,7 +77,6 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     'the example of %s keeps its promise with %s',
     { tags: 'long', timeout: 1_800_000 },
     async (name, workload, standIn) => {
-      await ensureBase(standIn.base);
       const files = `--compose examples/compose/${name}/compose.yaml --client examples/compose/${name}/client.mjs`;
       const argv = `test ${files} --workload ${workload} --nemesis partition,pause`.split(' ');
       const { exitCode, all } = await node({ env: await imageVariables(standIn) })`node ${BIN} ${argv}`;

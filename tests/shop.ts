@@ -1,8 +1,14 @@
 // Stand-ins for the images of the shop in examples/shop, and of its twin in tests/python-shop.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { execa } from 'execa';
-import { type Base, findBase, imageVariables, makeImage, SERVERS } from '../clusters/docker/testing/stand-in.js';
+import {
+  type Base,
+  ensureBase,
+  findBase,
+  imageVariables,
+  makeImage,
+  SERVERS,
+} from '../clusters/docker/testing/stand-in.js';
 import { standIn as postgres } from '../clusters/docker/testing/stand-ins/postgres.js';
 import { standIn as redis } from '../clusters/docker/testing/stand-ins/redis.js';
 import { shellWord } from '../src/internal.js';
@@ -28,12 +34,8 @@ export async function shopImages(): Promise<Record<string, string>> {
 
 /** The same for PYTHON_SHOP_COMPOSE. It is for long tests only: the first call builds a base image, for minutes. */
 export async function pythonShopImages(): Promise<Record<string, string>> {
-  const build = ['bin/faultline.js', 'image', 'build', '--offline', ...PYTHON.flags.split(' ')];
-  await findBase(PYTHON).catch(() => execa(process.execPath, build, { cwd: ROOT }));
-  const python = await makeImage(
-    { name: 'python-shop', base: PYTHON, changes: ['CMD ["sh"]'] },
-    await findBase(PYTHON),
-  );
+  const base = await ensureBase(PYTHON);
+  const python = await makeImage({ name: 'python-shop', base: PYTHON, changes: ['CMD ["sh"]'] }, base);
   return { ...(await imageVariables(postgres, redis)), PYTHON_SHOP_IMAGE: python };
 }
 

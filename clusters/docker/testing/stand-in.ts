@@ -48,14 +48,17 @@ export async function findBase({ packages, flags }: Base): Promise<string> {
   return base.Id;
 }
 
-/** Builds a base image with the packages, unless there is one. It prints the progress to standard error. */
-export async function ensureBase(base: Base): Promise<void> {
+/** Like `findBase`, but builds a missing image. It prints the progress to standard error. */
+export async function ensureBase(base: Base): Promise<string> {
   const $ = execa({ stdio: ['ignore', 2, 2], env: { FAULTLINE_PULL: 'never' } });
   await findBase(base).catch(() => $`node bin/faultline.js image build --offline ${base.flags.split(' ')}`);
+  return findBase(base);
 }
 
-/** Makes the images that do not exist yet, and returns the variables that select them in a compose file. */
+/** Makes the missing images and their bases, and returns the variables that select them in a compose file. */
 export async function imageVariables(...standIns: readonly StandIn[]): Promise<Record<string, string>> {
+  // Several stand-ins may need the same base, so these are built one at a time.
+  for (const { base } of standIns) await ensureBase(base);
   const made = standIns.map(
     async (each) => [`${each.name.toUpperCase()}_IMAGE`, await makeImage(each, await findBase(each.base))] as const,
   );
