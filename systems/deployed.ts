@@ -178,7 +178,7 @@ export async function removeData(
   run: Run,
   remove: (node: Node, signal: AbortSignal) => Promise<unknown>,
   what = `${namespaceOf(run)}*`,
-  limitMs = REMOVAL_MS,
+  limit = run.clock.within(REMOVAL_MS),
 ): Promise<void> {
   const nodes = withClients(run.cluster.nodes);
   const { clock } = run;
@@ -189,7 +189,7 @@ export async function removeData(
   const onError = async (cause: unknown): Promise<void> => {
     if (await areGone(run)) throw new Error(`cannot remove ${what}: no server accepts connections`, { cause });
   };
-  await retry(attempt, { clock, signal: clock.within(limitMs), pauseMs: 200, onError });
+  await retry(attempt, { clock, signal: limit, pauseMs: 200, onError });
 }
 
 /** Whether no address of `--at` accepts connections. Waiting would not help, because faultline has not stopped them. */

@@ -76,7 +76,8 @@ export function clientsOf(settings: Settings) {
       await using _connections = collection.connections;
       collections.delete(run.id);
       const name = `${settings.database}.${namespaceOf(run)}`;
-      await removeData(run, (node, signal) => collection.drop(node, signal), name, limits?.removalMs);
+      const limit = limits === undefined ? undefined : run.clock.within(limits.removalMs);
+      await removeData(run, (node, signal) => collection.drop(node, signal), name, limit);
     },
   };
   const primaries = async ({ id }: Run) =>

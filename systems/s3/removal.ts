@@ -16,8 +16,7 @@ export async function removeObjects(session: Session, run: Run): Promise<void> {
   if (!session.mayHaveWritten) return;
   const { bucketName, prefix, options, written } = session;
   if (!session.hasLogin) throw new Error(`cannot remove ${bucketName}/${prefix}: the key no longer works`);
-  const limitMs = LIMIT_MS.least + LIMIT_MS.perKey * written.size;
-  const limit = run.clock.within(limitMs);
+  const limit = run.clock.within(LIMIT_MS.least + LIMIT_MS.perKey * written.size);
   // The parallel requests share this signal.
   setMaxListeners(0, limit);
   const attempt = async (node: Node): Promise<void> => {
@@ -30,7 +29,7 @@ export async function removeObjects(session: Session, run: Run): Promise<void> {
       if (!(error instanceof S3Error && error.code === 'NoSuchBucket')) throw error;
     }
   };
-  await removeData(run, attempt, `${bucketName}/${prefix}`, limitMs);
+  await removeData(run, attempt, `${bucketName}/${prefix}`, limit);
 }
 
 /** Each step runs even if another fails, because the key may lack one permission. What is done is not repeated. */
