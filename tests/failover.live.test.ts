@@ -1,0 +1,35 @@
+// @module-tag long
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { usePlugins } from '../app/registry/registered.js';
+import { planRun } from '../app/run/plan/plan.js';
+import { runInMemory } from '../app/run/run.js';
+
+beforeAll(() => usePlugins([join(import.meta.dirname, 'stores/adapter.mjs')]));
+
+const { signal } = new AbortController();
+
+describe('real processes with short stand-in times', () => {
+  it.concurrent.each([
+    ['stubborn', true, 'invalid'],
+    ['routed', false, 'valid'],
+  ])('of a %s store (broken: %s) are %s', async (kind, broken, verdict) => {
+    const plan = planRun(
+      { system: 'store', nemesis: ['partition'], rate: 60, callTimeout: 500, option: { kind, broken, afterMs: 1000 } },
+      1,
+      0,
+    );
+    const timing = plan.timing && { ...plan.timing, quietMs: 5000 };
+    const { results } = await runInMemory(
+      {
+        ...plan,
+        ...(timing && { timing }),
+        timeMs: 2000,
+        leastTimeMs: 1000,
+        rounds: plan.rounds?.slice(0, 1).map((round) => ({ ...round, calm: 100 })) ?? [],
+      },
+      signal,
+    );
+    expect(results.verdict, results.headline).toBe(verdict);
+  });
+});
