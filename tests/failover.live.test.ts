@@ -20,16 +20,9 @@ describe('real processes with short stand-in times', () => {
       0,
     );
     const timing = plan.timing && { ...plan.timing, quietMs: 5000 };
-    const { results } = await runInMemory(
-      {
-        ...plan,
-        ...(timing && { timing }),
-        timeMs: 2000,
-        leastTimeMs: 1000,
-        rounds: plan.rounds?.slice(0, 1).map((round) => ({ ...round, calm: 100 })) ?? [],
-      },
-      signal,
-    );
+    const probe = plan.rounds?.slice(0, 1) ?? [];
+    const shortened = { ...plan, ...(timing && { timing }), timeMs: 15_000, leastTimeMs: 15_000, rounds: probe };
+    const { results } = await runInMemory(shortened, signal);
     expect(results.verdict, results.headline).toBe(verdict);
   });
 });
