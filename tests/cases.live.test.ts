@@ -89,7 +89,8 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     ['--workload register', 0, 'VALID'],
     ['--workload register -o readPreference=nearest', 0, 'sequential'],
     ['--workload list-append', 0, 'snapshot isolation'],
-    ['--workload list-append --promise serializable --nemesis none', 1, 'write skew'],
+    // Without --time, the run could end at a longer cycle, before the first write skew.
+    ['--workload list-append --promise serializable --nemesis none --time 20s', 1, 'write skew'],
     ['--workload bank', 0, 'VALID'],
   ])('MongoDB with %s exits with %i', { tags: 'long' }, async (flags, expected, said) => {
     const argv = `test --compose examples/cases/mongodb-w1/compose.yaml ${flags}`.split(' ');
