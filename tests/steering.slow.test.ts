@@ -81,7 +81,7 @@ describe('the correct service', () => {
 
 it('says that the length of a simulated steered run is only a limit', () => {
   const text = planText(planRun({ cluster: 'sim', rate: 1 }, 5, 0));
-  expect(text).toMatch(/until the last round is over, and at most 40 s\..*Rounds \(played once.*\(up to \d+ in/s);
+  expect(text).toMatch(/until the last round is over, and at most 40 s\..*in order, once.*\(about \d+ in/s);
 });
 
 describe('a service with shards', () => {
@@ -176,7 +176,9 @@ describe('a round that goes wrong', () => {
       net.apply = (owner, faults) => (owner === 'nemesis/race' && faults.length === 14 ? gone() : apply(owner, faults));
     });
     const { ops, results } = await play(planOf(['comeback']), failing);
-    expect(racesIn(ops)).toMatchObject([{ race: { failure: 'the agent is gone' }, healed: { observed: true } }]);
+    const failed = { race: { failure: 'the agent is gone' }, healed: { observed: true } };
+    // A round without an effect gets a second try.
+    expect(racesIn(ops)).toMatchObject([failed, failed]);
     expect(results.verdict).toBe('unknown');
   });
 
