@@ -180,7 +180,7 @@ export function whyNotRunning(pod: Pod | undefined, container: string): string {
   if (pod === undefined) return 'the pod does not exist';
   if (pod.metadata.deletionTimestamp !== undefined) return 'the pod is being deleted';
   const { waiting, terminated } = statusOf(pod, container)?.state ?? {};
-  // Kubernetes gives this reason for every exit code other than 0.
+  // Kubernetes gives this reason for an ordinary failure, about which the exit code says more.
   if (terminated?.reason === 'Error' && terminated.message === undefined)
     return `the container exited with code ${terminated.exitCode}`;
   const cause = waiting ?? terminated ?? pod.status.conditions?.find(({ message }) => message !== undefined);
