@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Random, realClock, type LinkStats } from '../../../src/index.js';
 import { LocalNet } from './net.js';
 import { combineFaults, WHOLE } from '../../shared/links/link-state.js';
@@ -166,6 +166,18 @@ describe('a fault for single messages', () => {
     const [probe] = await net.probe([{ from: 'a', to: 'b' }]);
     expect(probe?.received).toBeGreaterThan(0);
     expect(await net.takeHits()).toEqual([]);
+  });
+});
+
+describe('a probe', () => {
+  it('crosses every link while other work slows the event loop down', async () => {
+    await using many = new LocalNet(['a', 'b', 'c', 'd', 'e', 'f', 'g'], clock, Random.fromSeed('net'));
+    const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+    const work = setInterval(block);
+    onTestFinished(() => clearInterval(work));
+    const probes = await many.probe();
+    expect(probes).toHaveLength(42);
+    expect(probes.filter(({ received }) => received === 0)).toEqual([]);
   });
 });
 

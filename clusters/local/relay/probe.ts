@@ -1,6 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { NS_PER_MS, waitUntil, type Clock, type Endpoint, type LinkName, type LinkProbe } from '../../../src/index.js';
+import { NS_PER_MS, waitUntil, type Clock, type LinkName, type LinkProbe } from '../../../src/index.js';
 import type { Link } from './link.js';
+import { endpointOf, listen, stopListening } from './listener.js';
 import { Relay } from './relay.js';
 
 /** The number of messages per link, and the interval between them. */
@@ -16,16 +17,24 @@ const LOOPBACK = '127.0.0.1';
 type Arrivals = { readonly sequence: number; readonly onWayNs: number }[];
 
 /**
- * Probes links by sending messages through real sockets and relays to its own listener. TCP neither duplicates nor
+ * The way of the probes across one link. Each link has its own listener, because Node.js accepts only one connection
+ * per listener in a turn of the event loop. In a busy process, the probes would time out in a shared listener's queue.
+ */
+interface Way {
+  readonly relay: Relay;
+  readonly listener: Server;
+}
+
+/**
+ * Probes links by sending messages through real sockets and relays to its own listeners. TCP neither duplicates nor
  * reorders, so either would indicate a bug in the relay.
  */
 export class LinkProber implements AsyncDisposable {
   readonly #links: ReadonlyMap<string, Link>;
   readonly #clock: Clock;
-  readonly #relays = new Map<string, Promise<Relay>>();
+  readonly #ways = new Map<string, Promise<Way>>();
   readonly #arrivals = new Map<string, Arrivals>();
   readonly #sockets = new Set<Socket>();
-  #server: Promise<Server> | undefined;
   #number = 0;
 
   constructor(links: ReadonlyMap<string, Link>, clock: Clock) {
@@ -39,13 +48,11 @@ export class LinkProber implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const socket of this.#sockets) socket.destroy();
-    await Promise.all([...this.#relays.values()].map(async (relay) => (await relay).close()));
-    const server = await this.#server;
-    if (server?.listening === true) await new Promise<void>((resolve) => server.close(() => resolve()));
+    await Promise.all([...this.#ways.values()].map(async (way) => close(await way)));
   }
 
   async #probeOne({ from, to }: LinkName): Promise<LinkProbe> {
-    const relay = await this.#relay(from, to);
+    const { relay } = await this.#way(from, to);
     const id = `${++this.#number}`;
     const arrivals: Arrivals = [];
     this.#arrivals.set(id, arrivals);
@@ -65,28 +72,28 @@ export class LinkProber implements AsyncDisposable {
     return { from, to, sent: MESSAGES, ...tallied(arrivals) };
   }
 
-  #relay(from: string, to: string): Promise<Relay> {
+  #way(from: string, to: string): Promise<Way> {
     const key = `${from}>${to}`;
     const forth = this.#links.get(key);
     const back = this.#links.get(`${to}>${from}`);
     if (forth === undefined || back === undefined) throw new RangeError(`no link ${key}`);
-    const open = async (): Promise<Relay> => Relay.open({ forth, back }, await this.#target(), LOOPBACK);
-    const relay = this.#relays.get(key) ?? open();
-    this.#relays.set(key, relay);
-    return relay;
+    const way = this.#ways.get(key) ?? this.#open(forth, back);
+    this.#ways.set(key, way);
+    return way;
   }
 
-  async #target(): Promise<Endpoint> {
-    this.#server ??= new Promise((resolve, reject) => {
-      const server = createServer((socket) => this.#listen(this.#keep(socket)));
-      server.once('error', reject);
-      server.listen({ host: LOOPBACK, port: 0 }, () => resolve(server));
-    });
-    const address = (await this.#server).address();
-    return { host: LOOPBACK, port: typeof address === 'object' && address !== null ? address.port : 0 };
+  async #open(forth: Link, back: Link): Promise<Way> {
+    const listener = createServer((socket) => this.#receive(this.#keep(socket)));
+    await listen(listener, LOOPBACK, `the probes from ${forth.from} to ${forth.to}`);
+    try {
+      return { relay: await Relay.open({ forth, back }, endpointOf(listener, 'relay'), LOOPBACK), listener };
+    } catch (error) {
+      await stopListening(listener);
+      throw error;
+    }
   }
 
-  #listen(socket: Socket): void {
+  #receive(socket: Socket): void {
     let text = '';
     socket.setEncoding('utf8').on('data', (chunk: string) => {
       const lines = (text + chunk).split('\n');
@@ -102,6 +109,11 @@ export class LinkProber implements AsyncDisposable {
     this.#sockets.add(socket);
     return socket.on('error', () => undefined).on('close', () => this.#sockets.delete(socket));
   }
+}
+
+async function close({ relay, listener }: Way): Promise<void> {
+  await relay.close();
+  await stopListening(listener);
 }
 
 /** The counts of a probe. */
