@@ -26,6 +26,13 @@ describe('a short search', () => {
   it('finds nothing in 20 runs of paxos', () => expectValid('--workload all', 20));
   it('finds nothing in 15 runs of synod', () => expectValid('--system synod', 15));
   it('finds at least 24 mutants in 3 runs each', () => expectMutantsFound('--runs 3 --at-least 24'));
+
+  it('prints no warning from Node.js when its threads simulate many nodes', async () => {
+    const argv = 'test --cluster sim --seed 1 --runs 2 --jobs 2 --nodes 11 --nemesis none --time 1s'.split(' ');
+    const { stderr } = await faultline(...argv, '--results', folder);
+    expect(stderr).toContain('No violation in 2 simulated runs');
+    expect(stderr).not.toContain('MaxListenersExceededWarning');
+  });
 });
 
 describe('a full search', { tags: 'long', timeout: 3_600_000 }, () => {

@@ -1,8 +1,11 @@
 /** The worker thread of a search. It replies to each plan with the summary of its run. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { usePlugins } from '../registry/registered.js';
+import { allowListenersForAllNodes } from '../shared/listeners.js';
 import type { StoredPlan } from '../store/schema.js';
 import { summarize } from './summary.js';
+
+allowListenersForAllNodes();
 
 const never = new AbortController().signal;
 const ready = usePlugins((workerData as { readonly plugins?: readonly string[] } | null)?.plugins ?? []);
