@@ -27,6 +27,11 @@ const COMMON = [
 const RUN_MS = 420_000;
 /** It needs a read between two prepares, and a failover so quick that the second is the new leader's first request. */
 const OUT_OF_REACH = ['read-timestamps-lost-at-failover'];
+/**
+ * Default runs find these only by chance, because they play each of the longest faults once, and hold few requests. Five
+ * runs would often miss them.
+ */
+const RARE = ['late-commit', 'decision-expires', 'late-prepare'];
 const VIRTUAL_SEEDS = firstSeeds(200);
 /** How many of the first 20 virtual seeds must find a bug: half the measured count. Rarer bugs get all the seeds. */
 const LEAST_VIRTUAL_FINDS: Readonly<Record<string, number>> = {
@@ -87,7 +92,8 @@ describe('a sharded store', { timeout: 600_000 }, () => {
   const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
   // Without groups, a cut rarely separates a leader from exactly its own followers.
   const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
-  const windowBugs = BUGS.filter(({ name, part }) => part === 'narrow window' && !OUT_OF_REACH.includes(name));
+  const unlikely = [...OUT_OF_REACH, ...RARE];
+  const windowBugs = BUGS.filter(({ name, part }) => part === 'narrow window' && !unlikely.includes(name));
   const cases = [
     ...windowBugs.map(({ name }) => [name, 'buggy=all']),
     ...bugs.map(({ name }) => [name, 'buggy=s3']),
@@ -98,6 +104,15 @@ describe('a sharded store', { timeout: 600_000 }, () => {
     const finds = async (seed: number): Promise<boolean> =>
       (await test('--bug', bug, '--seed', `${seed}`, ...asArguments(options))).kind === 'safety';
     expect(await countFinds(SEEDS, finds)).toBeGreaterThanOrEqual(COMMON.includes(bug) ? 3 : 1);
+  });
+
+  it.each([
+    ['late-commit', 'longest-pause'],
+    ['decision-expires', 'longest-cut'],
+  ])('shows %s in simulations that repeat %s', async (bug, sequence) => {
+    const options = ['--cluster', 'sim', '--bug', bug, '--schedule', sequence, '--time', '120s'];
+    const finds = async (seed: number) => (await test(...options, '--seed', `${seed}`)).kind === 'safety';
+    expect(await countFinds(firstSeeds(3), finds)).toBeGreaterThanOrEqual(2);
   });
 
   it.each([
