@@ -26,8 +26,12 @@ async function startGitea(): Promise<{ at: string; token: string }> {
   return { at, token: stdout.trim().split('\n').at(-1) ?? '' };
 }
 
+function findingOf(test: string, output: string): string {
+  return new RegExp(`✗ ${test} [^✗✓]*`).exec(output)?.[0] ?? '';
+}
+
 it.skipIf(obstacle !== undefined)(
-  `two commands find four wrong states in Gitea (${obstacle ?? 'from conda-forge'})`,
+  `a draft from its OpenAPI document finds four wrong states in Gitea (${obstacle ?? 'from conda-forge'})`,
   { timeout: 1_800_000 },
   async () => {
     const { at, token } = await startGitea();
@@ -41,12 +45,19 @@ it.skipIf(obstacle !== undefined)(
     expect(Number(/covers (\d+) of/.exec(draft.all)?.[1]), draft.all).toBeGreaterThanOrEqual(60);
     expect(readFileSync(join(cwd, 'app.faultline.mjs'), 'utf8')).not.toContain(token);
 
-    const { exitCode, all } = await faultline`${process.execPath} ${BIN} test --at ${at} --app app.faultline.mjs`;
-    expect(exitCode, all).toBe(EXIT.invalid);
-    const findingOf = (test: string): string => new RegExp(`✗ ${test} [^✗✓]*`).exec(all)?.[0] ?? '';
-    expect(findingOf('issues'), all).toContain('assignees');
-    expect(findingOf('commentsOfIssue'), all).toContain('issue.comments');
-    expect(findingOf('(labels|repoLabels)'), all).toMatch(/set\w+ and set\w+/);
-    expect(findingOf('milestones'), all).toMatch(/set\w+ and set\w+/);
+    const test = async (...argv: string[]): Promise<string> => {
+      const command = ['test', '--at', at, '--app', 'app.faultline.mjs', ...argv];
+      const { exitCode, all } = await faultline`${process.execPath} ${BIN} ${command}`;
+      expect(exitCode, all).toBe(EXIT.invalid);
+      return all;
+    };
+    const whole = await test();
+    expect(findingOf('(labels|repoLabels)', whole), whole).toMatch(/set\w+ and set\w+/);
+    expect(findingOf('milestones', whole), whole).toMatch(/set\w+ and set\w+/);
+
+    // These races are narrower, and a run of all the tests gives each scenario only a few tries.
+    const focused = await test('--tests', 'issues,commentsOfIssue');
+    expect(findingOf('issues', focused), focused).toContain('assignees');
+    expect(findingOf('commentsOfIssue', focused), focused).toContain('issue.comments');
   },
 );
