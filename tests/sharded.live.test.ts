@@ -28,8 +28,8 @@ const RUN_MS = 420_000;
 /** It needs a read between two prepares, and a failover so quick that the second is the new leader's first request. */
 const OUT_OF_REACH = ['read-timestamps-lost-at-failover'];
 /**
- * Default runs find these only by chance, because they play each of the longest faults once, and hold few requests. Five
- * runs would often miss them.
+ * Default runs find these only by chance, because they play each of the longest faults once, and hold few requests.
+ * Five runs would often miss them.
  */
 const RARE = ['late-commit', 'decision-expires', 'late-prepare'];
 const VIRTUAL_SEEDS = firstSeeds(200);
