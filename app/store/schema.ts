@@ -341,6 +341,8 @@ export const resultsSchema = z.object({
   sawSecrets: z.literal(true).exactOptional(),
   /** The controller's wall-clock time at the run's time zero, in milliseconds since 1970. */
   zeroWallMs: z.number().exactOptional(),
+  /** Set if the machine was overloaded during the recovery, and still was after the nodes had been removed. */
+  wasBusyWithoutNodes: z.literal(true).exactOptional(),
   /** Set if the run ended early because this event proved a violation. */
   endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
   /** The length of the load in milliseconds, if a check during the run found a violation and ended it. */

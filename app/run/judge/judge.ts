@@ -85,7 +85,7 @@ export async function judgeRun(
 async function runCheckers(
   plan: StoredPlan,
   paired: History,
-  facts: LogFacts,
+  facts: RunFacts,
   limits: JudgeLimits,
 ): Promise<Checked | undefined> {
   const { deadline } = limits;
@@ -106,7 +106,7 @@ async function runCheckers(
     optionalNemeses: optional,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
-  const judged = markKnown(await judge(unlessStarved(checkers, paired), paired, context), plan);
+  const judged = markKnown(await judge(unlessStarved(checkers, paired, facts), paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
@@ -187,6 +187,7 @@ function resultsOf(
     interrupted: facts.interrupted,
     ...defined({
       zeroWallMs: facts.zeroWallMs,
+      wasBusyWithoutNodes: facts.wasBusyWithoutNodes,
       endedEarly,
       shortenedToMs,
       shortage: shortageIn(history.notes)?.resource,

@@ -15,6 +15,7 @@ interface Overload {
   readonly before?: number;
   readonly final?: number;
   readonly parallel?: number;
+  readonly wasBusyWithoutNodes?: true;
 }
 
 async function simulate(options: TargetOptions, seed: number, change = (ops: readonly Op[]) => ops) {
@@ -22,12 +23,12 @@ async function simulate(options: TargetOptions, seed: number, change = (ops: rea
   const ops = change((await runInMemory(plan, new AbortController().signal)).ops);
   const finalNs = phaseStart(ops, 'final')?.time ?? 0;
   const endNs = ops.at(-1)?.time ?? 0;
-  return ({ before = 0, final = 0, parallel = 4 }: Overload) => {
+  return ({ before = 0, final = 0, parallel = 4, ...facts }: Overload) => {
     const ms = (before * finalNs + final * (endNs - finalNs)) / NS_PER_MS;
     const time = finalNs + final * (endNs - finalNs);
     const note = { process: 'monitor', type: 'info', f: 'overload', value: { ms, parallel }, time } as const;
     const all = [...ops, note].sort((a, b) => a.time - b.time).map((op, index) => ({ ...op, index }));
-    return judgeRun(plan, History.from(all), FACTS);
+    return judgeRun(plan, History.from(all), { ...FACTS, ...facts });
   };
 }
 
@@ -61,6 +62,22 @@ describe('a stuck run', () => {
       expect.stringMatching(/overloaded for 5\d s .* final phase\. If other programs/),
     ]);
     expect((await judgeStuck({ final: 0.4, parallel: 1 })).troubles).toEqual([]);
+  });
+
+  it('is unknown if it was alone, and the overload outlasted its nodes', async () => {
+    const results = await judgeStuck({ final: 0.9, parallel: 1, wasBusyWithoutNodes: true });
+    expect(results).toMatchObject({
+      verdict: 'unknown',
+      advice: 'Repeat the run while the machine has less to do.',
+      troubles: [],
+      wasBusyWithoutNodes: true,
+    });
+    expect(results.cause).toMatch(/^Other programs were busy: .* 5\d s of the 6\d s .* nodes had been removed\.$/);
+  });
+
+  it('stays stuck if other programs were busy for only a part of the recovery', async () => {
+    const results = await judgeStuck({ final: 0.4, parallel: 1, wasBusyWithoutNodes: true });
+    expect(results).toMatchObject({ verdict: 'invalid', kind: 'liveness' });
   });
 
   it.each([{}, { final: 0.4 }, { before: 1 }])('stays stuck with the overload %j', async (overload) => {

@@ -4,11 +4,12 @@ import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showTime } from '../../shared/text.js';
+import type { RunOutcome } from '../record/record.js';
 
 /*
  * Runs note in their history when the machine is overloaded. A starved system may fail to make progress through no
- * fault of its own. It must still give no wrong answer, so violations are never excused. Nor is a run that is alone
- * excused for being stuck, because a busy loop in its system looks the same.
+ * fault of its own. It must still give no wrong answer, so violations are never excused. A busy loop in the system is
+ * an overload too, so a run that is alone is excused only if the overload has outlasted its nodes.
  */
 
 /** How long the machine was overloaded during some part of a run. */
@@ -24,7 +25,26 @@ interface Span {
   readonly to: number;
 }
 
+/** Whatever took the processors from a run. */
+interface Rival {
+  /** Turns the measurement into a sentence. */
+  readonly message: (measured: string) => string;
+  readonly advice: string;
+}
+
 const STARVED_SHARE = 0.5;
+
+const OTHER_PROGRAMS: Rival = {
+  message: (measured) => `Other programs were busy: ${measured}, and still was after the nodes had been removed.`,
+  advice: 'Repeat the run while the machine has less to do.',
+};
+
+function otherRuns(parallel: number): Rival {
+  return {
+    message: (measured) => `With up to ${parallel} runs at once, ${measured}.`,
+    advice: overloadAdvice(parallel),
+  };
+}
 
 export function isStarved({ overloadedMs, totalMs }: Load): boolean {
   return overloadedMs > STARVED_SHARE * totalMs;
@@ -40,14 +60,14 @@ export function overloadAdvice(parallel: number): string {
 }
 
 /** Makes each checker name the overload if that explains why the system was stuck or the run tested too little. */
-export function unlessStarved(checkers: readonly Checker[], history: History): readonly Checker[] {
-  const parallel = parallelIn(history);
-  if (parallel === undefined) return checkers;
+export function unlessStarved(checkers: readonly Checker[], history: History, outcome: RunOutcome): readonly Checker[] {
+  const rival = rivalOf(history, outcome);
+  if (rival === undefined) return checkers;
   return checkers.map((checker) => ({
     ...checker,
     async check(checked, context) {
       const result = await checker.check(checked, context);
-      return excused(result, checker.judges, history, parallel) ?? result;
+      return excused(result, checker.judges, history, rival) ?? result;
     },
   }));
 }
@@ -70,6 +90,12 @@ export function stuckOverloadWarnings(history: History): readonly string[] {
   return [`${overloadText(load, span.name)}. ${advice}`];
 }
 
+function rivalOf(history: History, { wasBusyWithoutNodes }: RunOutcome): Rival | undefined {
+  const parallel = parallelIn(history);
+  if (parallel !== undefined) return otherRuns(parallel);
+  return wasBusyWithoutNodes === true ? OTHER_PROGRAMS : undefined;
+}
+
 /** The value of --parallel, if the run was parallel and the machine was ever overloaded. */
 function parallelIn({ notes }: History): number | undefined {
   const first = notes.find((op) => overloadNote(op) !== undefined);
@@ -77,7 +103,7 @@ function parallelIn({ notes }: History): number | undefined {
   return parallel === 1 ? undefined : parallel;
 }
 
-function excused(result: CheckResult, judges: Checker['judges'], history: History, parallel: number) {
+function excused(result: CheckResult, judges: Checker['judges'], history: History, rival: Rival) {
   const spans = decisiveSpans(result, judges, history);
   const [span] = spans;
   const areAllStarved = spans.every((part) => isStarved(loadIn(history, part)));
@@ -91,8 +117,8 @@ function excused(result: CheckResult, judges: Checker['judges'], history: Histor
     reason: {
       kind: 'too-little-evidence',
       brief: `The run got too little processor time to show ${unknown}.`,
-      message: `With up to ${parallel} runs at once, ${measured}.`,
-      advice: overloadAdvice(parallel),
+      message: rival.message(measured),
+      advice: rival.advice,
     },
   } satisfies CheckResult;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { OverloadWatch } from './overload-watch.js';
+import { OverloadWatch, staysOverloaded } from './overload-watch.js';
 
 interface Interval {
   readonly ms?: number;
@@ -46,4 +46,14 @@ it.each([
 
 it('judges each interval by itself, and reports how long it really took', () => {
   expect(overloads({ spare: 2 }, { spare: 0, ms: 4000 }, { spare: 1 }, { spare: 0 })).toEqual([4000, 1000]);
+});
+
+it.each([
+  ['is busy throughout', Infinity, true],
+  ['is busy only for the first two seconds', 2000, false],
+])('takes one sample of a machine that %s', async (_, busyMs, expected) => {
+  let nowMs = 0;
+  const clock = { now: () => nowMs * NS_PER_MS, sleep: async (ms: number) => void (nowMs += ms) };
+  const read = () => ({ processors: 2, totalMs: 2 * nowMs, spareMs: 2 * Math.max(0, nowMs - busyMs), waitedMs: 0 });
+  expect(await staysOverloaded(clock, read)).toBe(expected);
 });

@@ -13,6 +13,8 @@ export interface ProcessorTimes {
 }
 
 const INTERVAL_MS = 1000;
+/** Long enough that an engine's last work on the removed nodes does not count as an overload. */
+const SAMPLE_MS = 4000;
 /** With less spare time than this share of one processor, nodes have to queue. */
 const LEAST_SPARE = 0.2;
 /** Under a container's limit, this process waits for such a share of the time although processors are idle. */
@@ -48,6 +50,14 @@ export class OverloadWatch implements Disposable {
     this.#cancel = this.clock.after(INTERVAL_MS, () => this.#measure());
     if (wasOverloaded) this.onOverload(Math.round(ms));
   }
+}
+
+/** Measures the machine for a few seconds, and returns whether it was overloaded on average. */
+export async function staysOverloaded(clock: Pick<Clock, 'now' | 'sleep'>, read = processorTimes): Promise<boolean> {
+  const since = clock.now();
+  const before = read();
+  await clock.sleep(SAMPLE_MS);
+  return isOverloaded(before, read(), (clock.now() - since) / NS_PER_MS);
 }
 
 function isOverloaded(before: ProcessorTimes, after: ProcessorTimes, ms: number): boolean {

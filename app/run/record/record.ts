@@ -21,15 +21,18 @@ import { healPhase } from './heal-phase.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
 import { loadPhase } from './load-phase.js';
 import { Monitor } from './monitor/monitor.js';
-import { OverloadWatch } from './overload-watch.js';
+import { OverloadWatch, staysOverloaded } from './overload-watch.js';
 import { GoneWatch } from './gone-servers.js';
-import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
+import { isBorrowed, provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
 
 /** A run's results other than its history. The schema of results.json describes the fields. */
-export type RunOutcome = Pick<StoredResults, 'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs'>;
+export type RunOutcome = Pick<
+  StoredResults,
+  'nodes' | 'exercised' | 'troubles' | 'interrupted' | 'zeroWallMs' | 'wasBusyWithoutNodes'
+>;
 
 /** A node that stays up after its run, with the addresses that clients can reach, by port name. */
 export interface KeptNode {
@@ -63,9 +66,10 @@ export async function recordRun(
   const run = await provision(plan, { ...parts, system: claims?.system ?? parts.system }, sinks, signal).catch(
     failedStart(plan),
   );
+  let recording: Recording;
   let outcome: RunOutcome;
   try {
-    const recording = new Recording(plan, parts, sinks, run, signal);
+    recording = new Recording(plan, parts, sinks, run, signal);
     outcome = collectOutcome(recording, await recordPhases(recording, claims));
     if (sinks.kept !== undefined && !signal.aborted) {
       // The report is written before the nodes are removed.
@@ -77,7 +81,23 @@ export async function recordRun(
     await tearDown(run);
     throw error;
   }
-  return { ...outcome, troubles: [...outcome.troubles, ...(await tearDown(run))] };
+  const leftovers = await tearDown(run);
+  const wasBusyWithoutNodes = leftovers.length === 0 && (await isBusyWithoutNodes(recording));
+  return {
+    ...outcome,
+    troubles: [...outcome.troubles, ...leftovers],
+    ...(wasBusyWithoutNodes && { wasBusyWithoutNodes }),
+  };
+}
+
+/**
+ * A system in a busy loop overloads the machine just as other programs do, but only until its nodes are removed. The
+ * measurement takes time, so it is made only if the overload lasted long enough to make the system look stuck.
+ */
+async function isBusyWithoutNodes({ plan, run, signal, overloadedMs, livenessBoundMs }: Recording): Promise<boolean> {
+  const areNodesGone = !isInUse(plan.deployed) && !isBorrowed(run.cluster);
+  const mayLookStuck = plan.parallel === undefined && overloadedMs > livenessBoundMs / 2;
+  return areNodesGone && mayLookStuck && !signal.aborted && (await staysOverloaded(run.clock));
 }
 
 async function fetchLogs(run: Run): Promise<void> {
@@ -219,9 +239,13 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
   return monitor;
 }
 
-function watchOverload({ plan: { parallel = 1 }, parts, run, recorder }: Recording): OverloadWatch | undefined {
+function watchOverload(recording: Recording): OverloadWatch | undefined {
+  const { plan, parts, run, recorder } = recording;
   if (parts.provider.virtual !== undefined) return undefined;
-  return new OverloadWatch(run.clock, (ms) => recorder.note('monitor', 'overload', { ms, parallel }));
+  return new OverloadWatch(run.clock, (ms) => {
+    recording.overloadedMs += ms;
+    recorder.note('monitor', 'overload', { ms, parallel: plan.parallel ?? 1 });
+  });
 }
 
 async function stepPhase(recording: Recording): Promise<void> {

@@ -58,6 +58,8 @@ export class Recording {
   isViolated = false;
   /** Whether an audit has found a violation, and so has taken the place of the final phase. */
   hasFinalReads = false;
+  /** How long the machine was overloaded while that was being watched, in milliseconds. */
+  overloadedMs = 0;
   /** What the client has measured in its trial, if it does that. */
   limits: LimitsNote | undefined;
   readonly #looksBack: boolean;
