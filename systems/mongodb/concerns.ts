@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { capitalized, EVENTUAL } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
-import { forKinds, forLosses, LAGS, type Advice } from '../shared/advice.js';
+import { forKinds, forLosses, LAGS, UNSERIALIZABLE, type Advice } from '../shared/advice.js';
 import { TRANSACTION_WORKLOADS } from '../shared/databases.js';
 import { spansShards, type Settings } from './settings.js';
 
@@ -147,6 +147,7 @@ function usualAdvice(settings: Settings, concerns: Concerns): Advice {
   const stale =
     'Secondaries and deposed primaries answer from old data. Only readPreference=primary with ' +
     'readConcern=linearizable rules that out.';
+  const skew = 'MongoDB offers at most snapshot isolation. Let a transaction also write the documents that it reads.';
   const plain = "MongoDB's own default is readConcern=local, which can be stale. To test it, add -o readConcern=local.";
   return {
     ...forLosses(cure, readsMayLag),
@@ -154,8 +155,7 @@ function usualAdvice(settings: Settings, concerns: Concerns): Advice {
     ...forKinds(SESSION_FINDINGS, isCausal && cure),
     ...(LAGGING.includes(promise) && readsMayLag && { 'stale-read': stale }),
     ...(readConcern === 'linearizable' && hasCopies && { valid: plain }),
-    'write-skew':
-      'MongoDB offers at most snapshot isolation. Let a transaction also write the documents that it reads.',
+    ...forKinds(UNSERIALIZABLE, skew),
     ...(spansShards(settings) && shardAdvice(settings, concerns)),
   };
 }

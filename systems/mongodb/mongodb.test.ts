@@ -70,6 +70,8 @@ describe('the concerns', () => {
     ['stale-read', 'set', { w: 1 }, 'w=majority'],
     ['stale-read', 'set', { w: 1, readConcern: 'local' }, 'readConcern=linearizable'],
     ['read-your-writes', 'register', { w: 1, readConcern: 'majority' }, 'w=majority'],
+    ['write-skew', 'list-append', {}, 'at most snapshot isolation'],
+    ['dependency-cycle', 'list-append', {}, 'at most snapshot isolation'],
     ['lost-add', 'counter', { w: 1, readConcern: 'local' }, undefined],
     ['phantom-value', 'register', { w: 1 }, undefined],
     ['invalid', 'set', { w: 1 }, undefined],

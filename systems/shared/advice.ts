@@ -18,6 +18,9 @@ export const LOG_GAPS = ['inconsistent-offsets', 'poll-skip', 'group-skip', 'non
 /** What a node causes by lagging behind. */
 export const LAGS = ['stale-read', 'read-your-writes', 'monotonic-reads', 'writes-follow-reads'];
 
+/** What snapshot isolation allows, and only serializability rules out. */
+export const UNSERIALIZABLE = ['write-skew', 'predicate-write-skew', 'dependency-cycle'];
+
 /** Gives the same advice, if there is any, for several kinds of finding. */
 export function forKinds(kinds: readonly string[], advice: string | false | undefined): Advice {
   return typeof advice === 'string' ? Object.fromEntries(kinds.map((kind) => [kind, advice])) : {};

@@ -1,5 +1,5 @@
 import { andList } from '../../src/internal.js';
-import { forKinds, forLosses, LAGS, type Advice } from '../shared/advice.js';
+import { forKinds, forLosses, LAGS, UNSERIALIZABLE, type Advice } from '../shared/advice.js';
 import { inSql, PREDICATES, promiseOf, readsAtReplicas, type Setup } from './isolation.js';
 import { missingWaits, readsWait } from './waiting.js';
 
@@ -10,8 +10,6 @@ const WITHOUT_SNAPSHOT = [
 ];
 /** The same for the bank, which cannot be judged by a weaker level. */
 const BANK_FINDINGS = ['wrong-total', 'negative-balance'];
-/** Those that only serializability rules out. */
-const UNSERIALIZABLE = ['write-skew', 'predicate-write-skew', 'dependency-cycle'];
 /** All that some level of isolation allows. */
 export const ISOLATION_FINDINGS = [...WITHOUT_SNAPSHOT, 'long-fork', ...BANK_FINDINGS, ...UNSERIALIZABLE];
 
