@@ -51,7 +51,7 @@ const COMMON = {
   server: { deps: { external: [BUILT_MODULE] } },
   tags: [{ name: 'long', skip: !isLongRun }, { name: 'essential' }, { name: 'own-process' }],
   exclude: ['dist/**', 'node_modules/**', 'results/**'],
-  setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts'],
+  setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/listeners.ts'],
   // A larger young generation means fewer garbage collections.
   execArgv: ['--max-semi-space-size=64'],
   // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
