@@ -142,8 +142,9 @@ export class RunningRound {
     const leader = await leaders.current(timer.signal);
     const { rivals } = leaders;
     const order = this.#aim(step, leader, random).filter((node) => fault.scope?.nodes.includes(node) ?? true);
-    // Every second round begins in the middle of a call of administration.
-    if (index === 0 && admin.hasCalls && random.float() < 0.5) await admin.meetCall(random);
+    // Every second round begins in the middle of a call of administration. Those calls pause with the clients.
+    const mayMeetCall = index === 0 && admin.hasCalls && !this.round.steps.some(pausesClients);
+    if (mayMeetCall && random.float() < 0.5) await admin.meetCall(random);
     const awaited = this.#awaitedOf(index);
     const awaitsElection = [step.to.after, awaited?.after].includes('replaced');
     if (step.standby === true) standby.hold(awaitsElection && leader !== undefined ? undefined : order.slice(0, 1));
