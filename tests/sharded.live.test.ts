@@ -91,7 +91,9 @@ describe('a sharded store', { timeout: 600_000 }, () => {
 
   const bugs = BUGS.filter(({ part }) => part !== 'narrow window');
   // Without groups, a cut rarely separates a leader from exactly its own followers.
-  const withoutGroups = bugs.filter(({ part }) => part !== 'cut within a group');
+  const findable = bugs.filter(({ part }) => part !== 'cut within a group');
+  // Nor does the short budget for unreported shards reach the round that cuts a leader off right after a commit.
+  const withoutGroups = findable.filter(({ name }) => name !== 'reads-before-catching-up');
   const unlikely = [...OUT_OF_REACH, ...RARE];
   const windowBugs = BUGS.filter(({ name, part }) => part === 'narrow window' && !unlikely.includes(name));
   const cases = [

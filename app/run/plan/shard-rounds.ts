@@ -25,6 +25,20 @@ const UNANNOUNCED_COMMIT: readonly Step[] = [
   },
 ];
 
+/**
+ * Cuts a leader off from its group while no write is under way, and sends it only reads. A write that it cannot finish
+ * would keep its keys locked, and so hide a stale read.
+ */
+const IDLE_LEADER: readonly Step[] = [
+  {
+    fault: CUT,
+    at: 'leader',
+    to: { ...replaced(0.5), most: 3 },
+    writesAtSuccessor: true,
+    with: { inside: true, drop: 'stall' },
+  },
+];
+
 /** The ways to lose a leader. A run plays each in every shard, because a bug may be in any one of them. */
 export function shardRounds(faults: Faults, run: Pick<RunShape, 'callTimeoutMs' | 'timeoutFactor'>): Round[] {
   const callsMs = run.timeoutFactor * Math.min(CALLS_MS, run.callTimeoutMs * 1.25);
@@ -45,8 +59,9 @@ export function shardRounds(faults: Faults, run: Pick<RunShape, 'callTimeoutMs' 
   ];
   const isAllowed = (step: Step): boolean =>
     faults.includes(step.fault) && (!isInsideGroup(step) || faults.includes(PARTIAL_CUT));
-  // The last write before a cut often goes to another shard, so that round comes twice.
-  return [...steps.map((step) => [step]), UNANNOUNCED_COMMIT, ...SHARD_WINDOWS, UNANNOUNCED_COMMIT]
+  // The last write before a cut usually goes to another shard, so that round comes four times.
+  const repetitions = [UNANNOUNCED_COMMIT, UNANNOUNCED_COMMIT, UNANNOUNCED_COMMIT];
+  return [...steps.map((step) => [step]), IDLE_LEADER, UNANNOUNCED_COMMIT, ...SHARD_WINDOWS, ...repetitions]
     .filter((round) => round.every(isAllowed))
     .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
 }

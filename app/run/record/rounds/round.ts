@@ -33,6 +33,8 @@ const WRITES_TO_COMPACT = 50;
 const MAX_DELAY_UNIT_MS = 1500;
 /** The writes at a new leader after which most keys in use have changed. */
 const FIRST_WRITES = 3;
+/** The same for a shard's new leader, which gets only some of the writes. */
+const FIRST_WRITES_IN_SHARDS = 12;
 /** The writes before a fault during which clients only read. They are too few to wait long for each other. */
 const LAST_WRITES = 3;
 /** Followers learn of the last commit from a heartbeat, which comes well within this part of an election. */
@@ -262,6 +264,8 @@ export class RunningRound {
     else await this.#awaitOtherStep(after, step);
     const isOnStandby = step === undefined && this.round.steps[index]?.standby === true;
     if (isOnStandby && hit !== undefined) await this.#askTargets(hit);
+    if (step === undefined && after === 'replaced' && this.round.steps[index]?.writesAtSuccessor === true)
+      await this.#writeAtSuccessor();
     if (after === undefined) return;
     if (step === undefined) this.#reach(after, index);
     await timer.sleep(delay);
@@ -377,6 +381,17 @@ export class RunningRound {
     standby.release();
   }
 
+  /** Lets only the clients of the new leader write, because other writes may go to the old one. Only reads follow. */
+  async #writeAtSuccessor(): Promise<void> {
+    const { timer, progress, standby, recording } = this.context;
+    const successor = this.elections.at(-1)?.to;
+    const goal = progress.writes + FIRST_WRITES_IN_SHARDS;
+    standby.release();
+    if (typeof successor === 'string') standby.favor([successor]);
+    await timer.until(() => progress.writes >= goal, MOST * timer.unitMs, WRITES_POLL_MS);
+    standby.allowOnly((op) => !changesData(op, recording.run.readOnly));
+  }
+
   #reach(name: Milestone, index: number): void {
     this.#milestone(name, index).abort(name);
   }
@@ -389,6 +404,6 @@ export class RunningRound {
   }
 }
 
-function pausesClients({ onlyReads, idle }: Step): boolean {
-  return onlyReads === true || idle === true;
+function pausesClients({ onlyReads, writesAtSuccessor, idle }: Step): boolean {
+  return onlyReads === true || writesAtSuccessor === true || idle === true;
 }
