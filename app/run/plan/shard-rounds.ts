@@ -59,9 +59,9 @@ export function shardRounds(faults: Faults, run: Pick<RunShape, 'callTimeoutMs' 
   ];
   const isAllowed = (step: Step): boolean =>
     faults.includes(step.fault) && (!isInsideGroup(step) || faults.includes(PARTIAL_CUT));
-  // The last write before a cut usually goes to another shard, so that round comes four times.
-  const repetitions = [UNANNOUNCED_COMMIT, UNANNOUNCED_COMMIT, UNANNOUNCED_COMMIT];
-  return [...steps.map((step) => [step]), IDLE_LEADER, UNANNOUNCED_COMMIT, ...SHARD_WINDOWS, ...repetitions]
+  // These often miss, because the old leader also leads a shard that writes need, or the last write goes elsewhere.
+  const chancy = [IDLE_LEADER, UNANNOUNCED_COMMIT];
+  return [...steps.map((step) => [step]), ...chancy, ...SHARD_WINDOWS, ...chancy, ...chancy, ...chancy]
     .filter((round) => round.every(isAllowed))
     .map((round) => ({ sequence: SHARDS, steps: [...round], calm: CALM }));
 }
