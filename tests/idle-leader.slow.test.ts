@@ -31,8 +31,9 @@ it('cuts off a leader without writes, writes only at its successor, and then rea
   const writers = new Set(begun.filter((op) => changesData(op)).map(({ node }) => node));
   const lastWrite = begun.findLastIndex((op) => changesData(op));
   const laterReaders = new Set(begun.slice(lastWrite + 1).map(({ node }) => node));
-  const { elections } = ops.find(({ f }) => f === 'round-end')?.value as { elections: { to: string }[] };
-  expect([...writers]).toEqual(elections.map(({ to }) => to));
+  const roundEnd = ops.find(({ f }) => f === 'round-end');
+  expect(roundEnd?.value).toMatchObject({ elections: [...writers].map((to) => ({ to })) });
+  expect(writers.size).toBe(1);
   expect(laterReaders).toEqual(new Set(['n1', 'n2', 'n3']));
   expect(results.verdict).not.toBe('invalid');
 });

@@ -62,7 +62,7 @@ const stepSchema = z.object({
   standby: z.boolean().exactOptional(),
   /** The clients pause until the step is due. Its fault follows a few writes at once, and meanwhile they only read. */
   onlyReads: z.boolean().exactOptional(),
-  /** The clients pause until the leader is replaced. Those of its successor then write, and after that all only read. */
+  /** The clients pause until the leader is replaced. Those of its successor then write, and only reads follow. */
   writesAtSuccessor: z.boolean().exactOptional(),
   /** The clients pause from before the round until the step has ended, so that it meets nodes with nothing to do. */
   idle: z.boolean().exactOptional(),
