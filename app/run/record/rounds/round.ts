@@ -262,10 +262,9 @@ export class RunningRound {
     if (after === undefined) await timer.sleep(delay);
     else if (step === undefined) await this.#awaitOwnCondition(after, most, hit);
     else await this.#awaitOtherStep(after, step);
-    const isOnStandby = step === undefined && this.round.steps[index]?.standby === true;
-    if (isOnStandby && hit !== undefined) await this.#askTargets(hit);
-    if (step === undefined && after === 'replaced' && this.round.steps[index]?.writesAtSuccessor === true)
-      await this.#writeAtSuccessor();
+    const ownStep = step === undefined ? this.round.steps[index] : undefined;
+    if (ownStep?.standby === true && hit !== undefined) await this.#askTargets(hit);
+    if (ownStep?.writesAtSuccessor === true && after === 'replaced') await this.#writeAtSuccessor();
     if (after === undefined) return;
     if (step === undefined) this.#reach(after, index);
     await timer.sleep(delay);
