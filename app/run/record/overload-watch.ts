@@ -13,7 +13,7 @@ export interface ProcessorTimes {
 }
 
 const INTERVAL_MS = 1000;
-/** Long enough that an engine's last work on the removed nodes does not count as an overload. */
+/** An average over this time discounts short bursts, such as an engine's last work on the removed nodes. */
 const SAMPLE_MS = 4000;
 /** With less spare time than this share of one processor, nodes have to queue. */
 const LEAST_SPARE = 0.2;
