@@ -1,5 +1,5 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
 
@@ -30,18 +30,20 @@ const lightD3Node: Plugin = {
       : undefined,
 };
 
-/** Copies the Python program, without its tests, to where the compiled and the bundled queues.js look for it. */
-const QUEUE_PROGRAM = 'clusters/shared/links/nfqueue';
-const queueProgram: Plugin = {
-  name: 'queue-program',
-  writeBundle() {
-    const modules = readdirSync(QUEUE_PROGRAM).filter((name) => name.endsWith('.py'));
-    for (const target of [join('dist', QUEUE_PROGRAM), 'dist/bundle/nfqueue']) {
-      rmSync(target, { recursive: true, force: true });
-      for (const name of modules) cpSync(join(QUEUE_PROGRAM, name), join(target, name));
-    }
-  },
+/** Copies the Python programs, without their tests, to where the compiled and the bundled code look for them. */
+const PYTHON_PROGRAMS = ['clusters/shared/links/nfqueue', 'src/fence/supervisor'];
+const pythonPrograms: Plugin = {
+  name: 'python-programs',
+  writeBundle: () => PYTHON_PROGRAMS.forEach(copyPythonProgram),
 };
+
+function copyPythonProgram(folder: string): void {
+  const modules = readdirSync(folder).filter((name) => name.endsWith('.py'));
+  for (const target of [join('dist', folder), join('dist/bundle', basename(folder))]) {
+    rmSync(target, { recursive: true, force: true });
+    for (const name of modules) cpSync(join(folder, name), join(target, name));
+  }
+}
 
 /**
  * Bundles the compiled code into a few files, which halves the start-up time of the command and of the bundled nodes.
@@ -118,7 +120,7 @@ function mayHaveSideEffects(id: string): boolean {
 
 export default defineConfig({
   logLevel: 'warn',
-  plugins: [publicApi, lightD3Node, queueProgram],
+  plugins: [publicApi, lightD3Node, pythonPrograms],
   build: {
     ssr: true,
     target: 'node20',

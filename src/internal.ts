@@ -17,6 +17,7 @@ export { PROTOCOLS } from './control/statements.js';
 export { shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';
 export { hintOf } from './errors.js';
+export * from './fence/kernel-fence.js';
 export * from './history/abandoned.js';
 export { disappearanceOf, hadNoOtherFault } from './history/abandoned-damage.js';
 export { ADMIN, isAdminEvent, isAdminValue, type AdminValue } from './history/admin.js';

@@ -1,0 +1,126 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo, type ListenOptions } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { KernelFence, type Attempt, type Permit } from './kernel-fence.js';
+
+const obstacle = await KernelFence.obstacle();
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+
+function scratch(): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'fence é ')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+async function fenced(line: string, permit: Permit, cwd = scratch()) {
+  const attempts: Attempt[] = [];
+  using fence = await KernelFence.open((attempt) => {
+    attempts.push(attempt);
+    return permit(attempt);
+  });
+  const [file, ...args] = fence!.around(['sh', '-c', line]);
+  return { attempts, ...(await execa(file, args, { cwd, reject: false, all: true })) };
+}
+
+async function listen(options: ListenOptions) {
+  const seen = { connections: 0, port: 0 };
+  const server = createServer((socket) => {
+    seen.connections++;
+    socket.on('error', () => undefined).end('hello');
+  });
+  await once(server.listen(options), 'listening');
+  onTestFinished(() => void server.close());
+  seen.port = (server.address() as AddressInfo).port;
+  return seen;
+}
+
+const python = (code: string): string => `python3 -B -c 'from socket import *; ${code}'`;
+
+describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 'essential' }, () => {
+  it.each([true, false])('lets a connection through only with permission: %s', async (isAllowed) => {
+    const server = await listen({ host: '127.0.0.1', port: 0 });
+    const line = python(`print(create_connection(("127.0.0.1", ${server.port})).recv(5))`);
+    const { all, attempts } = await fenced(line, async ({ kind }) => kind !== 'tcp' || isAllowed);
+    expect(attempts).toContainEqual({ kind: 'tcp', host: '127.0.0.1', port: server.port });
+    expect(all).toContain(isAllowed ? 'hello' : 'Connection refused');
+    expect(server.connections).toBe(isAllowed ? 1 : 0);
+  });
+
+  it('holds a descendant that has left its session and its environment', async () => {
+    const folder = scratch();
+    const server = await listen({ path: join(folder, 's') });
+    symlinkSync('s', join(folder, 'link'));
+    const client = `${process.execPath} -e 'require("net").connect("link").on("error", (e) => console.log(e.code))'`;
+    const { stdout, attempts } = await fenced(`(setsid env -i ${client} &) | cat`, () => false, folder);
+    expect(attempts).toContainEqual({ kind: 'socket', path: join(folder, 's') });
+    expect({ stdout, ...server }).toMatchObject({ stdout: 'ECONNREFUSED', connections: 0 });
+  });
+
+  it('does not ask about datagrams', async () => {
+    const line = python('socket(AF_INET, SOCK_DGRAM).connect(("127.0.0.1", 9))');
+    const { exitCode } = await fenced(line, ({ kind }) => kind !== 'tcp');
+    expect(exitCode).toBe(0);
+  });
+
+  it.each([
+    'echo x > data/kept',
+    'echo x >> link',
+    'rm -rf data',
+    'cd data && mv kept other',
+    'echo x > new && mv new data/kept',
+    'truncate -s 0 data/kept',
+    'exec 3< data/kept; echo x > /proc/self/fd/3',
+  ])('keeps a file from: %s', async (line) => {
+    const folder = scratch();
+    const path = join(folder, 'data/kept');
+    mkdirSync(join(folder, 'data'));
+    writeFileSync(path, 'mine');
+    symlinkSync(path, join(folder, 'link'));
+    const { all } = await fenced(line, (attempt) => attempt.kind === 'file' && attempt.path !== path, folder);
+    expect(all).toContain('Permission denied');
+    expect(readFileSync(path, 'utf8')).toBe('mine');
+  });
+
+  it('asks neither about new files, nor twice about what is allowed', async () => {
+    const folder = scratch();
+    const { attempts } = await fenced('echo 1 > a; echo 2 > b; echo 3 >> b; echo 4 >> b', () => true, folder);
+    expect(attempts).toEqual([{ kind: 'file', path: join(folder, 'b') }]);
+  });
+
+  it('refuses if the question cannot be answered', async () => {
+    const { all } = await fenced('echo 1 > a; echo 2 > a', () => Promise.reject(new Error('broken')));
+    expect(all).toContain('Permission denied');
+  });
+
+  it('ends as the program does', async () => {
+    expect(await fenced('exit 3', () => true)).toMatchObject({ exitCode: 3 });
+    expect(await fenced('kill -SEGV $$', () => true)).toMatchObject({ signal: 'SIGSEGV' });
+  });
+
+  it("leaves the program's environment and signals as they are", async () => {
+    using fence = await KernelFence.open(() => true);
+    const argv = ['/bin/sh', '-c', 'env; grep SigIgn /proc/self/status'] as const;
+    const outputOf = async ([file, ...args]: readonly [string, ...string[]]) =>
+      (await execa(file, args, { env: { A: 'é=1' }, extendEnv: false })).stdout;
+    expect(await outputOf(fence!.around(argv))).toBe(await outputOf(argv));
+  });
+});
+
+describe('the supervisor', () => {
+  for (const [checker, ...options] of [
+    ['flake8', '--isolated', '--jobs=1', '--max-line-length=120'],
+    ['mypy', '--strict', '--cache-dir=/dev/null'],
+  ] as const) {
+    const isMissing = spawnSync(checker, ['--version']).status !== 0;
+    it.skipIf(isMissing)(`passes ${checker}${isMissing ? ` (skipped: missing: ${checker})` : ''}`, async () => {
+      const cwd = join(import.meta.dirname, 'supervisor');
+      const { exitCode, all } = await execa(checker, [...options, '.'], { cwd, reject: false, all: true });
+      expect(exitCode, all).toBe(0);
+    });
+  }
+});
