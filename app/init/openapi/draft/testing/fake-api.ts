@@ -65,8 +65,12 @@ export class FakeApi {
     return Promise.resolve({ status, headers, body: viaJson(answer) } as AppResponse);
   };
 
+  get document(): Row {
+    return { openapi: '3.0.3', info: { title: 'Fake' }, paths: this.#paths };
+  }
+
   draft(options: Partial<DraftOptions> = {}): Promise<Draft> {
-    const document = readDocument(JSON.stringify({ openapi: '3.0.3', info: { title: 'Fake' }, paths: this.#paths }));
+    const document = readDocument(JSON.stringify(this.document));
     const defaults = { command: 'faultline test', preamble: '', hide: String, progress: () => undefined };
     return draftTests(document, this.send, { ...defaults, ...options });
   }
