@@ -1,6 +1,7 @@
 /** Finds the addresses in a setting, and replaces them. */
 import type { Endpoint } from '../../src/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
+import { DATABASE_KEYWORD } from './database-settings.js';
 import type { Door } from './doors.js';
 import { PRODUCTS, type Product } from './products.js';
 import { isLocalHost } from './sockets.js';
@@ -14,7 +15,6 @@ const HOST_AND_PORT = new RegExp(String.raw`(?<![\w.:-])${HOST}:(\d+)\b(?![^\s/]
 const KEYWORDS = new RegExp(String.raw`\b((?:host|server)=)${HOST}([ ;].*?\bport=|[ ;]port=)(\d+)`, 'gi');
 const HOST_KEYWORD = new RegExp(String.raw`(?<=(?<![\w-])(?:host|server)=)${HOST}`, 'i');
 const PORT_KEYWORD = /(?<=(?<![\w-])port=)\d+/i;
-export const DATABASE_KEYWORD = /(?<![\w-])(dbname|[Dd]atabase)=/;
 const POSTGRES_PORT = 5432;
 export const HOST_VARIABLE = /^(\w*?)(?:HOST(?:NAME)?|SERVER)$/;
 

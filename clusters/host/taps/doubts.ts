@@ -2,11 +2,11 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { textOf } from '../../docker/compose/read/env-file.js';
+import { SOCKET } from '../database-settings.js';
 import { isLocalHost } from '../sockets.js';
 import type { Mention } from './mentions.js';
 import { checksCertificate, demandsTls } from './tls.js';
 
-const SOCKET = /^[/@]|\bunix[:(]|\+socket:|:\/\/([^/]*@)?(\/|%2f)|\b(host|socket\w*|unix_socket)=(\/|%2f)/i;
 const HOST_LIST = /:\/\/([^\s/]*@)?[^\s/@?]*,[^\s/@]*([/?]|$)|\b(host|server)=[^\s;]*,/i;
 /** With these, a driver may go elsewhere than to the host and the port that were found. */
 const SECOND_ADDRESS = /[?&](host|port)=|(\b|PG)(hostaddr|service)=/i;

@@ -1,16 +1,16 @@
 /** Finds the settings that name a database whose statements the proxy can read. */
 import type { Endpoint, Protocol } from '../../../src/index.js';
 import { simpleCommandsIn, type Word } from '../../../src/internal.js';
+import { DATABASE_KEYWORD, isAddressName, isDatabaseName } from '../database-settings.js';
 import { PRODUCTS } from '../products.js';
-import { DATABASE_KEYWORD, HOST_VARIABLE, productOf, Rewriter, type Way } from '../rewriter.js';
+import { HOST_VARIABLE, productOf, Rewriter, type Way } from '../rewriter.js';
 import { byName, explicitSettings, isUsersOwn, type Setting, type Variables } from '../variables.js';
 
 const COMMAND = '--start';
 /** The name of a word of the command that sets no variable. */
 const ARGUMENT = 'a URL in --start';
 const SCHEME = /\b([a-z][a-z\d]*)(?:[+-][\w+-]+)?:\/\//i;
-const ADDRESS_NAME = /(host(name)?|server|addr(ess)?|ur[il]|dsn|endpoint)s?$/i;
-const DATABASE_NAME = /(^|_)(PG|POSTGRES|MYSQL|MARIADB|REDIS|VALKEY|(DB|DATABASE|SQL|CACHE)(_|$))/i;
+const CACHE_NAME = /(^|_)CACHE(_|$)/i;
 const LAST_WORD = /(?:HOST(?:NAME)?|[^_]*)$/;
 
 export interface PlacedSetting extends Setting {
@@ -76,7 +76,7 @@ function mentionOf(setting: PlacedSetting, effective: ReadonlyMap<string, Placed
 function looksLikeDatabase({ name, value }: Setting, protocol: Protocol | undefined): boolean {
   if (name === ARGUMENT) return false;
   if (DATABASE_KEYWORD.test(value)) return true;
-  return ADDRESS_NAME.test(name) && (protocol !== undefined || DATABASE_NAME.test(name));
+  return isAddressName(name) && (protocol !== undefined || isDatabaseName(name) || CACHE_NAME.test(name));
 }
 
 function contextOf(setting: Setting, protocol: Protocol | undefined, all: readonly Setting[]): string {
