@@ -5,14 +5,7 @@ export * from './control/logged-error.js';
 export * from './control/needs-client.js';
 export { Obstacle } from './control/obstacle.js';
 export * from './control/separate-servers.js';
-export {
-  argvOfLine,
-  callsEngine,
-  hasSubstitution,
-  simpleCommandsIn,
-  wordsIn,
-  type Word,
-} from './control/shell-words.js';
+export { argvOfLine, callsEngine, simpleCommandsIn, wordsIn, type Word } from './control/shell-words.js';
 export { PROTOCOLS } from './control/statements.js';
 export { shareOfEachTier, tiersBeside, storingTiers, tierOf } from './control/tiers.js';
 export * from './control/wrong-guess.js';

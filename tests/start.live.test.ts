@@ -154,26 +154,31 @@ describe.skipIf(obstacle !== undefined)(`--start with --compose${skipped}`, { ti
     const own = await ownServer();
     const { exitCode, all, results, survivors } = await test(own.port, PREPARED, { options: '--time 12s --seed 1' });
     expect(exitCode, all).toBe(EXIT.valid);
-    expect(all).toContain('DATABASE_URL=postgres://postgres:***@127.0.0.1:{db}/postgres');
+    expect(all).toContain('DATABASE_URL → {db}');
     expect(all).not.toContain(PASSWORD);
     expect(results().faults.map(({ nemesis }) => nemesis)).toContain('request');
     expect(own.connections).toBe(0);
     expect(survivors()).toEqual([]);
   });
 
-  it("stops a migration that has the address of the user's server in its code", async () => {
+  const UNENFORCED = `${TESTS}export const needsPrivileges = true;`;
+
+  it.each([
+    ['by the kernel', TESTS],
+    ['inside Node.js', UNENFORCED],
+  ])("stops a migration that has the address of the user's server in its code, %s", async (_, tests) => {
     const own = await ownServer();
-    const { exitCode, all } = await test(own.port, TESTS, { fixed: { url: urlAt(own.port) }, env: { MIGRATES: '1' } });
+    const { exitCode, all } = await test(own.port, tests, { fixed: { url: urlAt(own.port) }, env: { MIGRATES: '1' } });
     expect(exitCode, all).toBe(EXIT.usage);
     expect(all).toContain(`has tried to connect to localhost:${own.port}`);
     expect(own.connections).toBe(0);
   });
 
   it("runs no migration that it cannot keep from the user's server", async () => {
-    const tests = `${TESTS}export const prepare = 'cd . && touch migrated';`;
+    const tests = `${UNENFORCED} export const prepare = 'touch migrated';`;
     const { exitCode, all, cwd } = await test((await ownServer()).port, tests, {});
     expect(exitCode, all).toBe(EXIT.usage);
-    expect(all).toContain('cannot keep "cd . && touch migrated" from writing there');
+    expect(all).toContain('cannot keep prepare from writing there');
     expect(existsSync(join(cwd, 'migrated'))).toBe(false);
   });
 
@@ -184,16 +189,10 @@ describe.skipIf(obstacle !== undefined)(`--start with --compose${skipped}`, { ti
     expect(exitCode, all).toBe(EXIT.invalid);
   });
 
-  it('refuses an application that does not use the copy', LONG, async () => {
-    const { exitCode, all } = await test(await freePort(), TESTS, { env: { STORE: 'file' } });
+  it('refuses an application that does not use the copy, before its first write', LONG, async () => {
+    const { exitCode, all, cwd } = await test(await freePort(), TESTS, { env: { STORE: 'file' } });
     expect(exitCode, all).toBe(EXIT.usage);
-    expect(all).toContain('without connecting to db');
-  });
-
-  it("refuses it before the first write if the user's server is running", LONG, async () => {
-    const { exitCode, all, cwd } = await test((await ownServer()).port, TESTS, { env: { STORE: 'file' } });
-    expect(exitCode, all).toBe(EXIT.usage);
-    expect(all).toContain('your own server is running');
+    expect(all).toContain('without connecting to the copy of db');
     expect(existsSync(join(cwd, 'votes'))).toBe(false);
   });
 });

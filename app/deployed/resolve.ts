@@ -25,6 +25,7 @@ import { orList } from '../shared/text.js';
 import { isInUse, type StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { asWebAddresses, speaksTls, withPorts } from './addresses.js';
+import type { Application } from './application/load.js';
 import { TO_TEST_APPLICATION, useApplication } from './applications.js';
 import type { LoadedFile } from './client-file/load.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
@@ -197,7 +198,7 @@ function hasDoubtfulTiers({ fronts, doubtful }: Guess): boolean {
 
 /** The instances of a plan have their tiers. The export `tiers` may also be private data of the client file. */
 function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: Answers['ports']) {
-  const stored: typeof deployment & { prepare?: unknown; command?: unknown; startEnv?: unknown; startMs?: unknown } = {
+  const stored: typeof deployment & Partial<Record<keyof Application['commands'], unknown>> = {
     ...deployment,
     ...(ports && deployment.port === undefined && { ports: { ...ports, ...deployment.ports } }),
   };
@@ -207,6 +208,8 @@ function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: An
   delete stored.command;
   delete stored.startEnv;
   delete stored.startMs;
+  delete stored.mayReach;
+  delete stored.needsPrivileges;
   return stored;
 }
 

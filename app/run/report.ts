@@ -142,10 +142,12 @@ function applicationLines(plan: StoredPlan): readonly string[] {
   const pace = `${plural(concurrency, 'client')}${rate === 0 ? '' : `, at most ${plural(rate, 'call')} per second`}`;
   const where = andList(deployed?.instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])) ?? []);
   const hasLoad = plan.stepping?.isAll !== true;
+  const { compose, start } = deployed?.deployment ?? {};
+  const copy = start === undefined ? PRIVATE_COPY : 'The services are a private copy. The application is not.';
   return [
-    deployed?.deployment.compose === undefined
+    compose === undefined
       ? `The tests leave their data behind in ${where}${hasLoad ? ', for hundreds of ids' : ''}.`
-      : PRIVATE_COPY,
+      : copy,
     ...(hasLoad ? [`seed ${seed}: ${tests} of ${app}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`] : []),
     ...steppingLines(plan),
   ];

@@ -2,6 +2,8 @@
 import type { ClusterContext, ClusterParts, Deployment, Layout, ProvisionRequest } from '../../src/index.js';
 import { capabilitiesOf } from './capabilities.js';
 import { placeholdersIn } from './environment.js';
+import { Fence } from './fence/fence.js';
+import { describeFence } from './fence/messages.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf } from './plan.js';
@@ -13,6 +15,7 @@ export async function layoutAlone(deployment: Deployment): Promise<Layout> {
   const instance = instanceOfApp(deployment);
   const lines = [
     ...describeStart(wish, { ...portVariable(wish), ...deployment.startEnv }),
+    ...describeFence(deployment),
     ...(deployment.tapsStatements === true ? describeChoice(chooseSettings(wish, deployment.startEnv)) : []),
     ...(instance.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...warningsAboutCopy(deployment),
@@ -35,15 +38,17 @@ function warningsAboutCopy({ prepare = [], startEnv = {} }: Deployment): readonl
 export async function provisionAlone(request: ProvisionRequest, context: ClusterContext): Promise<ClusterParts> {
   const { deployment = {} } = request;
   const wish = await wishOf(deployment);
-  const launch = await launchOf(wish, { ...portVariable(wish), ...deployment.startEnv });
   const instance = instanceOfApp(deployment);
   const node = await HostNode.create(instance, request, context);
-  await runPreparations(node, launch, request);
+  const fence = await Fence.open({ node, deployment, project: { ...wish, doors: [] } }, context);
+  const launch = await launchOf(wish, { ...portVariable(wish), ...deployment.startEnv }, fence);
+  await fence.guard(() => runPreparations(node, launch, request));
   const parts = { nodes: [node], capabilities: capabilitiesOf([instance]), warnings: () => node.warnings() };
   if (request.tapsStatements !== true) {
-    await startApplication(node, launch, request);
+    await fence.guard(() => startApplication(node, launch, request));
     return { ...parts, isFresh: true };
   }
   const choice = chooseSettings(wish, deployment.startEnv);
-  return { ...parts, isFresh: true, statements: await startBehindProxy(node, launch, choice, request, context) };
+  const statements = await fence.guard(() => startBehindProxy(node, launch, choice, request, context));
+  return { ...parts, isFresh: true, statements };
 }

@@ -1,80 +1,54 @@
-/** Makes sure that the application uses the copy, and ends it as soon as it turns to the user's own database. */
-import type { Clock, CopyCheck, FaultlineError } from '../../src/index.js';
+/** Makes sure that the application uses the copy. If it does not, the tests would write to some other place. */
+import type { CopyCheck } from '../../src/index.js';
 import { andList } from '../../src/internal.js';
-import { isLoopback, wordsOf, type Place } from '../local/relay/connections.js';
 import type { LocalNet } from '../local/relay/net.js';
-import type { Door } from './doors.js';
-import type { Fence } from './fence.js';
-import { APP, APP_NODE, type HostNode } from './node.js';
+import { howToRedirect, type Door } from './doors.js';
+import type { Fence } from './fence/fence.js';
+import { APP, APP_NODE } from './node.js';
 import { refusal } from './refusal.js';
-
-/** The time between two looks at the application's sockets, until the trial has passed and afterward. */
-const LOOK_MS = { early: 20, later: 1000 };
-const WEB_PORTS = [80, 443];
+import type { Variables } from './variables.js';
 
 export interface WatchedCopy {
-  readonly node: HostNode;
-  readonly net: LocalNet;
-  readonly fence: Fence;
-  /** The port of each door's relay. */
-  readonly ports: ReadonlyMap<Door, number>;
+  readonly net: Pick<LocalNet, 'counters'>;
+  readonly fence: Pick<Fence, 'guard' | 'refuseBreach' | 'outsiders' | 'isEnforced'>;
+  readonly doors: readonly Door[];
   /** The published ports at which another server was running before the start. */
   readonly taken: readonly number[];
-  readonly clock: Clock;
-  readonly onLost: (error: Error) => void;
+  readonly startEnv: Variables;
 }
 
 export class CopyWatch implements CopyCheck {
-  #lookMs = LOOK_MS.early;
   /** The bytes that the commands of `prepare` have sent to each node. They say nothing about the application. */
   #preparedBytes = new Map<string, number>();
-  /** The servers outside the copy that the application has been connected to, and that may be databases. */
-  readonly #outsiders = new Set<string>();
-  #breach: FaultlineError | undefined;
+  #preparedOutsiders: readonly string[] = [];
 
   constructor(private readonly copy: WatchedCopy) {}
 
-  /** Looks at the application's connections until the signal aborts. */
-  async keepLooking(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted && this.#breach === undefined) {
-      await this.#look();
-      await this.copy.clock.sleep(this.#lookMs, signal).catch(() => undefined);
-    }
-  }
-
   notePrepared(): void {
     this.#preparedBytes = this.#sentBytes();
-    this.#outsiders.clear();
+    this.#preparedOutsiders = [...this.copy.fence.outsiders];
+  }
+
+  guard(trial: () => Promise<void>): Promise<void> {
+    return this.copy.fence.guard(trial);
   }
 
   async refuseBreach(): Promise<void> {
-    await this.#look();
-    if (this.#breach !== undefined) throw this.#breach;
+    this.copy.fence.refuseBreach();
   }
 
-  async beforeWrites(): Promise<void> {
+  async beforeWrites(wasAnswered = true): Promise<void> {
     await this.refuseBreach();
     for (const door of this.#unused()) {
-      const taken = door.published.find((port) => this.copy.taken.includes(port));
-      const what = `--start: ${APP} has answered reads without connecting to the copy of ${door.service}`;
-      if (taken !== undefined)
-        throw refusal(
-          `${what}, and your own server is running on port ${taken}`,
-          `No test has written anything. Stop that server, as with docker compose stop ${door.service}, and the port ` +
-            `will lead to the copy.\n  ${howToRedirect(door)}`,
-        );
-      if (this.#outsiders.size > 0)
-        throw refusal(
-          `${what}, but has connected to ${andList([...this.#outsiders])}`,
-          `No test has written anything. ${howToRedirect(door)}\n  ` +
-            `If it does not use ${door.service}, add: export const leaveOut = ['${door.service}'];`,
-        );
+      this.#refuseOtherServer(door);
+      // An application that turns anonymous reads away may connect only later, and the kernel then guards the rest.
+      const isDoubtful = wasAnswered || !this.copy.fence.isEnforced;
+      if (isDoubtful && this.#lacksProof(door)) throw this.#refusalOfUnused(door);
     }
   }
 
   async afterWrites(): Promise<void> {
     await this.refuseBreach();
-    this.#lookMs = LOOK_MS.later;
     const unused = this.#unused();
     const [first] = unused;
     if (first === undefined || unused.length < this.#databases().length) return;
@@ -90,42 +64,38 @@ export class CopyWatch implements CopyCheck {
     return [`${APP} never connected to ${servicesOf(unused)}, so the faults there have tested nothing`];
   }
 
-  async #look(): Promise<void> {
-    const { node, fence, ports } = this.copy;
-    const sockets = await node.sockets();
-    const own = sockets.filter(({ listens }) => listens).map(({ local }) => local.port);
-    const harmless = [...own, ...ports.values(), ...WEB_PORTS];
-    const servers = sockets.filter(({ local }) => !own.includes(local.port)).map(({ remote }) => remote);
-    for (const server of servers) if (!harmless.includes(server.port)) this.#outsiders.add(wordsOf(server));
-    const isClosed = (server: Place): boolean =>
-      fence.ports.closed[isLoopback(server) ? 'local' : 'remote'].includes(server.port);
-    const reached = servers.find(isClosed);
-    const attempt = fence.firstAttempt();
-    if (reached !== undefined)
-      await this.#end(`has connected to ${wordsOf(reached)}`, 'It was killed, but may have written there already.');
-    else if (attempt !== undefined)
-      await this.#end(`has tried to connect to ${attempt}`, 'faultline did not let that connection through.');
+  #refuseOtherServer(door: Door): void {
+    const { fence, taken } = this.copy;
+    const port = door.published.find((one) => taken.includes(one));
+    if (port !== undefined && !fence.isEnforced)
+      throw refusal(
+        `${describeUnused(door)}, and your own server is running on port ${port}`,
+        `No test has written anything. Stop that server, as with docker compose stop ${door.service}, and the port ` +
+          `will lead to the copy.\n  ${howToRedirect(door)}`,
+      );
+    const outsiders = [...fence.outsiders].filter((name) => !this.#preparedOutsiders.includes(name));
+    if (outsiders.length > 0) throw this.#refusalOfUnused(door, `, but has connected to ${andList(outsiders)}`);
   }
 
-  async #end(deed: string, consequence: string): Promise<void> {
-    if (this.#breach !== undefined) return;
-    const doors = [...this.copy.ports.keys()];
-    const port = Number(/\d+$/.exec(deed)?.[0]);
-    const published = doors.find((door) => door.published.includes(port));
-    const door = published ?? doors.find(({ product }) => product?.port === port) ?? this.#unused()[0];
-    const advice = [
-      `${consequence} The address may be in the code, or in a file that overrides the environment.`,
-      ...(door === undefined ? [] : [howToRedirect(door)]),
-      ...(published === undefined ? [] : [`Or stop your own server, and port ${port} will lead to the copy.`]),
-    ];
-    this.#breach = refusal(`--start: ${APP} ${deed}, which is not the copy`, advice.join('\n  '));
-    this.copy.onLost(this.#breach);
-    // The teardown tries again, and reports a failure.
-    await this.copy.node[Symbol.asyncDispose]().catch(() => undefined);
+  /** Whether this is an SQL database, and nothing shows that the application keeps its records in the copy. */
+  #lacksProof({ product, placeholder }: Door): boolean {
+    if (product?.keeps !== 'rows') return false;
+    if (Object.values(this.copy.startEnv).some((value) => value.includes(placeholder))) return false;
+    const sent = this.#sentBytes();
+    const stores = this.#databases().filter((door) => door.product?.keeps !== undefined);
+    return !stores.some(({ node }) => (sent.get(node) ?? 0) > 0);
+  }
+
+  #refusalOfUnused(door: Door, evidence = ', so its data may be elsewhere'): Error {
+    return refusal(
+      `${describeUnused(door)}${evidence}`,
+      `No test has written anything. ${howToRedirect(door)}\n  ` +
+        `If it does not use ${door.service}, add: export const leaveOut = ['${door.service}'];`,
+    );
   }
 
   #databases(): readonly Door[] {
-    return [...this.copy.ports.keys()].filter(({ isDatabase }) => isDatabase);
+    return this.copy.doors.filter(({ isDatabase }) => isDatabase);
   }
 
   #unused(): readonly Door[] {
@@ -141,6 +111,6 @@ export class CopyWatch implements CopyCheck {
 
 const servicesOf = (doors: readonly Door[]): string => andList(doors.map(({ service }) => service));
 
-function howToRedirect({ placeholder }: Door): string {
-  return `Let it read the address from a variable, as with: export const startEnv = { DB_PORT: '${placeholder}' };`;
+function describeUnused({ service }: Door): string {
+  return `--start: ${APP} has answered reads without connecting to the copy of ${service}`;
 }

@@ -47,3 +47,16 @@ function filled(env: Readonly<Record<string, string | undefined>>): Variables {
 export function withPorts(text: string, ports: ReadonlyMap<Door, number>): string {
   return [...ports].reduce((rest, [{ placeholder }, port]) => rest.replaceAll(placeholder, String(port)), text);
 }
+
+export function howToRedirect({ placeholder }: Door): string {
+  return `Let it read the address from a variable, as with: export const startEnv = { DB_PORT: '${placeholder}' };`;
+}
+
+/** The ports that any service of the project publishes, whether or not it is in the copy. */
+export function publishedPortsOf({ project }: Pick<Source, 'project'>): readonly number[] {
+  const mappings = Object.values(project.file.services).flatMap(({ ports = [] }) => ports);
+  return mappings.flatMap((mapping) => {
+    const [first = 0, last = first] = String(mapping['published']).split('-').map(Number);
+    return first > 0 ? Array.from({ length: last - first + 1 }, (_, i) => first + i) : [];
+  });
+}

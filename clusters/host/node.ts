@@ -8,7 +8,7 @@ import {
   type NodeSignal,
   type ProvisionRequest,
 } from '../../src/index.js';
-import { SPARED } from '../../src/internal.js';
+import { SPARED, type Argv } from '../../src/internal.js';
 import type { Connection } from '../local/relay/connections.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import { noteResource, selfName } from '../shared/programs/ledger.js';
@@ -26,6 +26,8 @@ export interface HostCommand {
   readonly line: string;
   readonly folder: string;
   readonly env: Variables;
+  /** Puts the shell inside the fence. */
+  readonly around?: (argv: Argv) => Argv;
 }
 
 /** The application of `--start`, which consists of all processes that its command starts on this machine. */
@@ -73,9 +75,10 @@ export class HostNode extends ProcessNode {
   }
 
   /** Starts a command, whose end is no crash until `expectEnd` says so. Returns the path of its log. */
-  async launch({ line, folder, env }: HostCommand, logFile: string): Promise<string> {
+  async launch({ line, folder, env, around }: HostCommand, logFile: string): Promise<string> {
     // The trap makes the shell wait for the application's shutdown. Once the shell is gone, the rest is killed.
-    await this.start({ argv: ['sh', '-c', `trap : TERM; ${line}`], cwd: folder, env, logFile }, { mayEnd: true });
+    const shell: Argv = ['sh', '-c', `trap : TERM; ${line}`];
+    await this.start({ argv: around?.(shell) ?? shell, cwd: folder, env, logFile }, { mayEnd: true });
     return join(this.logDir, logFile);
   }
 

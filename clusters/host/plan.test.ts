@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { layoutAlone } from './alone.js';
-import { layoutWithCopy } from './with-copy.js';
 
 describe('the description of a start', () => {
   it.each([
@@ -16,9 +15,10 @@ describe('the description of a start', () => {
   });
 });
 
-it('refuses a command that calls the engine beside a copy', async () => {
-  const deployment = { compose: ['compose.yaml'], start: 'docker compose up -d && npm start' };
-  await expect(layoutWithCopy(deployment, new AbortController().signal)).rejects.toThrow('your own containers');
+it('prints the names of variables, but not their values', async () => {
+  const { lines } = await layoutAlone({ start: 'x', startEnv: { DSN: 'app/tiger@db', MODE: 'fast' } });
+  expect(lines).toContain('It gets these variables: DSN, MODE');
+  expect(lines.join()).not.toMatch(/tiger|fast/);
 });
 
 it('warns of the settings that need a copy', async () => {

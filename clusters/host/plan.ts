@@ -2,9 +2,10 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { whyUnreachable, type Deployment, type Endpoint, type Instance } from '../../src/index.js';
-import { hide, knownSecrets, learnSecretsOfCommands } from '../../src/internal.js';
+import { hide, knownSecrets, learnSecretsOfCommands, type Argv } from '../../src/internal.js';
 import { endpointOf } from '../at/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
+import type { Fence } from './fence/fence.js';
 import { APP, type HostCommand } from './node.js';
 import { refusal } from './refusal.js';
 import { freePort, isFree, isLocalHost } from './sockets.js';
@@ -88,12 +89,17 @@ export function portVariable({ address }: Wish): Variables {
 }
 
 /** `variables` are set in addition to those of this process. */
-export async function launchOf(wish: Wish, variables: Variables): Promise<Launch> {
+export async function launchOf(wish: Wish, variables: Variables, fence: Fence): Promise<Launch> {
   const { line, prepare, folder, startMs } = wish;
   const address = wish.address ?? { host: LOOPBACK, port: await likelyPort(wish, variables) };
   const isGuess = wish.address === undefined;
-  const env = { ...(process.env as Variables), ...variables, ...(isGuess && { PORT: String(address.port) }) };
-  const command = (text: string): HostCommand => ({ line: text, folder, env });
+  const env = {
+    ...(process.env as Variables),
+    ...fence.variablesWith(variables),
+    ...(isGuess && { PORT: String(address.port) }),
+  };
+  const around = (argv: Argv): Argv => fence.around(argv);
+  const command = (text: string): HostCommand => ({ line: text, folder, env, around });
   return { start: command(line), prepare: prepare.map(command), address, isGuess, startMs };
 }
 
@@ -110,16 +116,23 @@ export function instanceOfApp({ neverKill = [], service = [] }: Deployment): Ins
   return { service: APP, label: APP, hasClients: true, ...(isSpared && { whyNotStopped }) };
 }
 
-/** Tells the user what will run, and with which variables. */
-export function describeStart({ line, prepare, folder, address }: Wish, variables: Variables): readonly string[] {
+/** Tells the user what will run, and with which variables. It shows no values, which may be secrets of any form. */
+export function describeStart(
+  { line, prepare, folder, address }: Wish,
+  variables: Variables,
+  ports: readonly string[] = [],
+): readonly string[] {
   const place = folder === process.cwd() ? 'on this machine' : `in ${folder}`;
-  const assignments = Object.entries(variables).map(([name, value]) => `  ${name}=${value}`);
+  const names = Object.entries(variables).map(([name, value]) => [name, ...portsIn(value, ports)].join(' → '));
   const port = address === undefined ? 'at the port that it opens' : `port ${address.port}`;
   const lines = [
     ...prepare.map((command) => `Prepared ${place} with: ${command}`),
     `${APP} is started ${place} with: ${line}`,
-    ...(assignments.length === 0 ? [] : ['It gets these variables:', ...assignments]),
+    ...(names.length === 0 ? [] : [`It gets these variables: ${names.join(', ')}`]),
     `Requests go to ${APP}, ${port}`,
   ];
   return lines.map((text) => hide(text));
 }
+
+const portsIn = (value: string, ports: readonly string[]): readonly string[] =>
+  ports.filter((port) => value.includes(port));

@@ -8,6 +8,8 @@ export interface Product {
   readonly port: number;
   /** Set if the proxy for statements can read it. */
   readonly protocol?: Protocol;
+  /** Set if applications keep their main data there, as opposed to a cache or messages. */
+  readonly keeps?: 'rows' | 'documents';
   /** Matches the scheme of its URLs, without a driver such as `+asyncpg`. */
   readonly scheme: RegExp;
   /** Matches the start of the variables for its host and its port, such as the `PG` of `PGHOST`. */
@@ -23,6 +25,7 @@ export const PRODUCTS: readonly Product[] = [
     name: /^postgres/,
     port: 5432,
     protocol: 'postgres',
+    keeps: 'rows',
     scheme: /^(postgres(ql)?|pgsql|postgis)$/,
     prefix: /^(PG|POSTGRES(QL)?|DB|DATABASE)_?$/,
     usualVariables(port, { POSTGRES_USER: user = 'postgres', POSTGRES_PASSWORD: password, POSTGRES_DB: name = user }) {
@@ -40,6 +43,7 @@ export const PRODUCTS: readonly Product[] = [
     name: /^(mysql|mariadb)/,
     port: 3306,
     protocol: 'mysql',
+    keeps: 'rows',
     scheme: /^(mysql2?|mariadb|trilogy)$/,
     prefix: /^(MYSQL|MARIADB|DB|DATABASE)_?$/,
     usualVariables(port, env) {
@@ -68,6 +72,7 @@ export const PRODUCTS: readonly Product[] = [
   {
     name: /^mongo/,
     port: 27_017,
+    keeps: 'documents',
     scheme: /^mongodb$/,
     prefix: /^(MONGO(DB)?|DB|DATABASE)_?$/,
     usualVariables(port, env) {

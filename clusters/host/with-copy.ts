@@ -12,16 +12,21 @@ import {
   type ProvisionRequest,
   type ServiceCommand,
 } from '../../src/index.js';
-import { andList, callsEngine, knownSecrets } from '../../src/internal.js';
+import { andList, knownSecrets } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
 import { provisionCopy } from '../docker/compose/start/provision.js';
 import { LocalNet } from '../local/relay/net.js';
 import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
-import { doorsOf, withPorts, type Door } from './doors.js';
+import { doorsOf, publishedPortsOf, withPorts, type Door } from './doors.js';
+import { settleDoubts, type Doubts } from './doubtful-settings.js';
 import { redirect, redirectCommand } from './environment.js';
-import { Fence, isFenced, type FencedPorts } from './fence.js';
+import { Fence, whyNotEnforced } from './fence/fence.js';
+import { describeFence } from './fence/messages.js';
+import { pathsIn } from './fence/permissions.js';
+import { realPathOf } from './fence/places.js';
+import type { Bounds } from './fence/rules.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
@@ -29,7 +34,7 @@ import { refusal } from './refusal.js';
 import { isFree } from './sockets.js';
 import { tapDoors } from './taps/copy.js';
 import { placedSettings } from './taps/mentions.js';
-import { explicitSettings, type Variables } from './variables.js';
+import { byName, explicitSettings, isUsersOwn, type Setting, type Variables } from './variables.js';
 
 /** How the application is led to the copy. The commands and the variables have the placeholders of the doors. */
 interface Wiring {
@@ -37,6 +42,8 @@ interface Wiring {
   readonly doors: readonly Door[];
   readonly variables: Variables;
   readonly strangePorts: readonly number[];
+  readonly doubts: Doubts;
+  readonly published: readonly number[];
 }
 
 export async function layoutWithCopy(
@@ -44,17 +51,18 @@ export async function layoutWithCopy(
   signal: AbortSignal,
   onProgress?: (line: string) => void,
 ): Promise<Layout> {
-  refuseEngineCall(deployment);
   const copy = (await composeProvider.layout?.(forCopy(deployment), signal, onProgress)) as Layout;
   const { wish, doors, variables } = await wiringOf(deployment, signal);
   const app = instanceBesideCopy(deployment);
-  const placeholders = doors.map(({ placeholder }) => placeholder).join(', ');
+  const placeholders = doors.map(({ placeholder }) => placeholder);
+  const obstacle = await whyNotEnforced(deployment);
+  if (obstacle !== undefined) await refuseUnfencedPreparation(doors, wish, obstacle);
   const lines = [
-    ...describeStart(wish, variables),
-    `Ports that will lead to the copy: ${placeholders}`,
+    ...describeStart(wish, variables, placeholders),
+    `Ports that will lead to the copy: ${placeholders.join(', ')}`,
+    ...describeFence(deployment, obstacle),
     ...(app.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...copy.lines,
-    ...(await warningsAboutOwnServers(doors, wish)),
   ];
   return { ...copy, instances: [app, ...copy.instances], lines, startMs: Math.max(wish.startMs, copy.startMs ?? 0) };
 }
@@ -75,21 +83,17 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
   const tapped = request.tapsStatements === true ? await tapDoors(endpoints, settings, context) : undefined;
   const { ports, taken } = await openDoors(net, tapped?.endpoints ?? endpoints);
   const node = await HostNode.create(instanceBesideCopy(deployment), request, context);
-  const fence = new Fence(node.dataDir, fencedPorts(wiring, ports));
-  context.defer('collect', () => fence[Symbol.dispose]());
-  const watch = new CopyWatch({ node, net, fence, ports, taken, clock, onLost: context.onLost });
-  const watching = new AbortController();
-  context.defer('stop', () => watching.abort());
-  void watch.keepLooking(watching.signal);
+  const project = { ...wiring.wish, doors };
+  const fence = await Fence.open({ node, deployment, project, bounds: boundsOf(wiring, ports) }, context);
+  const watch = new CopyWatch({ net, fence, doors, taken, startEnv: deployment.startEnv ?? {} });
 
   const filled = (text: string): string => withPorts(text, ports);
   const variables = Object.fromEntries(Object.entries(wiring.variables).map(([name, text]) => [name, filled(text)]));
   const wish = { ...wiring.wish, line: filled(wiring.wish.line), prepare: wiring.wish.prepare.map(filled) };
-  const launch = await launchOf(wish, fence.around(variables));
-  // A breach explains a failed command better than its log does.
-  await runPreparations(node, launch, request).finally(() => watch.refuseBreach());
+  const launch = await launchOf(wish, variables, fence);
+  await fence.guard(() => runPreparations(node, launch, request));
   watch.notePrepared();
-  await startApplication(node, launch, request).finally(() => watch.refuseBreach());
+  await fence.guard(() => startApplication(node, launch, request));
 
   const nodes = [node, ...parts.nodes];
   return {
@@ -98,35 +102,23 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
     isFresh: true,
     copyCheck: watch,
     capabilities: capabilitiesOf(nodes.flatMap(({ instance }) => instance ?? [])),
-    warnings: () => [...(parts.warnings?.() ?? []), ...watch.warnings()],
+    warnings: () => [...(parts.warnings?.() ?? []), ...watch.warnings(), ...fence.warnings()],
     ...(tapped && { statements: tapped.statements }),
     ...(parts.jobs && { jobs: parts.jobs }),
   };
 }
 
-function refuseEngineCall({ start = '' }: Deployment): void {
-  if (!callsEngine(start)) return;
-  throw refusal(
-    '--start calls Docker or Podman, which would act on your own containers',
-    "faultline starts the copy itself. Name only the command of the application, as in --start 'npm start'.",
-  );
-}
-
-/** Throws a usage error if nothing would keep a command of `prepare` from such a server. */
-async function warningsAboutOwnServers(doors: readonly Door[], { prepare }: Wish): Promise<readonly string[]> {
+/** A migration may ignore the variables, and only the kernel could stop it in every language. */
+async function refuseUnfencedPreparation(doors: readonly Door[], { prepare }: Wish, obstacle: string): Promise<void> {
   const ports = doors.flatMap(({ isDatabase, published }) => (isDatabase ? published : []));
   const areFree = await Promise.all(ports.map(isFree));
   const taken = ports.filter((_, i) => !areFree[i]).map((port) => `localhost:${port}`);
-  if (taken.length === 0) return [];
-  const running = `a server of yours is running at ${andList(taken)}`;
-  const unfenced = prepare.find((line) => !isFenced(line));
-  if (unfenced !== undefined)
-    throw refusal(
-      `--start: ${running}, and faultline cannot keep "${unfenced}" from writing there`,
-      'Nothing has been started. Stop that server, as with docker compose stop, and its port will lead to the copy.',
-    );
-  const risk = 'Outside Node.js, a migration that ignores these variables could write there';
-  return [`warning: ${running}. ${risk}.`];
+  if (taken.length === 0 || prepare.length === 0) return;
+  throw refusal(
+    `--start: a server of yours is running at ${andList(taken)}, and faultline cannot keep prepare from writing ` +
+      `there, because ${obstacle}`,
+    'Nothing has been started. Stop that server, as with docker compose stop, and its port will lead to the copy.',
+  );
 }
 
 /** Leaves out what only concerns the application. */
@@ -149,13 +141,30 @@ function instanceBesideCopy(deployment: Deployment): Instance {
 /** Throws a usage error if the application would get the address of a database that is not in the copy. */
 async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wiring> {
   const wish = await wishOf(deployment);
-  const doors = doorsOf(await loadProject(forCopy(deployment), signal));
+  const source = await loadProject(forCopy(deployment), signal);
+  const doors = doorsOf(source);
   const { variables, strangePorts } = redirect(wish.settings, doors, deployment.startEnv);
   knownSecrets().addPrograms([{ env: variables, commands: [] }]);
   const inherited = [...wish.settings, ...explicitSettings(deployment.startEnv)];
   const line = redirectCommand(wish.line, '--start', doors, inherited);
   const prepare = wish.prepare.map((command) => redirectCommand(command, 'prepare', doors, inherited));
-  return { wish: { ...wish, line, prepare }, doors, variables: { ...portVariable(wish), ...variables }, strangePorts };
+  const isEnforced = (await whyNotEnforced(deployment)) === undefined;
+  return {
+    wish: { ...wish, line, prepare },
+    doors,
+    variables: { ...portVariable(wish), ...variables },
+    strangePorts,
+    doubts: settleDoubts(settingsAfter(variables, inherited, [...prepare, line]), doors, isEnforced),
+    published: publishedPortsOf(source),
+  };
+}
+
+/** The settings as the application will see them, once they have been redirected. */
+function settingsAfter(changes: Variables, inherited: readonly Setting[], lines: readonly string[]): Setting[] {
+  const effective = [...byName(inherited.filter(isUsersOwn)).values()];
+  const changed = effective.map((setting) => ({ ...setting, value: changes[setting.name] ?? setting.value }));
+  const added = explicitSettings(changes).filter(({ name }) => !effective.some((setting) => setting.name === name));
+  return [...changed, ...added, ...lines.flatMap((line) => placedSettings(line, []))];
 }
 
 async function endpointsOf(doors: readonly Door[], nodes: ClusterParts['nodes']): Promise<Map<Door, Endpoint>> {
@@ -183,9 +192,12 @@ async function openDoors(net: LocalNet, endpoints: ReadonlyMap<Door, Endpoint>) 
 }
 
 /** Closes the ports at which the user's own servers may be. */
-function fencedPorts({ doors, strangePorts }: Wiring, ports: ReadonlyMap<Door, number>): FencedPorts {
+function boundsOf(wiring: Wiring, ports: ReadonlyMap<Door, number>): Bounds {
+  const { doors, strangePorts, doubts, published, wish } = wiring;
   const remote = [...strangePorts, ...doors.flatMap(({ product }) => product?.port ?? [])];
   const relays = [...ports.values()];
-  const local = [...remote, ...doors.flatMap(({ published }) => published)].filter((port) => !relays.includes(port));
-  return { closed: { local, remote }, relays };
+  const usersOwn = [...remote, ...doubts.ports, ...doors.flatMap((door) => door.published)];
+  const local = usersOwn.filter((port) => !relays.includes(port));
+  const paths = doubts.paths.flatMap((value) => pathsIn(value, wish.folder)).map(realPathOf);
+  return { closed: { local, remote }, relays, published, paths };
 }

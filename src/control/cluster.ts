@@ -232,8 +232,10 @@ export interface Jobs {
 export interface CopyCheck {
   /** Throws if the application has turned to a database outside the copy. It has then been killed. */
   refuseBreach(): Promise<void>;
-  /** Call it once the application has answered some reads. */
-  beforeWrites(): Promise<void>;
+  /** Runs the trial. If that fails, the error says what the application was kept from. */
+  guard?(trial: () => Promise<void>): Promise<void>;
+  /** Call it after some reads. `wasAnswered` is false if the application has turned them all away. */
+  beforeWrites(wasAnswered?: boolean): Promise<void>;
   afterWrites(): Promise<void>;
 }
 

@@ -23,6 +23,10 @@ export interface Deployment extends ServiceChoice {
   readonly startEnv?: Readonly<Record<string, string>>;
   /** How long the command may take to answer, in milliseconds. A plan does not store that either. */
   readonly startMs?: number;
+  /** The addresses and paths outside the run that the command may use, and `docker` for the engine. Not stored. */
+  readonly mayReach?: readonly string[];
+  /** Whether it runs a program such as sudo, which the kernel's fence would disable. Not stored. */
+  readonly needsPrivileges?: boolean;
   readonly pull?: Pull;
   /** The services of `--service`: the nodes, or one service of the cluster to test. */
   readonly service?: readonly string[];

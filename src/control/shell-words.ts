@@ -35,13 +35,7 @@ export function simpleCommandsIn(line: string): Word[][] {
   return commands.filter((words) => words.length > 0);
 }
 
-/** Whether a line runs a command for its output, with `$(...)` or backticks. */
-export function hasSubstitution(line: string): boolean {
-  const expanded = line.replace(QUOTED, (_, double?: string) => double?.replace(ESCAPE_IN_QUOTES, '') ?? '');
-  return /\$\(|`/.test(expanded);
-}
-
-/** Whether a line calls Docker or Podman anywhere. Such a call would reach the user's own project. */
+/** Whether a line visibly calls Docker or Podman. This protects nothing, because a script may hide the call. */
 export function callsEngine(line: string): boolean {
   return ENGINE_CALL.test(line);
 }

@@ -15,7 +15,16 @@ export const SETUP = 'setup';
 export const READ = 'read';
 
 /** Released files may use names close to these for their own purposes, such as `outcomeOf` or `status`. */
-const LATER_SETTINGS = ['outcome', 'outside', 'noErrors', 'startEnv', 'startMs', 'alsoKill'] as const;
+const LATER_SETTINGS = [
+  'outcome',
+  'outside',
+  'noErrors',
+  'startEnv',
+  'startMs',
+  'alsoKill',
+  'mayReach',
+  'needsPrivileges',
+] as const;
 
 /** The time for jobs, unless the file has `settleMs`. Celery looks for abandoned jobs only every 100 s. */
 export const SETTLE_MS = { afterBreaks: 120_000, otherwise: 20_000 };
@@ -81,6 +90,8 @@ const SETTINGS = z
     internet: z.boolean(),
     startEnv: z.record(name, z.union([z.string(), z.number().transform(String)])),
     startMs: number.pipe(z.number().min(500)),
+    mayReach: names,
+    needsPrivileges: z.boolean(),
   })
   .partial();
 
@@ -102,6 +113,8 @@ const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
   internet: 'true',
   startEnv: "{ DB_PORT: '{db}' }",
   startMs: '120_000',
+  mayReach: "['localhost:4317', 'cache.sqlite']",
+  needsPrivileges: 'true',
 } satisfies Record<keyof typeof SETTINGS.shape, string>;
 
 const rule = callable<NonNullable<Test['always']>>();

@@ -26,7 +26,7 @@ export interface Application {
   /** What the file says about the services. */
   readonly choice: Deployment;
   /** The part of `choice` that a plan does not store. A replay takes it from the file. */
-  readonly commands: Commands & Pick<Deployment, 'startEnv' | 'startMs'>;
+  readonly commands: Commands & Pick<Deployment, 'startEnv' | 'startMs' | 'mayReach' | 'needsPrivileges'>;
   /** Whether a test is compared with its serial orders, which keeps many of its rounds as objects. */
   readonly keepsRounds: boolean;
   readonly system: DeployedSystem;
@@ -40,8 +40,8 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
   const module = await inFile(path, () => importUserFile(path, 'test file'));
   const file = await inFile(path, async () => readAppFile(path, module, chosen));
   await inFile(path, async () => refuseUnusedFunctions(membersOf(module), await readFile(path, 'utf8')));
-  const { prepare, command, startEnv, startMs } = file;
-  const commands = defined({ prepare, command, startEnv, startMs });
+  const { prepare, command, startEnv, startMs, mayReach, needsPrivileges } = file;
+  const commands = defined({ prepare, command, startEnv, startMs, mayReach, needsPrivileges });
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
   const { service, port, neverKill, alsoKill, leaveOut, alsoStart, internet, outside } = file;
   const addressed = addressedIn(file);

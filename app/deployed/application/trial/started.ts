@@ -20,34 +20,44 @@ export async function aroundTrial(session: Session, trial: () => Promise<void>, 
   const { cluster, needs } = session.run;
   const { copyCheck } = cluster;
   const [node] = clientNodes(cluster) as [Node];
-  if (copyCheck !== undefined) await readOnce(session, node, signal);
-  await copyCheck?.beforeWrites();
-  // An application that has turned to another database is killed, which also fails the trial.
-  await trial().finally(() => copyCheck?.refuseBreach());
-  await copyCheck?.afterWrites();
+  const checkedTrial = async (): Promise<void> => {
+    await copyCheck?.beforeWrites(await readOnce(session, node, signal));
+    // An application that has turned to another database is killed, which also fails the trial.
+    await trial().finally(() => copyCheck?.refuseBreach());
+    await copyCheck?.afterWrites();
+  };
+  await (copyCheck?.guard?.(checkedTrial) ?? checkedTrial());
   const mayLoseData = node.spare !== undefined && node.instance?.isStateless !== true;
   const willEnd = needs.includes('kill') || needs.includes('terminate');
   if (mayLoseData && willEnd && (await keepsDataInMemory(session, node, signal)))
     node.spare?.('its data does not survive a restart');
 }
 
-/** Makes lazy pools connect. `login` and `setup` may write, so each read goes without them, and may well fail. */
-async function readOnce({ file, run }: Session, node: Node, signal: AbortSignal): Promise<void> {
+/**
+ * Makes lazy pools connect. `login` and `setup` may write, so each read goes without them, and may well fail. Returns
+ * whether the application has looked for the data of any read.
+ */
+async function readOnce({ file, run }: Session, node: Node, signal: AbortSignal): Promise<boolean> {
   const { login: _login, ...anonymous } = file;
   const tests = file.tests.map(({ setup: _setup, ...test }) => test);
   // The run's ID is part of each round's id, and the real rounds must get fresh ones.
   const session = new Session({ ...anonymous, tests }, { ...run, id: `${run.id}-reads` });
+  let wasAnswered = false;
   try {
     await using client = await session.open(node, run.clock.within(CALL_MS, signal));
     for (const test of tests.filter(({ read }) => read !== undefined)) {
       const call = { f: READ, key: keyOf(test, 'first'), value: null };
-      await client.invoke(call, run.clock.within(CALL_MS, signal)).catch(() => undefined);
+      const outcome = await client.invoke(call, run.clock.within(CALL_MS, signal)).catch(() => undefined);
+      wasAnswered ||= outcome?.requests?.some(({ status = 0 }) => isAnswer(status)) === true;
     }
   } catch {
     // The trial reports a client that cannot connect.
   }
   signal.throwIfAborted();
+  return wasAnswered;
 }
+
+const isAnswer = (status: number): boolean => (status >= 200 && status < 300) || GONE.includes(status);
 
 /** Whether an orderly restart costs the application all that the tests can see, even some time after the writes. */
 async function keepsDataInMemory(session: Session, node: Node, signal: AbortSignal): Promise<boolean> {

@@ -1,12 +1,11 @@
 /**
- * Keeps programs that run on Node.js from talking to the user's own databases. The watch on their sockets would see
- * such a connection only once it is open, which is too late for a migration.
+ * Keeps programs that run on Node.js from talking to the user's own databases. It stands in where the kernel cannot
+ * enforce the fence, as on macOS.
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { hasSubstitution, simpleCommandsIn } from '../../src/internal.js';
-import { readOrEmpty } from '../shared/fallback.js';
-import type { Variables } from './variables.js';
+import { readOrEmpty } from '../../shared/fallback.js';
+import type { Variables } from '../variables.js';
 
 export interface FencedPorts {
   /** The application must not connect to these, on this machine and on any other. */
@@ -71,25 +70,14 @@ Socket.prototype.connect = function (...args) {
 };
 `;
 
-const FENCED_PROGRAM = /(^|\/)(cd|node|npm|npx|pnpm|yarn|tsx)$/;
-
-/** Whether a line for the shell starts only programs that run on Node.js. */
-export function isFenced(line: string): boolean {
-  const programs = simpleCommandsIn(line).flatMap((words) => words.find(({ text }) => !/^\w+=/.test(text)) ?? []);
-  return !hasSubstitution(line) && programs.every(({ text }) => FENCED_PROGRAM.test(text));
-}
-
-export class Fence implements Disposable {
+export class NodeFence implements Disposable {
   readonly #folder: string;
 
   /** Its files are kept in a new folder below `parent`. */
-  constructor(
-    parent: string,
-    readonly ports: FencedPorts,
-  ) {
+  constructor(parent: string, { closed, relays }: FencedPorts) {
     this.#folder = resolve(parent, 'fence');
     mkdirSync(this.#folder);
-    writeFileSync(join(this.#folder, 'ports.json'), JSON.stringify(ports));
+    writeFileSync(join(this.#folder, 'ports.json'), JSON.stringify({ closed, relays }));
     writeFileSync(join(this.#folder, 'fence.cjs'), SCRIPT);
   }
 

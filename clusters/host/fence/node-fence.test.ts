@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Fence, isFenced } from './fence.js';
+import { NodeFence } from './node-fence.js';
 
 /** The start of a greeting of MySQL, up to its last required field. */
 const GREETING = Buffer.concat([
@@ -38,7 +38,7 @@ async function visit(client: keyof typeof CLIENTS, kind: 'closed' | 'relay' | 'u
   const folder = mkdtempSync(join(tmpdir(), 'a fence-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const closed = { local: kind === 'closed' ? [port] : [], remote: [] };
-  const fence = new Fence(folder, { closed, relays: kind === 'relay' ? [port] : [] });
+  const fence = new NodeFence(folder, { closed, relays: kind === 'relay' ? [port] : [] });
   const script = `const [host, port] = ['127.0.0.1', ${port}];
     function ping() { this.write('*1\\r\\n$4\\r\\nPING\\r\\n'); }
     ${CLIENTS[client]}.catch(() => {}).then(() => process.exit());`;
@@ -62,16 +62,4 @@ describe('the fence around a Node.js program', { timeout: 60_000 }, () => {
   ] as const)('lets %s through to a port of the kind %s', async (client, kind) => {
     expect(await visit(client, kind)).toMatchObject({ hasData: true, wasRefused: false });
   });
-});
-
-it.each([
-  ['node seed.js & python3 m.py', false],
-  ['node seed.js "$(python3 m.py)"', false],
-  ['node seed.js `python3 m.py`', false],
-  ['node seed.js | psql', false],
-  ['node -e "a(); b()"', true],
-  ["node -e 'a(`$(b)`)'", true],
-  ["cd api && NAME='a b' npm run migrate 2>&1", true],
-])('knows whether %s starts only Node.js', (line, expected) => {
-  expect(isFenced(line)).toBe(expected);
 });

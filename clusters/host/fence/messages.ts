@@ -1,0 +1,104 @@
+/** What the console says about the fence. */
+import { basename } from 'node:path';
+import { FaultlineError, isUsageError, type Deployment } from '../../../src/index.js';
+import { andList } from '../../../src/internal.js';
+import { howToRedirect, type Door } from '../doors.js';
+import { APP } from '../node.js';
+import { refusal } from '../refusal.js';
+import type { Setting } from '../variables.js';
+import { ENGINE } from './permissions.js';
+
+const MAX_LISTED = 3;
+/** How sudo and snap complain if the kernel denies them their privileges. */
+const LACK_OF_PRIVILEGES = /no new privileges|snap-confine|suid/i;
+
+export interface Project {
+  readonly folder: string;
+  readonly settings: readonly Setting[];
+  readonly doors: readonly Door[];
+}
+
+/** Says before a run what will be enforced. `obstacle` is why the kernel will not do that. */
+export function describeFence({ compose, mayReach = [] }: Deployment, obstacle?: string): readonly string[] {
+  const exceptions = mayReach.length === 0 ? [] : [`It may reach: ${mayReach.join(', ')} (mayReach)`];
+  if (compose === undefined) return exceptions;
+  if (obstacle === undefined)
+    return [
+      "It is kept from Docker, from your project's ports, from database servers and from your SQLite files.",
+      'It can still change other files, and call web and mail servers.',
+      ...exceptions,
+    ];
+  return [
+    `warning: the kernel cannot keep ${APP} from your own databases, because ${obstacle}. A program that ignores ` +
+      'these variables could write to them.',
+  ];
+}
+
+export function engineRefusal(): FaultlineError {
+  return refusal(
+    '--start: the application or a command of prepare has called Docker or Podman',
+    'faultline did not let the call through, because it could change your own containers and volumes. Remove it ' +
+      'from the command or its script. With --compose, faultline starts an empty copy of the services itself.\n  ' +
+      howToAllow([ENGINE], 'If the call is harmless'),
+  );
+}
+
+export function originalRefusal(address: string, { doors }: Project, { mayAllow = true } = {}): FaultlineError {
+  const port = Number(/\d+$/.exec(address)?.[0]);
+  const published = doors.find((door) => door.published.includes(port));
+  const door = published ?? doors.find(({ product }) => product?.port === port);
+  const advice = [
+    'faultline did not let that connection through. The address may be in the code, or in a file that overrides the ' +
+      'environment.',
+    ...(door === undefined ? [] : [howToRedirect(door)]),
+    ...(published === undefined ? [] : [`Or stop your own server, and port ${port} will lead to the copy.`]),
+    ...(door === undefined && mayAllow ? [howToAllow([address], 'If the tests may change what is there')] : []),
+  ];
+  return refusal(`--start: ${APP} has tried to connect to ${address}, which is not the copy`, advice.join('\n  '));
+}
+
+/** Adds to the error of a step what the kernel has denied the application. */
+export function explained(error: unknown, withheld: readonly string[], project: Project): unknown {
+  if (!isUsageError(error)) return error;
+  const withHint = (lines: readonly string[]): FaultlineError =>
+    new FaultlineError(error.code, error.message, { kind: 'usage', hint: lines.join('\n  '), flag: error.flag });
+  if (LACK_OF_PRIVILEGES.test(error.message))
+    return withHint([
+      'The fence around the application lets no program gain privileges, as sudo and snap do.',
+      'To do without most of that protection, add to the test file: export const needsPrivileges = true;',
+    ]);
+  if (withheld.length === 0) return error;
+  const door = project.doors.find(({ isDatabase }) => isDatabase);
+  return withHint([
+    `${describeWithheld(withheld)}${settingsNaming(withheld, project.settings)}`,
+    ...(door === undefined ? [] : [howToRedirect(door)]),
+    howToAllow(withheld, 'If the tests may change what is there'),
+    ...(error.hint === undefined ? [] : [`If that is not the cause: ${error.hint}`]),
+  ]);
+}
+
+export function warningsAbout(withheld: readonly string[], outsiders: readonly string[]): readonly string[] {
+  const kept = `${describeWithheld(withheld)} ${howToAllow(withheld, `If ${APP} needs that`)}`;
+  const called = `${APP} has called ${listOf(outsiders)} outside the copy, where the tests may have left data`;
+  return [...(withheld.length === 0 ? [] : [kept]), ...(outsiders.length === 0 ? [] : [called])];
+}
+
+function describeWithheld(names: readonly string[]): string {
+  return `faultline has kept ${APP} from ${listOf(names)}, which may hold data of yours.`;
+}
+
+function listOf(names: readonly string[]): string {
+  const others = names.length - MAX_LISTED;
+  return andList(others > 0 ? [...names.slice(0, MAX_LISTED), `${others} more`] : names);
+}
+
+function settingsNaming(names: readonly string[], settings: readonly Setting[]): string {
+  const marks = names.map((name) => basename(name).replace(/^localhost/, ''));
+  const setting = settings.find(({ value }) => marks.some((mark) => value.includes(mark)));
+  return setting === undefined ? '' : ` See ${setting.name} in ${setting.source}.`;
+}
+
+function howToAllow(names: readonly string[], condition: string): string {
+  const entries = names.slice(0, MAX_LISTED).map((name) => `'${name.replace(/['\\]/g, '\\$&')}'`);
+  return `${condition}, add to the test file: export const mayReach = [${entries.join(', ')}];`;
+}
