@@ -14,6 +14,7 @@ import {
 import { flag, namespaceOf } from '../deployed.js';
 import type { Gateway } from './gateway.js';
 import { at } from './login.js';
+import { variableFor } from './settings.js';
 import { get, put } from './store.js';
 
 const TRANSFER_MS = 3000;
@@ -116,7 +117,7 @@ function changesFor({ instance }: Node, settings: Readonly<Record<string, string
   const args: string[] = [];
   const env: Record<string, string> = {};
   for (const [name, value] of Object.entries(settings)) {
-    const variable = `ETCD_${name.toUpperCase().replaceAll('-', '_')}`;
+    const variable = variableFor(name);
     if (instance?.env[variable] === undefined) args.push(`--${name}=${value}`);
     else env[variable] = value;
   }

@@ -15,6 +15,7 @@ const soon = (): AbortSignal => within(20_000);
 interface Cluster {
   hasAuth: boolean;
   readonly rootOnly?: readonly string[];
+  readonly version?: string;
   readonly cmdline?: readonly string[];
   /** The Raft state in /debug/vars, by member. */
   readonly raft?: Record<number, object>;
@@ -35,7 +36,8 @@ async function member(cluster: Cluster, id: number, instance = {}): Promise<Node
     if (cluster.rootOnly?.includes(path) === true) return 'permission denied';
     if (path === 'kv/put') cluster.puts = (cluster.puts ?? 0) + 1;
     const members = Array.from({ length: cluster.members ?? 2 }, () => ({}));
-    return path === 'maintenance/status' ? { version: '3.6.9', leader: '2', raftTerm: '4' } : { members };
+    const { version = '3.6.9' } = cluster;
+    return path === 'maintenance/status' ? { version, leader: '2', raftTerm: '4' } : { members };
   };
   const server = createServer(({ url = '', headers }, response) => {
     void text(response.req).then((body) => {
@@ -176,4 +178,50 @@ it('promises nothing about power failures in a plan of an earlier version', () =
   expect(knownEtcd.system({ summary: '', settings: { electionMs: 1000 } }, () => false)).not.toHaveProperty(
     'survivesPower',
   );
+});
+
+const KEEP = '--snapshot-catchup-entries';
+const OLD_KEEP = '--experimental-snapshot-catchup-entries';
+const withFlags = (...flags: string[]) => ({ argv: ['etcd', ...flags] });
+
+async function compactsAfter(cluster: Partial<Cluster>, first: object, second = first) {
+  const whole = { hasAuth: false, ...cluster };
+  const facts = await knownEtcd.inspect([await member(whole, 1, first), await member(whole, 2, second)], soon());
+  return knownEtcd.system(facts, () => false).compactsAfter;
+}
+
+it.each<[string, object, number | undefined]>([
+  ['3.6.9', {}, undefined],
+  ['3.6.9', withFlags('--snapshot-count=100'), undefined],
+  ['3.6.9', withFlags(`${KEEP}=50`), 150],
+  ['3.6.9', withFlags(`${OLD_KEEP}=50`), 150],
+  ['3.6.9', withFlags(`${KEEP}=0`), undefined],
+  ['3.7.0', withFlags(KEEP, '50', '--snapshot-count', '20'), 70],
+  ['3.10.0', { argv: ['sh', '-c', `exec etcd ${KEEP}=$KEEP`], env: { KEEP: '30' } }, 130],
+  ['3.6.9', { env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '1000' } }, 150],
+  ['3.6.9', withConfig('snapshot-catchup-entries: 50 # short'), 150],
+  ['3.6.9', { ...withConfig('name: a'), env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50' } }, undefined],
+  ['3.6.9', withFlags('--config-file=/unreadable.yml', `${KEEP}=50`), undefined],
+  ['3.5.30', withFlags(`${OLD_KEEP}=50`, '--snapshot-count=200'), 250],
+  ['3.5.30', withFlags(`${OLD_KEEP}=50`), undefined],
+  ['3.5.30', withConfig('{"experimental-snapshot-catch-up-entries": 50, "snapshot-count": 10}'), 60],
+  ['3.5.14', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, 60],
+  // These versions ignore the variable.
+  ['3.5.9', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, undefined],
+  ['3.5.30', { env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, undefined],
+  ['3.7.0', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50' } }, undefined],
+])('knows that a follower of etcd %s with %j needs a snapshot after %s writes', async (version, instance, writes) => {
+  expect(await compactsAfter({ version }, instance)).toBe(writes);
+});
+
+it('takes the length of the log from the real arguments, of which the last counts', async () => {
+  const cmdline = ['etcd', `${KEEP}=10`, '-snapshot-catchup-entries', '70'];
+  expect(await compactsAfter({ cmdline }, withFlags(`${KEEP}=10`))).toBe(170);
+});
+
+it('counts on a snapshot only if every possible leader would send one', async () => {
+  const short = withFlags(`${KEEP}=50`);
+  expect(await compactsAfter({}, short, withFlags(`${KEEP}=300`))).toBe(400);
+  expect(await compactsAfter({}, short, {})).toBeUndefined();
+  expect(await compactsAfter({ members: 3 }, short)).toBeUndefined();
 });

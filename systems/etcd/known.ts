@@ -34,6 +34,7 @@ import { ASKS_FOR_LOGIN, at, exchangerAt } from './login.js';
 import { BACKEND_QUOTA, metricsAt } from './metrics.js';
 import { survivesPower } from './power.js';
 import { nodeStatusOf, raftStatusAt, type RaftStatus } from './raft-status.js';
+import { compactsAfter } from './snapshots.js';
 import { get, removeAll } from './store.js';
 
 const DEFAULT_ELECTION_MS = 1000;
@@ -47,6 +48,8 @@ const settingsSchema = z.object({
   /** Present if the nodes are exactly the members, and the account may administer them. */
   seats: z.array(seatSchema).optional(),
   canRejoin: z.boolean().default(false),
+  /** Present if all members are nodes, and keep a short log. */
+  compactsAfter: z.number().optional(),
 });
 const statusSchema = z.object({
   header: z.object({ cluster_id: z.string(), member_id: z.string() }),
@@ -100,6 +103,8 @@ async function inspect(all: readonly Node[], signal: AbortSignal): Promise<Datab
   const ids = statuses.map(({ header }) => header.member_id);
   const isWhole = size === nodes.length && size === all.length;
   const seats = isWhole ? await at(first, nodes, (gateway) => seatsOf(gateway, ids, signal)) : undefined;
+  const versions = statuses.map(({ version }) => version);
+  const longestLog = isWhole ? await compactsAfter(nodes, versions, signal) : undefined;
   return {
     summary: `etcd ${statuses[0]?.version}, ${plural(size, 'member')}${tested}: reads and writes are linearizable.`,
     settings: {
@@ -109,6 +114,7 @@ async function inspect(all: readonly Node[], signal: AbortSignal): Promise<Datab
       // The list of members may be hidden, but a leader that is none of the nodes gives them away.
       hasOutsiders: size > nodes.length || rafts.some((raft) => isLedFromOutside(raft, rafts)),
       ...(seats && { seats, canRejoin: (await Promise.all(nodes.map(takesSettings))).every(Boolean) }),
+      ...(longestLog !== undefined && { compactsAfter: longestLog }),
       survivesPower: await survivesPower(all, signal),
     },
   };
@@ -163,6 +169,7 @@ function deployed(settings: z.infer<typeof settingsSchema>): DeployedSystem {
     // Members wait for up to twice the election timeout.
     ...(electionMs > DEFAULT_ELECTION_MS ? { detectionMs: 2 * electionMs, recoveryMs: 15 * electionMs } : {}),
     status,
+    ...(settings.compactsAfter !== undefined && { compactsAfter: settings.compactsAfter }),
     ...(seats && { clusterControls: etcdControls(seats, canRejoin) }),
     // If another member led throughout, no node would claim a term, and the run would have no verdict.
     oneLeaderPerTerm: hasRaftStatus && !hasOutsiders,

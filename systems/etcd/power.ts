@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
-import { isRecord, labelOf, type Node } from '../../src/index.js';
-import { flag, httpUrlOf } from '../deployed.js';
+import { labelOf, type Node } from '../../src/index.js';
+import { flag } from '../deployed.js';
+import { commandLineAt } from './settings.js';
 
 /** The spellings of false that Go's flags accept. */
 const OFF = /^["']?(0|f|false)["']?$/i;
@@ -22,13 +23,4 @@ async function riskAt(node: Node, signal: AbortSignal): Promise<string | undefin
   const config = await node.instance?.readFile?.(posix.resolve('/', path)).catch(() => undefined);
   if (config === undefined) return `${path} cannot be read, so it may set unsafe-no-fsync; give it an absolute path`;
   return /^[^#\n]*unsafe-no-fsync["']?\s*:\s*(true|yes|on)/im.test(config) ? unsafe('unsafe-no-fsync') : undefined;
-}
-
-/** Asks the server for its real arguments, to which the image's start script may have added. */
-async function commandLineAt(node: Node, signal: AbortSignal): Promise<readonly unknown[]> {
-  const url = `${httpUrlOf(node.endpoint('client'))}/debug/vars`;
-  const vars: unknown = await fetch(url, { signal })
-    .then((response) => response.json())
-    .catch(() => undefined);
-  return isRecord(vars) && Array.isArray(vars['cmdline']) ? (vars['cmdline'] as readonly unknown[]) : [];
 }
