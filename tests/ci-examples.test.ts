@@ -27,3 +27,13 @@ describe('docs/schema', () => {
     },
   );
 });
+
+describe('the jobs for GitHub', () => {
+  it.each(['.github/workflows/ci.yml', 'examples/ci/github-nightly.yml', 'examples/kubernetes/github-nightly.yml'])(
+    '%s names a fixed version of Ubuntu',
+    (path) => {
+      const runners = readFileSync(new URL(`../${path}`, import.meta.url), 'utf8').match(/(?<=runs-on: )\S+/g);
+      expect([...new Set(runners)]).toEqual([expect.stringMatching(/^ubuntu-\d\d\.04$/)]);
+    },
+  );
+});

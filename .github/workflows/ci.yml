@@ -16,7 +16,7 @@ concurrency:
 
 jobs:
   test:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run needs root on Debian 12, where it starts a Docker engine and creates network namespaces.
     container:

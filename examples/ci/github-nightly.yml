@@ -16,7 +16,7 @@ concurrency: faultline-${{ github.ref }}
 
 jobs:
   nightly:
-    runs-on: ubuntu-latest # has a Docker engine, for a suite with `cluster: docker`
+    runs-on: ubuntu-24.04 # has a Docker engine, for a suite with `cluster: docker`
     timeout-minutes: 70
     strategy:
       fail-fast: false
@@ -70,7 +70,7 @@ jobs:
   collect:
     needs: nightly
     if: always()
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7

@@ -15,7 +15,7 @@ concurrency: faultline-kubernetes
 
 jobs:
   nightly:
-    runs-on: ubuntu-latest # has kubectl
+    runs-on: ubuntu-24.04 # has kubectl
     timeout-minutes: 60
     env:
       KUBECONFIG: /tmp/kubeconfig
