@@ -1,7 +1,7 @@
 # MariaDB at REPEATABLE READ, with the setting that cures lost updates. It is on by default since 11.6.2.
 services:
   db:
-    image: ${MARIADB_IMAGE:-mariadb:10.11}
+    image: ${MARIADB_IMAGE:-mariadb:10.11.19}
     command: --innodb-snapshot-isolation=ON
     environment:
       MARIADB_ROOT_PASSWORD: example-password

@@ -1,6 +1,6 @@
 # Three shards without replicas, which sync every write. Nothing here should lose data.
 x-redis: &redis
-  image: ${REDIS8_IMAGE:-redis:8.8}
+  image: ${REDIS8_IMAGE:-redis:8.8.0}
   # The timeout is 10 s by default. A shorter one only lets shorter faults show the loss.
   command: >-
     redis-server --protected-mode no --cluster-enabled yes --appendonly yes --appendfsync always
@@ -11,7 +11,7 @@ services:
   redis2: *redis
   redis3: *redis
   create:
-    image: ${REDIS8_IMAGE:-redis:8.8}
+    image: ${REDIS8_IMAGE:-redis:8.8.0}
     depends_on: [redis1, redis2, redis3]
     command:
       - sh

@@ -1,6 +1,6 @@
 # Three primaries without replicas, which sync every write.
 x-redis: &redis
-  image: ${REDIS8_IMAGE:-redis:8}
+  image: ${REDIS8_IMAGE:-redis:8.8.0}
   command: >-
     redis-server --protected-mode no --cluster-enabled yes --cluster-node-timeout 2000 --appendonly yes
     --appendfsync always
@@ -10,7 +10,7 @@ services:
   redis2: *redis
   redis3: *redis
   create:
-    image: ${REDIS8_IMAGE:-redis:8}
+    image: ${REDIS8_IMAGE:-redis:8.8.0}
     depends_on: [redis1, redis2, redis3]
     command:
       - sh

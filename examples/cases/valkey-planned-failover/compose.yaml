@@ -1,6 +1,6 @@
 # Three shards with a replica each. They sync every write, and fail over only when they are told to.
 x-valkey: &valkey
-  image: ${VALKEY_IMAGE:-valkey/valkey:9.1}
+  image: ${VALKEY_IMAGE:-valkey/valkey:9.1.0}
   # The timeout is 5 s by default. A shorter one only lets shorter faults show the loss.
   command: >-
     valkey-server --protected-mode no --cluster-enabled yes --appendonly yes --appendfsync always
@@ -14,7 +14,7 @@ services:
   valkey5: *valkey
   valkey6: *valkey
   create:
-    image: ${VALKEY_IMAGE:-valkey/valkey:9.1}
+    image: ${VALKEY_IMAGE:-valkey/valkey:9.1.0}
     depends_on: [valkey1, valkey2, valkey3, valkey4, valkey5, valkey6]
     command:
       - sh
