@@ -1,7 +1,8 @@
 # One server with one drive.
 services:
   minio:
-    image: ${MINIO_IMAGE:-minio/minio:RELEASE.2025-01-20T14-49-07Z}
+    image: ${MINIO_IMAGE:-minio-example}
+    build: .
     command: server /data
     environment:
       MINIO_ROOT_USER: example-user

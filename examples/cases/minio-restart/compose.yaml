@@ -1,6 +1,7 @@
 # Four MinIO servers with two drives each, and default settings.
 x-server: &server
-  image: ${MINIO_IMAGE:-minio/minio:RELEASE.2025-01-20T14-49-07Z}
+  image: ${MINIO_IMAGE:-minio-example}
+  build: ../minio-abandoned-overwrite
   command: server http://minio{1...4}/drive{1...2}
   environment:
     MINIO_ROOT_USER: example-user

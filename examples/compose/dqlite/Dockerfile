@@ -1,2 +1,13 @@
-FROM debian:sid-slim
-RUN apt-get update && apt-get install -y --no-install-recommends go-dqlite
+# dqlite 1.18.7, from Debian unstable. Once that has moved on, the packages come from Debian's snapshots.
+# These steps were tried on a Debian 13 made with mmdebstrap. The published image and the snapshots were not tried.
+ARG DEBIAN_IMAGE=debian:13-slim
+FROM ${DEBIAN_IMAGE}
+ARG PACKAGES="libdqlite0=1.18.7-1 go-dqlite=3.0.4-1+b1"
+ARG SNAPSHOT="--snapshot 20261031T000000Z -o Acquire::Check-Valid-Until=false"
+ARG DEBIAN_FRONTEND=noninteractive
+
+# The snapshots are served over TLS.
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates
+RUN sed -i 's/^Suites: trixie trixie-updates$/Suites: sid/' /etc/apt/sources.list.d/debian.sources && apt-get update
+RUN apt-get install -y --no-install-recommends $PACKAGES \
+ || { apt-get update $SNAPSHOT && apt-get install -y --no-install-recommends $SNAPSHOT $PACKAGES; }
