@@ -47,8 +47,8 @@ export interface StatementGate {
 /** The proxies in front of an application's databases. They only relay unless a gate is watching. */
 export interface StatementTap {
   /**
-   * Says why some statements cannot be seen, in clauses that complete "because", such as "app checks the certificate
-   * of db".
+   * Says why some statements cannot be seen, in clauses that complete "because", such as "app uses compression on a
+   * connection to db".
    */
   obstacles(): Promise<readonly string[]>;
   /** Passes all statements through the gate, until the result is disposed. That releases whatever is still held. */

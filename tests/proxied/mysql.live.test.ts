@@ -200,6 +200,34 @@ function testsFor(start: () => Promise<MysqlServer>): void {
     expect(await proxy.obstacles()).toEqual([]);
   });
 
+  it('sees a connection that follows refused logins, as those of mysqladmin ping', async () => {
+    const { proxy, seen, connect } = await proxied();
+    for (const password of ['', '', 'wrong', 'wrong'])
+      await expect(connect({ ssl: ANY_CERTIFICATE, password })).rejects.toThrow('Access denied');
+    await (await connect({ ssl: ANY_CERTIFICATE })).query('SELECT 1');
+
+    expect(seen).toMatchObject([{ text: 'SELECT 1' }]);
+    expect(await proxy.obstacles()).toEqual([]);
+  });
+
+  it('only relays after a client has rejected the certificate', async () => {
+    const { proxy, seen, connect } = await proxied();
+    await expect(connect({ ssl: { rejectUnauthorized: true } })).rejects.toThrow('certificate');
+    await expect.poll(() => proxy.obstacles()).toEqual([expect.stringContaining("saw faultline's certificate")]);
+    await (await connect({ ssl: ANY_CERTIFICATE })).query('SELECT 1');
+
+    expect(seen).toEqual([]);
+  });
+
+  it('only relays after a client with a certificate of its own was refused', async () => {
+    const { proxy, connect } = await proxied();
+    await root.query(`CREATE USER certified@localhost IDENTIFIED BY '${PASSWORD}' REQUIRE X509`);
+    const ssl = { ...ANY_CERTIFICATE, ...throwawayCertificate() };
+    await expect(connect({ user: 'certified', ssl })).rejects.toThrow('Access denied');
+
+    expect(await proxy.obstacles()).toEqual(['db refused a login whose client certificate faultline cannot pass on']);
+  });
+
   it('only relays a compressed connection, and says so', async () => {
     const { proxy, seen, connect } = await proxied();
     const [rows] = await (await connect({ compress: true })).query('SELECT name FROM stock WHERE id = 1');

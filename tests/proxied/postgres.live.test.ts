@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -45,6 +47,23 @@ function psycopg(use: string, settings = 'sslmode=disable') {
 }
 
 const verifying = ({ folder }: Server) => `sslmode=verify-full host=faultline.invalid sslrootcert=${folder}/server.crt`;
+const SAW_CERTIFICATE = "the application hung up after it saw faultline's certificate for db";
+const LEFT_AT_PASSWORD = 'the application hung up when db asked for a password without channel binding';
+const ANY_CERTIFICATE = { ssl: { rejectUnauthorized: false } };
+const overTls = withPg((client) => client.query('SELECT 1'), ANY_CERTIFICATE);
+
+function isReady(env: Readonly<Record<string, string>> = {}) {
+  return ({ host, port }: Endpoint) => execa('pg_isready', ['-h', host, '-p', String(port)], { env });
+}
+
+/** Asks for TLS, and hangs up after the answer. */
+async function askForTls(address: Endpoint): Promise<void> {
+  const socket = connect(address);
+  socket.write(Buffer.from('0000000804d2162f', 'hex'));
+  await once(socket, 'data');
+  await once(socket.end(), 'close');
+}
+
 const oneRow = (...values: (string | null)[]) => ({ rows: 1, values, inTransaction: false });
 
 describe.skipIf(!hasPostgres)('the proxy in front of PostgreSQL (needs the Debian package postgresql)', () => {
@@ -158,6 +177,50 @@ describe.skipIf(!hasPostgres)('the proxy in front of PostgreSQL (needs the Debia
     expect(await proxy.obstacles()).toEqual([]);
   });
 
+  it.for([
+    ['pg_isready', isReady()],
+    ['pg_isready with a wrong password', isReady({ PGPASSWORD: 'wrong' })],
+    ['a wrong password', (at) => withPg(async () => {}, { ...ANY_CERTIFICATE, password: 'no' })(at).catch(String)],
+    ['a request for TLS without a handshake', askForTls],
+  ] satisfies [string, (at: Endpoint) => unknown][])('sees a connection that follows %s', async ([, probe]) => {
+    const { proxy, address } = await proxyTo('postgres', server);
+    for (let i = 0; i < 4; i++) await probe(address);
+    const pooled = withPg(async (client) => {
+      const seen = await record(proxy);
+      await client.query('SELECT 1');
+      return seen;
+    }, ANY_CERTIFICATE);
+    expect(await pooled(address)).toMatchObject([{ text: 'SELECT 1' }]);
+    expect(await proxy.obstacles()).toEqual([]);
+  });
+
+  describe('after a probe that looks like a client with channel binding', () => {
+    const probe = isReady({ PGAPPNAME: 'shop' });
+
+    it('tries TLS again once the application is up', async () => {
+      const { proxy, address } = await proxyTo('postgres', server);
+      await probe(address);
+      await expect.poll(() => proxy.obstacles()).toEqual([LEFT_AT_PASSWORD]);
+      const seen = await record(proxy);
+      await overTls(address);
+      expect([seen.length, await proxy.obstacles()]).toEqual([1, []]);
+    });
+
+    it('says why it does not see a connection that began in between', async () => {
+      const { proxy, address } = await proxyTo('postgres', server);
+      await probe(address);
+      await withPg(() => record(proxy), ANY_CERTIFICATE)(address);
+      expect(await proxy.obstacles()).toEqual([LEFT_AT_PASSWORD]);
+    });
+
+    it('goes on if a login has worked', async () => {
+      const { proxy, address } = await proxyTo('postgres', server);
+      const seen = await record(proxy);
+      for (const use of [overTls, probe, overTls]) await use(address);
+      expect([seen.length, await proxy.obstacles()]).toEqual([2, []]);
+    });
+  });
+
   describe.skipIf(!hasPsycopg)('with psycopg (needs the Debian package python3-psycopg)', () => {
     const uuid = '00000000-0000-0000-0000-000000000001';
     const binary = ['t', '1099511627776', '1.5', '-12345.06700', '0.00001', 'é', uuid, '[1]', '\\x01', null];
@@ -202,9 +265,26 @@ describe.skipIf(!hasPostgres)('the proxy in front of PostgreSQL (needs the Debia
       await expect(psycopg('encrypted', settings)(address)).rejects.toThrow(/certificate|channel binding/);
       expect(await psycopg('encrypted', settings)(address)).toBe(true);
       expect(seen).toEqual([]);
-      expect(await proxy.obstacles()).toEqual([
-        'the application checks the certificate of db, or binds its login to it',
-      ]);
+      expect(await proxy.obstacles()).toEqual([kind === 'verify-full' ? SAW_CERTIFICATE : LEFT_AT_PASSWORD]);
+    });
+
+    it('spares a client that checks the certificate after a start script has logged in, and from then on', async () => {
+      const { proxy, address } = await proxyTo('postgres', server);
+      const checking = psycopg('encrypted', verifying(server));
+      await overTls(address);
+      await expect(checking(address)).rejects.toThrow('certificate');
+      expect(await checking(address)).toBe(true);
+      await record(proxy);
+      expect(await checking(address)).toBe(true);
+      expect(await proxy.obstacles()).toEqual([SAW_CERTIFICATE]);
+    });
+
+    it('spares a client with channel binding that keeps failing after another has logged in', async () => {
+      const { address } = await proxyTo('postgres', server);
+      const binding = psycopg('encrypted', 'sslmode=require channel_binding=require');
+      await overTls(address);
+      for (let i = 0; i < 3; i++) await expect(binding(address)).rejects.toThrow('channel binding');
+      expect(await binding(address)).toBe(true);
     });
 
     it('relays TLS from the start if it may not end it', async () => {

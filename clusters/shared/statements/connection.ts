@@ -5,6 +5,7 @@ import type { Ending, Outlet } from './lane.js';
 import { Leg } from './leg.js';
 import type { Dialect } from './reader.js';
 import { acceptTls, connectTls, type TlsPolicy } from './tls.js';
+import { LoginTrial } from './trial.js';
 
 /** What a connection needs from the proxy. */
 export interface Route {
@@ -27,8 +28,9 @@ export class Connection {
   readonly #allLegs: Leg[];
   readonly #exchange: Exchange;
   #isSuspended = false;
-  /** From when the proxy ends TLS until the login is over. A failure in between is probably its fault. */
-  #isOnTrial = false;
+  /** Set once the proxy has ended TLS. */
+  #trial: LoginTrial | undefined;
+  #obstacle: string | undefined;
 
   constructor(client: Socket, server: Socket, route: Route) {
     this.#route = route;
@@ -40,10 +42,14 @@ export class Connection {
       watch: () => route.watch(),
       statement: (text, values) => route.statement(text, values),
       gaveUp: (clause) => this.#gaveUp(clause),
-      loginEnded: () => (this.#isOnTrial = false),
-      loginNeedsTls: () => this.#blame(`${route.database} refused a login that faultline had decrypted`),
+      login: (step) => this.#trial?.step(step),
     });
     this.#listen();
+  }
+
+  /** Why its statements cannot be seen. */
+  get obstacle(): string | undefined {
+    return this.#obstacle;
   }
 
   async closed(): Promise<void> {
@@ -84,6 +90,7 @@ export class Connection {
   }
 
   #receive(from: Side, chunk: Buffer): void {
+    if (from === 'client') this.#trial?.clientSpoke();
     const unread = this.#exchange.receive(from, chunk);
     if (unread === undefined) return this.#regulate();
     this.#isSuspended = true;
@@ -103,10 +110,8 @@ export class Connection {
   }
 
   #ended(side: Side, how: Ending, error: NodeJS.ErrnoException | undefined): void {
-    const { client, database } = this.#route;
-    if (side === 'client') this.#blame(`${client()} checks the certificate of ${database}, or binds its login to it`);
-    else if (error?.code?.startsWith('ERR_SSL') === true) this.#blame(`${database} did not accept faultline's TLS`);
-    this.#isOnTrial = false;
+    if (side === 'client') this.#trial?.clientLeft();
+    else this.#trial?.serverLeft(error);
     this.#exchange.lanes[side].close(how);
   }
 
@@ -114,8 +119,8 @@ export class Connection {
     const { database, tls } = this.#route;
     const decision = await tls.decide();
     if (decision === 'forbidden') return this.#exchange.relay('uses TLS');
-    if (decision === 'plain-refused') this.#route.noteObstacle(`${database} accepts only connections with TLS`);
-    if (decision === 'plain-refused' || decision === 'failed') return this.#exchange.relay();
+    if (decision === 'plain-refused') return this.#relayBecause(`${database} accepts only connections with TLS`);
+    if (typeof decision === 'object') return this.#relayBecause(decision.clause);
     const secured = this.#legs.server.secure(connectTls);
     if (decision === 'plain') {
       // The database would log a handshake that was broken off.
@@ -123,19 +128,39 @@ export class Connection {
       this.#legs.server = new Leg(await this.#route.dial());
       this.#allLegs.push(this.#legs.server);
     }
-    this.#legs.client.secure(acceptTls);
-    this.#isOnTrial = true;
+    this.#trial = this.#secureClient();
+  }
+
+  #secureClient(): LoginTrial {
+    const route = this.#route;
+    const leg = this.#legs.client;
+    const secured = leg.secure(acceptTls);
+    const plainBytes = leg.bytesSent;
+    return new LoginTrial({
+      database: route.database,
+      client: route.client,
+      hasShakenHands: () => leg.bytesSent > plainBytes,
+      hasOwnCertificate: () => secured.getPeerX509Certificate() !== undefined,
+      worked: () => route.tls.loginWorked(),
+      failed: (failure) => {
+        if (route.tls.loginFailed(failure)) route.noteObstacle(failure.clause);
+      },
+    });
   }
 
   #gaveUp(clause: string | undefined): void {
     const { client, database } = this.#route;
-    this.#isOnTrial = false;
-    if (clause !== undefined) this.#route.noteObstacle(`${client()} ${clause} on a connection to ${database}`);
+    this.#trial = undefined;
+    if (clause !== undefined) this.#noteObstacle(`${client()} ${clause} on a connection to ${database}`);
   }
 
-  #blame(clause: string): void {
-    if (!this.#isOnTrial) return;
-    this.#route.tls.giveUp();
-    this.#route.noteObstacle(clause);
+  #relayBecause(obstacle: string): void {
+    this.#noteObstacle(obstacle);
+    this.#exchange.relay();
+  }
+
+  #noteObstacle(obstacle: string): void {
+    this.#obstacle = obstacle;
+    this.#route.noteObstacle(obstacle);
   }
 }

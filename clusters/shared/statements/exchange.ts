@@ -1,6 +1,6 @@
 import type { Statement, StatementGate, StatementValue } from '../../../src/index.js';
 import { Lane, type Outlet, type Verdict } from './lane.js';
-import type { Awaited, Conversation, Dialect, Reader } from './reader.js';
+import type { Awaited, Conversation, Dialect, LoginStep, Reader } from './reader.js';
 
 export type Side = 'client' | 'server';
 
@@ -10,7 +10,7 @@ export interface Watch {
 }
 
 /** What an exchange needs from its connection. */
-export interface Surroundings extends Pick<Conversation, 'isLoopback' | 'loginEnded' | 'loginNeedsTls'> {
+export interface Surroundings extends Pick<Conversation, 'isLoopback' | 'login'> {
   /** By the side that receives. */
   readonly outlets: Readonly<Record<Side, Outlet>>;
   watch(): Watch | undefined;
@@ -93,12 +93,8 @@ export class Exchange implements Conversation {
     this.#isAtTls = true;
   }
 
-  loginEnded(): void {
-    this.#surroundings.loginEnded();
-  }
-
-  loginNeedsTls(): void {
-    this.#surroundings.loginNeedsTls();
+  login(step: LoginStep): void {
+    this.#surroundings.login(step);
   }
 
   relay(clause?: string): void {

@@ -28,6 +28,11 @@ export class Leg {
     return this.#stream.writableNeedDrain;
   }
 
+  /** Includes the bytes of TLS itself. */
+  get bytesSent(): number {
+    return this.#socket.bytesWritten;
+  }
+
   listen(events: LegEvents): void {
     const stream = this.#stream;
     const listeners = Object.entries({

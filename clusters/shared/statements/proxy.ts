@@ -25,7 +25,9 @@ export class StatementProxy implements StatementTap, AsyncDisposable {
   readonly #idPrefix: string;
   readonly #entrances: Entrance[] = [];
   readonly #connections = new Set<Connection>();
-  readonly #obstacles = new Set<string>();
+  readonly #policies: TlsPolicy[] = [];
+  #obstacles = new Set<string>();
+  #hasWatched = false;
   #watch: Watch | undefined;
   #lastConnection = 0;
   #lastStatement = 0;
@@ -46,6 +48,7 @@ export class StatementProxy implements StatementTap, AsyncDisposable {
     const dial = (): Promise<Socket> => entrance.dial();
     const { acceptsPlain } = dialect;
     const tls = new TlsPolicy(endsTls, acceptsPlain && (() => acceptsPlain(target)));
+    this.#policies.push(tls);
     this.#entrances.push(entrance);
     return entrance.open();
   }
@@ -56,6 +59,7 @@ export class StatementProxy implements StatementTap, AsyncDisposable {
 
   /** A new gate takes over from one that is still watching. */
   async watch(gate: StatementGate): Promise<AsyncDisposable> {
+    if (!this.#hasWatched) this.#endStart();
     const watch = { gate };
     this.#setWatch(watch);
     return {
@@ -71,6 +75,13 @@ export class StatementProxy implements StatementTap, AsyncDisposable {
     for (const entrance of this.#entrances) entrance[Symbol.dispose]();
     for (const connection of this.#connections) connection.destroy();
     await Promise.all([...this.#connections].map((connection) => connection.closed()));
+  }
+
+  /** The first gate comes when the application is up. A connection that has ended by then hides nothing from it. */
+  #endStart(): void {
+    this.#hasWatched = true;
+    this.#obstacles = new Set([...this.#connections].flatMap(({ obstacle }) => obstacle ?? []));
+    for (const policy of this.#policies) policy.applicationIsUp();
   }
 
   #setWatch(watch: Watch | undefined): void {

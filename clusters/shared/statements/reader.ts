@@ -39,19 +39,26 @@ export interface Conversation {
   sent(text: string, values: readonly StatementValue[]): Awaited | undefined;
   /** Both sides speak TLS after this step. The reader gets the decrypted bytes, or no more steps. */
   tlsBegins(): void;
-  /**
-   * The database has accepted or refused the login. If the proxy has ended TLS and the client leaves before this
-   * report, the proxy takes the blame and leaves later connections alone.
-   */
-  loginEnded(): void;
-  /** The database has refused the login in a way that it might not have without the proxy in its TLS. */
-  loginNeedsTls(): void;
+  /** Shows whether a login fails because the proxy has ended its TLS. */
+  login(step: LoginStep): void;
   /**
    * Gives up on the connection, and the reader gets no more steps. The clause follows the client's name, as in "uses
    * compression". Leave it out if no statement can follow, so that nothing is missed.
    */
   relay(clause?: string): void;
 }
+
+export type LoginStep =
+  /** The client says that it only asks whether the database is up. */
+  | 'probes'
+  /** A client that insists on binding its login to the certificate hangs up now. So does one without a password. */
+  | 'may-bind'
+  /** The client may still check the certificate. */
+  | 'may-check'
+  | 'accepted'
+  /** The database has refused this user without asking for a password, which it might not have done over TLS. */
+  | 'refused-at-once'
+  | 'refused';
 
 /** A statement whose reply the gate expects. */
 export interface Awaited {

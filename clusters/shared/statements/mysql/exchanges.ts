@@ -11,8 +11,6 @@ import { PreparedStatements } from './prepared.js';
 import { results, type Tally } from './results.js';
 import { HEADER, isProgress, readError, STATUS, statusAfter, type ServerError } from './status.js';
 
-/** The user may need a certificate of their own, which the proxy cannot show. */
-const ACCESS_DENIED = 1045;
 /** The server counts changed rows for every statement, even for BEGIN. */
 const CHANGES_ROWS = /\b(insert|update|delete|replace|load)\b/i;
 
@@ -53,6 +51,7 @@ export class Exchanges {
     if (sequence === 0) return this.#command(head);
     const kind = this.#open.first?.kind;
     if (kind !== 'firstLogin' && kind !== 'login') throw new RangeError('a packet is out of order');
+    if (this.#mayCheckLate) this.#conversation.login('may-check');
     this.#conversation.pass();
   }
 
@@ -69,7 +68,7 @@ export class Exchanges {
   }
 
   #command(payload: Buffer): void {
-    if (this.#mayCheckLate) this.#conversation.loginEnded();
+    if (this.#mayCheckLate) this.#conversation.login('accepted');
     this.#mayCheckLate = false;
     const command = readCommand(payload, this.#session);
     if (command.kind === 'statement') return this.#statement(command);
@@ -111,8 +110,8 @@ export class Exchanges {
   }
 
   #endLogin(error: ServerError | undefined): void {
-    if (error?.number === ACCESS_DENIED) this.#conversation.loginNeedsTls();
-    if (error !== undefined || !this.#mayCheckLate) this.#conversation.loginEnded();
+    if (error !== undefined) return this.#conversation.login('refused');
+    this.#conversation.login(this.#mayCheckLate ? 'may-check' : 'accepted');
   }
 }
 

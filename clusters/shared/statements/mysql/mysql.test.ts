@@ -252,10 +252,10 @@ describe("MariaDB's proof of its certificate", () => {
 
   it('counts as accepted only when the client sends a command', async () => {
     const stage = new Stage(mysql);
-    const loginEnded = vi.spyOn(stage.exchange, 'loginEnded');
+    const login = vi.spyOn(stage.exchange, 'login');
     await stage.play(start('12.0.2-MariaDB', 0));
-    expect(loginEnded).not.toHaveBeenCalled();
+    expect(login).toHaveBeenLastCalledWith('may-check');
     await stage.play([client(command(COMMAND.ping))]);
-    expect(loginEnded).toHaveBeenCalledOnce();
+    expect(login).toHaveBeenLastCalledWith('accepted');
   });
 });

@@ -7,6 +7,8 @@ import { Requests } from './requests.js';
 
 const CODE = { cancel: 80877102, tls: 80877103, gss: 80877104 };
 const MAX_STARTUP_BYTES = 10_000;
+/** Nothing but this parameter tells pg_isready from a client that insists on channel binding. */
+const PROBE = '\0application_name\0pg_isready\0';
 
 /**
  * With TLS on both sides, SCRAM would fail: libpq binds the login to the proxy's certificate, or says that it could
@@ -62,7 +64,7 @@ class PostgresReader implements Reader, Framing {
   }
 
   keptBytes(): number {
-    return 4;
+    return MAX_STARTUP_BYTES;
   }
 
   message(_header: Buffer, head: Buffer): void {
@@ -71,6 +73,7 @@ class PostgresReader implements Reader, Framing {
     if (code === CODE.tls || code === CODE.gss) this.#phase = 'asked-to-encrypt';
     else if (code >> 16 === 3) this.#phase = 'started';
     else throw new RangeError('the version of the protocol is not 3');
+    if (head.includes(PROBE)) this.#conversation.login('probes');
     this.#conversation.pass();
   }
 }

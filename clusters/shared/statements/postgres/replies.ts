@@ -7,8 +7,8 @@ import { Fields } from './fields.js';
 import { bodyBytes, HEADER_BYTES, MAX_HEAD_BYTES, typeOf } from './header.js';
 import { readColumns, readValues, type Shape } from './values.js';
 
-const AUTHENTICATION_OK = 0;
-const INVALID_AUTHORIZATION = /^28/;
+const AUTHENTICATION = { ok: 0, sasl: 10 };
+const INVALID_AUTHORIZATION = '28000';
 const COUNTED_COMMAND = /^(?:SELECT|INSERT \d+|UPDATE|DELETE|MERGE|COPY|FETCH|MOVE) (\d+)$/;
 
 /** Reads the messages of a database. */
@@ -19,7 +19,7 @@ export class Replies implements Framing {
   readonly #agenda: Agenda;
   /** The watched batches whose replies have begun. There are several if an error has ended later ones too. */
   readonly #open = new Set<Batch>();
-  #isLoggedIn = false;
+  #login: 'unanswered' | 'begun' | 'accepted' = 'unanswered';
   #inTransaction = false;
   /** It also ends whatever follows it before the next Sync. */
   #lastError: Reply['error'];
@@ -90,8 +90,7 @@ export class Replies implements Framing {
       case 'W': // CopyBothResponse, which begins replication
         return this.#conversation.relay();
       case 'R':
-        if (fields.int32() === AUTHENTICATION_OK) this.#endLogin();
-        return;
+        return this.#authentication(fields.int32());
       default:
         if (!'NASKHdcVv'.includes(type)) throw new RangeError('the database sent a message of an unknown type');
     }
@@ -124,8 +123,7 @@ export class Replies implements Framing {
   }
 
   #error(error: NonNullable<Reply['error']>): void {
-    if (!this.#isLoggedIn && INVALID_AUTHORIZATION.test(error.code)) this.#conversation.loginNeedsTls();
-    this.#endLogin();
+    if (this.#login !== 'accepted') this.#refusal(error.code);
     this.#lastError = error;
     for (const { kind, batch } of this.#agenda.fail()) {
       if (batch !== undefined) this.#open.add(batch);
@@ -143,9 +141,15 @@ export class Replies implements Framing {
     this.#lastError = undefined;
   }
 
-  #endLogin(): void {
-    this.#isLoggedIn = true;
-    this.#conversation.loginEnded();
+  #authentication(request: number): void {
+    this.#login = request === AUTHENTICATION.ok ? 'accepted' : 'begun';
+    if (request === AUTHENTICATION.ok) this.#conversation.login('accepted');
+    if (request === AUTHENTICATION.sasl) this.#conversation.login('may-bind');
+  }
+
+  #refusal(code: string): void {
+    const isByRule = this.#login === 'unanswered' && code === INVALID_AUTHORIZATION;
+    this.#conversation.login(isByRule ? 'refused-at-once' : 'refused');
   }
 
   /** The same messages also occur inside the reply to a simple query, which only ReadyForQuery ends. */

@@ -35,8 +35,7 @@ export class Stage {
       watch: () => this.#watch,
       statement: (text, values) => this.#record(text, values),
       gaveUp: (clause) => void (clause !== undefined && this.obstacles.push(clause)),
-      loginEnded: () => {},
-      loginNeedsTls: () => {},
+      login: () => {},
     });
   }
 
