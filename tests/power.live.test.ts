@@ -118,6 +118,17 @@ describe.skipIf(obstacle).concurrent(titled('power failures of a small server', 
     expect(code, text).toBe(EXIT.valid);
   });
 
+  it('do not accuse one that appends whole pages, and checks the size of its file', { tags: 'long' }, async () => {
+    const { code, text } = await test('pages', 'power', '--seed', '1');
+    expect(code, text).toBe(EXIT.valid);
+  });
+
+  it('keep that one from starting if they are asked to end a file at a sector', { tags: 'long' }, async () => {
+    const { code, text } = await test('pages', 'power/sector-tail', '--seed', '1');
+    expect(code, text).toBe(EXIT.invalid);
+    expect(text).toContain('no whole pages');
+  });
+
   it('catch its missing sync of the folder if they are asked to', { tags: 'long' }, async () => {
     const { code, text } = await shortTest('renames', 'power/unsynced-rename');
     expect(code, text).toBe(EXIT.invalid);

@@ -47,6 +47,15 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
     when: (run) => hasCaches(run) || run.system.appendOnlyFiles !== undefined,
     onlyIfNamed: true,
   },
+  'sector-tail': {
+    description:
+      'Cuts the power to one node, and ends the unsynced data of its files at any multiple of 512 bytes, ' +
+      'even inside a page. ext4 and XFS do not leave such sizes.',
+    hits: 'data',
+    lengthFactor: 0.5,
+    when: hasCaches,
+    onlyIfNamed: true,
+  },
 };
 
 /**

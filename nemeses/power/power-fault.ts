@@ -43,6 +43,7 @@ export class PowerFault extends Downing<PowerStart> {
   /** Why a node was only killed in effect, by its name. */
   readonly #futile = new Map<string, string>();
   readonly #leavesZeros = this.start.kind === 'zero-tail';
+  readonly #endsAtSector = this.start.kind === 'sector-tail';
   #hasLeftZeros = false;
 
   override async begin(signal: AbortSignal): Promise<FaultValue> {
@@ -100,7 +101,7 @@ export class PowerFault extends Downing<PowerStart> {
         : Random.fromSeed(luck)
             .fork(node.name)
             .int(2 ** 31);
-    const request = { seed, strict: kind === 'unsynced-rename', zeros: this.#leavesZeros };
+    const request = { seed, strict: kind === 'unsynced-rename', zeros: this.#leavesZeros, sectors: this.#endsAtSector };
     const askedNs = clock.now();
     const loss = await cache.cut(request).catch((error: unknown) => {
       if (error instanceof FaultlineError && error.code === 'still-open') return error;
@@ -128,8 +129,8 @@ export class PowerFault extends Downing<PowerStart> {
   }
 
   async #freezeAsPlanned(cache: WriteCache, steps?: readonly UpdateStep[]): Promise<FileStep | undefined> {
-    // Zeros need unsynced data, and many programs write to a log of messages first.
-    if (this.#leavesZeros) return cache.freezeAfter(['write'], stretched(STEP_MS), true);
+    // These kinds need unsynced data, and many programs write to a log of messages first.
+    if (this.#leavesZeros || this.#endsAtSector) return cache.freezeAfter(['write'], stretched(STEP_MS), true);
     return steps && cache.freezeAfter(steps, stretched(STEP_MS));
   }
 

@@ -8,6 +8,8 @@ export interface PowerCut {
   readonly strict?: boolean | undefined;
   /** Whether files keep their new size, with zeros in place of the unsynced data at their end. */
   readonly zeros?: boolean | undefined;
+  /** Whether appended data ends at any multiple of 512 bytes, instead of the end of a page or of a write. */
+  readonly sectors?: boolean | undefined;
 }
 
 /** Tracks the changes to a node's data folder that were not synced, so that a power failure can take them back. */

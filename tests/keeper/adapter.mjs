@@ -10,7 +10,7 @@ export default defineSystem({
   workloads: ['set'],
   nodes: 1,
   options: {
-    way: ['careful', 'renames', 'in-place', 'syncs-late', 'never-syncs', 'forgets', 'two-syncs', 'one-sync'],
+    way: ['careful', 'renames', 'in-place', 'syncs-late', 'never-syncs', 'forgets', 'two-syncs', 'one-sync', 'pages'],
     folder: '',
   },
   start: (node, { id, systemOptions: { way, folder } }) => {

@@ -8,7 +8,8 @@ const PAGE = 4096;
 /** Where the two copies of a store with a root begin. The root, in the first page, says which of them is current. */
 const COPIES = [PAGE, 256 * PAGE];
 let current = 0;
-const whole = ['two-syncs', 'one-sync'].includes(way) ? readCurrentCopy() : readLines();
+const READERS = { 'two-syncs': readCurrentCopy, 'one-sync': readCurrentCopy, pages: readPages };
+const whole = (READERS[way] ?? readLines)();
 const entries = whole.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
 if (way === 'forgets') entries.pop();
 const lineOf = (entry) => `${JSON.stringify(entry)}\n`;
@@ -19,6 +20,15 @@ function readLines() {
   const lines = text.slice(0, text.lastIndexOf('\n') + 1);
   if (lines !== text) fs.truncateSync(file, lines.length);
   return lines;
+}
+
+/** Each entry has a page of its own, and a file of any other size counts as damaged. */
+function readPages() {
+  fs.appendFileSync(file, '');
+  sync(dirname(file));
+  const text = fs.readFileSync(file, 'utf8');
+  if (text.length % PAGE !== 0) throw new Error(`the file is corrupt: ${text.length} bytes are no whole pages`);
+  return text.replaceAll(' ', '');
 }
 
 function readCurrentCopy() {
@@ -63,6 +73,10 @@ const WAYS = {
   },
   forgets: (entry) => {
     fs.appendFileSync(file, lineOf(entry));
+    sync(file);
+  },
+  pages: (entry) => {
+    fs.appendFileSync(file, lineOf(entry).padEnd(PAGE));
     sync(file);
   },
   'in-place': () => writeAll(file),

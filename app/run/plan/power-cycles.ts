@@ -3,11 +3,11 @@ import { faultNames } from '../../store/fault-names.js';
 import { POWER_CYCLE, type Round, type Step } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Dice } from './dice.js';
-import { MID_UPDATE, UNSYNCED_RENAME, ZERO_TAIL } from './power.js';
+import { MID_UPDATE, SECTOR_TAIL, UNSYNCED_RENAME, ZERO_TAIL } from './power.js';
 
 const ONE = 'power/one';
 /** The kinds that can fill the power cycles by themselves. */
-const CYCLING = [ONE, MID_UPDATE, UNSYNCED_RENAME, ZERO_TAIL];
+const CYCLING = [ONE, MID_UPDATE, UNSYNCED_RENAME, ZERO_TAIL, SECTOR_TAIL];
 
 /** Whether a run has a single node, and as its only fault a kind of power failure that suits power cycles. */
 export function cyclesOneKind(plan: StoredPlan): boolean {
@@ -33,6 +33,6 @@ function cutAfterAcknowledgment({ fault }: Dice): Step | undefined {
 function cutDuringWrites({ fault, between }: Dice): Step {
   const from = { ms: Math.round(between(0, 200)) };
   // An update has many steps at which to cut, so that kind gets twice the share.
-  const kind = fault(MID_UPDATE, MID_UPDATE, ONE) || fault(UNSYNCED_RENAME, ZERO_TAIL);
+  const kind = fault(MID_UPDATE, MID_UPDATE, ONE) || fault(UNSYNCED_RENAME, ZERO_TAIL, SECTOR_TAIL);
   return { fault: kind, at: 'any', from, to: {} };
 }

@@ -143,7 +143,7 @@ describe('the kinds that need the layer', () => {
     [{ cluster: 'sim' }, 'the sim cluster'],
     [{ cluster: 'docker' }, 'paxos'],
   ])('are refused with %o, and never drawn', (options, who) => {
-    for (const kind of ['mid-update', 'unsynced-rename'])
+    for (const kind of ['mid-update', 'unsynced-rename', 'sector-tail'])
       expect(() => planOf({ ...options, nemesis: [`power/${kind}`] })).toThrow(
         `${who} simulates power failures itself`,
       );
@@ -171,7 +171,7 @@ describe('the kinds that need the layer', () => {
     const firsts = rounds.filter(({ sequence }) => !(sequence in WINDOWS)).map(({ steps }) => steps[0]?.fault);
     expect(firsts.slice(0, 6)).toEqual(expect.arrayContaining(['power/all', 'power/mid-update']));
     expect(firsts.slice(0, 12).filter((fault) => fault === 'power/mid-update')).toHaveLength(3);
-    expect(JSON.stringify(rounds)).not.toMatch(/unsynced-rename|zero-tail/);
+    expect(JSON.stringify(rounds)).not.toMatch(/unsynced-rename|zero-tail|sector-tail/);
   });
 
   it.each([
@@ -179,6 +179,7 @@ describe('the kinds that need the layer', () => {
     ['mid-update', 0],
     ['unsynced-rename', 15],
     ['zero-tail', 0],
+    ['sector-tail', 0],
   ])('fill the power cycles of a single node if only %s is named', (kind, afterAcknowledgments) => {
     const { rounds = [] } = planOf({ ...unscheduled(), nodes: 1, nemesis: [`power/${kind}`] });
     const cuts = rounds.filter(({ sequence }) => sequence === 'power-cycle').flatMap(({ steps }) => steps);

@@ -9,9 +9,10 @@ import { nemesisOfFault } from './names.js';
 
 export const MID_UPDATE = 'power/mid-update';
 export const UNSYNCED_RENAME = 'power/unsynced-rename';
+export const SECTOR_TAIL = 'power/sector-tail';
 
 /** The kinds of fault that must watch a program's calls, which only the layer under its data folder can. */
-export const LAYER_KINDS: readonly string[] = [MID_UPDATE, UNSYNCED_RENAME];
+export const LAYER_KINDS: readonly string[] = [MID_UPDATE, UNSYNCED_RENAME, SECTOR_TAIL];
 
 export const ZERO_TAIL = 'power/zero-tail';
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchFolder } from '../../../tests/command.js';
@@ -62,6 +62,37 @@ function cutsInHeldSync(work: (folder: CachedFolder, log: Entry) => void) {
 function createEmpty(folder: CachedFolder, name: string): Entry {
   return folder.create({ folder: folder.tree.root, name }, (file) => writeFileSync(file, ''));
 }
+
+/** The sizes that cuts leave of an empty, durable log. Each step appends that many bytes, or truncates the log. */
+function sizesAfter(steps: readonly (number | 'truncate')[], sectors = false): readonly number[] {
+  const sizes = Array.from({ length: 150 }, (_, seed) => {
+    const path = mkdtempSync(join(scratch, 'data-'));
+    const folder = new CachedFolder(path, () => 0);
+    const log = createEmpty(folder, 'wal');
+    const size = (): number => statSync(join(path, 'wal')).size;
+    folder.flush();
+    for (const step of steps) {
+      if (step === 'truncate') folder.resize(log, 0);
+      else folder.write(log, Buffer.alloc(step, 'x'), size());
+    }
+    folder.cut({ seed, sectors }, 'held-sync');
+    folder.tree.close(log);
+    return size();
+  });
+  return [...new Set(sizes)].sort((a, b) => a - b);
+}
+
+it.each([
+  { steps: [3 * PAGE], sizes: [0, PAGE, 2 * PAGE, 3 * PAGE] },
+  { steps: [3000, 3000], sizes: [0, 3000, PAGE, 6000] },
+  { steps: [1000, 'truncate', 3000], sizes: [0, 3000] },
+] as const)('a cut after $steps ends a file only where a page or a write has ended', ({ steps, sizes }) => {
+  expect(sizesAfter(steps)).toEqual(sizes);
+});
+
+it('a cut ends a file at a sector if it is asked to', () => {
+  expect(sizesAfter([2048], true)).toEqual([512, 1024, 1536]);
+});
 
 it('a cut in a held sync usually loses a lone append', () => {
   const cuts = cutsInHeldSync((folder, log) => folder.write(log, Buffer.from('record'), 0));

@@ -8,7 +8,7 @@ import {
   type UpdateStep,
 } from '../../../src/index.js';
 import { holdsData } from '../../../src/internal.js';
-import { DirtyFile, type Luck, type Restored } from './dirty-file.js';
+import { DirtyFile, type Luck, type Restored, type Tail } from './dirty-file.js';
 import { DurableLog } from './durable-log.js';
 import { refusal, shown, Tree, type Entry, type Place } from './tree.js';
 
@@ -56,7 +56,7 @@ interface CutJournal {
 
 /** How a cut treats unsynced data. */
 interface Losing {
-  readonly leavesZeros: boolean;
+  readonly tail: Tail;
   /** Whether the last write survives, whatever its luck. */
   readonly favorsLast: boolean;
 }
@@ -156,6 +156,7 @@ export class CachedFolder {
     if (!isMapped) this.#lastWritten = file;
     const { size } = dirty;
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
+    dirty.noteWrite(at + written);
     const place = this.tree.placeOf(file);
     if (place !== undefined) {
       this.#hasData ||= holdsData(shown(place));
@@ -176,6 +177,7 @@ export class CachedFolder {
     }
     const dirty = this.#keep(file, to, from, false);
     fs.ftruncateSync(descriptor, to);
+    dirty.noteResize(to);
     const place = this.tree.placeOf(file);
     this.#note({
       step: to < from && place !== undefined ? { step: 'truncate', path: shown(place) } : undefined,
@@ -236,20 +238,22 @@ export class CachedFolder {
    * Takes back what is not durable. `interrupted` is the last step of an update, which gets its worst case: the new
    * pages of an overwrite without the new size, the journal without the data, or the last write without earlier ones.
    */
-  cut({ seed, strict = false, zeros = false }: PowerCut, interrupted?: Interrupted): Cut {
+  cut(request: PowerCut, interrupted?: Interrupted): Cut {
+    const { seed, strict = false } = request;
+    const tail = tailOf(request);
     const atMs = this.#nowMs();
     const random = seed === undefined ? undefined : Random.fromSeed(seed);
     const interruptsJournal = interrupted !== undefined && !DATA_STEPS.includes(interrupted);
     // A file's new size reaches the disk only after all that precedes it in the journal.
-    const { undone, truncated, spared } = this.#cutJournal(random, strict, interruptsJournal || zeros);
+    const { undone, truncated, spared } = this.#cutJournal(random, strict, interruptsJournal || tail !== 'usual');
     const changed = [...this.#dirty.keys(), ...this.#journaled];
     const before = this.#dirtyFilesAsSeen();
 
     for (const change of undone.toReversed()) change.undo();
     this.#commit();
-    const luck = luckOf(random, interrupted, zeros);
+    const luck = luckOf(random, interrupted, tail);
     const favorsLast = interrupted === 'held-sync' && this.#canOvertake() && (random?.float() ?? 1) < LAST_WRITE_SHARE;
-    const files = this.#loseWrites(before, luck, { leavesZeros: zeros, favorsLast }, atMs);
+    const files = this.#loseWrites(before, luck, { tail, favorsLast }, atMs);
     this.#renames = new WeakMap();
 
     const names = undone.filter(({ places }) => places.length > 0);
@@ -314,7 +318,7 @@ export class CachedFolder {
   #loseWrites(
     before: ReadonlyMap<Entry, SeenFile>,
     luck: Luck,
-    { leavesZeros, favorsLast }: Losing,
+    { tail, favorsLast }: Losing,
     atMs: number,
   ): LostFile[] {
     const lost: LostFile[] = [];
@@ -323,9 +327,7 @@ export class CachedFolder {
       const place = this.tree.placeOf(file);
       const ownLuck = favorsLast && file === this.#lastWritten ? dirty.favorLastWrite(luck) : luck;
       const { sinceMs, ...restored } =
-        place === undefined
-          ? lostAsWhole(dirty, seen?.size ?? 0)
-          : dirty.restore(this.tree.open(file), ownLuck, leavesZeros);
+        place === undefined ? lostAsWhole(dirty, seen?.size ?? 0) : dirty.restore(this.tree.open(file), ownLuck, tail);
       this.tree.close(file);
       this.#clean(file);
       const pathNow = place && shown(place);
@@ -424,12 +426,18 @@ export class CachedFolder {
   }
 }
 
-/** In half of the seeded cuts, and in all that hold a sync, some of the unsynced data survives. */
-function luckOf(random: Random | undefined, interrupted: Interrupted | undefined, leavesZeros: boolean): Luck {
+function tailOf({ zeros = false, sectors = false }: PowerCut): Tail {
+  if (zeros) return 'zeros';
+  return sectors ? 'sector' : 'usual';
+}
+
+/** In half of the seeded cuts, and in all that hold a sync or end at a sector, some of the unsynced data survives. */
+function luckOf(random: Random | undefined, interrupted: Interrupted | undefined, tail: Tail): Luck {
   if (interrupted === 'overwrite') return { size: () => 0, page: () => 1 };
-  const isPartial = random !== undefined && (interrupted === 'held-sync' || random.float() < 0.5);
+  const isAlwaysPartial = interrupted === 'held-sync' || tail === 'sector';
+  const isPartial = random !== undefined && (isAlwaysPartial || random.float() < 0.5);
   const chance = isPartial ? () => random.float() : () => 0;
-  return { size: chance, page: leavesZeros ? () => 0 : chance };
+  return { size: chance, page: tail === 'zeros' ? () => 0 : chance };
 }
 
 /** A file that has no name any more is lost as a whole. */

@@ -16,6 +16,9 @@ export interface Luck {
   readonly page: (offset: number) => number;
 }
 
+/** What a cut leaves of appended data: what ext4 and XFS would, zeros in place of its end, or part of a page. */
+export type Tail = 'usual' | 'zeros' | 'sector';
+
 /** What a cut did to a file. `LostFile` describes the fields. */
 export interface Restored {
   readonly bytes: number;
@@ -49,6 +52,8 @@ export class DirtyFile {
   #limit = Infinity;
   /** When each write or truncation was made, and where the bytes end that it changed. */
   readonly #changes: { readonly atMs: number; readonly end: number }[] = [];
+  /** The sizes that the file has had since its last sync, ascending. A truncation drops those beyond it. */
+  #sizes: number[] = [];
 
   constructor(
     descriptor: number,
@@ -85,6 +90,15 @@ export class DirtyFile {
     }
   }
 
+  /** Notes a write that ends here. */
+  noteWrite(end: number): void {
+    if (end > (this.#sizes.at(-1) ?? this.size)) this.#sizes.push(end);
+  }
+
+  noteResize(to: number): void {
+    this.#sizes = [...this.#sizes.filter((size) => size < to), to];
+  }
+
   /** Makes a change of the size durable, but not the writes around it. */
   commitResize(from: number, to: number): void {
     this.size = to < from ? Math.min(this.size, to) : Math.max(this.size, to);
@@ -110,12 +124,13 @@ export class DirtyFile {
 
   /**
    * Restores the durable state, except for what survives by luck: single pages, and the start of what was appended.
-   * With `leavesZeros`, the file keeps its size, and the end of what was appended reads as zeros.
+   * With the tail `zeros`, the file keeps its size, and the end of what was appended reads as zeros.
    */
-  restore(descriptor: number, luck: Luck, leavesZeros = false): Restored {
+  restore(descriptor: number, luck: Luck, ending: Tail): Restored {
+    const leavesZeros = ending === 'zeros';
     const { size } = fs.fstatSync(descriptor);
     const most = Math.max(this.size, Math.min(size, this.#limit));
-    const byLuck = this.#survivingEnd(most, luck);
+    const byLuck = ending === 'sector' ? this.#sectorEnd(most, luck) : this.#survivingEnd(most, luck);
     const end = leavesZeros && byLuck === most ? this.size : byLuck;
     const tail = textBetween(descriptor, end, size);
     fs.ftruncateSync(descriptor, end);
@@ -137,10 +152,23 @@ export class DirtyFile {
     };
   }
 
-  /** How far the data reaches that is on the disk, if the file can be at most `most` bytes long. */
+  /**
+   * How far the data reaches that is on the disk, if the file can be at most `most` bytes long. A file system writes
+   * back whole pages, and moves the size to their end, or to where the file ended at that time.
+   */
   #survivingEnd(most: number, luck: Luck): number {
     const reach = this.size + (most - this.size) * Math.max(0, luck.size() * 2.5 - 1.25);
-    return reach >= most ? most : Math.max(this.size, reach - (reach % SECTOR));
+    if (reach >= most) return most;
+    const earlierSize = this.#sizes.findLast((size) => size <= reach) ?? 0;
+    return Math.max(this.size, earlierSize, Math.floor(reach / PAGE) * PAGE);
+  }
+
+  /** The end of any sector inside the appended data, or the durable size if there is none. */
+  #sectorEnd(most: number, luck: Luck): number {
+    const first = Math.floor(this.size / SECTOR) + 1;
+    const last = Math.ceil(most / SECTOR) - 1;
+    if (last < first) return this.size;
+    return SECTOR * Math.min(last, first + Math.floor(luck.size() * (last - first + 1)));
   }
 
   #restorePages(descriptor: number, end: number, luck: Luck): { lost: readonly LostPage[]; isTorn: boolean } {

@@ -46,7 +46,12 @@ export const LAYER_REQUESTS = {
   ),
   freezeBeforeSync: request({ skipped: z.int(), patienceMs: z.number() }, z.boolean(), REPLY_MS),
   cut: request(
-    { seed: z.number().optional(), strict: z.boolean().optional(), zeros: z.boolean().optional() },
+    {
+      seed: z.number().optional(),
+      strict: z.boolean().optional(),
+      zeros: z.boolean().optional(),
+      sectors: z.boolean().optional(),
+    },
     loss,
     REPLY_MS,
   ),
