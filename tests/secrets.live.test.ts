@@ -227,7 +227,13 @@ describe('no output has a secret', () => {
     const shop = {
       image: (await imageVariables(nodeImage))['NODE_IMAGE'],
       command: ['node', '/server.mjs', '0.0.0.0', '3000', `--password=${planted('command')}`],
-      environment: { SERVER_TOKEN: planted('environment'), SERVER_URL: 'redis://:${CACHE_LOGIN}@cache' },
+      environment: {
+        SERVER_TOKEN: planted('environment'),
+        SERVER_URL: 'redis://:${CACHE_LOGIN}@cache',
+        SERVER_MAILER: `${MARK}q7ZkP2xWm9RtB4vL`,
+        SERVER_GO: `app:${planted('go')}@tcp(cache:3306)/shop`,
+        SERVER_ORACLE: `app/${MARK}oracle@cache`,
+      },
       env_file: 'shop.env',
       volumes: ['./server.mjs:/server.mjs:ro'],
       secrets: ['signing'],
@@ -245,6 +251,7 @@ describe('no output has a secret', () => {
     const { expectExit, leaks, read } = project('compose', files, VARIABLES);
     const target = '--compose compose.yaml --app app.mjs --tests stock';
     await expectExit(EXIT.valid, `plan ${target}`);
+    await expectExit(EXIT.valid, `plan ${target} --json`);
     await expectExit(EXIT.invalid, `test ${target} --nemesis none --time 2s ${STORE}`);
     await expectExit(EXIT.valid, 'bundle out/latest --out out/bug.zip');
     expect(read('out/latest/nodes/n1/log/shop.log')).toContain('--password=***');

@@ -66,7 +66,7 @@ export function projectOf(plan: StoredPlan, sources: StoredSources) {
 
 function learnSecretsOfFiles(files: readonly PublicFile[], list: PasswordList, sources: StoredSources): void {
   knownSecrets().addNames([...list.names, ...files.map(({ path }) => path)]);
-  knownSecrets().addPasswords(list.passwords);
+  knownSecrets().addPasswords([...list.passwords, ...list.unnamedSecrets]);
   learnGeneratedValues(Object.values(sources.variables));
   for (const [i, file] of files.entries()) {
     const { text = '' } = file;

@@ -5,7 +5,8 @@ import { knownSecrets } from './known.js';
 import { mapData, mapStrings, type Leaf } from './map-data.js';
 import { STAND_IN } from './password-list.js';
 import { HIDDEN, LONG_PASSWORD, replaceSpans } from './passwords.js';
-import { evidentIn, isPasswordLabel, type Span } from './search.js';
+import { evidentIn, isPasswordLabel } from './search.js';
+import type { Span } from './span.js';
 import { standInFor } from './stand-ins.js';
 import { fieldsIn, tokensIn } from './tokens.js';
 
@@ -16,7 +17,7 @@ const PLACEHOLDER = new RegExp(
 /** A shorter password is hidden only after a label. */
 const SHORTEST_SECRET = 4;
 /** Every label has one of these. */
-const LABEL_HINT = new RegExp(`${FIELD_HINT.source}|://|basic |bearer |identified `, 'i');
+const LABEL_HINT = new RegExp(`${FIELD_HINT.source}|://|@|basic |bearer |identified `, 'i');
 /** Such as `list-append` or `partition/one`. */
 const COMPOUND = /^[a-z]+([/-][a-z\d]+)+$/;
 /** The fields of faultline's records that hold one of its own words. */

@@ -6,8 +6,8 @@ import { Literals } from './literals.js';
 import { isOrdinary } from './names.js';
 import { STAND_IN } from './password-list.js';
 import { finderOf, HIDDEN, LONG_PASSWORD, namesOf, NO_PASSWORD, secretsOf, type Program } from './passwords.js';
-import type { Span } from './search.js';
-import { namesSecretFile, secretInFile, tokensInVariable } from './variables.js';
+import type { Span } from './span.js';
+import { namesSecretFile, secretInFile, tokensInVariable, unnamedSecretsIn } from './variables.js';
 
 /** An application may issue tokens without end, so only this many of the latest are sure to be remembered. */
 const REMEMBERED_TOKENS = 20_000;
@@ -16,7 +16,7 @@ const SHORTEST_TOKEN = 8;
 /** These variables hold prose, scripts or faultline's own options, in which too much looks like a password. */
 const NOT_SETTINGS = /^(npm_(lifecycle|package)_|CI_(COMMIT|MERGE)_|BASH_FUNC_|SUDO_COMMAND$|FAULTLINE_OPTION$)/;
 /** Other variables are not searched, because that would slow the start of every command. */
-const VARIABLE_HINT = new RegExp(`${FIELD_HINT.source}|salt|pepper|psk|_user|_login|eyJ|[@ ]`, 'i');
+const VARIABLE_HINT = new RegExp(`${FIELD_HINT.source}|salt|pepper|psk|_user|_login|_pat=|eyJ|hook|[@ ]`, 'i');
 /** Verdicts, the steps of transactions, and words that code has in the place of a password. */
 const OWN_WORDS = 'invalid stuck INVALID UNKNOWN append insert wrong incorrect include same-origin'.split(' ');
 
@@ -49,6 +49,7 @@ class KnownSecrets {
     const variables = programs.flatMap(({ env }) => Object.entries(env));
     this.addPasswords(programs.map(withoutNamingKeys).flatMap(secretsOf));
     this.addPasswords(variables.flatMap(([name, value = '']) => tokensInVariable(name, value)));
+    this.addPasswords(variables.flatMap(([name, value = '']) => unnamedSecretsIn(name, value)));
     this.addNames(programs.flatMap(namesOf));
   }
 
@@ -60,6 +61,7 @@ class KnownSecrets {
       const program = { env: { [name]: value }, commands: [] };
       if (VARIABLE_HINT.test(`${name}=${value}`)) this.addPrograms([program]);
       else this.addNames(namesOf(program));
+      this.addPasswords(unnamedSecretsIn(name, value));
       if (namesSecretFile(name)) this.addPasswords([secretInFile(value)]);
     }
   }

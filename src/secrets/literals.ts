@@ -1,4 +1,4 @@
-import type { Span } from './search.js';
+import type { Span } from './span.js';
 
 /** Literals are looked up by this many characters. A shorter one would be found by chance. */
 const PREFIX_LENGTH = 6;

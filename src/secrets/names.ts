@@ -4,7 +4,7 @@ const words = (list: string): RegExp => new RegExp(`^(${list.trim().split(/\s+/)
 const SECRET = words(`.*PASS(WORD|WD|PHRASE|CODE)(?!LESS|FILE).* (?!BY|COM|SUR).*PASS .*PWD PW .*SECRETS? .*TOKENS?
   .*COOKIE .*CREDENTIALS? CREDS SALT PEPPER PSK`);
 /** These say so only at the end of a name, because AUTH_HOST and KEY_COLUMN are settings. */
-const LAST = words('(?!(MON|DON|TUR|HOC|HOT|VAL|PUB|PUBLIC)KEY).*KEYS? (?!(O|NO)AUTH).*AUTH');
+const LAST = words('(?!(MON|DON|TUR|HOC|HOT|VAL|PUB|PUBLIC)KEY).*KEYS? (?!(O|NO)AUTH).*AUTH PAT');
 /** After a secret part, these make the name that of a setting, as in PASSWORD_MIN_LENGTH. */
 export const SETTING =
   words(`MIN MAX MINIMUM MAXIMUM LENGTH LEN SIZE BITS COUNT LIMIT ROUNDS ITERATIONS COST ATTEMPTS TTL AGE

@@ -1,6 +1,7 @@
 import { isSecretName } from './names.js';
 import { secretsIn, standsAsPassword } from './search.js';
 import { finderOf, namesOf, replaceSpans, secretsOf } from './passwords.js';
+import { unnamedSecretsIn } from './variables.js';
 
 /** It needs no quoting anywhere, and is also valid base64, as MongoDB's key file must be. */
 export const STAND_IN = 'StandInPassword0StandInPassword0';
@@ -131,6 +132,13 @@ export class PasswordList {
   /** The passwords, which are complete once `replacer` has been called. */
   get passwords(): readonly string[] {
     return this.#passwords;
+  }
+
+  /** What `replacer` leaves, because only its looks make it a secret. Other fields than variables may hold data. */
+  get unnamedSecrets(): readonly string[] {
+    const variables = this.#settings.filter(({ name }) => /^[A-Z][A-Z\d_]*$/.test(name));
+    const found = variables.flatMap(({ name, value }) => unnamedSecretsIn(name, value));
+    return found.filter((secret) => !NO_LITERAL.test(secret));
   }
 
   /** The names of services, users and databases. */

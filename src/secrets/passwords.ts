@@ -1,6 +1,7 @@
 import { unescape } from 'node:querystring';
 import { isOrdinary, isSecretName } from './names.js';
-import { evidentIn, secretsIn, standsAsPassword, type Span } from './search.js';
+import { evidentIn, secretsIn, standsAsPassword } from './search.js';
+import type { Span } from './span.js';
 
 export const HIDDEN = '***';
 /** The values of switches such as ALLOW_EMPTY_PASSWORD, and the paths in variables such as TLS_KEY. */

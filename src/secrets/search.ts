@@ -1,7 +1,6 @@
+import { evidentLoginsIn, webhooksIn } from './addresses.js';
 import { isSecretName } from './names.js';
-
-/** Where a password stands in a text. */
-export type Span = readonly [start: number, end: number];
+import type { Span } from './span.js';
 
 // Every repetition that can fail has a limit, which keeps the time linear.
 const QUOTED = String.raw`"((?:[^"\\\n]|\\.){1,512})"|'((?:[^'\\\n]|''|\\.){1,512})'|\\"([^"\\\n]{1,512})\\"`;
@@ -20,7 +19,7 @@ const PREFIXES = [
   .map(({ source }) => source)
   .join('|');
 const LABELS = [
-  /passw(?:or)?d(?:\\?["']?[:=] {0,80}| {1,80}(?='))/,
+  /passw(?:or)?d(?:\\?["']?(?::|=(?!>[\s"'\\])) {0,80}| {1,80}(?='))/,
   /identified (?:with \w{1,40} )?by {1,80}/,
   /(?:requirepass|masterauth)["']? (?=["'])|--(?:requirepass|masterauth) /,
 ]
@@ -29,11 +28,24 @@ const LABELS = [
 /** A switch, the start of a sentence, the next flag or a variable. */
 const NO_VALUE = String.raw`(?:yes|no|true|false|null|undefined)\b|(?<=: )[a-z]{1,16} [a-z]|--|\$\{`;
 
+/** A server tells the password that it has made up, at the end of a sentence such as "The password for root is". */
+const ANNOUNCEMENT =
+  String.raw`\b[Pp]assword (?:(?:is |was |has been )?(?:generated|created|set) )?` +
+  String.raw`(?:(?:for|of) [^\n:]{1,60}(?::| is:?)|is:?|to:) `;
+/** The last word of a line, if it has both cases and is no plain word. */
+const GENERATED = String.raw`(?=\S{0,64}[a-z])(?=\S{0,64}[A-Z])(?=\S{1,64}[^a-z\s])(\S{8,64})(?=\r?$)`;
+/** The header with any scheme, up to its credentials, which may have a name as in `Token token="…"`. */
+const ANY_SCHEME = String.raw`\bauthorization\\?["']?(?::|=| ?=>) ?\\?["']?[a-z][\w-]{1,30} (?:\w{1,20}=\\?["']?)?`;
+/** Only a digit tells a token from the next word of a sentence. */
+const TOKEN = String.raw`(?=[\w+/.~:-]{0,80}\d)([\w+/.~:-]{12,}=*)`;
+
 /** Passwords that can be recognized in any text, including those that a server generates and prints. */
 const EVIDENT = [
   /:\/\/[^\s:/@]{0,256}:(?!\d+[/?,"'])([^\s/]{1,512}|[^\s@"',]{1,256})@/dg,
   /\bBasic (?![A-Z]?[a-z]+\b)([\w+/]{12,}=*)/dg,
   /\bBearer (?![A-Z]?[a-z]+\b)([\w+/.~-]{12,}=*)/dg,
+  new RegExp(ANY_SCHEME + TOKEN, 'dgi'),
+  new RegExp(ANNOUNCEMENT + GENERATED, 'dgm'),
   new RegExp(`(?:${LABELS})(?!${NO_VALUE})${VALUE}`, 'dgi'),
 ];
 const NAME = /(?<![\w$.-])(?<!\$\{)([\w.-]{1,80})\\?["']?([ \t]{0,9}[:=][ \t]{0,9}|[ \t]{1,9})/g;
@@ -49,7 +61,8 @@ const PREFIX_BEFORE = new RegExp(
 export function evidentIn(text: string): Span[] {
   // A search is much cheaper than `matchAll`, which copies its pattern.
   const present = EVIDENT.filter((pattern) => text.search(pattern) >= 0);
-  return present.flatMap((pattern) => [...text.matchAll(pattern)].map(groupOf));
+  const labeled = present.flatMap((pattern) => [...text.matchAll(pattern)].map(groupOf));
+  return [...labeled, ...evidentLoginsIn(text), ...webhooksIn(text)];
 }
 
 /** The passwords in a command line, script or configuration file. */

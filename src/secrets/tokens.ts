@@ -1,6 +1,6 @@
 /** Recognizes unknown tokens and keys by their form or by the name of their field. */
 import { FIELD_HINT, isSecretField, looksRandom } from './fields.js';
-import type { Span } from './search.js';
+import type { Span } from './span.js';
 
 /** A token may also follow an escape such as %3D or \n. */
 const START = String.raw`(?<=^|[^\w-]|%[\dA-F]{2}|\\[nrt])`;
@@ -22,10 +22,12 @@ const FORMS = new RegExp(
 /** Most texts have no token, and this pattern shows that much sooner. */
 const PREFIXES = new RegExp([...KINDS.map(([prefix]) => prefix), 'PRIVATE KEY'].join('|'));
 
+/** In the maps that Ruby, PHP, Perl, Elixir and Erlang print. Without a quote or bracket, it may begin a function. */
+const ARROW = String.raw`(?:\\?["'](?:\]|>>)?|\]|(?= ?=> ?\\?["'])) ?=>\s{0,20}(?:string\(\d+\) |<<)?`;
 /** The end of a name that may be a secret's, up to its value, also in XML and multipart. The group is the name. */
 const LABEL = new RegExp(
   String.raw`(?:${FIELD_HINT.source})[\w-]{0,40}(?<=([\w-]{1,60}))` +
-    String.raw`(?:\]|%5D)?(?:=(?!=)| = |>(?=[^<\s]{1,512}</)|\\?["']?: ?|"\r\n\r\n)`,
+    String.raw`(?:${ARROW}|(?:\]|%5D)?(?:=(?![=>])| = |>(?=[^<\s]{1,512}</)|\\?["']?: ?|"\r\n\r\n))`,
   'gi',
 );
 /** A string may have lost its closing quote. The last group is a value without quotes. */
@@ -59,7 +61,8 @@ export function fieldsIn(text: string): Span[] {
     if (span === undefined || !isSecretField(label[1] ?? '', text.slice(...span))) continue;
     // After a colon or a space, an unquoted word is more often prose or code.
     const bare = value?.[4];
-    if (bare !== undefined && /[: ]$/.test(label[0]) && !looksRandom(bare)) continue;
+    const mayBeProse = /[: ]$/.test(label[0]) && !label[0].endsWith('] => ');
+    if (bare !== undefined && mayBeProse && !looksRandom(bare)) continue;
     spans.push(span);
     LABEL.lastIndex = span[1];
   }

@@ -1,7 +1,9 @@
 /** The secrets in variables that `secretsOf` misses, because they are no passwords or stand in a file. */
 import { readFileSync, statSync } from 'node:fs';
+import { loginsInSetting } from './addresses.js';
 import { isSecretField } from './fields.js';
 import { isSecretName } from './names.js';
+import { randomPartsOf } from './random.js';
 import { tokensIn } from './tokens.js';
 
 const MAX_FILE_BYTES = 64 * 1024;
@@ -15,6 +17,13 @@ export function tokensInVariable(name: string, value: string): string[] {
   const password = /_(USER|LOGIN)$/.test(name) ? LOGIN.exec(value)?.[1] : undefined;
   if (password !== undefined) return [password];
   return [...tokensIn(value).map((span) => value.slice(...span)), ...(value.match(KEY_IN_URL) ?? [])];
+}
+
+/** The secrets that the name of a variable does not give away: random parts, and logins without a scheme. */
+export function unnamedSecretsIn(name: string, value: string): string[] {
+  // A plan stores these options, and a replay needs them.
+  if (name.startsWith('FAULTLINE_')) return [];
+  return [...randomPartsOf(name, value), ...loginsInSetting(value).map((span) => value.slice(...span))];
 }
 
 /** Whether a variable names a file with a secret, as DB_PASSWORD_FILE does. */

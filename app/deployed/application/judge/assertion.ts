@@ -6,7 +6,7 @@ import { placeOf } from '../../../../src/plugin/client-errors.js';
 import { hide, hideInData } from '../../../../src/secrets/hide.js';
 import { mapData, type Leaf } from '../../../../src/secrets/map-data.js';
 import { HIDDEN, replaceSpans } from '../../../../src/secrets/passwords.js';
-import type { Span } from '../../../../src/secrets/search.js';
+import type { Span } from '../../../../src/secrets/span.js';
 import { originalsIn, standInFor } from '../../../../src/secrets/stand-ins.js';
 import { defined } from '../../../shared/defined.js';
 import { clip } from '../../../shared/text.js';
