@@ -68,10 +68,11 @@ export function explained(error: unknown, withheld: readonly string[], project: 
       'To do without most of that protection, add to the test file: export const needsPrivileges = true;',
     ]);
   if (withheld.length === 0) return error;
-  const door = project.doors.find(({ isDatabase }) => isDatabase);
+  const setting = settingNaming(withheld, project.settings);
+  const source = setting === undefined ? '' : ` See ${setting.name} in ${setting.source}.`;
   return withHint([
-    `${describeWithheld(withheld)}${settingsNaming(withheld, project.settings)}`,
-    ...(door === undefined ? [] : [howToRedirect(door)]),
+    `${describeWithheld(withheld)}${source}`,
+    ...howToUseCopy(setting, project.doors),
     howToAllow(withheld, 'If the tests may change what is there'),
     ...(error.hint === undefined ? [] : [`If that is not the cause: ${error.hint}`]),
   ]);
@@ -92,10 +93,18 @@ function listOf(names: readonly string[]): string {
   return andList(others > 0 ? [...names.slice(0, MAX_LISTED), `${others} more`] : names);
 }
 
-function settingsNaming(names: readonly string[], settings: readonly Setting[]): string {
+function settingNaming(names: readonly string[], settings: readonly Setting[]): Setting | undefined {
   const marks = names.map((name) => basename(name).replace(/^localhost/, ''));
-  const setting = settings.find(({ value }) => marks.some((mark) => value.includes(mark)));
-  return setting === undefined ? '' : ` See ${setting.name} in ${setting.source}.`;
+  return settings.findLast(({ value }) => marks.some((mark) => value.includes(mark)));
+}
+
+function howToUseCopy(setting: Setting | undefined, doors: readonly Door[]): readonly string[] {
+  const door = doors.find(({ product }) => product?.keeps !== undefined) ?? doors.find(({ isDatabase }) => isDatabase);
+  if (door === undefined) return [];
+  const url = Object.values(door.usualVariables).find((value) => value.includes('://'));
+  if (url === undefined || setting?.value.includes(':') !== true) return [howToRedirect(door)];
+  const example = `${setting.name}: '${url.replace(/:[^:/]*@/, ':***@')}'`;
+  return [`To use the copy of ${door.service}, add to the test file: export const startEnv = { ${example} };`];
 }
 
 function howToAllow(names: readonly string[], condition: string): string {
