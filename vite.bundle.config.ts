@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
@@ -31,7 +31,7 @@ const lightD3Node: Plugin = {
 };
 
 /** Copies the Python programs, without their tests, to where the compiled and the bundled code look for them. */
-const PYTHON_PROGRAMS = ['clusters/shared/links/nfqueue', 'src/fence/supervisor'];
+const PYTHON_PROGRAMS = ['clusters/shared/links/nfqueue', 'src/fence/fence-supervisor'];
 const pythonPrograms: Plugin = {
   name: 'python-programs',
   writeBundle: () => PYTHON_PROGRAMS.forEach(copyPythonProgram),
@@ -39,8 +39,11 @@ const pythonPrograms: Plugin = {
 
 function copyPythonProgram(folder: string): void {
   const modules = readdirSync(folder).filter((name) => name.endsWith('.py'));
-  for (const target of [join('dist', folder), join('dist/bundle', basename(folder))]) {
-    rmSync(target, { recursive: true, force: true });
+  const compiled = join('dist', folder);
+  rmSync(compiled, { recursive: true, force: true });
+  for (const target of [compiled, join('dist/bundle', basename(folder))]) {
+    // This fails if the program of a system has the same name.
+    mkdirSync(target);
     for (const name of modules) cpSync(join(folder, name), join(target, name));
   }
 }

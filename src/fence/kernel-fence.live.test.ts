@@ -118,7 +118,7 @@ describe('the supervisor', () => {
   ] as const) {
     const isMissing = spawnSync(checker, ['--version']).status !== 0;
     it.skipIf(isMissing)(`passes ${checker}${isMissing ? ` (skipped: missing: ${checker})` : ''}`, async () => {
-      const cwd = join(import.meta.dirname, 'supervisor');
+      const cwd = join(import.meta.dirname, 'fence-supervisor');
       const { exitCode, all } = await execa(checker, [...options, '.'], { cwd, reject: false, all: true });
       expect(exitCode, all).toBe(0);
     });

@@ -1,7 +1,7 @@
 /**
  * Lets a program connect, or change an existing file, only with permission. Linux suspends each such system call of the
- * program and of its descendants, whatever their language, and `supervisor/` asks about it. This needs no privileges.
- * It guards against mistakes, and not against a program that wants to escape.
+ * program and of its descendants, whatever their language, and `fence-supervisor/` asks about it.
+ * This needs no privileges. It guards against mistakes, and not against a program that wants to escape.
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-const SUPERVISOR = fileURLToPath(new URL('./supervisor', import.meta.url));
+const SUPERVISOR = fileURLToPath(new URL('./fence-supervisor', import.meta.url));
 /** With these, Python ignores the user's settings and packages, and writes no caches. */
 const ISOLATED = ['-I', '-S', '-B'];
 const TRIAL_MS = 60_000;
