@@ -95,7 +95,7 @@ describe('plugin in a suite', () => {
   it.each([
     ['plugin: ../store/adapter.mjs, system: store', 0, 'test --plugin store/adapter.mjs --seed'],
     ['plugin: store/adapter.mjs', 254, 'ci/s.yaml:2: entry "a": plugin: there is no file ci/store/adapter.mjs'],
-    ['plugin: [../store/adapter.mjs]', 254, 'system is missing, so the entry would test the bundled Paxos'],
+    ['plugin: [../store/adapter.mjs]', 0, '--system store'],
     ['matrix: { plugin: [a.mjs] }', 254, 'belongs under defaults'],
   ])('%s gives exit code %i', async (keys, code, text) => {
     await run(['init', 'adapter', 'store']);

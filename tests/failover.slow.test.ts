@@ -170,7 +170,15 @@ describe('a store that names its leader', () => {
   it('learns from an election that comes after the wait for it', async () => {
     const cut = { fault: 'partition/one-node', at: 'leader', to: { after: 'replaced', most: 1, plus: 4 } } as const;
     const plan = planRun(
-      { cluster: 'sim', schedule: ['depose'], nodes: 3, time: 8000, rate: 10, option: { electionTimeoutMs: 1500 } },
+      {
+        system: 'paxos',
+        cluster: 'sim',
+        schedule: ['depose'],
+        nodes: 3,
+        time: 8000,
+        rate: 10,
+        option: { electionTimeoutMs: 1500 },
+      },
       1,
       0,
     );

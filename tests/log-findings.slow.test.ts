@@ -45,8 +45,8 @@ it('a stored run is checked by the patterns in its plan', async () => {
 });
 
 it('the planted bugs of paxos are left to show their own symptoms', () => {
-  expect(planRun({ cluster: 'sim' }, 1, 0).logPatterns).toBeDefined();
-  expect(planRun({ cluster: 'sim', bug: ['skip-gaps'] }, 1, 0).logPatterns).toBeUndefined();
+  expect(planRun({ system: 'paxos', cluster: 'sim' }, 1, 0).logPatterns).toBeDefined();
+  expect(planRun({ system: 'paxos', cluster: 'sim', bug: ['skip-gaps'] }, 1, 0).logPatterns).toBeUndefined();
 });
 
 it('a client file adds to the patterns of a known database, and gets a warning that --at has no logs', async () => {

@@ -7,9 +7,11 @@ import type { Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, messageOf, hintOf } from '../../src/errors.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
+import { BUNDLED_SYSTEM, impliedSystem } from '../registry/implied-system.js';
+import { hasPluginOf, namesFromPlugins } from '../registry/registered.js';
 import type { System } from '../../src/plugin/system.js';
 import { factorOfEnvironment, useTimeoutFactor } from '../../src/time/timeout-factor.js';
-import type { CliContext } from '../shared/context.js';
+import { notice, type CliContext } from '../shared/context.js';
 import { checkDeployment } from './doctor-deployment.js';
 import { checkPods } from './doctor-kube.js';
 import { examineAdapter } from './doctor-system.js';
@@ -21,6 +23,7 @@ import { lookForLeftovers } from '../doctor/leftovers.js';
 import { commandWith } from './options.js';
 import { lookUp } from '../shared/suggest.js';
 import { doctorText, hostTable, isReady, neededFromSystem, obstaclesOf } from './doctor-text.js';
+import { orList } from '../shared/text.js';
 import { textWidth } from '../shared/answer.js';
 
 const OPTIONS = {
@@ -39,6 +42,7 @@ const OPTIONS = {
   system: {
     flag: '--system <name>',
     help: "check this system's adapter on real nodes instead of checking the host",
+    defaultText: 'the only system of --plugin',
     parse: text,
   },
   compose: {
@@ -89,24 +93,29 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
     const factor = Math.max(options.timeoutFactor ?? 1, factorOfEnvironment());
     const timeoutFactor = factor === 1 ? undefined : factor;
     useTimeoutFactor(factor);
-    done(await runDoctor({ ...options, timeoutFactor }, context));
+    done(await runDoctor({ ...options, timeoutFactor }, flags['plugin'] !== undefined, context));
   });
 }
 
-/** Checks a deployment, an adapter or the host, depending on the options. Returns the exit code. */
-function runDoctor(options: DoctorOptions, context: CliContext): Promise<number> {
+/**
+ * Checks a deployment, an adapter or the host, depending on the flags. Returns the exit code. A plug-in that only a
+ * variable or a file names does not ask for its adapter, because the host could then never be checked in that project.
+ */
+function runDoctor(options: DoctorOptions, namesPlugin: boolean, context: CliContext): Promise<number> {
   const { compose, at, service, client, app, tests, start, startIn, system, cluster } = options;
   if (options.kube !== undefined) return checkPods({ ...options, cluster: cluster?.join() }, context);
   const namesDeployment = (compose ?? at ?? service ?? app ?? tests ?? start ?? startIn) !== undefined;
-  const hasOnlyClient = client !== undefined && system === undefined;
+  const hasOnlyClient = client !== undefined && system === undefined && !hasPluginOf('system');
   if (namesDeployment || hasOnlyClient) return checkDeployment({ ...options, cluster: cluster?.join() }, context);
-  if (system !== undefined) return examineAdapter({ ...options, system }, context);
+  const meansAdapter = hasPluginOf('system') && (namesPlugin || client !== undefined);
+  if (system !== undefined || meansAdapter)
+    return examineAdapter({ ...options, system: system ?? impliedSystem() }, context);
   return checkHost(options, context);
 }
 
 /** Examines each cluster for the bundled Paxos service. */
 async function checkHost(options: DoctorOptions, context: CliContext): Promise<number> {
-  const system = lookUp('system', 'paxos', systems);
+  const system = lookUp('system', BUNDLED_SYSTEM, systems);
   const access = accessOf(options);
   const reports: HostReport[] = [];
   const mentions: (() => Promise<void>)[] = [];
@@ -121,6 +130,9 @@ async function checkHost(options: DoctorOptions, context: CliContext): Promise<n
   }
   if (options.json !== true)
     context.out(doctorText(reports, system, textWidth(context.columns), options.verbose === true));
+  const adapters = namesFromPlugins('system').map((name) => `--system ${name}`);
+  if (adapters.length > 0)
+    notice(context, `Only the host was checked. To check your adapter, add ${orList(adapters)}.`);
   await Promise.all(mentions.map((mention) => mention()));
   return reports.every(isReady) ? EXIT.valid : EXIT.crash;
 }

@@ -17,6 +17,8 @@ import type { BugInfo, ControlInfo, System } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
 import { NS_PER_MS, NS_PER_S, realClock } from '../../src/time/clock.js';
 import { clusters, systems } from '../registry/built-ins.js';
+import { BUNDLED_SYSTEM, impliedSystem } from '../registry/implied-system.js';
+import { hasPluginOf } from '../registry/registered.js';
 import { chooseLinks } from '../run/plan/links.js';
 import { planRun } from '../run/plan/plan.js';
 import { targetOf } from '../run/plan/target.js';
@@ -44,7 +46,7 @@ const OPTIONS = {
   system: option({
     flag: '--system <names>',
     help: 'search only for the bugs of these systems',
-    defaultText: 'all',
+    defaultText: "the plug-ins' only system; without one, all",
     parse: list,
   }),
   except: option({ flag: '--except <names>', help: 'bugs to leave out, separated by commas', parse: list }),
@@ -168,7 +170,7 @@ export function mutantsCommand(context: CliContext, done: (code: number) => void
 }
 
 function hostOf(cluster: string, { signal }: CliContext): Promise<HostReport> {
-  const { system, provider } = targetOf({ cluster });
+  const { system, provider } = targetOf({ system: BUNDLED_SYSTEM, cluster });
   const { links } = chooseLinks({}, system, provider);
   return provider.examine({ nodeCount: 5, ...defined({ links }), signal });
 }
@@ -216,7 +218,7 @@ async function compare(
   context: CliContext,
 ): Promise<number> {
   const { schedule, only, cluster = 'sim', runs = 4, control = 20, atLeast = 0, json = false } = options;
-  const [system = 'paxos', ...more] = options.system ?? [];
+  const [system = impliedSystem(), ...more] = options.system ?? [];
   if (cluster !== 'sim' || more.length > 0)
     throw usageError('--schedule measures one system in simulation', 'Remove --cluster, and name at most one system.');
   const unused = (['except', 'budget', 'told', 'shrink', 'markdown'] as const).find(
@@ -261,8 +263,9 @@ function mutantsOf(options: MutantsOptions, cluster: string, host: HostReport): 
 
 /** The requested systems that can run on this cluster. */
 function systemsOf(options: MutantsOptions, cluster: string): readonly System[] {
+  const wanted = options.system ?? (hasPluginOf('system') ? [impliedSystem()] : Object.keys(systems));
   return Object.values(systems).filter(
-    ({ name, simulate }) => (options.system?.includes(name) ?? true) && (cluster !== 'sim' || simulate !== undefined),
+    ({ name, simulate }) => wanted.includes(name) && (cluster !== 'sim' || simulate !== undefined),
   );
 }
 

@@ -3,6 +3,7 @@ import { DEPLOYMENT_KEYS } from '../../src/options/deployment-options.js';
 import { longFlag, usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { clusters, namesAdmin, systems } from '../registry/built-ins.js';
+import { hasPluginOf } from '../registry/registered.js';
 import { knownDatabase } from './clients.js';
 
 type Options = Partial<TestOptions>;
@@ -121,7 +122,7 @@ function refuseWithoutDeployment({ cluster = 'local', system, client }: Options)
       known in systems ? ` To let faultline start the nodes, use --system ${known} without --client.` : '';
     throw usageError(`--client ${client} needs a database to connect to`, `${where}.${bundled}`);
   }
-  if (system === undefined)
+  if (system === undefined && !hasPluginOf('system'))
     throw usageError(`--client ${client} needs a system to connect to`, `${where}, or --system NAME.`);
   if (clusters[cluster]?.virtual !== undefined)
     throw usageError('--client: a client file cannot connect to simulated nodes', 'Use --cluster local.');

@@ -16,6 +16,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { clusters, nemeses } from '../registry/built-ins.js';
+import { BUNDLED_SYSTEM, impliedSystem, refuseIdleDatabases } from '../registry/implied-system.js';
 import { withCaveat } from '../shared/caveat.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -87,7 +88,7 @@ class TargetResolver {
     const cluster = deploymentKey(options);
     const file: UserFile | undefined =
       (await useApplication(options)) ?? (await this.#loadClientFile(options, cluster));
-    if (cluster === undefined) return options;
+    if (cluster === undefined) return withSystem(options);
     if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const deployment = deploymentOf(options, file);
     const { layout, database, ports } =
@@ -190,6 +191,14 @@ class TargetResolver {
       return this.#settle(cluster, better, await showLayout(cluster, better, context, options.verbose), check, options);
     }
   }
+}
+
+/** A system that follows from the plug-ins becomes an option, so that the commands to repeat a run name it. */
+function withSystem<Options extends TargetOptions>(options: Options): Options {
+  // Each of these shows that the nodes are meant to be faultline's own.
+  if ((options.system ?? options.cluster ?? options.bug) === undefined) refuseIdleDatabases();
+  const system = options.system ?? impliedSystem();
+  return system === BUNDLED_SYSTEM ? options : { ...options, system };
 }
 
 function hasDoubtfulTiers({ fronts, doubtful }: Guess): boolean {

@@ -39,6 +39,12 @@ export function hasPluginOf(...kinds: readonly PluginKind[]): boolean {
   return [...parts.keys()].some((label) => kinds.some((kind) => label.startsWith(`${kind} `)));
 }
 
+/** The names of the parts of one kind that the plug-ins provide, in load order. */
+export function namesFromPlugins(kind: PluginKind): readonly string[] {
+  const start = `${kind} `;
+  return [...parts.keys()].filter((label) => label.startsWith(start)).map((label) => label.slice(start.length));
+}
+
 /** One sentence for each built-in part that a plug-in replaces, for the header of a run. */
 export function replacedParts(): readonly string[] {
   return [...parts]

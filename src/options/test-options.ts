@@ -39,7 +39,7 @@ export const TEST_OPTIONS = {
     flag: '--system <name>',
     group: 'What to test',
     help: 'the system under test',
-    defaultText: 'paxos',
+    defaultText: "the plug-ins' only system; without one, paxos",
     ...TEXT,
     ...YIELDS_TO_DEPLOYMENT,
     plan: planField('system', z.string()),

@@ -17,6 +17,7 @@ import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
 import { applicationOf } from '../../deployed/applications.js';
 import { andList } from '../../shared/text.js';
 import { systems } from '../../registry/built-ins.js';
+import { impliedSystem } from '../../registry/implied-system.js';
 
 /** A suite whose runs have all been planned. */
 export interface PlannedSuite {
@@ -51,7 +52,7 @@ export async function planSuite(
   const { readSuiteFile } = await import('./read-file.js');
   const source = await readSuiteFile(file);
   const suite = parseSuite(source);
-  const adapters = await useSuitePlugins(source, suite);
+  await useSuitePlugins(source, suite);
   const read = suite.entries.map((entry) => draftsOf(source, suite, entry, sources));
   const written = read.flatMap((entry) => entry.drafts);
   refuseTooManyRuns(written);
@@ -66,7 +67,6 @@ export async function planSuite(
     ...read.flatMap((entry) => entry.mistakes),
     ...mistakes,
     ...twins(resolved.map(({ draft }) => draft)),
-    ...reachable.flatMap((draft) => missingSystem(draft, adapters)),
     ...reachable.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
     ...unreachable.flatMap((draft) => [...badSeeds(draft), ...searchOptions(draft)]),
   ]);
@@ -223,18 +223,6 @@ function optionNamed(message: string): string | undefined {
   return message.startsWith('-o ') ? 'option' : noun;
 }
 
-/** In a suite that loads an adapter, an entry must not fall back to the bundled service unnoticed. */
-function missingSystem({ options, at }: Draft, adapters: readonly string[]): readonly Mistake[] {
-  if ((options.system ?? options.deployed) !== undefined || adapters.length === 0 || adapters.includes('paxos'))
-    return [];
-  return [
-    {
-      message: `${at('system')} is missing, so the entry would test the bundled Paxos service`,
-      hint: `Add ${adapters.map((name) => `"system: ${name}"`).join(' or ')} to the defaults or the entry.`,
-    },
-  ];
-}
-
 /** Names must be unique, because reports and the verdict history identify entries by name. */
 function twins(drafts: readonly Draft[]): readonly Mistake[] {
   const firsts = new Map(drafts.map(({ name }, index) => [name, index] as const).reverse());
@@ -303,7 +291,7 @@ function searchOptions({ entry, overridden, at }: Draft): readonly Mistake[] {
 /** Workloads rotate across the runs, so too few runs would silently skip some of them. */
 function neverTheirTurn({ options, seeds, at, whence }: Draft): readonly Mistake[] {
   const names = options.workload ?? [];
-  const system = options.deployed === undefined ? systems[options.system ?? 'paxos'] : targetOf(options).system;
+  const system = options.deployed === undefined ? systems[options.system ?? impliedSystem()] : targetOf(options).system;
   const workloads = names.join() === 'all' ? (system?.workloads.length ?? 1) : names.length;
   const runs = seeds.length * (options.runs ?? 1);
   if (workloads <= runs) return [];

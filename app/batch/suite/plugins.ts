@@ -8,20 +8,18 @@ import { mistakeOf } from './draft.js';
 import { mistaken, place, type Mistake } from './mistakes.js';
 import type { SuiteSource } from './read-file.js';
 
-/** Loads the plug-ins of a suite and returns the names of their systems. Throws FaultlineError (usage). */
-export async function useSuitePlugins(source: SuiteSource, suite: Suite): Promise<readonly string[]> {
+/** Loads the plug-ins of a suite. Throws FaultlineError (usage). */
+export async function useSuitePlugins(source: SuiteSource, suite: Suite): Promise<void> {
   const settings = [
     { path: ['defaults'], plugin: suite.defaults?.plugin },
     ...suite.entries.map(({ plugin }, index) => ({ path: ['entries', index], plugin })),
   ];
-  const systems = new Set<string>();
   const mistakes: Mistake[] = [];
   for (const { path, plugin = [] } of settings) {
     for (const name of [plugin].flat().flatMap(list)) {
       try {
         const located = locate(name, source.file);
         if (!pluginsInUse().some((other) => resolve(other) === resolve(located))) await usePlugins([located]);
-        for (const system of await systemsIn(located)) systems.add(system);
       } catch (error) {
         const { message, hint } = mistakeOf(error);
         mistakes.push({ message: `${place(source, [...path, 'plugin'])}: ${message.replace(/^--plugin /, '')}`, hint });
@@ -29,7 +27,6 @@ export async function useSuitePlugins(source: SuiteSource, suite: Suite): Promis
     }
   }
   if (mistakes.length > 0) throw mistaken(source.file, mistakes);
-  return [...systems];
 }
 
 /** The names of the systems that a plug-in exports. Does not register them. */

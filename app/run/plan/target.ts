@@ -8,6 +8,7 @@ import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
 import { adminNemesis, clusters, nemeses, systems } from '../../registry/built-ins.js';
+import { impliedSystem } from '../../registry/implied-system.js';
 import { lookUp } from '../../shared/suggest.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { StoredPlan } from '../../store/schema.js';
@@ -22,7 +23,7 @@ export interface Target extends Pick<RunParts, 'system' | 'provider' | 'deployme
   readonly spared?: readonly SparedKind[];
 }
 
-/** Throws FaultlineError (usage) for an unknown name. */
+/** Throws FaultlineError (usage) for an unknown name, or if the plug-ins leave the system open. */
 export function targetOf(
   options: Pick<Options, 'system' | 'cluster' | 'client' | 'app' | 'tests' | 'deployed' | 'option'> & {
     readonly systemOptions?: unknown;
@@ -31,7 +32,7 @@ export function targetOf(
   const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
   const provider = lookUp('cluster', cluster, clusters);
   if (deployed !== undefined) return { ...deployedParts(deployed, options, systemOptions), provider };
-  const system = lookUp('system', options.system ?? 'paxos', systems);
+  const system = lookUp('system', options.system ?? impliedSystem(), systems);
   return { system: client === undefined ? system : withClientFile(system, client), provider };
 }
 
