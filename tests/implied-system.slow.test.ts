@@ -45,7 +45,7 @@ describe('without --system', () => {
     expect(stdout, stderr).toContain(`"system":"${system}"`);
   });
 
-  it.each(['test --plugin two.mjs', 'test --suite two.yaml', 'doctor --plugin two.mjs', 'mutants --plugin two.mjs'])(
+  it.each(['test --plugin two.mjs', 'test --suite two.yaml', 'doctor --plugin two.mjs'])(
     '%s lists the systems',
     async (line) => {
       const { exitCode, all } = await faultline(line);

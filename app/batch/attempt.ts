@@ -2,6 +2,7 @@ import { EXIT, FaultlineError, hintOf, messageOf } from '../../src/errors.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { writeStartLogs } from '../deployed/recognize/start-logs.js';
 import { outcomeOf, type ReportedRun, type RunTexts } from '../report/batch.js';
+import { subjectText, testedText } from '../report/tested.js';
 import { shortPath } from '../run/report.js';
 import { storeCrash, type HeldRun, type runAndStore, type StoreOptions } from '../run/run.js';
 import type { CliContext } from '../shared/context.js';
@@ -43,6 +44,7 @@ export async function attempt(item: BatchItem, means: Means, context: CliContext
   return {
     name,
     ...defined({ entry, known: item.options.known }),
+    tested: isSearchItem(item) ? subjectText(plan) : testedText(plan),
     expected,
     ...result,
     outcome,

@@ -24,6 +24,7 @@ import { conditionsOf, repeatKept } from './kept-runs.js';
 import { planOfLineage, threadsOf, type ChunkRunner } from './search-chunks.js';
 import { storeGroups } from './search-failures.js';
 import { keptLines, searchBesidesKnown, searchHeadline, verdictWithoutFailure } from './search-verdict.js';
+import { subjectText } from '../report/tested.js';
 
 /** How the chunks of a search get done, and until when. */
 export interface SearchPace {
@@ -55,7 +56,7 @@ export async function searchAndStore(
   const { failures, inconclusive, states, seconds, error, ...searched } = await searchWithProgress(item, pace, context);
   const isInterrupted = context.signal.aborted;
   const found = addTallies(earlier, searched.tally);
-  const layout = summaryOptions(context, verbose);
+  const layout = { ...summaryOptions(context, verbose), tested: subjectText(first) };
   const isClear = found.groups.length === 0 && error === undefined;
   context.err(searchSummaryText({ ...found, found: failures, inconclusive, states, seconds, isClear }, layout));
   const lostCode = error === undefined ? EXIT.valid : reportFailure(error, context);

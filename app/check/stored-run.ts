@@ -35,6 +35,7 @@ import { unlessDueToHiding } from './stored-secrets.js';
 import { hasCodeChanged, hasTestFileChanged, withProjectFound, withTestsOfRun } from './stored-tests.js';
 import { printable, showCount } from '../shared/text.js';
 import { namedResults } from '../report/named-results.js';
+import { testedText } from '../report/tested.js';
 
 /** The options of `check` that a stored run uses or rejects. */
 interface CheckOptions extends FormatFlags {
@@ -103,7 +104,7 @@ export async function checkRun(
     );
   const steps = new Map(isOriginalVerdict ? nextSteps({ folder, plan, results }) : []);
   if (explain !== undefined && existsSync(explain)) steps.set('why', explain);
-  printResults(results, [...steps], options, context);
+  printResults(results, [...steps], { ...options, tested: testedText(plan) }, context);
   return exitCodeOf(results);
 }
 
@@ -188,9 +189,9 @@ function hidden(history: History, run: StoredRun): History {
 function printResults(
   results: StoredResults,
   steps: readonly NextStep[],
-  { json, verbose }: CheckOptions,
+  { json, verbose, tested }: CheckOptions & { readonly tested: string },
   context: CliContext,
 ): void {
   if (json === true) context.out(`${JSON.stringify(results, null, 2)}\n`);
-  else context.out(summaryText(results, steps, { ...outLayout(context), verbose }));
+  else context.out(summaryText(results, steps, { ...outLayout(context), verbose, tested }));
 }

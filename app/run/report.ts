@@ -15,6 +15,7 @@ import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
+import { testedText } from '../report/tested.js';
 import { nodesText } from '../store/deployed.js';
 import { failedHolds } from '../store/failed-holds.js';
 import { faultNames } from '../store/fault-names.js';
@@ -53,7 +54,7 @@ export async function reportRun(folder: RunFolder, judged: JudgedRun, context: C
 
 /** The answer of a stored run for the console, with its pages and the command that repeats it. */
 export function runSummary(run: FinishedRun, options: SummaryOptions): string {
-  return summaryText(run.results, nextSteps(run), options);
+  return summaryText(run.results, nextSteps(run), { ...options, tested: testedText(run.plan) });
 }
 
 /** The pages of a run, and the command that repeats it. */

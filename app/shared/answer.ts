@@ -8,6 +8,8 @@ export interface Answer {
   readonly sentence: string;
   /** How much was affected or tested, in short phrases: "8 of 8 keys affected", "887 operations". */
   readonly extent: readonly string[];
+  /** The system and the load that the verdict is about. */
+  readonly tested?: string | undefined;
   /** The likely cause, in one or two sentences. */
   readonly cause?: string | undefined;
   /** The calls around the finding that failed or have an unknown outcome. */
@@ -56,6 +58,7 @@ export function answerText(answer: Answer, steps: readonly NextStep[], { columns
     ...paragraph(paint('bold', paint(style, `${mark} ${word}`.padEnd(INDENT))), answer.sentence),
     ...packed(answer.extent, textWidth(columns) - INDENT).flatMap((line) => paragraph(blank, line)),
     '',
+    ...paragraph(label('tested'), answer.tested),
     ...paragraph(label('cause'), answer.cause),
     ...paragraph(label('calls'), answer.calls),
     ...paragraph(label('next'), answer.advice),

@@ -65,12 +65,12 @@ function countedVerdict(test: ReportedTest): ReportedTest['verdict'] {
 }
 
 function caseOf(test: ReportedTest, run: ReportedRun): ReportedRun {
-  const { entry, since, dir, seed, command, durationMs, expected } = run;
+  const { entry, since, tested, dir, seed, command, durationMs, expected } = run;
   const verdict = run.verdict === 'interrupted' && test.verdict !== 'invalid' ? run.verdict : test.verdict;
   const history = verdict === 'valid' ? {} : defined({ entry, since });
   return {
     ...test,
-    ...{ seed, command, durationMs, expected, verdict, ...history, ...defined({ dir }) },
+    ...{ seed, command, durationMs, expected, verdict, ...history, ...defined({ tested, dir }) },
     name: `${run.name}: ${test.name}`,
     outcome: test.isKnown ? 'passed' : outcomeOf(verdict, expected),
     tests: [test],

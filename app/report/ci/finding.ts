@@ -78,6 +78,7 @@ function notesOf(run: ReportedRun, { flaky = [], revision }: Surroundings, locat
   const flakiness = flakinessOf(run, { flaky });
   const mustUnpack = packed !== undefined && run.command.startsWith('faultline replay ');
   return [
+    ['tested', run.tested],
     ['found', run.found],
     ['proof', run.proof],
     ['cause', run.cause],

@@ -58,11 +58,11 @@ function elementOf({ outcome, tests }: ReportedRun): string | undefined {
 }
 
 function testCase(run: ReportedRun, batch: ReportedBatch): readonly string[] {
-  const { name, verdict, seed, since, dir } = run;
+  const { name, verdict, seed, tested, since, dir } = run;
   const finding = findingOf(run, batch);
   const history = flakinessOf(run, batch);
   const report = dir === undefined || run.logsOnly === true ? undefined : `${dir}/report.html`;
-  const optional = defined({ report, since, flaky: history && flakyWords(history) });
+  const optional = defined({ tested, report, since, flaky: history && flakyWords(history) });
   const element = elementOf(run);
   const cause = attributes({ message: finding.sentence, ...(element === 'skipped' ? {} : { type: verdict }) });
   return [

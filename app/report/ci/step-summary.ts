@@ -1,6 +1,6 @@
 import { flakyWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
-import { countsOf, historyLines, notPassed } from '../console/batch-summary.js';
+import { countsOf, historyLines, notPassed, testedIn } from '../console/batch-summary.js';
 import {
   distinctFindings,
   findingsTitle,
@@ -37,6 +37,7 @@ export function stepSummary(batch: ReportedBatch): string {
   const incomplete = problems.map((problem) => `❌ **${inline(problem.name)}**: ${prose(problem.message)}\n`);
   const findings = findingsOf(notPassed(runs.flatMap(casesOf)), batch).map(([run, found]) => finding(run, found));
   const tests = testTallies(runs).map(({ outcome, text }) => `- ${MARKS[outcome]} ${inline(text)}`);
+  const subjects = testedIn(batch).map((text) => `Tested: ${inline(text)}.\n`);
   const history = historyLines(batch).map((line) => `- ✅ ${inline(line)}`);
   const flaky = batch.flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`);
   const rows = runs.map((run) => row(run, batch));
@@ -50,6 +51,7 @@ export function stepSummary(batch: ReportedBatch): string {
   ];
   return [
     `## ${inline(name)}${shard === undefined ? '' : `, shard ${shard}`}: ${countsOf(batch)}\n`,
+    ...section([], subjects),
     ...section([], incomplete),
     ...(leftOut === undefined ? [] : [`⚠️ ${clip(inline(leftOut), ROOM.list)}\n`]),
     ...section([], tests),

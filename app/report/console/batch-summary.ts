@@ -138,6 +138,7 @@ function closing(batch: ReportedBatch, width: number, paint: Paint): readonly st
   const row = (label: string, text: string): string => `${paint('dim', label.padEnd(12))}${printable(text)}`;
   return [
     row('verdict', '') + paint('bold', paint(problems.length > 0 ? 'red' : LOOKS[worst].style, countsOf(batch))),
+    ...testedIn(batch).flatMap((text) => hang('tested'.padEnd(12), printable(text), width)),
     row('took', showMs(batch.durationMs)),
     row('folder', batch.dir),
     ...(artifact === undefined ? [] : [row('artifact', `${artifact} (the contents of ${root})`)]),
@@ -147,6 +148,11 @@ function closing(batch: ReportedBatch, width: number, paint: Paint): readonly st
         row('run again', '') + hangCommand(' '.repeat(12), printable(command), width).join('\n').trimStart(),
     ),
   ];
+}
+
+/** What the runs tested, each subject once. */
+export function testedIn({ runs }: ReportedBatch): readonly string[] {
+  return [...new Set(runs.flatMap(({ tested }) => tested ?? []))];
 }
 
 /** `12 runs: 10 passed, 1 failed, 1 unknown` */

@@ -54,7 +54,8 @@ export function searchSummaryText(outcome: SearchOutcome, options: SummaryOption
       hangCommand('  to see one: ', printable(plan.command), width),
     ),
   ];
-  return `\n${inert(lines.join('\n'))}\n${isClear ? `\n${answerText(answerOf(outcome), [], options)}` : ''}`;
+  const answer = { ...answerOf(outcome), tested: options.tested };
+  return `\n${inert(lines.join('\n'))}\n${isClear ? `\n${answerText(answer, [], options)}` : ''}`;
 }
 
 /** The groups of a search with the folder of each one's first run, and the earlier failures that have gone. */

@@ -28,6 +28,8 @@ import { detailsText } from './details.js';
 export interface SummaryOptions extends Layout {
   /** Also print every checker's result and the tables. */
   readonly verbose?: boolean | undefined;
+  /** What the verdict is about, which only the plan knows. */
+  readonly tested?: string | undefined;
 }
 
 /** Without --verbose, these limits keep a run within 30 lines. The report has everything. */
@@ -45,7 +47,8 @@ export function summaryText(stored: StoredResults, steps: readonly NextStep[], o
     options.verbose === true
       ? [detailsText(results, options), ...allFigures].join('\n')
       : notesText(results, figures, options);
-  return `\n${inert(before)}${before === '' ? '' : '\n\n'}${answerText(answerOf(results), steps, options)}`;
+  const answer = { ...answerOf(results), tested: options.tested };
+  return `\n${inert(before)}${before === '' ? '' : '\n\n'}${answerText(answer, steps, options)}`;
 }
 
 /** The kinds of safety violation in a run, such as "stale read: 4 keys". Undefined if there are none. */

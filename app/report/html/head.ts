@@ -4,6 +4,7 @@ import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js
 import { answerOf } from '../answer.js';
 import { restCommand } from '../rounds.js';
 import type { Fact } from '../setup.js';
+import { testedText } from '../tested.js';
 import { troublesOf } from '../verdict.js';
 import { html, type Markup } from './escape.js';
 import type { ReportFinding } from './finding.js';
@@ -37,7 +38,8 @@ export function answerBlock(
   const troubles = troublesOf(results).length;
   return html`<div class="answer ${results.verdict}"><h1>${badge} ${headline}</h1>
     <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
-    </p>${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
+    </p><p id="tested"><b>Tested:</b> ${testedText(plan)}.</p>
+    ${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
     ${results.stuck !== undefined && html`<p id="stuck"><b>Also stuck:</b> ${results.stuck}</p>`}
     ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${runnable(advice)}</p>`}
     ${rest !== undefined && html`<p id="rest">To play the other sequences: <code>${runnableCommand(rest)}</code></p>`}
