@@ -58,7 +58,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'src/explore/', to: ['src/errors.ts'], pure: [] },
   { from: 'src/control/', to: DATA },
   { from: 'src/options/', to: DATA },
-  { from: 'src/plugin/', to: [...DATA, 'src/generator/', 'src/control/'] },
+  { from: 'src/plugin/', to: [...DATA, 'src/generator/', 'src/control/', 'src/fence/'] },
   ...ENTRIES.map((from) => ({ from, to: ['src/'] })),
 
   { from: 'systems/paxos/core/', to: [], pure: [] },

@@ -12,6 +12,7 @@ import { examinationOf, hasLeader } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
 import { checkLeader } from './leaders.js';
 import { DoctorTrial } from './trial.js';
+import { unlessBreached } from '../shared/breach.js';
 
 interface Listeners {
   readonly waiting: (what: string) => void;
@@ -37,7 +38,7 @@ export async function* examineDeployment(
     const parts = partsOf(plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
     const examine = plan.app === undefined ? examineRun : tryApplication;
-    const findings = await examine(run, signal, parts.workload);
+    const findings = await unlessBreached(run.cluster, signal, (limit) => examine(run, limit, parts.workload));
     signal.throwIfAborted();
     yield* findings.map((finding) => ({ workload: plan.workload, ...finding }));
     if (findings.some(isFailure)) return;

@@ -5,6 +5,7 @@ import { FaultlineError, messageOf } from '../../src/errors.js';
 import { importModule } from './import-module.js';
 import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';
 import { notePluginFile } from '../shared/plugin-files.js';
+import { importFollowed } from '../shared/client-code.js';
 
 /** A part that a plug-in provides. */
 export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly thing: PluginKinds[K] } }[PluginKind];
@@ -31,10 +32,16 @@ function partsIn(exported: unknown): readonly unknown[] {
   return Object.values(exported).filter((value) => kindOf(value) !== undefined);
 }
 
+/** The clients of a plug-in's database run against copies. */
+function hasDatabase(module: Readonly<Record<string, unknown>>): boolean {
+  const parts = Object.values(module).flatMap(partsIn);
+  return parts.some((part) => kindOf(part) === 'database');
+}
+
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
   const path = pathOf(name);
   try {
-    const module = await importModule(path);
+    const module = await importFollowed(path, () => importModule(path), hasDatabase);
     notePluginFile(name, path);
     return module;
   } catch (error) {

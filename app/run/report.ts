@@ -30,7 +30,7 @@ import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 import { relativePath } from '../shared/paths.js';
 
-const PRIVATE_COPY = 'This is a private copy. Your containers and volumes are not touched.';
+const PRIVATE_COPY = 'This is a private copy, with its own containers and volumes.';
 
 /** A run that has been checked and stored. */
 export interface FinishedRun {

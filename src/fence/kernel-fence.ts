@@ -67,6 +67,11 @@ export class KernelFence implements Disposable {
     return [this.#python, ...ISOLATED, SUPERVISOR, this.#path, ...argv];
   }
 
+  /** Whether `around` has made this command. Linux lets a program be inside only one such fence. */
+  isAround(argv: Argv): boolean {
+    return argv.includes(this.#path);
+  }
+
   [Symbol.dispose](): void {
     this.#server.close();
     for (const socket of this.#supervisors) socket.destroy();

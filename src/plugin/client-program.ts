@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import type { Node } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
+import { clientFence } from '../fence/client-fence.js';
 import { changesData, stepsOf } from '../history/changes.js';
 import { withExactIntegers, withoutBigints } from '../history/data.js';
 import { jsonOf, parseJson } from '../history/json.js';
@@ -48,8 +49,9 @@ export class ClientProgram implements Client {
   constructor([program, ...args]: CommandLine, run: Run) {
     this.#run = run;
     this.name = `the client of ${run.system.name} (${[program, ...args].join(' ')})`;
+    const [file, ...words] = clientFence()?.around([program, ...args]) ?? [program, ...args];
     // Use a separate process group, so that its children can be killed with it.
-    this.#process = spawn(program, args, { detached: HAS_PROCESS_GROUPS });
+    this.#process = spawn(file, words, { detached: HAS_PROCESS_GROUPS });
     this.#process.on('error', (error) =>
       this.#end(this.#mistake(`cannot be started: ${messageOf(error)}`, 'Check that it is installed and on the PATH.')),
     );

@@ -8,6 +8,7 @@ import { importScript } from '../../registry/import-module.js';
 import { packageManagerOf } from '../../shared/package-manager.js';
 import type { Exports } from './members.js';
 import { mistake } from './mistake.js';
+import { importFollowed } from '../../shared/client-code.js';
 
 const LOAD_MS = 60_000;
 /** The words of Node.js or of Yarn's Plug'n'Play. Its group is the package, and never a drive letter of Windows. */
@@ -53,7 +54,8 @@ export async function importUserFile(path: string, kind: keyof typeof HINTS, ins
   const limitMs = stretched(LOAD_MS);
   using _timer = setTimeout(() => limit.abort(new Error(`it is still waiting after ${limitMs / 1000} s`)), limitMs);
   try {
-    return await heeding(limit.signal, importScript(resolve(path), instance));
+    const load = (): Promise<Exports> => heeding(limit.signal, importScript(resolve(path), instance));
+    return await importFollowed(path, load, () => kind === 'client file' || kind === 'test file');
   } catch (error) {
     const message = messageOf(error);
     const missing = MISSING_PACKAGE.exec(message)?.[1];

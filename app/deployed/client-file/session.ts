@@ -34,6 +34,7 @@ const PRIMARY_MS = 2000;
 const CLOSE_MS = 500;
 const MAX_MESSAGE_LENGTH = 500;
 const MAX_LOGGED_ERRORS = 100;
+const USE_ADDRESS = 'Connect to the host and port of its first argument, instead of a fixed address.';
 
 export type Hook = 'setup' | 'create' | 'remove';
 
@@ -80,7 +81,7 @@ export class ClientFileSession {
   readonly #logged = new Set<string>();
   readonly #closed = new WeakSet<object>();
   #usesAddress = false;
-  /** Set until the file has talked to a node of a copy, whose original may be listening nearby. */
+  /** Set until the file has talked to a node of a copy. */
   #mayMissCopy: boolean;
   #primary: Lookup | undefined;
   /** Deadlines do not keep the process alive, so it would exit silently on a promise that never settles. */
@@ -189,8 +190,7 @@ export class ClientFileSession {
         throw error === signal.reason ? error : this.#withStatus(f, error, watch.status);
       }
     }
-    if (f !== 'setup') this.#requireAddress(f);
-    this.#requireCopy(f, watch.peers);
+    this.#requireAddress(f, watch.peers);
     // The function may have caught the error.
     throwIfError(connection.error);
     watch.throwIfInDoubt();
@@ -220,9 +220,8 @@ export class ClientFileSession {
       const db = await heeding(signal, opening);
       if (db === undefined || db === null)
         throw mistake('connect returned nothing', 'Return the connection, which the other functions receive as db.');
-      this.#requireAddress('connect');
       // It may fetch a token from elsewhere, and leave the connection to the first operation.
-      this.#requireCopy('connect', watch.peers.filter(isLoopback));
+      this.#requireAddress('connect', watch.peers.filter(isLoopback));
       if (this.#closed.has(db))
         throw mistake('connect returned a connection that was already closed', 'Open a new one in each call.');
       const connection: Connection = { db, [Symbol.asyncDispose]: () => this.#close(db) };
@@ -336,25 +335,17 @@ export class ClientFileSession {
     return looksLikeFailure({ code: opErrorOf(error).code, message }) ? error : statusError(status, new Error(message));
   }
 
-  /** A client with a fixed address would test some other server, which no fault reaches. */
-  #requireAddress(f: string): void {
-    if (this.#usesAddress) return;
-    throw mistake(
-      `${f} ignores the address of the node`,
-      'Connect to the host and port of its first argument, instead of a fixed address.',
-    );
-  }
-
-  /** Reading the node's address is no proof, as in `{ host: 'localhost', port }`, so this goes by the connections. */
-  #requireCopy(f: string, peers: readonly Endpoint[]): void {
+  /**
+   * A client with a fixed address would test some other server, which no fault reaches. To have read the node's address
+   * is no proof, so in a copy its first connections must lead to a node too. The copy itself fences off its original.
+   */
+  #requireAddress(f: string, peers: readonly Endpoint[]): void {
+    if (!this.#usesAddress && f !== 'setup') throw mistake(`${f} ignores the address of the node`, USE_ADDRESS);
     const { nodes } = this.run.cluster;
     if (peers.some((peer) => nodes.some((node) => leadsTo(peer, node, this.#port)))) this.#mayMissCopy = false;
     const [peer] = peers;
     if (!this.#mayMissCopy || peer === undefined) return;
-    throw mistake(
-      `${f} talks to ${peer.host}:${peer.port}, which is not a node of the copy and may be your own database`,
-      'Connect to the host and port of its first argument, instead of a fixed address.',
-    );
+    throw mistake(`${f} talks to ${peer.host}:${peer.port}, which is not a node of the copy`, USE_ADDRESS);
   }
 
   async #close(db: unknown): Promise<void> {

@@ -18,6 +18,7 @@ import type { FirstCopy } from './first-copy.js';
 import { confirmFront } from './fronts.js';
 import { fileAttempt, type FileOnTrial } from './try-file.js';
 import { resolveHosts } from '../resolve-hosts.js';
+import { unlessBreached } from '../../shared/breach.js';
 
 export interface Target {
   readonly provider: ClusterProvider;
@@ -155,7 +156,7 @@ async function askStarted<T>(
   const limitMs = firstAnswerMs(cluster.provider, startMs);
   const waiting = mentioningJobs(cluster, realClock(), showWait);
   try {
-    return await ask({ cluster, waiting, guess, signal, limitMs });
+    return await unlessBreached(cluster, signal, (limit) => ask({ cluster, waiting, guess, signal: limit, limitMs }));
   } catch (error) {
     throw signal.aborted || error instanceof WrongGuess ? error : await blameJob(cluster, error);
   }

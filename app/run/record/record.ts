@@ -27,6 +27,7 @@ import { isBorrowed, provision, tearDown, type RunParts, type RunSinks } from '.
 import { Recording } from './recording.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
+import { unlessBreached } from '../../shared/breach.js';
 
 /** A run's results other than its history. The schema of results.json describes the fields. */
 export type RunOutcome = Pick<
@@ -140,9 +141,9 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   const { plan, run, signal } = recording;
   await using gone = isInUse(plan.deployed) ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
-  await startNodes(run, starting).catch(failedStart(plan));
+  await unlessBreached(run.cluster, starting, (limit) => startNodes(run, limit).catch(failedStart(plan)));
   using exits = plan.checksCrashes === true ? new ExitWatch(recording) : undefined;
-  if (!(await survivesSetUp(recording, exits, starting))) {
+  if (!(await unlessBreached(run.cluster, starting, (limit) => survivesSetUp(recording, exits, limit)))) {
     await fetchLogs(run);
     recording.begin('done');
     return undefined;

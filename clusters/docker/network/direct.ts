@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Endpoint } from '../../../src/index.js';
 import { stretched } from '../../../src/internal.js';
@@ -20,8 +20,8 @@ export async function isDirect(endpoint: Endpoint, bridge: string, interfaces = 
 }
 
 /** The address from which this machine would connect. Connecting a UDP socket sends nothing. */
-async function sourceFor({ host, port }: Endpoint): Promise<string | undefined> {
-  const socket = createSocket('udp4');
+export async function sourceFor({ host, port }: Endpoint): Promise<string | undefined> {
+  const socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
   try {
     socket.connect(port, host);
     await once(socket, 'connect');

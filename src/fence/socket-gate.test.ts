@@ -1,0 +1,53 @@
+// @module-tag own-process
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { connect as connectHttp2 } from 'node:http2';
+import { connect, Socket, type AddressInfo } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { expect, it, onTestFinished } from 'vitest';
+import { gateSockets, type Peer } from './socket-gate.js';
+
+/** A server on loopback behind a gate, which allows or refuses every connection to its port. */
+async function gatedServer(isOpen: boolean) {
+  const server = createServer((_, response) => response.end('hello')).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const seen = { port, connections: 0, asked: [] as Peer[] };
+  server.on('connection', () => seen.connections++);
+  const gate = gateSockets({
+    mustAsk: (peer) => peer.port === port,
+    async ask(peer) {
+      seen.asked.push(peer);
+      if (!isOpen) throw new Error('closed');
+    },
+  });
+  onTestFinished(() => {
+    gate[Symbol.dispose]();
+    server.close().closeAllConnections();
+  });
+  return seen;
+}
+
+it.each(['127.0.0.1', 'localhost', '127.1', '::ffff:7f00:1'])('stops a connection to %s', async (host) => {
+  const seen = await gatedServer(false);
+  await expect(once(connect(seen.port, host), 'connect')).rejects.toThrow('closed');
+  expect(seen.asked).toContainEqual({ host: '127.0.0.1', port: seen.port });
+  expect(seen.connections).toBe(0);
+});
+
+it.each([
+  ['a bare socket', (port: number) => new Socket().connect(port)],
+  ['TLS', (port: number) => connectTls({ host: '127.0.0.1', port })],
+  ['HTTP/2', (port: number) => connectHttp2(`http://127.0.0.1:${port}`)],
+])('stops %s', async (_, open) => {
+  const seen = await gatedServer(false);
+  await expect(once(open(seen.port), 'connect')).rejects.toThrow('closed');
+  expect(seen.connections).toBe(0);
+});
+
+it.each(['127.0.0.1', 'localhost'])('lets a request to %s go on once it is allowed', async (host) => {
+  const seen = await gatedServer(true);
+  const response = await fetch(`http://${host}:${seen.port}/`);
+  expect(await response.text()).toBe('hello');
+  expect(seen.asked).not.toEqual([]);
+});
