@@ -176,14 +176,14 @@ function givenValues(api: FakeApi, seeds: Seeds): void {
 /** Creations that overwrite the row with the same key, which is not on the first page of the list. */
 function naturalKeys(api: FakeApi, seeds: Seeds): void {
   const addUpserts = (name: string, key: string, schema: Row, taken: readonly unknown[]): void => {
-    const rows = ['first', 'second', ...taken].map((value) => ({ [key]: value, rate: 1.25 }));
+    const rows = ['first', 'second', ...taken].map((value) => ({ [key]: value, factor: 1.25 }));
     const table = seeds.table(name, rows);
     api.on(`POST /${name}`, ({ body }) => {
       const old = table.rows.find((row) => row[key] === body[key]);
       return [201, old === undefined ? table.add(body) : Object.assign(old, body)];
     });
     addPagedList(api, `/${name}`, table);
-    addCollection(api, `/${name}`, object({ [key]: schema, rate: NUMBER }, key, 'rate'), table);
+    addCollection(api, `/${name}`, object({ [key]: schema, factor: NUMBER, remark: STRING }, key, 'factor'), table);
   };
   const upTo = (count: number): readonly number[] => Array.from({ length: count }, (_, i) => i);
   const digits = upTo(1000).map((i) => String(i).padStart(3, '0'));

@@ -36,6 +36,16 @@ export async function useApplication(named: NamedTests): Promise<Application | u
   return applicationOf(named);
 }
 
+/** Throws a usage error if the loaded file must not run on this cluster. Call it before anything starts. */
+export function requireCopyIfAsked(named: NamedTests, cluster: string | undefined): void {
+  if (applicationOf(named)?.file.onlyInCopy !== true || cluster === 'compose') return;
+  throw usageError(
+    `${named.app} may run only in a private copy, because its requests could reach existing data`,
+    'Use --compose FILE, or draft the file again with --at. If the requests can do no harm on this server, remove ' +
+      'this line from the file: export const onlyInCopy = true;',
+  );
+}
+
 /** Returns what `useApplication` has loaded, or undefined without `--app`. */
 export function applicationOf(named: NamedTests): Application | undefined {
   const application = loaded.get(keyOf(named));

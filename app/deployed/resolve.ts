@@ -27,7 +27,7 @@ import { isInUse, type StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { asWebAddresses, speaksTls, withPorts } from './addresses.js';
 import type { Application } from './application/load.js';
-import { TO_TEST_APPLICATION, useApplication } from './applications.js';
+import { requireCopyIfAsked, TO_TEST_APPLICATION, useApplication } from './applications.js';
 import type { LoadedFile } from './client-file/load.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
@@ -89,6 +89,7 @@ class TargetResolver {
     const file: UserFile | undefined =
       (await useApplication(options)) ?? (await this.#loadClientFile(options, cluster));
     if (cluster === undefined) return withSystem(options);
+    requireCopyIfAsked(options, cluster);
     if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const deployment = deploymentOf(options, file);
     const { layout, database, ports } =
@@ -306,6 +307,7 @@ export async function reopenTarget(plan: StoredPlan, context: CliContext): Promi
   await useClient(plan.client);
   const application = await useApplication(plan);
   if (plan.deployed === undefined) return undefined;
+  requireCopyIfAsked(plan, plan.cluster);
   const unstored = { ...application?.commands, ...(plan.stepping && { tapsStatements: true }) };
   const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...unstored }, context);
   const before = labelsOf(plan.deployed);

@@ -24,6 +24,7 @@ const LATER_SETTINGS = [
   'alsoKill',
   'mayReach',
   'needsPrivileges',
+  'onlyInCopy',
 ] as const;
 
 /** The time for jobs, unless the file has `settleMs`. Celery looks for abandoned jobs only every 100 s. */
@@ -88,6 +89,7 @@ const SETTINGS = z
     leaveOut: names,
     alsoStart: names,
     internet: z.boolean(),
+    onlyInCopy: z.boolean(),
     startEnv: z.record(name, z.union([z.string(), z.number().transform(String)])),
     startMs: number.pipe(z.number().min(500)),
     mayReach: names,
@@ -111,6 +113,7 @@ const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
   leaveOut: "['frontend']",
   alsoStart: "['mailer']",
   internet: 'true',
+  onlyInCopy: 'true',
   startEnv: "{ DB_PORT: '{db}' }",
   startMs: '120_000',
   mayReach: "['localhost:4317', 'cache.sqlite']",

@@ -70,6 +70,7 @@ async function orderOf(named: string | undefined, flags: Flags, context: CliCont
     openapi,
     headers,
     app,
+    permission: { isCopy: at === undefined, anyValue: new Set(options.anyValue) },
     command: runCommand(defined({ at, compose, service, app })),
     target: defined({ at: addresses, compose, service, pull: pullOf(context) }),
     module: options.login === undefined ? undefined : await loadLoginModule(options.login),
@@ -78,7 +79,7 @@ async function orderOf(named: string | undefined, flags: Flags, context: CliCont
 }
 
 async function draftAt(server: Server, order: Order, waiting: (what: string) => void, context: CliContext) {
-  const { source, target, headers, module, app, command } = order;
+  const { source, target, headers, module, app, command, permission } = order;
   waiting('the document');
   const whole = 'path' in source ? await documentOn(server.site, source, context.signal) : source.document;
   const document = belowAddress(whole, server.endpoint.basePath ?? '');
@@ -88,6 +89,7 @@ async function draftAt(server: Server, order: Order, waiting: (what: string) => 
     command: printable(command),
     preamble: preambleOf(headers, module, dirname(app)),
     ...(module?.settings.login && { signIn: SIGN_IN }),
+    permission,
     hide,
     progress: (line) => waiting(`the draft: ${line}`),
   });

@@ -7,7 +7,8 @@ export function requireLoopback(addresses: readonly string[]): void {
   if (remote === undefined) return;
   throw usageError(
     `this would create, change and delete data at ${remote}, which is not a loopback address.`,
-    'The draft changes only what it has created, but that data stays behind, and your other clients see it.\n  ' +
+    'The draft names only what it has created, but it cannot know what else your server does with a request. Its ' +
+      'data stays behind, and your other clients see it.\n  ' +
       'Use a private copy instead: --compose compose.yaml. To go on, add --yes-harm-it to the command line.',
   );
 }

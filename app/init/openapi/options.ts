@@ -20,6 +20,15 @@ export const OPENAPI_OPTIONS = {
     help: 'with --openapi: a module that exports login, or other settings of a test file, such as prepare',
     parse: filled,
   },
+  anyValue: {
+    flag: '--any-value <fields>',
+    help: 'with --openapi: fields that may get small numbers, examples, codes and guessed ids outside a private copy',
+    repeatable: true,
+    parse: (names: string, source: string) =>
+      filled(names, source)
+        .split(',')
+        .map((name) => name.trim()),
+  },
   yesHarmIt: {
     flag: '--yes-harm-it',
     help: 'with --openapi: allow the draft to write data to an address other than loopback',

@@ -8,8 +8,8 @@ import { type Header, headerEntries, quoted, variableComment } from './headers.j
 
 /** The name under which the draft imports the user's `login`, because it may need a `login` of its own. */
 export const SIGN_IN = 'signIn';
-/** Drafted tests speak HTTP, so they have no use for `connect`. */
-const NOT_SHARED = ['path', 'tests', 'connect'];
+/** Drafted tests speak HTTP, so they have no use for `connect`. `onlyInCopy` is about the tests of its own file. */
+const NOT_SHARED = ['path', 'tests', 'connect', 'onlyInCopy'];
 /** The settings are checked like those of a test file, which must have a test. */
 const ANY_TESTS = { any: { actions: { any: () => undefined }, noErrors: true } };
 

@@ -1,7 +1,8 @@
 /** Counts the writing operations that the tests send, and says why the others are left out. */
 import { groupBy } from '../../../../src/history/group-by.js';
-import { capitalized, clip, orList, plural, printable, showCount } from '../../../shared/text.js';
+import { capitalized, clip, orList, plural, printable, showCount, wrap } from '../../../shared/text.js';
 import type { Operation } from '../document/types.js';
+import type { Drafting } from './drafting.js';
 import { everythingIn, type Test, valuesOf } from './plan/plan.js';
 import { NO_ANSWER } from './plan/server.js';
 import { type Reason, REASONS, Setback } from './plan/setback.js';
@@ -11,6 +12,8 @@ import { hasMethod, isSearch, type Route } from './routes.js';
 
 const MAX_LINES_OF_A_REASON = 25;
 const MAX_WORDS = 50;
+const MAX_FIELD_LENGTH = 40;
+const WITHHELD = 'These fields got no small number, example, code or guessed id, because it could name existing data';
 
 export interface LeftOut {
   readonly operation: Operation;
@@ -21,11 +24,13 @@ export class Coverage {
   readonly total: number;
   readonly leftOut: readonly LeftOut[];
   readonly #searches: number;
+  /** The fields for which an operation or an action is missing, because their values were withheld. */
+  readonly #doubts: readonly string[];
 
   constructor(
     routes: readonly Route[],
     private readonly tests: readonly Test[],
-    setbacks: ReadonlyMap<Operation, Setback>,
+    { setbacks, unsetFields }: Pick<Drafting, 'setbacks' | 'unsetFields'>,
     private readonly hide: Hide,
   ) {
     const values = tests.flatMap((test) => everythingIn(valuesOf(test)));
@@ -36,6 +41,7 @@ export class Coverage {
     this.leftOut = writes
       .filter(({ operation }) => !sent.has(operation))
       .map(({ operation }) => ({ operation, setback: setbacks.get(operation) ?? new Setback('foreign') }));
+    this.#doubts = [...new Set([...this.leftOut.flatMap(({ setback }) => setback.doubts), ...unsetFields])].sort();
   }
 
   get summary(): readonly string[] {
@@ -43,7 +49,22 @@ export class Coverage {
     const tests = `${plural(this.tests.length, 'test')} with ${plural(actions, 'action')}`;
     const covered = `${showCount(this.total - this.leftOut.length)} of ${plural(this.total, 'writing operation')}`;
     const rest = this.leftOut.length === 0 ? '' : ' Left out:';
-    return [`The draft has ${tests}, and covers ${covered}.${rest}`, ...this.counts];
+    return [`The draft has ${tests}, and covers ${covered}.${rest}`, ...this.counts, ...this.advice];
+  }
+
+  /** How to get what is left out for the safety of existing data. */
+  get advice(): readonly string[] {
+    if (this.#doubts.length === 0) return [];
+    const text = `${WITHHELD}: ${this.#namesOf(this.#doubts)}.`;
+    return [
+      ...wrap(text, WIDTH - '// '.length),
+      'Draft on a private copy with --compose, or list those in which it can do no harm: --any-value FIELD,FIELD',
+    ];
+  }
+
+  #namesOf(fields: readonly string[]): string {
+    const names = fields.slice(0, MAX_WORDS).map((name) => clip(printable(this.hide(name)), MAX_FIELD_LENGTH));
+    return [...names, ...(fields.length > names.length ? ['and more'] : [])].join(', ');
   }
 
   /** A line for each reason. */
@@ -53,13 +74,14 @@ export class Coverage {
 
   /** The comment at the end of the file. */
   get comment(): readonly string[] {
-    return [...this.#leftOutComment(), ...this.#searchesComment()];
+    const parts = [this.#leftOutComment(), this.advice.flatMap((line) => comment(line)), this.#searchesComment()];
+    return parts.filter((lines) => lines.length > 0).flatMap((lines, i) => (i === 0 ? lines : ['//', ...lines]));
   }
 
   #searchesComment(): readonly string[] {
     if (this.#searches === 0) return [];
     const text = `Not counted: ${plural(this.#searches, 'POST')} whose path ends in a word such as search or count.`;
-    return [...(this.leftOut.length === 0 ? [] : ['//']), ...comment(text)];
+    return comment(text);
   }
 
   #leftOutComment(): readonly string[] {
@@ -77,8 +99,9 @@ export class Coverage {
 
   /** An operation and its remark, such as `POST /labels → 422 name is missing`. */
   lineOf({ operation, setback }: LeftOut): string {
-    const request = clip(printable(this.hide(`${operation.method} ${operation.path}`)), WIDTH - 10);
-    const { response, detail } = setback;
+    const { response, detail, doubts } = setback;
+    const route = clip(printable(this.hide(`${operation.method} ${operation.path}`)), WIDTH - 10);
+    const request = doubts.length === 0 ? route : `${route} (${this.#namesOf(doubts)})`;
     if (response === undefined) return detail === '' ? request : `${request}: ${remarkOn(detail, this.hide)}`;
     const status = response.status === NO_ANSWER ? 'no answer:' : response.status;
     return `${request} → ${status} ${remarkOn(response.body, this.hide)}`.trimEnd();

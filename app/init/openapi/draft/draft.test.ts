@@ -3,8 +3,10 @@ import { NS_PER_S, realClock } from '../../../../src/time/clock.js';
 import { drafted } from './testing/drafted.js';
 import {
   addCollection,
+  allowing,
   BOOLEAN,
   FakeApi,
+  IN_COPY,
   INTEGER,
   listOf,
   NOT_FOUND,
@@ -23,7 +25,7 @@ describe('a drafted file', () => {
       api.on('POST /webhooks', () => [201, {}]);
       api.on('POST /photos', () => [422, { message: 'image is missing' }]);
       api.on('GET /photos/{id}', () => NOT_FOUND);
-    });
+    }, allowing('state'));
     expect(text).toMatchInlineSnapshot(`
       "// Tests for faultline, drafted from an OpenAPI document. Run them with:
       //   faultline test
@@ -249,7 +251,7 @@ describe('the draft copes with', () => {
         !hotels.rows.some(({ code }) => code === row['code']);
       api.on('POST /hotels', (request) => (isValid(request.body) ? [201, hotels.add(request.body)] : [400]), { body });
       addCollection(api, '/hotels', body, hotels);
-    });
+    }, IN_COPY);
     expect(actions['hotels']).toEqual(expect.arrayContaining(['setCode', 'setStars', 'delete']));
   });
 
@@ -282,7 +284,7 @@ describe('the draft copes with', () => {
       api.on('DELETE /tickets/{id}/labels/{label}', ({ keys }) =>
         change(keys, (ids) => ids.splice(ids.indexOf(keys[1]), 1)),
       );
-    });
+    }, allowing('assignees'));
     expect(actions).toMatchObject({
       tickets: ['setAssignees', 'setTitle', 'close', 'star', 'delete'],
       ticketsAfterClose: ['reopen'],
@@ -290,7 +292,7 @@ describe('the draft copes with', () => {
       labelsOfTicket: ['addLabel', 'removeLabel'],
     });
     expect(text).toContain('{ assignees: [me.username] }');
-    expect(text).toMatch(/that a read shows.*\n.*POST \/tickets\/\{id\}\/touch/);
+    expect(text).toMatch(/what the draft reads.*\n.*POST \/tickets\/\{id\}\/touch/);
   });
 
   it('a current user whom only the owner of an entity shows', async () => {
@@ -299,7 +301,7 @@ describe('the draft copes with', () => {
       const body = object({ title: STRING, reviewer_id: INTEGER });
       api.on('POST /docs', (request) => [201, docs.add({ ...request.body, owner: { id: firstId + 7 } })], { body });
       addCollection(api, '/docs', body, docs);
-    });
+    }, IN_COPY);
     expect(sent.map(({ body }) => body)).toContainEqual({ reviewer_id: 507 });
   });
 
@@ -313,7 +315,7 @@ describe('the draft copes with', () => {
           (request) => shops.with(request.keys[0], (row) => [200, Object.assign(row, request.body)]),
           { body },
         );
-    });
+    }, allowing('currency'));
     expect(actions['shops']).toEqual(['replace', 'setName', 'setCurrency', 'delete']);
     expect(sent.filter(({ method }) => method === 'PATCH').at(-1)?.body).toEqual({ currency: 'CHF' });
   });
@@ -337,7 +339,7 @@ describe('the draft copes with', () => {
       api.on('GET /audits', ({ query }) => [200, auditsOf(query.get('account_id'))], { query: ['account_id', 'page'] });
     });
     expect(actions).toMatchObject({ newTransfer: ['create'], newAudit: ['create'] });
-    expect(text).toContain('{ from_account: account.id, to_account: otherAccount.id, amount: 5 }');
+    expect(text).toContain('{ from_account: account.id, to_account: otherAccount.id, amount: 866025000 }');
     expect(text).toContain('/audits?account_id=');
   });
 

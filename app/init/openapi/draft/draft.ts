@@ -8,10 +8,11 @@ import type { Send } from '../transport.js';
 import { draftAll } from './actions/tests.js';
 import { Coverage } from './coverage.js';
 import { Drafting } from './drafting.js';
+import type { Test } from './plan/plan.js';
 import { Run } from './plan/round.js';
-import { type Bounds, Server } from './plan/server.js';
+import { type Bounds, type Permission, Server } from './plan/server.js';
 import { Setback } from './plan/setback.js';
-import { fileText, type Frame } from './print/file.js';
+import { fileText, type Frame, needsCopy } from './print/file.js';
 import { rehearsed } from './rehearsal.js';
 import type { Hide } from './remarks.js';
 import { discoverResources } from './resources/discovery.js';
@@ -28,6 +29,7 @@ export interface DraftOptions extends Frame {
   /** Hides the secrets in text that comes from the server. */
   readonly hide: Hide;
   readonly progress: (text: string) => void;
+  readonly permission: Permission;
   readonly bounds?: Bounds;
   readonly clock?: Clock;
 }
@@ -41,14 +43,14 @@ export interface Draft {
 
 /** Throws a usage error if no test could be drafted. */
 export async function draftTests(document: ApiDocument, send: Send, options: DraftOptions): Promise<Draft> {
-  const { bounds = BOUNDS, hide } = options;
-  const server = new Server(send, options.clock ?? realClock());
+  const { bounds = BOUNDS, hide, permission } = options;
+  const server = new Server(send, options.clock ?? realClock(), permission);
   const everyRoute = routesOf(document);
   const routes = everyRoute.filter((route) => !isSearch(route));
   const objections = new Map(routes.map((route) => [route, objectionTo(route)]));
   const allowed = routes.filter((route) => objections.get(route) === undefined);
   const listed = routes.filter((route) => endsInParameter(route) || isPlural(wordOf(route)));
-  const knowledge = { resources: [], nouns: new Set(listed.map(nounOf)) };
+  const knowledge = { resources: [], collections: listed, nouns: new Set(listed.map(nounOf)), permission };
   const drafting = new Drafting(allowed, new Run(server), knowledge, (text) => options.progress(printable(text)));
   for (const [{ operation }, objection] of objections) if (objection !== undefined) drafting.note(operation, objection);
 
@@ -62,10 +64,15 @@ export async function draftTests(document: ApiDocument, send: Send, options: Dra
   server.allow(bounds);
   const tests = await rehearsed(drafting, drafted.slice(0, MAX_TESTS));
 
-  const coverage = new Coverage(everyRoute, tests, drafting.setbacks, hide);
+  const coverage = new Coverage(everyRoute, tests, drafting, hide);
   if (tests.length === 0) throw nothingDrafted(coverage);
-  const summary = [...coverage.summary, ...(server.wasSpent ? [cutShort(bounds)] : [])];
+  const summary = [...coverage.summary, ...copyAdvice(tests), ...(server.wasSpent ? [cutShort(bounds)] : [])];
   return { text: fileText(tests, options, coverage.comment), summary, tests: tests.length };
+}
+
+function copyAdvice(tests: readonly Test[]): readonly string[] {
+  if (!needsCopy(tests)) return [];
+  return ['Some requests could reach existing data, so the file runs only in a private copy. Its head says why.'];
 }
 
 function cutShort({ requests, ms }: Bounds): string {
@@ -92,6 +99,7 @@ function nothingDrafted(coverage: Coverage): FaultlineError {
     ...coverage.counts,
     ...examples.slice(0, 3).map((each) => `    ${coverage.lineOf(each)}`),
   ];
-  const hint = HINTS[commonest] ?? 'Write a test by hand instead. `faultline init app` gives you a start.';
+  const advice = coverage.advice.length > 0 ? coverage.advice.join('\n  ') : undefined;
+  const hint = advice ?? HINTS[commonest] ?? 'Write a test by hand instead. `faultline init app` gives you a start.';
   return new FaultlineError('nothing-drafted', lines.join('\n'), { hint, kind: 'usage' });
 }

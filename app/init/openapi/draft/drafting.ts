@@ -6,10 +6,21 @@ import { type Reason, Setback } from './plan/setback.js';
 import type { Route } from './routes.js';
 
 /** An operation may be tried in several roles. The reason that comes first here says the most about it. */
-const MOST_TELLING: readonly Reason[] = ['unsteady', 'risky', 'unsupported', 'refused', 'unseen', 'lost', 'cut'];
+const MOST_TELLING: readonly Reason[] = [
+  'unsteady',
+  'risky',
+  'unsupported',
+  'doubt',
+  'refused',
+  'unseen',
+  'lost',
+  'cut',
+];
 
 export class Drafting {
   readonly setbacks = new Map<Operation, Setback>();
+  /** The fields that got no action, although their update has others, because their values were withheld. */
+  readonly unsetFields = new Set<string>();
 
   constructor(
     /** The operations that may be sent. */

@@ -4,11 +4,13 @@ import {
   addCollection,
   BOOLEAN,
   FakeApi,
+  IN_COPY,
   INTEGER,
   listOf,
   object,
   play,
   type Reply,
+  type Row,
   STRING,
   Table,
 } from './testing/fake-api.js';
@@ -116,10 +118,45 @@ describe('the draft', () => {
     expect([users, folders, colors, seats, tickets, members, pets].flatMap(({ rows }) => rows.slice(0, 30))).toEqual(
       before,
     );
-    expect(actions).toMatchObject({ folders: ['setParentId', 'setName', 'delete'], tickets: ['close'] });
+    expect(actions).toMatchObject({ folders: ['setName', 'setBeside', 'delete'], tickets: ['close'] });
     expect(writesOf(api).filter((write) => /^(PUT|PATCH|DELETE) \/(colors|seats|me|users|theme)/.test(write))).toEqual(
       [],
     );
+  });
+
+  it('lets the file of a copy run anywhere if it names only its own entities', async () => {
+    const api = new FakeApi();
+    addCollection(api, '/projects', NAMED);
+    addCollection(api, '/tasks', object({ name: STRING, project_id: INTEGER, effort: INTEGER }, 'project_id'));
+    const { text } = await api.draft(IN_COPY);
+    expect(text).toContain('project_id: project.id');
+    expect(text).not.toContain('onlyInCopy');
+  });
+
+  it('keeps the file in the copy if its path might take the id as well as the number', async () => {
+    const api = new FakeApi();
+    const tickets = new Table();
+    api.on('POST /tickets', ({ body }) => [201, tickets.add({ ...body, number: tickets.rows.length + 1 })]);
+    api.on('DELETE /tickets/{id}', () => [405]);
+    addCollection(api, '/tickets', NAMED, tickets);
+    expect((await api.draft(IN_COPY)).text).toContain('export const onlyInCopy = true;');
+  });
+
+  it.each([
+    ['a read has missed its id', false],
+    ['its list has gained it', true],
+  ])('uses an entity without a name if %s', async (_, hasList) => {
+    const api = new FakeApi();
+    const carts = new Table();
+    const add = (): Row => {
+      const cart = carts.add({});
+      return hasList ? Object.assign(cart, { id: `cart-${carts.rows.length}` }) : cart;
+    };
+    api.on('POST /carts', () => [201, add()]);
+    if (hasList) api.on('GET /carts', () => [200, carts.rows]);
+    api.on('GET /carts/{id}', ({ keys }) => carts.with(keys[0], (row) => [200, row]));
+    api.on('POST /carts/{id}/close', ({ keys }) => carts.with(keys[0], (row) => [200, (row['closed'] = true)]));
+    expect(await play((await api.draft()).text, api)).toEqual({ carts: ['close'] });
   });
 
   it('sends no risky operation, and judges by whole words', async () => {
@@ -160,7 +197,7 @@ describe('the draft', () => {
       '/people',
       object({ ...risky, name: STRING, hostess: STRING, rank: { enum: ['admin', 'guest'] } }),
     );
-    await api.draft();
+    await api.draft(IN_COPY);
     const bodies = api.requests.map(({ body }) => body ?? {});
     expect(new Set(bodies.flatMap(Object.keys))).toEqual(new Set(['name', 'hostess', 'rank']));
     expect(JSON.stringify(bodies)).not.toContain('admin');
@@ -218,7 +255,7 @@ describe('the draft', () => {
       );
       api.on(`DELETE ${path}/{slug}`, () => [400, { [message]: message }]);
       const printed: string[] = [];
-      const { text, summary } = await api.draft({ progress: (line) => printed.push(line) });
+      const { text, summary } = await api.draft({ ...IN_COPY, progress: (line) => printed.push(line) });
 
       expect([...printed, ...summary, ...text.split('\n')].join('')).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u);
       api.requests.length = 0;

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { drafted } from './testing/drafted.js';
 import {
   addCollection,
+  allowing,
   BOOLEAN,
   FakeApi,
+  IN_COPY,
   INTEGER,
   listOf,
   object,
@@ -79,7 +81,7 @@ describe('an action', () => {
         more: { parameters },
       });
     });
-    expect(text).toContain('api.post(`${accountPath}/fill?amount=${n}`)');
+    expect(text).toContain('api.post(`${accountPath}/fill?amount=${n + 173205000}`)');
   });
 
   it('sets a value that can be compared, if the id of the round is too long for the field', async () => {
@@ -87,7 +89,7 @@ describe('an action', () => {
       addCollection(api, '/contacts', object({ name: { ...STRING, maxLength: 20 } }, 'name'), new Table(firstId));
     });
     expect(text).toContain("api.post('/contacts', { name: shaped('aa-aa-000000', id) })");
-    expect(text).toContain('api.patch(contactPath, { name: `v${(n % 20) + 10}` })');
+    expect(text).toContain('api.patch(contactPath, { name: `qzxvj${(n % 20) + 10}` })');
   });
 });
 
@@ -106,17 +108,24 @@ describe('an operation on a collection', () => {
   });
 
   it('may be a verb that names the entity', async () => {
-    const { actions, text } = await drafted((api, firstId) => {
-      const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
-      api.on('POST /accounts/raise', ({ body }) => add(accounts, (body['names'] as Row[])[0], body['slots'], 'name'), {
-        body: object({ names: listOf(STRING), slots: INTEGER, everyone: BOOLEAN }, 'names', 'slots'),
-      });
-      const transfer = ({ from, to, amount }: Row): Reply =>
-        accounts.with(to, () => add(accounts, from, -Number(amount)));
-      api.on('POST /accounts/transfer', ({ body }) => transfer(body), {
-        body: object({ from: INTEGER, to: INTEGER, amount: INTEGER }),
-      });
-    });
+    const { actions, text } = await drafted(
+      (api, firstId) => {
+        const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
+        api.on(
+          'POST /accounts/raise',
+          ({ body }) => add(accounts, (body['names'] as Row[])[0], body['slots'], 'name'),
+          {
+            body: object({ names: listOf(STRING), slots: INTEGER, everyone: BOOLEAN }, 'names', 'slots'),
+          },
+        );
+        const transfer = ({ from, to, amount }: Row): Reply =>
+          accounts.with(to, () => add(accounts, from, -Number(amount)));
+        api.on('POST /accounts/transfer', ({ body }) => transfer(body), {
+          body: object({ from: INTEGER, to: INTEGER, amount: INTEGER }),
+        });
+      },
+      allowing('names', 'slots', 'from', 'to', 'amount'),
+    );
     expect(actions['accounts']).toEqual(['setName', 'setBalance', 'raise', 'transfer', 'delete']);
     expect(text).toContain("api.post('/accounts/raise', { names: [account.name], slots: n })");
     expect(text).toContain('{ from: account.id, to: thirdAccount.id, amount: n }');
@@ -140,7 +149,7 @@ describe('an operation on a collection', () => {
     };
     for (const path of ['/notes', '/users']) addCollection(api, path, NOTE);
     for (const [route, body] of Object.entries(operations)) api.on(route, () => [200], { body });
-    await api.draft();
+    await api.draft(IN_COPY);
     expect(api.requests.filter(({ method, path }) => `${method} ${path}` in operations)).toEqual([]);
   });
 
@@ -148,14 +157,14 @@ describe('an operation on a collection', () => {
     ['is sent if the API has only one resource', [], INTEGER, true],
     ['is sent if their description names one', ['/boxes'], { ...INTEGER, description: 'The account that pays.' }, true],
     ['is not sent if they may be of another resource', ['/boxes'], INTEGER, false],
-  ])('with plain from and to %s', async (_, others, end, isSent) => {
+  ])('in a copy, with plain from and to, %s', async (_, others, end, isSent) => {
     const { sent } = await drafted((api, firstId) => {
       const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
       for (const path of others) addCollection(api, path, ACCOUNT);
       api.on('POST /transfers', ({ body }) => accounts.with(body['from'], () => add(accounts, body['to'], 1)), {
         body: object({ from: end, to: end, amount: INTEGER }, 'from', 'to', 'amount'),
       });
-    });
+    }, IN_COPY);
     expect(sent.some(({ path }) => path === '/transfers')).toBe(isSent);
   });
 

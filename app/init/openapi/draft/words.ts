@@ -7,7 +7,7 @@ const RESERVED = `arguments await break case catch class const continue debugger
   public return static super switch this throw true try typeof undefined var void while with yield`.split(/\s+/);
 /** What the file itself declares or uses. */
 const OF_THE_FILE = `api id n tests login signIn session headers service port outcome prepare process crypto btoa me
-  encodeURIComponent createHash shaped rowsWith lastSegment`.split(/\s+/);
+  onlyInCopy encodeURIComponent createHash shaped rowsWith lastSegment`.split(/\s+/);
 
 /** `dueDate`, `due_date` and `due-date` all give `due` and `date`. */
 export function wordsOf(name: string): readonly string[] {

@@ -4,7 +4,7 @@ import { fieldsFor } from '../guess/fields.js';
 import { isIdWord } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
 import type { Choice, Field, Knowledge } from '../guess/scope.js';
-import { choiceOf, firstChoice, search } from '../guess/search.js';
+import { choiceOf, firstChoice, mayBeChosen, search } from '../guess/search.js';
 import { type Slot, slotsOf } from '../guess/slots.js';
 import { Setback } from '../plan/setback.js';
 import { mayDisplace } from '../risks.js';
@@ -26,7 +26,7 @@ export async function actionsFor(drafting: Drafting, bench: Bench, move: Move): 
   const hasRivals = target.resource.parent === undefined;
   if (hasRivals && literalsOf(restOf(route, target.resource)).some(mayDisplace)) throw new Setback('foreign');
   const inPath = parameterFields(drafting, route, target.resource);
-  if (inPath.some(({ guesses }) => guesses.length === 0)) throw new Setback('orphan');
+  if (inPath.some(({ guesses, withheld }) => guesses.length + withheld.length === 0)) throw new Setback('orphan');
   // The current user may only leave what setup has made them join.
   const removesUser = hasMethod(route, 'DELETE') && inPath.some(({ kind }) => kind === 'user');
   if (removesUser && bench.prelude.length === 0) throw new Setback('foreign');
@@ -74,5 +74,6 @@ function fieldsOf(move: Move, knowledge: Knowledge): readonly Field[] {
 /** A body with only one field is there to have it set. */
 function startOf(fields: readonly Field[]): Choice {
   const inBody = fields.filter((field) => field.in === 'body');
-  return inBody.length === 1 ? choiceOf(fields) : firstChoice(fields);
+  if (inBody.length !== 1) return firstChoice(fields);
+  return choiceOf(fields.filter((field) => field.in === 'body' || mayBeChosen(field)));
 }

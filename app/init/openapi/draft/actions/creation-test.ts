@@ -120,10 +120,14 @@ async function testOf(drafting: Drafting, creation: Creation, choice: Choice): P
   const own = creation.reads.length > 0 ? creation.reads : await listByReference(drafting, creation, choice);
   const reads = [...own, ...readsOfReferences(drafting, request)];
   const [first] = reads;
-  if (first === undefined) throw new Setback('unseen');
+  if (first === undefined) throw new Setback(wasAccepted(drafting, creation.route) ? 'unseen' : 'lost');
   const read: Value = reads.length === 1 ? first[1] : { kind: 'object', entries: reads };
   await new Bench(drafting, read).probe(request);
   return { name: camelCase('new', creation.name), prelude: [], read, actions: [{ name: 'create', request }] };
+}
+
+function wasAccepted({ knowledge }: Drafting, route: Route): boolean {
+  return knowledge.resources.some(({ producer }) => producer === route);
 }
 
 /** Such as `/bookings?room_id=7`. The filter works if it finds nothing for a new room. */

@@ -1,11 +1,13 @@
 /** Finds the operations that name their entity in a field, such as `POST /limits/increment` with `{ names }`. */
 import { ownIdsOf, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
+import { isUnmistakable } from '../guess/counted-ids.js';
 import { endsIn, withEndsNamed } from '../guess/ends.js';
 import { fieldsFor, isOwnId } from '../guess/fields.js';
-import { namesUser, type Surroundings } from '../guess/references.js';
+import { isTiedTo, namesUser, type Surroundings } from '../guess/references.js';
+import { admitted, withSafety } from '../guess/safety.js';
 import { isAmount, isNumeric } from '../guess/scalars.js';
-import { type Field, type Resource, SUBJECT } from '../guess/scope.js';
+import { type Field, labelOf, type Resource, SUBJECT } from '../guess/scope.js';
 import { simplest, type Slot } from '../guess/slots.js';
 import { pick, text, type Value } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
@@ -52,14 +54,24 @@ export function fieldsOnCollection(
   const naming = from ?? slots.find((slot) => keyOfSlot(slot) !== undefined);
   const key = naming && keyOfSlot(naming);
   if (naming === undefined || key === undefined) throw new Setback('foreign');
-  const own: Field = { ...naming, isRequired: true, kind: 'kept', guesses: [() => valueFor(naming, key, resource)] };
+  const isVerb = route.shape !== resource.producer.shape;
+  const isOwn = !isVerb || namesOnlySubject(naming, key, around);
+  const guess = withSafety(isOwn ? 'own' : undefined, () => valueFor(naming, key, resource));
+  const values = admitted(labelOf(naming), [guess], around.knowledge.permission);
+  const own: Field = { ...naming, isRequired: true, kind: 'kept', ...values };
   const others = withEndsNamed(slots, resource).filter(({ at }) => at !== naming.at);
 
-  const isVerb = route.shape !== resource.producer.shape;
   if (isVerb) return [own, ...fieldsFor(argumentsOfVerb(others), around)];
   // With a list of ids, or with only a name, a PUT may replace the whole collection.
   if (!isOwnId(naming.name)) throw new Setback('foreign');
   return [own, ...fieldsFor(others, around)];
+}
+
+/** A verb may keep the entities of a list and remove the rest. A bare `id` or `from` may be a number of anything. */
+function namesOnlySubject({ name, schema }: Slot, key: string, around: Surroundings & { within: Resource }): boolean {
+  const resource = around.within;
+  if (schema.type === 'array') return false;
+  return isUnmistakable(valueAt(resource.sample, [key]), resource) || isTiedTo(resource, name, around);
 }
 
 /** An optional field may be a filter or a switch that widens the request, so only an amount is sent. */

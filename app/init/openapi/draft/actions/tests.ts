@@ -48,7 +48,7 @@ async function testsOf(drafting: Drafting, topic: Topic): Promise<readonly Test[
     const actions = await orSetback(() => actionsFor(drafting, bench, move));
     if (actions instanceof Setback) {
       drafting.note(move.route.operation, actions);
-      if (['refused', 'unseen', 'foreign'].includes(actions.reason)) failed.push(move);
+      if (['refused', 'doubt', 'unseen', 'foreign'].includes(actions.reason)) failed.push(move);
     } else found.push(...actions);
   }
   const sequels = await sequelsOf(drafting, bench, found, failed);

@@ -1,6 +1,6 @@
 /** Tells what the two ends of a transfer refer to, if their names are only `from` and `to`. */
 import { fieldsOf, ownIdsOf, valueAt } from '../data.js';
-import { anyOf, singular, wordsOf } from '../words.js';
+import { anyOf, keyOf, singular, wordsOf } from '../words.js';
 import { isIdWord, isSecondEnd, namesUser } from './references.js';
 import { isAmount, isNumeric } from './scalars.js';
 import type { Knowledge, Resource } from './scope.js';
@@ -23,15 +23,14 @@ export function endsIn(slots: readonly Slot[], noun = ''): readonly [from: Slot,
 /** With names such as `from account id`, the ends are ordinary references. */
 export function withEndsNamed(slots: readonly Slot[], { noun }: Resource): readonly Slot[] {
   const ends: readonly Slot[] = endsIn(slots, noun) ?? [];
-  return slots.map((slot) =>
-    ends.includes(slot) ? { ...slot, name: `${wordsOf(slot.name)[0]} ${noun} id`, isRequired: true } : slot,
-  );
+  return slots.map((slot) => {
+    if (!ends.includes(slot)) return slot;
+    const isKindGuessed = !keyOf(slot.name).includes(noun);
+    return { ...slot, name: `${wordsOf(slot.name)[0]} ${noun} id`, isRequired: true, isKindGuessed };
+  });
 }
 
-/**
- * The resource between whose entities a transfer moves its amount. If ids are numbers, one of the wrong resource would
- * name somebody else's entity. So the resource is guessed only if its ids are UUIDs.
- */
+/** The resource between whose entities a transfer seems to move its amount. */
 export function holderOf(slots: readonly Slot[], knowledge: Knowledge): Resource | undefined {
   const [from] = endsIn(slots) ?? [];
   if (from === undefined) return undefined;

@@ -1,12 +1,13 @@
 /** Gives each field of a request the values that are worth a try. */
 import type { Schema } from '../../document/types.js';
-import { constant, type Value } from '../plan/plan.js';
+import { constant } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
 import { isEmailField, isRiskyField } from '../risks.js';
 import { anyOf, isPlural, keyOf, singularWords, wordsOf } from '../words.js';
 import { holderOf, withEndsNamed } from './ends.js';
 import {
   isIdWord,
+  isTiedTo,
   mayRefer,
   namesUser,
   referenceGuesses,
@@ -14,8 +15,9 @@ import {
   targetOf,
   userGuesses,
 } from './references.js';
+import { admitted, type Admitted, madeOf, nameless } from './safety.js';
 import { emails, isAmount, isNameWord, isNumeric, isStateWord, scalarGuesses, unusedIds, usable } from './scalars.js';
-import { type Field, type Guess, uniqueText } from './scope.js';
+import { type Field, type Guess, labelOf, uniqueText } from './scope.js';
 import { MAX_DEPTH, simplest, type Slot, writable } from './slots.js';
 
 const MAX_PARTS_OF_OBJECT = 10;
@@ -23,16 +25,19 @@ const MAX_ITEMS = 3;
 const isProseWord = anyOf('content body text message comment note description');
 const isVersionWord = anyOf('version revision rev etag sha');
 
-type Filling = Pick<Field, 'kind' | 'guesses'>;
+const NO_ITEMS = nameless(() => ({ kind: 'list', items: [] }));
+
+type Filling = Pick<Field, 'kind' | 'guesses' | 'withheld'>;
+type Guessed = Pick<Field, 'kind' | 'guesses'>;
 
 /** Throws if a required field must not or cannot be filled. */
 export function fieldsFor(slots: readonly Slot[], around: Surroundings): readonly Field[] {
   const holder = around.within === undefined ? holderOf(slots, around.knowledge) : undefined;
   return (holder === undefined ? slots : withEndsNamed(slots, holder)).flatMap((slot): readonly Field[] => {
     if (!slot.isRequired && isEmailField(slot.name, slot.schema))
-      return [{ ...slot, kind: 'email', guesses: emails() }];
-    const filling = fillingOf(slot, around, 0);
-    if (filling.guesses.length > 0) return [{ ...slot, ...filling }];
+      return [{ ...slot, kind: 'email', guesses: emails(), withheld: [] }];
+    const filling = fillingOf({ ...slot, label: labelOf(slot) }, around, 0);
+    if (filling.guesses.length > 0 || filling.withheld.length > 0) return [{ ...slot, ...filling }];
     if (!slot.isRequired) return [];
     const isRisky = isRiskyField(slot.name, slot.schema);
     if (isRisky) throw new Setback('risky', slot.name);
@@ -40,24 +45,31 @@ export function fieldsFor(slots: readonly Slot[], around: Surroundings): readonl
   });
 }
 
-type Described = Pick<Slot, 'name' | 'schema' | 'isRequired'>;
+/** A field, or a part of one. */
+interface Described extends Pick<Slot, 'name' | 'schema' | 'isRequired' | 'isKindGuessed'> {
+  readonly label: string;
+}
 
 function fillingOf(slot: Described, around: Surroundings, depth: number): Filling {
   const { name, schema, isRequired } = slot;
-  if (isEmailField(name, schema)) return { kind: 'plain', guesses: isRequired ? emails() : [] };
+  if (isEmailField(name, schema)) return { kind: 'plain', guesses: isRequired ? emails() : [], withheld: [] };
   if (isRiskyField(name, schema) || depth > MAX_DEPTH)
-    return {
-      kind: 'plain',
-      guesses: isRequired && schema.type === 'array' ? [() => ({ kind: 'list', items: [] })] : [],
-    };
-  if (schema.type === 'array') return { kind: 'list', guesses: lists(slot, around, depth) };
-  if (schema.properties.size > 0) return { kind: 'plain', guesses: objects(slot, around, depth) };
-  if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot) };
-  if (schema.enum !== undefined) return { kind: 'choice', guesses: scalarGuesses(name, schema) };
+    return { kind: 'plain', guesses: isRequired && schema.type === 'array' ? [NO_ITEMS] : [], withheld: [] };
+  if (schema.type === 'array') return { kind: 'list', ...lists(slot, around, depth) };
+  if (schema.properties.size > 0) return { kind: 'plain', ...objects(slot, around, depth) };
+  if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot), withheld: [] };
+  const { kind, guesses } = scalars(slot, around);
+  return { kind, ...admitted(slot.label, guesses, around.knowledge.permission) };
+}
+
+function scalars(slot: Described, around: Surroundings): Guessed {
+  const { name, schema, label } = slot;
+  const guesses = (): readonly Guess[] => scalarGuesses(name, schema, around.knowledge.permission.anyValue.has(label));
+  if (schema.enum !== undefined) return { kind: 'choice', guesses: guesses() };
   if (isOwnId(name)) return { kind: 'kept', guesses: unusedIds(schema) };
-  if (schema.type === 'boolean') return { kind: 'switch', guesses: scalarGuesses(name, schema) };
-  const reference = isPlain(name, schema) ? undefined : referenceFilling(slot, around);
-  return reference ?? { kind: kindOf(name), guesses: scalarGuesses(name, schema) };
+  if (schema.type === 'boolean') return { kind: 'switch', guesses: guesses() };
+  const reference = isPlain(name, schema) ? undefined : references(slot, around);
+  return reference ?? { kind: kindOf(name), guesses: guesses() };
 }
 
 /** `comment` is a text and `rating` is an amount, even if the API has comments and ratings. */
@@ -79,14 +91,13 @@ function kindOf(name: string): Field['kind'] {
   return isNameWord(last) ? 'name' : 'plain';
 }
 
-/** Such a field never gets a small number or an example, which could be the id of existing data. */
-function referenceFilling({ name, schema, isRequired }: Described, around: Surroundings): Filling | undefined {
+/** Even in a copy, such a field gets no small number or example, which could be the id of another round's entity. */
+function references({ name, schema, isRequired, isKindGuessed }: Described, around: Surroundings): Guessed | undefined {
   const target = targetOf(name, around, isRequired);
-  const own = target === undefined ? [] : referenceGuesses(name, schema, target);
+  const isTied = target !== undefined && isKindGuessed !== true && isTiedTo(target, name, around);
+  const own = target === undefined ? [] : referenceGuesses(name, schema, target, isTied);
   const users = namesUser(name) ? userGuesses(name, schema, around.knowledge.user) : [];
-  const isSaidToRefer =
-    isNumeric(schema) && /\b(ids?|identifiers?|(primary|foreign) key)\b/i.test(schema.description ?? '');
-  if (own.length === 0 && !isSaidToRefer && !mayRefer(name, around.knowledge)) return undefined;
+  if (own.length === 0 && !mayRefer(name, around.knowledge)) return undefined;
   // A text such as `author` or `username` may be just a text.
   const isText = !isNumeric(schema) && schema.format !== 'uuid' && !isIdWord(singularWords(name).at(-1));
   const unused = isText || isRequired ? unusedIds(schema).slice(0, 1) : [];
@@ -95,21 +106,25 @@ function referenceFilling({ name, schema, isRequired }: Described, around: Surro
   return { kind: users.length > 0 ? 'user' : 'plain', guesses: [...users, ...unused] };
 }
 
-function lists({ name, schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
+function lists(list: Described, around: Surroundings, depth: number): Admitted {
+  const { name, schema, isRequired, label } = list;
   const item = simplest(schema.items ?? { ...schema, type: undefined });
-  // A list of whole numbers is nearly always a list of ids.
-  const itemName =
-    item.type === 'integer' && !isIdWord(wordsOf(name).at(-1)) ? `${singularWords(name).join(' ')} id` : name;
-  const { guesses } = fillingOf({ name: itemName, schema: item, isRequired }, around, depth + 1);
+  // A list of numbers is nearly always a list of ids.
+  const itemName = isNumeric(item) && !isIdWord(wordsOf(name).at(-1)) ? `${singularWords(name).join(' ')} id` : name;
+  const { guesses, withheld } = fillingOf({ ...list, name: itemName, schema: item }, around, depth + 1);
   const length = Math.min(Math.max(schema.minItems ?? 1, 1), MAX_ITEMS);
-  const filled = guesses.map((guess): Guess => {
-    return (scope) => {
+  const filled = guesses.map((guess) =>
+    madeOf([guess], (scope) => {
       const items = Array.from({ length }, (_, i) => guess({ ...scope, slot: scope.slot + i }));
       return { kind: 'list', items };
-    };
-  });
-  const given = mayRefer(name, around.knowledge) ? [] : exampleLists(schema);
-  return [...given, ...filled, ...(isRequired ? [(): Value => ({ kind: 'list', items: [] })] : [])];
+    }),
+  );
+  const examples = mayRefer(name, around.knowledge) ? [] : exampleLists(schema);
+  const given = admitted(label, examples, around.knowledge.permission);
+  return {
+    guesses: [...given.guesses, ...filled, ...(isRequired ? [NO_ITEMS] : [])],
+    withheld: [...given.withheld, ...withheld],
+  };
 }
 
 /** A list of texts often takes only certain words, which its example shows. */
@@ -122,28 +137,35 @@ function exampleLists({ examples }: Schema): readonly Guess[] {
 }
 
 /** An object is either a reference, as in `category: { id }`, or has its required fields and its name. */
-function objects({ name, schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
+function objects({ name, schema, isRequired, label }: Described, around: Surroundings, depth: number): Admitted {
   const properties = writable(schema);
   const id = [...schema.properties].find(([key]) => isIdWord(keyOf(key)));
   const noun = [name, schema.name ?? ''].find((word) => mayRefer(word, around.knowledge));
   if (id !== undefined && noun !== undefined) {
-    const reference = fillingOf({ name: `${noun} id`, schema: id[1], isRequired }, around, depth + 1);
-    return reference.guesses.map((guess) => (scope) => ({ kind: 'object', entries: [[id[0], guess(scope)]] }));
+    const { guesses, withheld } = fillingOf(
+      { name: `${noun} id`, schema: id[1], isRequired, label },
+      around,
+      depth + 1,
+    );
+    return { guesses: guesses.map((guess) => objectOf([[id[0], guess]])), withheld };
   }
   const required = properties.filter(([key]) => schema.required.has(key));
   const wanted = required.length > 0 ? required : properties.filter(([key]) => !isIdWord(keyOf(key))).slice(0, 2);
   const parts = wanted.slice(0, MAX_PARTS_OF_OBJECT).map(([key, property]) => {
-    const part = { name: key, schema: property, isRequired: isRequired && schema.required.has(key) };
-    return [key, fillingOf(part, around, depth + 1).guesses[0]] as const;
+    const part = { name: key, label: key, schema: property, isRequired: isRequired && schema.required.has(key) };
+    return { key, ...fillingOf(part, around, depth + 1) };
   });
-  const known = parts.flatMap(([key, guess]) => (guess === undefined ? [] : [[key, guess] as const]));
-  if (known.length < Math.max(1, required.length)) return [];
-  return [(scope) => ({ kind: 'object', entries: known.map(([key, guess]) => [key, guess(scope)]) })];
+  const known = parts.flatMap(({ key, guesses: [guess] }) => (guess === undefined ? [] : [[key, guess] as const]));
+  const isComplete = known.length >= Math.max(1, required.length);
+  return { guesses: isComplete ? [objectOf(known)] : [], withheld: parts.flatMap(({ withheld }) => withheld) };
+}
+
+function objectOf(entries: readonly (readonly [string, Guess])[]): Guess {
+  const parts = entries.map(([, guess]) => guess);
+  return madeOf(parts, (scope) => ({ kind: 'object', entries: entries.map(([key, guess]) => [key, guess(scope)]) }));
 }
 
 function maps({ isRequired }: Described): readonly Guess[] {
-  const empty: Value = { kind: 'object', entries: [] };
-  const filled: Guess = (scope) => ({ kind: 'object', entries: [['note', uniqueText(scope)]] });
   // Nothing is known about its keys, so it is better left out.
-  return isRequired ? [() => empty, filled] : [];
+  return isRequired ? [objectOf([]), objectOf([['note', nameless(uniqueText)]])] : [];
 }

@@ -3,11 +3,13 @@ import type { Schema } from '../../document/types.js';
 import { isScalar } from '../data.js';
 import { shaped } from '../plan/helpers.js';
 import { call, constant, type Scalar, text, type Value } from '../plan/plan.js';
-import { isRiskyValue } from '../risks.js';
-import { anyOf, wordsOf } from '../words.js';
+import { isRiskyValue, mayWiden } from '../risks.js';
+import { anyOf, isPlural, wordsOf } from '../words.js';
+import { madeOf, nameless, own } from './safety.js';
 import { type Guess, uniqueText } from './scope.js';
 import {
   fits,
+  isVast,
   LARGE_NUMBER_SHAPE,
   roomyShapesFor,
   shapesFor,
@@ -17,8 +19,12 @@ import {
 } from './shapes.js';
 
 const LARGEST_N = 110;
-const LARGEST_MEASURE = 1000;
-const UNUSED_ID = 1_800_000_000;
+/** It is far above the ids that a database counts up, and twelve times as much still fits into 31 bits. */
+const HUGE_UNIT = 173_205_000;
+/** No data is about such a year. A timestamp of MySQL ends in 2038, so the near one is needed too. */
+const YEARS = { far: 2236, near: 2036 };
+const ODD_TIME = 'T03:47:19';
+const ODD_WORD = 'qzxvj';
 const MAX_OPTIONS = 4;
 const MAX_CONSTANT_LENGTH = 60;
 /** A stock or a balance of this size lasts for a few calls. */
@@ -34,16 +40,8 @@ const CODES = new Map([
 ]);
 
 export const isNameWord = anyOf('name title slug key code label subject username handle sku identifier');
-const isMeasureWord =
-  anyOf(`amount quantity qty count total price cost cent stock balance credit point score rating star
-  vote like time duration second minute hour day year age size weight height width length capacity limit priority
-  position rank level effort estimate page percent discount inventory delta`);
-const isAmountWord = anyOf(
-  'amount quantity count price stock balance credit point score rating vote time duration limit',
-);
-/** In the singular, these would be references. */
-const COUNTED = /^(slots|seats|units|pieces|copies|tickets|guests|nights)$/;
-const isBoundWord = anyOf('min max num');
+const isAmountWord = anyOf(`amount quantity qty count total price cost stock inventory capacity balance credit point
+  score rating vote time duration limit`);
 const isTimeWord = anyOf('at date time deadline timestamp');
 const isEndWord = anyOf('end ends due until to expires expiry deadline');
 const isColor = anyOf('color colour');
@@ -53,44 +51,47 @@ function always(value: Scalar): Guess {
   return () => constant(value);
 }
 
+const roundText = own(uniqueText);
+
 function ofShape(shape: string): Guess {
-  return (scope) => call('shaped', constant(shape), uniqueText(scope));
+  const guess: Guess = (scope) => call('shaped', constant(shape), uniqueText(scope));
+  return isVast(shape) ? own(guess) : guess;
 }
 
 const largeNumber: Guess = (scope) => call('number', ofShape(LARGE_NUMBER_SHAPE)(scope));
 
 /** Values that no existing entity has as its id. */
 export function unusedIds(schema: Schema): readonly Guess[] {
-  if (isNumeric(schema)) return [largeNumber];
+  if (isNumeric(schema)) return [own(largeNumber)];
   if (schema.format === 'uuid') return [ofShape(UUID_SHAPE)];
 
-  return [
-    ...(fits(LONGEST_TEXT, schema) ? [uniqueText] : fitting(roomyShapesFor(schema), schema)),
-    ofShape(UUID_SHAPE),
-  ];
+  return [...(fits(LONGEST_TEXT, schema) ? [roundText] : fitting(roomyShapesFor(schema), schema)), ofShape(UUID_SHAPE)];
 }
 
 export function isNumeric({ type }: Schema): boolean {
   return type === 'integer' || type === 'number';
 }
 
-/** Such a number is no id, even if the API has a collection of that name. */
+/** Such a number is not taken for a reference, even if the API has a collection of that name. */
 export function isAmount(name: string): boolean {
   return isAmountWord(wordsOf(name).at(-1));
 }
 
 export function emails(): readonly Guess[] {
-  return [(scope) => text(uniqueText(scope), '@example.invalid')];
+  return [own((scope) => text(uniqueText(scope), '@example.invalid'))];
 }
 
-export function scalarGuesses(name: string, schema: Schema): readonly Guess[] {
+/** `isPlain` says that the field is known to name nothing. */
+export function scalarGuesses(name: string, schema: Schema, isPlain: boolean): readonly Guess[] {
+  // The only possible value chooses nothing, as with the `type` of JSON:API.
+  if (schema.enum?.length === 1) return choices(usable(schema.enum)).map(nameless);
   if (schema.enum !== undefined) return choices(usable(schema.enum));
   const words = wordsInPattern(schema);
   if (words.length > 0) return choices(usable(words));
-  if (schema.type === 'boolean') return [always(schema.default !== true), always(schema.default === true)];
-  const guesses = isNumeric(schema) ? numbersFor(wordsOf(name), schema) : texts(wordsOf(name), schema);
+  if (schema.type === 'boolean') return [schema.default !== true, schema.default === true].map(always).map(nameless);
+  const guesses = isNumeric(schema) ? numbersFor(name, schema, isPlain) : texts(name, schema);
   // The server may be less strict than its document. If it is not, its refusal says what it wants.
-  return guesses.length > 0 ? guesses : [uniqueText];
+  return guesses.length > 0 ? guesses : [roundText];
 }
 
 /** Some of the values that the document offers. */
@@ -109,63 +110,96 @@ function choices(options: readonly Scalar[]): readonly Guess[] {
   });
 }
 
-/** A whole number of unknown meaning may be an id, so it is one that no entity has. */
-function numbersFor(words: readonly string[], schema: Schema): readonly Guess[] {
-  const last = words.at(-1) ?? '';
-  const isMeasure = isMeasureWord(last) || COUNTED.test(last) || isBoundWord(words[0]);
-  if (isMeasure || schema.type === 'number' || (schema.maximum ?? Infinity) <= LARGEST_MEASURE) return numbers(schema);
-  const counting: Guess = ({ stage }) => (stage === 'action' ? { kind: 'n', plus: UNUSED_ID } : constant(UNUSED_ID));
-  return [counting, largeNumber];
+/**
+ * Any small number may be an id. Even in a copy, that of another round would disturb that round. So a number of unknown
+ * meaning is huge if it can be, and otherwise one of the first few.
+ */
+function numbersFor(name: string, schema: Schema, isPlain: boolean): readonly Guess[] {
+  // The server may want a number that no other entity has.
+  const unique = schema.maximum === undefined || schema.maximum >= 2e9 ? [largeNumber] : [];
+  const huge = [...hugeNumbers(schema), ...unique].map((guess) => unlessBound(name, guess));
+  const isMeasure = isPlain || isAmount(name) || isPlural(name) || huge.length === 0;
+  if (isMeasure) return [...numbers(schema), ...huge];
+  return [...huge, ...firstNumbers(schema).slice(0, 1), ...usable(schema.examples).map(always)];
 }
 
-function numbers({ minimum = 1, maximum = Infinity, multipleOf, examples }: Schema): readonly Guess[] {
-  const step = multipleOf !== undefined && multipleOf > 1 ? multipleOf : 1;
-  const least = Math.ceil(Math.max(minimum, Math.min(1, maximum - 1)) / step) * step;
-  const given = usable(examples).map(always);
-  if (step > 1 || least + LARGEST_N > maximum) {
-    const options = [0, 1, 2].map((i) => least + i * step).filter((option) => option <= maximum);
-    return [...choices(options.length > 0 ? options : [minimum]), ...given];
-  }
+/** As the bound of a range, a huge number or a late day would reach everything below it. */
+function unlessBound(name: string, guess: Guess): Guess {
+  return mayWiden(name) ? guess : nameless(guess);
+}
+
+/** As with small numbers, what setup provides lasts for a few calls. */
+function hugeNumbers({ minimum = 0, maximum = Infinity, multipleOf = 1 }: Schema): readonly Guess[] {
+  const unit = multipleOf > 1 ? Math.ceil(HUGE_UNIT / multipleOf) * multipleOf : HUGE_UNIT;
+  const supply = AMOUNT_IN_SETUP * unit;
+  if (unit < minimum || supply > maximum) return [];
+  const inAction: Value = multipleOf > 1 ? constant(unit) : { kind: 'n', plus: unit };
+  return [({ stage }) => (stage === 'action' ? inAction : constant(supply))];
+}
+
+function numbers(schema: Schema): readonly Guess[] {
+  const { least, step } = rangeOf(schema);
+  const given = usable(schema.examples).map(always);
+  if (step > 1 || least + LARGEST_N > (schema.maximum ?? Infinity)) return [...firstNumbers(schema), ...given];
   const counting: Guess = ({ stage }) =>
     stage === 'action' ? { kind: 'n', plus: least - 1 } : constant(least - 1 + AMOUNT_IN_SETUP);
-  // The server may want a number that no other entity has.
-  const unique = maximum === Infinity ? [largeNumber] : [];
-  return [counting, ...given, always(least), ...unique];
+  return [counting, ...given, always(least)];
 }
 
-function texts(words: readonly string[], schema: Schema): readonly Guess[] {
+function firstNumbers(schema: Schema): readonly Guess[] {
+  const { least, step } = rangeOf(schema);
+  const options = [0, 1, 2].map((i) => least + i * step).filter((option) => option <= (schema.maximum ?? Infinity));
+  return choices(options.length > 0 ? options : [schema.minimum ?? 1]);
+}
+
+function rangeOf({ minimum = 1, maximum = Infinity, multipleOf = 1 }: Schema): { least: number; step: number } {
+  const step = Math.max(multipleOf, 1);
+  return { least: Math.ceil(Math.max(minimum, Math.min(1, maximum - 1)) / step) * step, step };
+}
+
+function texts(name: string, schema: Schema): readonly Guess[] {
   const { format, description = '' } = schema;
+  const words = wordsOf(name);
   const last = words.at(-1);
   const given = usable([...schema.examples, schema.default]).map(always);
-  if (format === 'date') return [day(words, '')];
-  if (format === 'date-time') return [day(words, 'T12:00:00Z'), day(words, 'T12:00:00')];
+  if (format === 'date') return days(name);
+  if (format === 'date-time') return moments(name);
   if (format === 'time') return [(scope) => text('12:', twoDigits(scope), ':00')];
   if (format === 'uuid') return [ofShape(UUID_SHAPE)];
-  if (format === 'decimal') return [(scope) => text(twoDigits(scope), '.00')];
+  if (format === 'decimal') return decimals(name);
   if (format === 'byte' || /base ?64/i.test(`${words.join('')} ${description}`))
-    return [(scope) => call('base64', uniqueText(scope)), uniqueText];
-  if (isColor(last)) return [(scope) => text('#3366', twoDigits(scope)), (scope) => text('3366', twoDigits(scope))];
+    return [own((scope) => call('base64', uniqueText(scope))), roundText];
+  if (isColor(last)) return ['#3b7d', '3b7d'].map((start) => nameless((scope) => text(start, twoDigits(scope))));
   const codes = CODES.get(words.filter((word) => word !== 'code').at(-1) ?? '');
-  if (codes !== undefined) return [...given.slice(0, 1), ...choices(codes), uniqueText];
-  if (isTimeWord(last)) return [day(words, 'T12:00:00Z'), day(words, ''), uniqueText];
-  if (isStateWord(last)) return [...given, ...choices(['open', 'closed']).slice(0, 1), uniqueText];
+  if (codes !== undefined) return [...given.slice(0, 1), ...choices(codes), roundText];
+  if (isTimeWord(last)) return [...moments(name).slice(0, 2), ...days(name), roundText];
+  if (isStateWord(last)) return [...given, ...choices(['open', 'closed']).slice(0, 1), roundText];
   const ofShapes = fitting(shapesFor(schema), schema).slice(0, 2);
   if (isNameWord(last)) return names(schema);
-  if (fits(LONGEST_TEXT, schema)) return [uniqueText, ...given, ...ofShapes.slice(0, 1)];
-  return [...(fits('v10', schema) ? [shortText] : []), ...ofShapes, ...given];
+  if (fits(LONGEST_TEXT, schema)) return [roundText, ...given, ...ofShapes.slice(0, 1)];
+  return [...shortTexts(schema), ...ofShapes, ...given];
 }
 
-/** It is the same in every round, and so can be compared, which most shaped values cannot. */
-const shortText: Guess = (scope) => text('v', twoDigits(scope));
+function decimals(name: string): readonly Guess[] {
+  const huge: Guess = (scope) => text(String(HUGE_UNIT / 100), twoDigits(scope), '.00');
+  return [(scope) => text(twoDigits(scope), '.00'), unlessBound(name, huge)];
+}
 
-/** There is no example among them, because its name may be that of an existing entity. */
+/** Such a text is the same in every round, and so can be compared, which most shaped values cannot. */
+function shortTexts(schema: Schema): readonly Guess[] {
+  if (fits(`${ODD_WORD}10`, schema)) return [nameless((scope) => text(ODD_WORD, twoDigits(scope)))];
+  return fits('v10', schema) ? [(scope) => text('v', twoDigits(scope))] : [];
+}
+
+/** There is no example among them, because every round needs a name of its own. */
 function names(schema: Schema): readonly Guess[] {
   const ofShapes = fitting(roomyShapesFor(schema), schema).slice(0, 2);
-  if (fits(LONGEST_TEXT, schema)) return [uniqueText, ...ofShapes];
+  if (fits(LONGEST_TEXT, schema)) return [roundText, ...ofShapes];
   const short = [...fitting([SHORT_ID_SHAPE], schema), ...ofShapes];
   const [first] = short;
-  if (first === undefined || !fits('v10', schema)) return short;
-  return [(scope) => (scope.stage === 'action' ? shortText : first)(scope), ...short];
+  const [inAction] = shortTexts(schema);
+  if (first === undefined || inAction === undefined) return short;
+  return [madeOf([first, inAction], (scope) => (scope.stage === 'action' ? inAction : first)(scope)), ...short];
 }
 
 function fitting(shapes: readonly string[], schema: Schema): readonly Guess[] {
@@ -177,8 +211,19 @@ function twoDigits({ stage }: Parameters<Guess>[0]): Value | string {
   return stage === 'action' ? { kind: 'n', plus: 10, modulo: 20 } : '10';
 }
 
-/** A day in the future. An end comes after a start. */
-function day(words: readonly string[], time: string): Guess {
-  const month = words.some(isEndWord) ? '2036-06-' : '2036-05-';
-  return (scope) => text(month, twoDigits(scope), time);
+function days(name: string): readonly Guess[] {
+  return [unlessBound(name, day(name, YEARS.far, '')), day(name, YEARS.near, '')];
+}
+
+/** Nothing is about such an odd second, even in a year that is near. */
+function moments(name: string): readonly Guess[] {
+  const inZone = (zone: string): readonly Guess[] =>
+    [YEARS.far, YEARS.near].map((year) => unlessBound(name, day(name, year, ODD_TIME + zone)));
+  return [...inZone('Z'), ...inZone('')];
+}
+
+/** An end comes after a start. */
+function day(name: string, year: number, time: string): Guess {
+  const month = wordsOf(name).some(isEndWord) ? '06' : '05';
+  return (scope) => text(`${year}-${month}-`, twoDigits(scope), time);
 }

@@ -6,6 +6,8 @@ import { type Choice, type Field, SUBJECT } from './scope.js';
 
 /** No other body helps against these. */
 const FINAL_STATUSES = [0, 401, 405, 415, 429, 501];
+/** These are about the user or the server, and not about a value. */
+const STATUSES_BESIDE_VALUES = new Set([...FINAL_STATUSES, 403]);
 const MAX_DEPTH = 5;
 const MAX_REFUSAL_LENGTH = 4000;
 /** These parts of a refusal repeat the request or lead to a manual. */
@@ -30,7 +32,8 @@ export function choiceOf(fields: readonly Field[]): Choice {
 }
 
 /** The required fields and supplies, and a text for the round's id, which proves that an entity is new. */
-export function firstChoice(fields: readonly Field[]): Choice {
+export function firstChoice(all: readonly Field[]): Choice {
+  const fields = all.filter(mayBeChosen);
   const required = fields.filter(({ isRequired, name }) => isRequired || isSupply(wordsOf(name).at(-1)));
   const isText = ({ kind, guesses }: Field): boolean => kind !== 'kept' && guesses[0]?.(SUBJECT).kind === 'id';
   if (required.some(isText)) return choiceOf(required);
@@ -39,9 +42,15 @@ export function firstChoice(fields: readonly Field[]): Choice {
   return choiceOf([...required, ...[...names, ...texts].slice(0, 1)]);
 }
 
+/** A required field stays even if all its guesses are withheld, so that its request is refused and not sent without it. */
+export function mayBeChosen({ isRequired, guesses }: Field): boolean {
+  return isRequired || guesses.length > 0;
+}
+
 /** Returns the result of the first choice that works. Otherwise it throws the most telling setback. */
 export async function search<T>(options: Search<T>): Promise<T> {
-  const { fields, starts, attempts, attempt } = options;
+  const { starts, attempts, attempt } = options;
+  const fields = options.fields.filter(mayBeChosen);
   const tried = new Set<string>();
   const idOf = (choice: Choice): string => fields.map((field) => choice.get(field)).join();
   const setbacks: Setback[] = [];
@@ -55,11 +64,21 @@ export async function search<T>(options: Search<T>): Promise<T> {
     setbacks.push(result);
     if (isFinal(result)) break;
     const named = result.reason === 'refused' ? namedIn(result.response?.body, fields) : [];
-    const blind = blindTries(current, result, options);
+    const blind = blindTries(current, result, { ...options, fields });
     queue = [...repairs(current, named), ...queue, ...blind].filter((next) => !tried.has(idOf(next)));
   }
   const accepted = setbacks.find(({ reason }) => reason === 'unseen' || reason === 'lost');
-  throw accepted ?? setbacks[0] ?? new Setback('cut');
+  throw accepted ?? doubtIn(setbacks, options) ?? setbacks[0] ?? new Setback('cut');
+}
+
+/** Blames the last refusal on the values that were withheld, unless it is about other fields. */
+function doubtIn(setbacks: readonly Setback[], { fields, starts, focus }: Search<unknown>): Setback | undefined {
+  const response = setbacks.findLast(({ reason }) => reason === 'refused')?.response;
+  if (response === undefined || STATUSES_BESIDE_VALUES.has(response.status)) return undefined;
+  const named = namedIn(response.body, fields);
+  const sent = focus === undefined ? starts.flatMap((choice) => [...choice.keys()]) : [focus];
+  const doubts = (named.length > 0 ? named : sent).flatMap(({ withheld }) => withheld);
+  return doubts.length === 0 ? undefined : Setback.inDoubt(doubts, response);
 }
 
 /** What to try if the response gives no hint. */

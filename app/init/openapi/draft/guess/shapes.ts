@@ -8,7 +8,9 @@ export const LARGE_NUMBER_SHAPE = '19' + '0'.repeat(8);
 /** It has the form of a round's id, so a run still compares a field that has such a value. */
 export const SHORT_ID_SHAPE = 'aa-aa-000000';
 const USUAL_LENGTH = 12;
-const LEAST_FREE_CHARACTERS = 6;
+/** A shape needs so many values to give the rounds different names, and to miss all existing keys in a whole run. */
+const LEAST_VALUES = { forRounds: 1e6, besideData: 1e9 };
+const VALUES_OF_CHARACTER: Readonly<Record<string, number>> = { a: 26, A: 26, 0: 10 };
 const MAX_LENGTH = 100;
 const PATTERN_TIMEOUT_MS = 50;
 /** A class, an escape or a character, and how often it occurs. */
@@ -45,9 +47,19 @@ export function shapesFor({ minLength = 0, maxLength = Infinity, pattern, exampl
   return shapes.filter((shape) => /[aA0]/.test(shape) && shape.length <= MAX_LENGTH);
 }
 
-/** The shapes that have enough free characters to make a clash with an existing name unlikely. */
+/** The shapes that have enough values to make a clash between two rounds unlikely. */
 export function roomyShapesFor(schema: Schema): readonly string[] {
-  return shapesFor(schema).filter((shape) => shape.replace(/[^aA0]/g, '').length >= LEAST_FREE_CHARACTERS);
+  return shapesFor(schema).filter((shape) => valuesOf(shape) >= LEAST_VALUES.forRounds);
+}
+
+/** Whether the shape has so many values that none of those which a run makes is an existing key. */
+export function isVast(shape: string): boolean {
+  return valuesOf(shape) >= LEAST_VALUES.besideData;
+}
+
+function valuesOf(shape: string): number {
+  const counts = shape.match(/[aA0]/g)?.map((kind) => VALUES_OF_CHARACTER[kind] ?? 1) ?? [];
+  return counts.reduce((product, count) => product * count, 1);
 }
 
 function shapeOfExample(example: string): string {

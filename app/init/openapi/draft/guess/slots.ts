@@ -12,6 +12,8 @@ const isEnvelope = anyOf('data attribute');
 /** A field as the document describes it, before it has any values. */
 export interface Slot extends Pick<Field, 'in' | 'at' | 'name' | 'isRequired'> {
   readonly schema: Schema;
+  /** Whether only the draft, and not the document, has put the noun of a resource into the name. */
+  readonly isKindGuessed?: boolean;
 }
 
 /** If the document names no field of the body, the first of the `standIns` that has any lends them. */

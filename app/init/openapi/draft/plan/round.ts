@@ -47,7 +47,8 @@ export class Round {
 
   /** Sends the request, and returns its response whatever the status. */
   async send(request: Request): Promise<AppResponse> {
-    const { operation, path, body } = request;
+    const { operation, path, body, needsCopy, doubts = [] } = request;
+    if (needsCopy === true && !this.run.server.permission.isCopy) throw Setback.inDoubt(doubts);
     const target = String(await this.evaluate(path));
     if (STRAY_SEGMENT.test(target)) throw new Setback('lost', 'its id does not fit into a path');
     const type = contentTypeOf(request);

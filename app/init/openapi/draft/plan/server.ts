@@ -4,6 +4,14 @@ import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 import { type Clock, NS_PER_MS } from '../../../../../src/time/clock.js';
 import { NoAnswer, type Send } from '../../transport.js';
 
+/** What the user has said about the server. */
+export interface Permission {
+  /** Whether it is a private copy, in which every guess may be tried. */
+  readonly isCopy: boolean;
+  /** The fields that may get every guess anywhere. */
+  readonly anyValue: ReadonlySet<string>;
+}
+
 export interface Bounds {
   readonly requests: number;
   readonly ms: number;
@@ -39,6 +47,7 @@ export class Server {
   constructor(
     private readonly transport: Send,
     private readonly clock: Clock,
+    readonly permission: Permission,
   ) {}
 
   /** Begins a stage of the work. */

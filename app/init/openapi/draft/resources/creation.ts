@@ -1,6 +1,7 @@
 /** Learns to create the entities of a resource, and makes sure that they are new and can be found again. */
 import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 import { fieldsKeyed, fieldsOf, HANDLES, ownIdsOf, recordPlace, valueAt } from '../data.js';
+import { countedKeysOf, isUnmistakable } from '../guess/counted-ids.js';
 import { pathOf, requestOf, requestTo, restOf, valuesIn } from '../guess/requests.js';
 import { type Choice, type Resource, SUBJECT } from '../guess/scope.js';
 import { constant } from '../plan/plan.js';
@@ -12,9 +13,12 @@ import { linkBetween } from './candidates.js';
 import { type Key, type Recipe, scopeOfCreation, stepsFor } from './entities.js';
 import { keysFor } from './keys.js';
 import { listingOf, rowsIn, rowsOf } from './listing.js';
-import { isOfOthers, isReferredTo, mayOverwrite, type Sent } from './strangers.js';
+import { freeIdAfter, isConfined, isPathOfProducer, possibleFilters } from './ownership.js';
+import { isOfOthers, isReferredTo, type Sent } from './strangers.js';
 
 const PLAIN_KEY = /^(\d+|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12})$/i;
+
+const UNPROVEN = 'nothing shows that its entity is new, so it is used only in a private copy of --compose';
 
 export type Outline = Pick<Resource, 'name' | 'noun' | 'parent' | 'producer' | 'item' | 'get' | 'list'>;
 
@@ -25,14 +29,22 @@ interface Specimen {
   readonly sent: Sent;
 }
 
-export interface Learned extends Pick<Resource, 'sample' | 'sampleKeys' | 'isKeyedByName'> {
+export interface Learned extends Pick<Resource, 'sample' | 'sampleKeys' | 'isKeyedByName' | 'isMarked'> {
   readonly recipe: Recipe;
+}
+
+interface Located extends Learned {
+  /** Whether its path leads to a record with a value that was made for it. */
+  readonly isRecognized: boolean;
 }
 
 /** Tries one choice of fields. Throws a setback unless it gives a new entity twice. */
 export async function learnCreation(run: Run, outline: Outline, choice: Choice): Promise<Learned> {
   const { producer, item, get, noun, list, parent } = outline;
   const scope = scopeOfCreation(parent, SUBJECT);
+  const { isCopy } = run.server.permission;
+  const doubts = possibleFilters(outline, choice, run.server.permission);
+  if (doubts.length > 0 && !isCopy) throw Setback.inDoubt(doubts);
   const specimen = await create(run, outline, choice);
   const { round, response } = specimen;
   const listed = list && (await orSetback(() => listingOf(list, round, scope)));
@@ -44,16 +56,32 @@ export async function learnCreation(run: Run, outline: Outline, choice: Choice):
   const parameters = item === undefined ? [] : parametersOf(restOf(item, parent));
   for (const keys of keysFor(parameters, clues)) {
     const record = { from: 'answer', at: [] } as const;
-    const recipe: Recipe = { ...outline, choice, sharedChoice: choice, keys, record, listing };
-    const learned = await orSetback(() => locate(recipe, specimen, row, noun));
-    if (learned instanceof Setback) continue;
-    await confirm(run, outline, learned.recipe, round);
-    return learned;
+    const recipe: Recipe = { ...outline, choice, sharedChoice: choice, keys, record, listing, needsCopy: false };
+    const located = await orSetback(() => locate(recipe, specimen, row, noun));
+    if (located instanceof Setback) continue;
+    const isOwn = isShownToBeOwn(located, await confirm(run, outline, located, round));
+    if (!isOwn && !isCopy) throw new Setback('lost', UNPROVEN);
+    const needsCopy = isCopy && (!isOwn || doubts.length > 0 || hasTwinOfKey(located, noun));
+    return { ...located, recipe: { ...located.recipe, needsCopy } };
   }
   throw new Setback('lost');
 }
 
-async function create(run: Run, { producer, get, parent, list }: Outline, choice: Choice): Promise<Specimen> {
+/** In an empty copy, an id and a number are equal by chance. Elsewhere, the wrong one would lead to a stranger. */
+function hasTwinOfKey({ sample, sampleKeys }: Located, noun: string): boolean {
+  return countedKeysOf(sample, noun).filter((key) => key === sampleKeys.at(-1)).length > 1;
+}
+
+/** `wasAbsent` says that the entity of a second creation was seen not to exist before. */
+function isShownToBeOwn(located: Located, wasAbsent: boolean): boolean {
+  const { recipe, isRecognized, sampleKeys } = located;
+  if (isRecognized) return true;
+  const isKeyUnmistakable = sampleKeys.some((key) => isUnmistakable(key, located));
+  if (!isPathOfProducer(recipe, isKeyUnmistakable)) return false;
+  return wasAbsent || recipe.parent !== undefined || isConfined(recipe.choice);
+}
+
+async function create(run: Run, { producer, get, parent }: Outline, choice: Choice): Promise<Specimen> {
   const round = new Round(run);
   const scope = scopeOfCreation(parent, SUBJECT);
   const request = requestOf(producer, choice, scope);
@@ -64,11 +92,6 @@ async function create(run: Run, { producer, get, parent, list }: Outline, choice
   }
   const values = valuesIn('body', choice, scope);
   const sent = await Promise.all(values.map(async ([field, value]) => [field, await round.evaluate(value)] as const));
-  if (list !== undefined && parent === undefined) {
-    const existing = await orSetback(() => round.evaluate(requestTo(list, pathOf(list, undefined))));
-    if (!(existing instanceof Setback) && mayOverwrite(sent, rowsIn(existing) ?? []))
-      throw new Setback('foreign', 'an existing entity has such values');
-  }
   const response = await round.send(request);
   const saysNo = ['success', 'ok'].some((name) => valueAt(response.body, [name]) === false);
   if (!isOk(response) || saysNo) throw new Setback('refused', response);
@@ -76,7 +99,7 @@ async function create(run: Run, { producer, get, parent, list }: Outline, choice
 }
 
 /** Follows the keys of the recipe, and throws unless they lead to the specimen. */
-async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: string): Promise<Learned> {
+async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: string): Promise<Located> {
   const { round, response, sent } = specimen;
   const { get, parent } = recipe;
   const { creation, path, keys } = stepsFor(recipe, SUBJECT);
@@ -106,6 +129,8 @@ async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: st
     sample: isAnswerEnough ? answer : stored,
     sampleKeys,
     isKeyedByName: sampleKeys.length > 0 && sampleKeys.every((key) => key === round.id),
+    isMarked: (data) => round.isMarked(data),
+    isRecognized: found !== undefined && round.isMarked(stored),
   };
 }
 
@@ -119,12 +144,21 @@ function isSame(stored: unknown, answer: unknown, { keys }: Recipe, { round }: S
   return keys.every(namesItself);
 }
 
-/** A second entity must have a path of its own, and must not have been in the list before. */
-async function confirm(run: Run, { list, noun }: Outline, recipe: Recipe, first: Round): Promise<void> {
+/**
+ * A second entity must have a path of its own, and must not have been in the list before. Returns whether it was seen
+ * to be absent. That a list lacks it proves this only if the list has it afterwards, because a list may have pages.
+ */
+async function confirm(run: Run, { list, noun }: Outline, located: Located, first: Round): Promise<boolean> {
+  const { recipe, sampleKeys, isRecognized } = located;
   const { path, record, parent, keys } = stepsFor(recipe, SUBJECT);
   if (path !== undefined) await first.evaluate(path);
   const second = new Round(run);
-  const before = list && (await orSetback(() => second.send(requestTo(list, pathOf(list, parent)))));
+  const listed = async (): Promise<readonly unknown[]> => {
+    const response = list && (await orSetback(() => second.send(requestTo(list, pathOf(list, parent)))));
+    return response instanceof Setback ? [] : (rowsIn(response?.body) ?? []);
+  };
+  const before = await listed();
+  const freeId = isRecognized ? undefined : await freeIdAfter(sampleKeys.at(-1), recipe, second);
   const failure = await orSetback(() => second.prepare([path ?? record, record]));
   if (failure instanceof Setback) throw failure.reason === 'orphan' ? new Setback('refused', failure.detail) : failure;
 
@@ -132,7 +166,8 @@ async function confirm(run: Run, { list, noun }: Outline, recipe: Recipe, first:
   const key = await second.evaluate(keys.at(-1) ?? record);
   const ids = [...ownIdsOf(created, noun), ...fieldsKeyed(created, HANDLES)];
   const id = ids.find((name) => valueAt(created, [name]) === key) ?? ids[0];
-  const rows = before instanceof Setback ? [] : (rowsIn(before?.body) ?? []);
-  const isOld = id !== undefined && rows.some((row) => valueAt(row, [id]) === valueAt(created, [id]));
-  if (isOld) throw new Setback('lost', 'it returned an entity that had existed before');
+  const isAmong = (rows: readonly unknown[]): boolean =>
+    id !== undefined && rows.some((row) => valueAt(row, [id]) === valueAt(created, [id]));
+  if (isAmong(before)) throw new Setback('lost', 'it returned an entity that had existed before');
+  return isRecognized || String(key) === freeId || isAmong(await listed());
 }

@@ -4,6 +4,7 @@ import type { Drafting } from '../drafting.js';
 import { fieldsFor } from '../guess/fields.js';
 import { namesUser, userGuesses } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
+import { admitted } from '../guess/safety.js';
 import { unusedIds } from '../guess/scalars.js';
 import { type Entity, type Field, type Resource, type Scope, SHARED, SUBJECT } from '../guess/scope.js';
 import { firstChoice, search } from '../guess/search.js';
@@ -94,7 +95,14 @@ function pathFields({ knowledge }: Drafting, producer: Route, parent: Resource |
     const ofUser = namesUser(name) || collection === 'users' ? userGuesses(name, schema, knowledge.user) : [];
     const guesses = isLast ? unusedIds(schema) : ofUser;
     if (guesses.length === 0) throw new Setback('orphan');
-    return { in: 'path', at: [name], name, isRequired: true, kind: 'name', guesses };
+    return {
+      in: 'path',
+      at: [name],
+      name,
+      isRequired: true,
+      kind: 'name',
+      ...admitted(name, guesses, knowledge.permission),
+    };
   });
 }
 

@@ -1,5 +1,5 @@
 /** Tells which resource an operation belongs to. */
-import { fieldsKeyed, HANDLES, ownIdsOf, valueAt } from '../data.js';
+import { hasTwoNumbers, isCounted } from '../guess/counted-ids.js';
 import { isIdWord } from '../guess/references.js';
 import type { Resource } from '../guess/scope.js';
 import { isWithin, parametersOf, type Route } from '../routes.js';
@@ -17,8 +17,10 @@ function mayMistakeKey(route: Route, { item, sample, sampleKeys, noun }: Resourc
   const length = item?.segments.length ?? 0;
   const takesId = ({ segments }: Route): boolean =>
     isIdWord(wordsOf(parametersOf(segments.slice(0, length)).at(-1) ?? '').at(-1));
-  const isCounted = (value: unknown): boolean => /^\d+$/.test(String(value));
-  const keys = [...ownIdsOf(sample, noun), ...fieldsKeyed(sample, HANDLES)];
-  const hasTwoNumbers = keys.filter((name) => isCounted(valueAt(sample, [name]))).length > 1;
-  return item !== undefined && takesId(item) !== takesId(route) && isCounted(sampleKeys.at(-1)) && hasTwoNumbers;
+  return (
+    item !== undefined &&
+    takesId(item) !== takesId(route) &&
+    isCounted(sampleKeys.at(-1)) &&
+    hasTwoNumbers({ sample, noun })
+  );
 }

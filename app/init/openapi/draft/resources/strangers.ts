@@ -1,18 +1,10 @@
-/** Recognizes a creation that would overwrite an existing entity, or whose answer leads to one. */
+/** Recognizes a creation whose answer leads to an existing entity. */
 import { fieldsOf, isScalar, ownIdsOf, valueAt } from '../data.js';
 import type { Field } from '../guess/scope.js';
 import type { Round } from '../plan/round.js';
 
 /** The fields of a request, with the values that were sent. */
 export type Sent = readonly (readonly [Field, unknown])[];
-
-/** A POST may update the row that has the same key. A field in which all rows differ may be that key. */
-export function mayOverwrite(sent: Sent, rows: readonly unknown[]): boolean {
-  return sent.some(([{ name, kind }, value]) => {
-    const column = rows.map((row) => valueAt(row, [name]));
-    return kind !== 'switch' && column.includes(value) && new Set(column).size === column.length;
-  });
-}
 
 /** An entity that has another name or other references than those that were sent has existed before. */
 export function isOfOthers(record: unknown, sent: Sent, round: Round): boolean {

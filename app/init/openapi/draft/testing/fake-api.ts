@@ -32,6 +32,14 @@ export const INTEGER = { type: 'integer' };
 export const BOOLEAN = { type: 'boolean' };
 export const NOT_FOUND: Reply = [404, { message: 'not found' }];
 
+/** The options for a draft on a private copy. */
+export const IN_COPY = { permission: { isCopy: true, anyValue: new Set<string>() } };
+
+/** The options for a draft on a server with data, with the fields of `--any-value`. */
+export function allowing(...fields: readonly string[]): Pick<DraftOptions, 'permission'> {
+  return { permission: { isCopy: false, anyValue: new Set(fields) } };
+}
+
 export function object(properties: Row, ...required: readonly string[]): Row {
   return { type: 'object', properties, required };
 }
@@ -72,7 +80,7 @@ export class FakeApi {
   draft(options: Partial<DraftOptions> = {}): Promise<Draft> {
     const document = readDocument(JSON.stringify(this.document));
     const defaults = { command: 'faultline test', preamble: '', hide: String, progress: () => undefined };
-    return draftTests(document, this.send, { ...defaults, ...options });
+    return draftTests(document, this.send, { ...defaults, ...allowing(), ...options });
   }
 
   #reply(method: string, target: string, body: Row, contentType: string | undefined): Reply {
