@@ -1,5 +1,5 @@
 /* Quotes the end of a log so that a stack trace keeps its message, which may be hundreds of lines above its end. */
-import { functionOfFrame, isCrashLine } from './crash-lines.js';
+import { functionOfFrame, isLine, type LineKind } from './line-kinds.js';
 import { plural } from './text.js';
 
 /** How much of a log to read for a quote. Go prints the stack of every goroutine. */
@@ -13,50 +13,34 @@ const CAUSE_LINES = 3;
 const LEAST_MESSAGES = 3;
 /** How far from the report of a signal its reason, or the top of its stack, may be. */
 const REPORT_LINES = 10;
+/** The same for the error that made Erlang's supervisors give up. Each of them writes a report. */
+const ESCALATION_LINES = 100;
 const MAX_LINE_CHARS = 1000;
 const MAX_FIELD_CHARS = 200;
 
 /** What a logger puts before every line of a trace: a time, and in Erlang a level and a process. */
 const PREFIX = /^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z|[+-][\d:]+)?\]? (\[\w+\] <[\d.]+> )?/;
 const COLOR = /\p{Cc}\[[\d;]*m/gu;
-const isFrame = matcher(
-  // Java, Node, .NET and Rust. A frame may lose its indentation if it has its own timestamp.
-  /^\s*(at \S|\.\.\. \d+ (more|common frames))|^\s+\d+: \S/,
-  // Go
-  /^(goroutine \d+ |created by |[\w./*()[\]-]+\([\da-fx{}?., ]*\)$)|^\s+\S+\.(go|s):\d+/,
-  // Python and Ruby
-  /^\s*(File ".*", line \d|from \S+:\d+:in )/,
-  // C and C++: gdb and the sanitizers, glibc, glog
-  /^\s*(#\d+ +\S|@ +0x)|\[0x[\da-f]+\]$/,
-  // Erlang and Elixir
-  /\{line,\d+\}|\.erl, line \d+\)|\.exs?:\d+: /,
-);
-const isInTrace = matcher(
-  /^(\s|Caused by: |… [\d,]+ lines omitted|[}\]]$)/,
-  /^(\[signal |runtime stack:|panic\(|PC=0x|[a-z]\w{1,5} +0x[\da-f]+$)/,
-  /^(Traceback \(|During handling of |The above exception )/,
-  /^(stack backtrace:|note: .*RUST_BACKTRACE)/,
-  /^\*\* (Last message|When |Reason for|Stacktrace|Client |\{)/,
-);
-/** Names an error. The last such line of a Java or Python trace is the one that matters. */
-const isCause = matcher(
-  /^(Caused by: |Exception in thread |[\w.$:]*(Error|Exception)\b|\*\* \()/,
-  /^\s*(\[cause\]|exception (exit|error)|what\(\)): /,
-);
-/** Says why a program ended. A crash report in any form may follow. */
-const isFatal = matcher(
-  /^(panic: |fatal error: |SIG[A-Z]+: |thread .* panicked at |terminate called |Kernel pid terminated|FATAL ERROR: )/,
-  /\b(got|crashed by) signal:? (4|6|7|8|11)\b|^# +SIG[A-Z]+ |\bERROR: \w+Sanitizer/,
-  /\bAssertion .* failed|\bCheck failed: |\bASSERTION FAILED\b/,
-);
-/** After these lines, the next one gives the reason. */
-const leadsOn = matcher(/panicked at .*:$|^terminate called after|^\*\* Reason for termination ==$/);
-const isAbortReport = matcher(/\bsignal:? 6\b/);
-const isPythonFrame = matcher(/^\s*File "/);
+const isFrame = matcher('frame');
+const isPythonFrame = matcher('pythonFrame');
+const isFatal = matcher('fatal');
+const isHeading = matcher('heading');
+const isNamed = (line: Line): boolean => is(line, 'fatal', 'exception', 'heading') && !is(line, 'aside');
 
 interface Line {
   readonly text: string;
   readonly time?: number;
+}
+
+/** A stack trace, without the lines that the program had logged before it. */
+export interface Trace {
+  /** The error that matters: the last cause, or else the only error. */
+  readonly message: string;
+  /** All its errors and causes, without frames and source code. */
+  readonly errors: readonly string[];
+  readonly isUncaught: boolean;
+  /** The first lines of the messages that follow it. */
+  readonly later: readonly string[];
 }
 
 /**
@@ -80,11 +64,13 @@ export function lastMessages<T extends Line>(lines: readonly T[], count: number,
 function crashStart(lines: readonly Line[]): number {
   const last = lines.findLastIndex(isFatal);
   if (last < 0) return lines.length;
-  const isReason = (line: Line, i: number): boolean => i >= last - REPORT_LINES && isCrashLine(bare(line));
-  const reason = lines.slice(0, last).findIndex(isReason);
+  const isNear = (i: number, distance: number): boolean => i < last && i >= last - distance;
+  const reason = is(lines[last], 'escalation')
+    ? lines.findLastIndex((line, i) => isNear(i, ESCALATION_LINES) && is(line, 'processError'))
+    : lines.findIndex((line, i) => isNear(i, REPORT_LINES) && is(line, 'death', 'failure', 'heading'));
   if (reason >= 0) return reason;
   // The handler of an abort does not say why the program gave up, but the lines above it may.
-  return isAbortReport(lines[last]) ? Math.max(0, last - 2) : last;
+  return /\bsignal:? 6\b|^SIGABRT/.test(lines[last]?.text ?? '') ? Math.max(0, last - 2) : last;
 }
 
 /** The end of a program's output, in about `height` lines. */
@@ -97,20 +83,45 @@ export function lastOutput(output: string, height = 20): string {
 /** The message of the crash or stack trace that some output ends with, in one line. Undefined if there is none. */
 export function traceMessage(output: string): string | undefined {
   const lines = linesOf(output);
-  const trace = messagesIn(lines)
-    .slice(-LEAST_MESSAGES)
-    .findLast((message) => message.some(isFrame) || /error|fatal/i.test(message[0]?.text ?? ''));
-  const fatal = lines.find(isFatal);
-  if (fatal === undefined && trace?.some(isFrame) !== true) return undefined;
-  const line = fatal ?? trace?.findLast(isCause) ?? trace?.find(leadsOn) ?? unnamedError(trace ?? []);
-  if (line === undefined) return undefined;
-  const next = leadsOn(line) ? lines[lines.indexOf(line) + 1] : undefined;
-  return [line, next].flatMap((each) => each?.text.trim() ?? []).join(' ');
+  const fatal = lines.findIndex(isFatal);
+  if (fatal >= 0) return withReason(lines, fatal);
+  const trace = lastTrace(output);
+  if (trace === undefined || trace.later.length >= LEAST_MESSAGES) return undefined;
+  return trace.later.some((line) => isLine(line, 'error')) ? undefined : trace.message;
 }
 
-/** Python ends a trace with the error, whatever its name. Other languages begin with it. */
-function unnamedError(trace: readonly Line[]): Line | undefined {
-  return trace.some(isPythonFrame) ? trace.at(-1) : trace.find((line) => !isFrame(line));
+/** The last stack trace in some output, in any language. */
+export function lastTrace(output: string): Trace | undefined {
+  const messages = messagesIn(linesOf(output)).filter(([first]) => !is(first, 'trailer'));
+  const at = messages.findLastIndex((message) => message.some(isFrame));
+  const lines = messages[at] ?? [];
+  // Python ends a trace with the error, whatever its name. Other languages begin with it.
+  const errors = lines.some(isPythonFrame) ? [] : firstError(lines, messages[at - 1]?.at(-1));
+  const causes = lines.slice(lines.findIndex(isFrame) + 1).filter((line, i, all) => isCause(line, all[i - 1], lines));
+  const texts = causes.map(({ text }) => text.replace(/^[\s|]+/, ''));
+  const message = texts.at(-1) ?? errors[0];
+  if (message === undefined) return undefined;
+  const later = messages.slice(at + 1).map(([first]) => first?.text ?? '');
+  return { message, errors: [...errors, ...texts], isUncaught: lines.some(matcher('uncaught')), later };
+}
+
+/** The lines from a trace's error to its first frame. The error is the line `above` if its text has several lines. */
+function firstError(trace: readonly Line[], above: Line | undefined): readonly string[] {
+  const top = trace.slice(0, trace.findIndex(isFrame) + 1);
+  const lines = above !== undefined && isNamed(above) && !top.some(isNamed) ? [above, ...top] : top;
+  const named = lines.findLastIndex(isNamed);
+  const rest = lines.slice(named + 1, -1).map(({ text }) => text);
+  return named < 0 ? rest : [withReason([...lines, ...trace.slice(top.length)], named), ...rest];
+}
+
+function isCause(line: Line, previous: Line | undefined, trace: readonly Line[]): boolean {
+  if (is(line, 'exception')) return !is(line, 'aside');
+  return !is(line, 'frame', 'inTrace') && is(previous, 'inTrace') && trace.some(isPythonFrame);
+}
+
+function withReason(lines: readonly Line[], at: number): string {
+  const parts = lines.slice(at, isHeading(lines[at]) ? at + 2 : at + 1);
+  return parts.map(({ text }) => text.trim()).join(' ');
 }
 
 /** A JSON line has its trace in a field, which must not crowd out the message. */
@@ -143,19 +154,26 @@ function messagesIn<T extends Line>(lines: readonly T[]): readonly (readonly T[]
 }
 
 function continues(message: readonly Line[], line: Line): boolean {
-  if (isFrame(line) || isInTrace(line)) return true;
   const previous = message.at(-1) ?? line;
+  if (is(line, 'opening')) return is(previous, 'link') || !message.some(isFrame);
+  if (is(line, 'frame', 'inTrace')) return true;
   if (line.time !== previous.time) return false;
   // Python's error follows the last frame, with its source line and a marker below that.
   const isPython = /^\s/.test(bare(previous)) && message.slice(-3).some(isPythonFrame);
-  return isPython || leadsOn(previous) || isCause(line);
+  if (isPython || isHeading(previous)) return true;
+  if (!is(line, 'exception')) return false;
+  // A shortened trace of Python has lost its last frames. Any other error belongs to the line that introduces it.
+  return message.some(isFrame) ? message.some(isPythonFrame) : !isNamed(previous);
 }
 
 function shortened<T extends Line>(message: readonly T[]): readonly T[] {
-  const named = message.flatMap((line, i) => (isFatal(line) || isCause(line) || leadsOn(line) ? [i] : []));
+  const named = message.flatMap((line, i) => (isNamed(line) ? [i] : []));
   const causes = [...named.slice(0, 1), ...named.slice(-CAUSE_LINES)];
-  const kept = causes.flatMap((i) => (leadsOn(message[i]) ? [i, i + 1] : i));
-  return keeping(message, (i) => i < HEAD_LINES || i >= message.length - TAIL_LINES || kept.includes(i));
+  const kept = causes.flatMap((i) => (isHeading(message[i]) ? [i, i + 1] : i));
+  const isEdge = (i: number): boolean => i < HEAD_LINES || i >= message.length - TAIL_LINES;
+  // Without any frame, it would no longer be a trace.
+  if (!message.some((line, i) => isEdge(i) && isFrame(line))) kept.push(message.findIndex(isFrame));
+  return keeping(message, (i) => isEdge(i) || kept.includes(i));
 }
 
 /** Replaces each run of lines that are not kept with a count of them. */
@@ -175,6 +193,10 @@ function bare({ text }: Line): string {
   return text.replace(COLOR, '').replace(PREFIX, '');
 }
 
-function matcher(...patterns: readonly RegExp[]): (line: Line | undefined) => boolean {
-  return (line) => line !== undefined && patterns.some((pattern) => pattern.test(bare(line)));
+function is(line: Line | undefined, ...kinds: readonly LineKind[]): boolean {
+  return line !== undefined && isLine(bare(line), ...kinds);
+}
+
+function matcher(...kinds: readonly LineKind[]): (line: Line | undefined) => boolean {
+  return (line) => is(line, ...kinds);
 }

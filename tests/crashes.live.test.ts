@@ -78,6 +78,17 @@ describe('a server without logPatterns', { timeout: 120_000 }, () => {
     expect((await faultline('check', ran.dir)).exitCode).toBe(EXIT.invalid);
   });
 
+  it('is INVALID if an exception ends it, whatever it has logged before', async () => {
+    const ran = await test(50, "console.log('leadership lost'), null.term");
+    expect(ran.headline).toBe(`n1 crashed: "TypeError: Cannot read properties of null (reading 'term')".`);
+  });
+
+  it('gets a warning if it exits in silence, long after a trace that it has handled', { tags: 'long' }, async () => {
+    const ran = await test(5, "console.error(new Error('odd')), setTimeout(process.exit, 4000, 1)", '--time', '12s');
+    expect(ran.verdict, ran.stderr).toBe('valid');
+    expect(ran.stderr).toContain('n1 crashed during the run');
+  });
+
   it('is INVALID if it crashes in the trial', async () => {
     const ran = await test(1, "process.kill(process.pid, 'SIGILL')");
     expect(ran).toMatchObject({ verdict: 'invalid', headline: 'n1 crashed during the trial with SIGILL.' });

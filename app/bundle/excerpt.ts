@@ -1,6 +1,7 @@
 import { callText, stepKey } from '../../src/history/call-text.js';
 import { groupBy } from '../../src/history/group-by.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';
+import { patternsOf } from '../../src/line-kinds.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { decisiveFindings } from '../analysis/results.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
@@ -23,7 +24,7 @@ const REJOIN = 20_000 * NS_PER_MS;
 /** What servers log when they discard data, when they fail, and when they change their roles. */
 const TELLING = [
   /: starting rollback|reverted|rollback (common point|complete)|diverged|rewinding|full resync|flushing old/i,
-  /corrupt|panic|fatal assertion|assertion fail/i,
+  ...patternsOf('broken'),
   /election succeeded|step(ping|ped) down|promot|switch-master|(became|elected|new) leader|master mode/i,
 ];
 const MAX_QUOTED = 6;

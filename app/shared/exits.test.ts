@@ -28,6 +28,8 @@ describe('describeExit', () => {
     [139, `crashed by signal: 11\na\nb\nc\nd\nstore.so(apply+0x1d)[0x7f]\n${DUMP}`, 'crashed by signal: 11 … apply'],
     [139, '7:M 31 Dec 2026 18:31:49.412 # crashed by signal: 11', 'crashed by signal: 11'],
     [139, '', undefined],
+    [2, 'lost the quorum\npanic: cannot continue', 'panic: cannot continue'],
+    ['SIGSEGV', 'leadership lost', undefined],
   ])('finds crash %# and its first telling line', (how, output, line) => {
     const note = exit(how, output);
     expect([note.isCrash, note.line]).toEqual([true, line]);
@@ -37,10 +39,12 @@ describe('describeExit', () => {
     [0, 'shutting down'],
     [1, 'FATAL: no configuration'],
     [1, 'level=PANIC\ngiving up'],
-    [1, 'Error: closed\n    at main (a.js:1:1)'],
+    [1, 'Error: closed\n    at main (a.js:1:1)\ngiving up'],
+    [1, 'Error: too few peers\nat least 2 are needed'],
+    ['SIGABRT', 'lost the quorum'],
+    ['SIGABRT', `lost the quorum\nstore crashed by signal: 6\n${DUMP}`],
     ['SIGKILL', "thread 'worker' panicked at a.rs:1:2:\nno entry"],
     [0, `thread 'worker' panicked at a.rs:1:2:\nno entry\n${DUMP}`],
-    [2, 'lost the quorum\npanic: cannot continue'],
     ['SIGSEGV', 'No quorum, so this node is fencing itself'],
     ['SIGABRT', 'memory allocation of 1024 bytes failed'],
     [2, 'panic: leader election lost'],

@@ -1,17 +1,10 @@
-/** Tells a crash from other exits, by the signal and by the last output of the program. */
+/** An exit with a stack trace or a fatal signal is a crash, unless its own message blames the surroundings. */
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import type { UnexpectedExit } from '../../src/control/cluster.js';
-import {
-  functionOfFrame,
-  isAccident,
-  isCrashLine,
-  isDeathLine,
-  isFencingLine,
-  soundsDeliberate,
-} from '../../src/crash-lines.js';
 import type { ExitNote } from '../../src/history/notes.js';
-import { traceMessage } from '../../src/log-tail.js';
+import { functionOfFrame, isLine, patternsOf } from '../../src/line-kinds.js';
+import { lastTrace, traceMessage } from '../../src/log-tail.js';
 import type { LogPattern, LogPatterns } from '../../src/plugin/log-patterns.js';
 import { hide } from '../../src/secrets/hide.js';
 import { clip, printable } from './text.js';
@@ -22,69 +15,133 @@ const FATAL_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGIL
 const SENT_SIGNALS: readonly string[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 /** A shell or Kubernetes reports a signal as this exit code plus its number. */
 const SIGNAL_BASE = 128;
-/** A headline without a reason, which then follows on the next line. */
-const BANNER = /\b(PANIC|ASSERTION FAILED)\W*$|panicked at .*:$|^terminate called after/;
+const RUST_PANIC_CODE = 101;
 /** All segmentation faults of a program have the same line, so only their stacks tell them apart. */
 const BAD_ACCESS = /\bby signal:? (4|7|8|11)\b/;
-const ERROR = /error|fatal|panic/i;
-const FATAL = /fatal|abort|^F\d{4} /i;
-/** How many lines up to the telling one may say that the exit is deliberate. */
+/** How many lines up to the telling one may match `ignoredLogPatterns`. */
 const CONTEXT_LINES = 3;
 /** How far apart the telling lines of one crash may be, such as an assertion and the signal that it raises. */
 const REPORT_LINES = 5;
 const MAX_LINE = 300;
 
-/** An exit with the lines of its last output. */
-interface Ending {
-  readonly how: string;
-  readonly lines: readonly string[];
-  /** The position of the line that reports a crash, or -1. */
-  readonly telling: number;
+/** What a program has said about its crash. */
+interface Report {
   readonly reason: string | undefined;
+  /** Its own message, with any causes. Nothing else can blame the surroundings. */
+  readonly own: readonly string[];
+  /** The position of the line that proves the crash, if one line does. */
+  readonly at?: number;
 }
 
-export function describeExit(exit: UnexpectedExit, patterns: LogPatterns = {}): ExitNote {
-  const { logPatterns = [], ignoredLogPatterns = [] } = patterns;
+/** An exit with the lines of its last output. */
+interface Ending extends UnexpectedExit {
+  readonly how: string;
+  readonly lines: readonly string[];
+  readonly wasQuiet: boolean;
+}
+
+export interface CrashRule extends LogPatterns {
+  /** The messages that blame the surroundings, if they are those of a stored plan. */
+  readonly blame?: readonly RegExp[];
+  /** Whether the program had logged nothing for a while before its exit. */
+  readonly wasQuiet?: boolean;
+}
+
+export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
+  const { logPatterns = [], ignoredLogPatterns = [], blame, wasQuiet = false } = rule;
   const how = signalOf(exit) ?? `exit code ${exit.code}`;
-  const lines = linesOf(exit.tail);
-  // A script may hide the status of its program, so some lines count even after a success.
-  const showsCrash = exit.code === 0 ? isDeathLine : isCrashLine;
-  const telling = lastReport(lines, (line) => showsCrash(line) || matchesAny(logPatterns, line));
-  const reason = telling < 0 ? lastError(exit.tail, lines, how) : withReason(lines, telling);
-  const ending = { how, lines, telling, reason };
-  const hasFailed = FATAL_SIGNALS.includes(how) || (telling >= 0 && !SENT_SIGNALS.includes(how));
+  const tail = stripVTControlCharacters(exit.tail);
+  const ending = { ...exit, tail, how, lines: linesOf(tail), wasQuiet };
+  const reports = reportsOf(ending, logPatterns);
+  const crash = reports.find(
+    (report) => !isIgnored(report, ending, ignoredLogPatterns) && !isDeliberate(report, blame),
+  );
+  const reason = (crash ?? reports[0])?.reason ?? lastError(ending);
   return {
     node: exit.node,
     how,
-    isCrash: hasFailed && !isIgnored(ending, ignoredLogPatterns) && !isDeliberate(ending),
+    isCrash: crash !== undefined && !SENT_SIGNALS.includes(how),
     ...(reason !== undefined && { line: clip(printable(hide(reason)), MAX_LINE).replace(/\.$/, '') }),
   };
 }
 
-/** The position of the first line of the last report. A program may have survived earlier ones. */
-function lastReport(lines: readonly string[], isTelling: (line: string) => boolean): number {
-  const last = lines.findLastIndex(isTelling);
-  return lines.findIndex((line, i) => i >= last - REPORT_LINES && isTelling(line));
+/** An exception has its own message, so the report before it does not speak for it. */
+function reportsOf(ending: Ending, logPatterns: readonly LogPattern[]): readonly Report[] {
+  const line = lineReport(ending, logPatterns);
+  const trace = traceReport(ending);
+  if (line === undefined) return trace === undefined ? signalReports(ending) : [trace];
+  const telling = ending.lines[line.at ?? 0]?.trim() ?? '';
+  const isOther = trace !== undefined && isLine(trace.reason, 'exception') && !trace.own.join().includes(telling);
+  return isOther ? [line, trace] : [line];
 }
 
-function contextOf({ lines, telling }: Ending): readonly string[] {
-  return (telling < 0 ? lines : lines.slice(0, telling + 1)).slice(-CONTEXT_LINES);
+/** The last report of a crash that one line proves. A program may have survived earlier ones. */
+function lineReport({ code, how, lines }: Ending, logPatterns: readonly LogPattern[]): Report | undefined {
+  const hasEscalated = lines.some((line) => isLine(line, 'escalation'));
+  const isTelling = (line: string, i: number): boolean => {
+    if (matchesAny(logPatterns, line)) return true;
+    if (line.startsWith('panic: ')) return !isBadAccess(how) && !wasRecovered(lines.slice(i));
+    if (isLine(line, 'death')) return true;
+    // A script may hide the status of its program, so a death counts even after a success. Nothing else does.
+    if (code === 0) return false;
+    if (isLine(line, 'threadDeath') && code === RUST_PANIC_CODE) return !isLine(lines[i + 1], 'echo');
+    return isLine(line, 'failure', 'abort') || (hasEscalated && isLine(line, 'processError'));
+  };
+  const telling = lines.flatMap((line, i) => (isTelling(line, i) ? i : []));
+  const near = telling.filter((i) => i >= (telling.at(-1) ?? 0) - REPORT_LINES);
+  // Each panic is a report of its own.
+  const at = near.findLast((i) => /^panic: | panicked at /.test(lines[i] ?? '')) ?? near[0];
+  if (at === undefined) return undefined;
+  const start = isLine(lines[at - 1], 'threadDeath') && isLine(lines[at - 1], 'heading') ? at - 1 : at;
+  const reason = withReason(lines, start);
+  return { reason, at, own: isLine(lines[at], 'abort') ? lines.slice(0, at).slice(-1) : [reason] };
+}
+
+/** A trace that the program went on after was handled. So was one before a bad memory access, which prints none. */
+function traceReport({ code, how, tail, wasQuiet }: Ending): Report | undefined {
+  const trace = lastTrace(tail);
+  if (trace === undefined) return undefined;
+  const mayBeReason = code !== 0 && !isBadAccess(how);
+  const wentOn = wasQuiet || trace.later.length > 0;
+  const hasEnded = trace.isUncaught || (mayBeReason && !wentOn);
+  return hasEnded ? { reason: logMessage(trace.message), own: trace.errors } : undefined;
+}
+
+/** Only an abort is explained by the line before it. As process 1, a node that fences itself gets SIGSEGV instead. */
+function signalReports(ending: Ending): readonly Report[] {
+  if (!FATAL_SIGNALS.includes(ending.how)) return [];
+  const last = ending.lines.findLast((line) => !isLine(line, 'trailer', 'inTrace')) ?? '';
+  const isAbort = ending.how === 'SIGABRT' || isLine(last, 'selfFencing');
+  return [{ reason: lastError(ending), own: isAbort && !ending.wasQuiet ? [last] : [] }];
+}
+
+function isBadAccess(how: string): boolean {
+  return how !== 'SIGABRT' && FATAL_SIGNALS.includes(how);
+}
+
+/**
+ * Whether these lines begin with a panic that a Go program has recovered from and printed itself. Only then is there a
+ * frame above that of `panic`, unless the runtime says that it has panicked again.
+ */
+export function wasRecovered([first = '', ...later]: readonly string[]): boolean {
+  const top = later.findIndex((line) => line.startsWith('goroutine '));
+  const isAgain = [first, ...later.slice(0, top)].some((line) => /\[recovered|^\tpanic: /.test(line));
+  if (!first.startsWith('panic: ') || top < 0 || isAgain) return false;
+  const end = later.findIndex((line, i) => line.startsWith('panic: ') || (i > top && line.startsWith('goroutine ')));
+  const frames = later.slice(top + 1, end < 0 ? undefined : end);
+  return frames.some((line, i) => line === 'runtime/debug.Stack()' || (i > 0 && line.startsWith('panic(')));
 }
 
 /** An ignored signal does not excuse the assertion or panic that raised it. */
-function isIgnored(ending: Ending, patterns: readonly LogPattern[]): boolean {
-  const { how, lines, telling, reason = '' } = ending;
-  const texts = [reason, ...contextOf(ending)];
-  if (!isDeathLine(lines[telling] ?? '')) texts.push(how);
+function isIgnored(report: Report, { how, lines }: Ending, patterns: readonly LogPattern[]): boolean {
+  const { reason = '', own, at = lines.length } = report;
+  const texts = [reason, ...own, ...lines.slice(0, at + 1).slice(-CONTEXT_LINES)];
+  if (!isLine(lines[at], 'death')) texts.push(how);
   return texts.some((text) => matchesAny(patterns, text));
 }
 
-function isDeliberate(ending: Ending): boolean {
-  const { how, lines, telling, reason = '' } = ending;
-  if (isAccident(reason)) return false;
-  if (contextOf(ending).slice(-2).some(isFencingLine)) return true;
-  if (telling >= 0) return soundsDeliberate(reason);
-  return how === 'SIGABRT' && [reason, ...lines.slice(-1)].some(soundsDeliberate);
+export function isDeliberate({ reason, own }: Report, blame = patternsOf('blame')): boolean {
+  return !isLine(reason, 'accident', 'slip') && own.some((text) => matchesAny(blame, text));
 }
 
 /** `(SIGABRT): "Assertion failed"` */
@@ -98,12 +155,12 @@ function signalOf({ signal, code }: UnexpectedExit): string | undefined {
 
 /** Leaves out empty lines and rulers. */
 function linesOf(tail: string): readonly string[] {
-  const lines = stripVTControlCharacters(tail).split('\n');
+  const lines = tail.split('\n');
   return lines.map((line) => line.trimEnd()).filter((line) => /\p{L}/u.test(line));
 }
 
 function withReason(lines: readonly string[], at: number): string {
-  const count = BANNER.test(lines[at] ?? '') ? 2 : 1;
+  const count = isLine(lines[at], 'heading') ? 2 : 1;
   const texts = lines.slice(at, at + count).map((line) => logMessage(line).replace(/:$/, ''));
   const reason = texts.join(': ');
   const place = BAD_ACCESS.test(reason) ? lines.slice(at).map(functionOfFrame).find(Boolean) : undefined;
@@ -111,9 +168,9 @@ function withReason(lines: readonly string[], at: number): string {
 }
 
 /** A signal may come at any time, so an error before it need not be its reason. */
-function lastError(tail: string, lines: readonly string[], how: string): string | undefined {
-  const pattern = FATAL_SIGNALS.includes(how) ? FATAL : ERROR;
-  const line = traceMessage(tail) ?? lines.slice(-CONTEXT_LINES).findLast((text) => pattern.test(text));
+function lastError({ tail, lines, how }: Ending): string | undefined {
+  const kind = FATAL_SIGNALS.includes(how) ? 'lastWords' : 'error';
+  const line = traceMessage(tail) ?? lines.slice(-CONTEXT_LINES).findLast((text) => isLine(text, kind));
   return line === undefined ? undefined : logMessage(line);
 }
 

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { isLine } from '../../src/line-kinds.js';
 import { traceMessage } from '../../src/log-tail.js';
 import { FILES, type RunFolder } from './run-folder.js';
 
@@ -7,7 +8,6 @@ export const CRASH_MARK = 'failed: ';
 
 const CRASH_ENTRY = new RegExp(String.raw`(?:^|(?:^|\n) *\d+\.\d{3} )${CRASH_MARK}(.*)`, 's');
 const MAX_HEADLINE = 600;
-const NAMES_ERROR = /(error|exception|fatal|panic)\b/i;
 
 /** Returns the error that ended a run before it had a verdict. A killed or interrupted run has none. */
 export function readCrash(folder: Pick<RunFolder, 'path'>): string | undefined {
@@ -23,6 +23,6 @@ export function crashHeadline(message: string): string {
   const [first = '', ...quote] = message.trim().split(/\s*\n\s*/);
   const indent = /\n */.exec(message)?.[0] ?? '\n';
   const trace = traceMessage(message.split(indent).slice(1).join('\n'));
-  const cause = trace ?? quote.find((line) => NAMES_ERROR.test(line)) ?? quote.at(-1);
+  const cause = trace ?? quote.find((line) => isLine(line, 'error')) ?? quote.at(-1);
   return (cause === undefined ? first : `${first} ${cause}`).slice(0, MAX_HEADLINE);
 }

@@ -56,7 +56,14 @@ export function storedLogs(dir: string): readonly NodeLog[] {
     }));
 }
 
-/** The same for a simulation that has no folder. */
+/** For how many milliseconds a node has logged nothing. Undefined if its logs are not in the run's folder yet. */
+export function quietMs(dir: string, node: string): number | undefined {
+  const files = logFilesOf(dir).filter((file) => file.node === node);
+  const times = files.flatMap(({ path }) => statSync(join(dir, path), { throwIfNoEntry: false })?.mtimeMs ?? []);
+  return times.length === 0 ? undefined : Date.now() - Math.max(...times);
+}
+
+/** The same as `storedLogs` for a simulation that has no folder. */
 export function logsInMemory() {
   const logs = new Map<string, { text: string[]; bytes: number; readonly sizes: LogSize[] }>();
   return {

@@ -1,6 +1,7 @@
 /** Finds the line of an application's log that says what went wrong. */
 import { stripVTControlCharacters } from 'node:util';
 import { isRecord } from '../history/is-record.js';
+import { isLine } from '../line-kinds.js';
 import { lastOutput } from '../log-tail.js';
 import { hide } from '../secrets/hide.js';
 
@@ -18,24 +19,6 @@ const MAX_LINES = 2000;
 const READ_CHARS = 2000;
 const SHOWN_CHARS = 300;
 
-const EXCEPTION = [
-  // Such as `TypeError: x`, `Error [ERR_X]: x`, `java.sql.SQLException: x`, and `NoMethodError (x)` in Rails.
-  /(?<![\w.])[\w.\\]{0,200}(Error|Exception)( \[\w+\])?:( |$)|(^|[\] ])[A-Z]\w*(Error|Exception) \(/,
-  // The classes of Python and Ruby, whatever their names.
-  /^([a-z_]\w*\.)+[A-Z]\w+(\.\w+)?: |(^|[\] ])([A-Z]\w*::)+[A-Z]\w*(: | \()|:\d+:in .* \([A-Z][\w:]+\)$/,
-  // PHP with Laravel and Symfony, Go, NestJS and Elixir.
-  /\b\w+\.(ERROR|CRITICAL|EMERGENCY): |PHP (Fatal|Parse) error|^panic: |\[Exceptions?Handler\] |^\*\* \(/,
-];
-const ERROR_WORD = /\b(error|fatal|critical|exception|failed|cannot|denied|not found)\b/i;
-const NOISE = [
-  // The frames of a stack trace, and the lines of source in it.
-  /^\s+(at|from|File|raise|throw|except|return) |^(#\d+ |throw |Traceback |During handling |The above exception )/,
-  // A request's status repeats what the client has seen.
-  /Internal Server Error(: \/\S*| in .*)?$|\b(GET|POST|PUT|PATCH|DELETE) \/\S*( HTTP\/[\d.]+)?"? [1-5]\d\d\b/,
-  // Package managers and supervisors only say that the program has ended.
-  /^(npm (ERR!|error) (?!Missing)|error Command failed|\[nodemon\])|ELIFECYCLE|Worker failed to boot|HaltServer/,
-  /Warning\b|\b(WARN|WARNING|DEBUG|STATEMENT)\b|\b(0|no|without) errors?\b|\berror"?[:=] ?(null|nil|false)\b/,
-];
 const MISSING_TABLE = [
   /\b(relation|table|table or view) \S+ (does not|doesn't) exist|\bno such table\b|Could not find table/i,
   /UndefinedTable|ER_NO_SUCH_TABLE|Base table or view not found|Invalid object name|Migrations are pending/,
@@ -59,15 +42,17 @@ const CONTEXT = / \{"(userId|exception)":.*/;
 /** The levels of errors in JSON logs. Those of pino and Bunyan are numbers. */
 const ERROR_LEVEL = /^("(err|fatal|crit)|[56]0$)/i;
 
-const matches = (patterns: readonly RegExp[], line: string): boolean => patterns.some((one) => one.test(line));
+const lacksTable = (line: string): boolean => MISSING_TABLE.some((pattern) => pattern.test(line));
+const isNamed = (line: string): boolean => isLine(line, 'exception') || lacksTable(line);
+const isNoise = (line: string): boolean => isLine(line, 'noise', 'aside', 'link', 'trailer');
 
 /** The last exception in a log, or else the last line that speaks of an error. */
 export function loggedError(log: string): LoggedError | undefined {
   const all = hide(stripVTControlCharacters(log)).split(/\r?\n/).slice(-MAX_LINES);
-  const lines = all.map(plainLine).filter((line) => line.trim() !== '' && !matches(NOISE, line));
+  const lines = all.map(plainLine).filter((line) => line.trim() !== '' && !isNoise(line));
   // An indented line is usually a detail of the one above it.
-  const isDefinite = (line: string): boolean => /^\S/.test(line) && matches([...EXCEPTION, ...MISSING_TABLE], line);
-  const isError = (line: string): boolean => ERROR_WORD.test(line) || matches([...EXCEPTION, ...MISSING_TABLE], line);
+  const isDefinite = (line: string): boolean => /^\S/.test(line) && isNamed(line);
+  const isError = (line: string): boolean => isLine(line, 'error', 'complaint') || isNamed(line);
   const definite = lines.findLastIndex(isDefinite);
   const at = definite >= 0 ? definite : lines.findLastIndex(isError);
   const [line, next = ''] = lines.slice(at).map((text) => text.trim());
@@ -76,7 +61,7 @@ export function loggedError(log: string): LoggedError | undefined {
   return {
     text: text.length > SHOWN_CHARS ? `${text.slice(0, SHOWN_CHARS)}…` : text,
     isDefinite: definite >= 0,
-    ...(matches(MISSING_TABLE, text) && { migration: migrationFor(log) }),
+    ...(lacksTable(text) && { migration: migrationFor(log) }),
   };
 }
 
@@ -134,7 +119,7 @@ export function quoteOfServer(log: string, height: number): string {
 }
 
 /** Whether a line says something of its own. */
-const isMessage = (line: string): boolean => /^\[?\w/.test(line) && !matches([...NOISE, TRAILER], line);
+const isMessage = (line: string): boolean => /^\[?\w/.test(line) && !isNoise(line) && !TRAILER.test(line);
 
 /** The remedy for a table that a private copy lacks. */
 export function hintForEmptyCopy(migration: string, isPrepared: boolean): string {

@@ -50,7 +50,7 @@ export interface ExitNote {
   readonly node: string;
   /** `SIGABRT` or `exit code 1`. */
   readonly how: string;
-  /** Whether it was an assertion, a panic or a fatal signal. A fault may still excuse it. */
+  /** Whether it was an assertion, a stack trace or a fatal signal. A fault may still excuse it. */
   readonly isCrash: boolean;
   /** The first line of its last output that says why. */
   readonly line?: string;

@@ -39,7 +39,7 @@ interface Scene {
 
 export function crashCheckers(plan: StoredPlan): readonly Checker[] {
   if (plan.checksCrashes !== true) return [];
-  const description = 'No node ends with an assertion, a panic or a fatal signal that faultline did not cause.';
+  const description = 'No node ends with an assertion, a stack trace or a fatal signal that faultline did not cause.';
   const check: Checker['check'] = (history) => {
     const exits = history.notes.flatMap(exitIn);
     if (!exits.some(({ isCrash }) => isCrash)) return Promise.resolve(NO_CRASH);

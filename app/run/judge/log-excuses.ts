@@ -1,9 +1,9 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line, or to crash. */
-import { isAccident } from '../../../src/crash-lines.js';
 import { nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
 import type { Operation } from '../../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../../src/history/race-scenes.js';
 import { SpanIndex, type Span } from '../../../src/history/spans.js';
+import { isLine } from '../../../src/line-kinds.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { remembered } from '../../shared/remembered.js';
@@ -23,6 +23,7 @@ export const EXCUSES = {
   stopping: 'while faultline was stopping the node',
   skewed: 'about a clock that a fault had set wrong',
   deliberate: 'by a node that stopped on purpose',
+  survived: 'by a process that may have lived on',
 } as const;
 export type Excuse = keyof typeof EXCUSES;
 
@@ -36,7 +37,6 @@ const COMPLAINT =
 const TORN_WRITE =
   /\b(torn|tail|truncat|incomplete|partial|repair|discard|short \w+|unexpected (eof|end)|last record)/i;
 const ABOUT_TIME = /clock|\bskew|\bdrift|\btime .{0,20}(backward|jump)|SystemTime/i;
-const CRASH = /panic|assert|fatal/i;
 
 /** What the faults of a run did to one node. Times are in nanoseconds, and undefined if it never happened. */
 interface Ordeal {
@@ -87,7 +87,7 @@ export class LogExcuses {
     const mayBeDamaged = mayFollow(damagedAt, time) || mayFollow(this.#infectedAt, time);
     if (mayBeDamaged && COMPLAINT.test(text)) return 'complaint';
     if (mayFollow(taintedAt, time)) return 'tainted';
-    const isAboutRepair = TORN_WRITE.test(text) && !CRASH.test(text);
+    const isAboutRepair = TORN_WRITE.test(text) && !isLine(text, 'grave');
     return isAboutRepair && restarts.any(time) ? 'repair' : undefined;
   }
 
@@ -98,7 +98,7 @@ export class LogExcuses {
     if (mayFollow(this.#infectedAt, time)) return 'infected';
     if (ABOUT_TIME.test(text) && mayFollow(this.#skewedAt, time)) return 'skewed';
     const { removals, shutdowns } = this.#ordealOf(node);
-    if (mayTouch(removals, time) && !isAccident(text)) return 'removed';
+    if (mayTouch(removals, time) && !isLine(text, 'accident')) return 'removed';
     return mayTouch(shutdowns, time) ? 'stopping' : undefined;
   }
 

@@ -141,8 +141,10 @@ function remarkOf(sighting: Sighting): Anomaly {
   const isDoubtful = excuse === 'tainted' || excuse === 'unplaced';
   const message = `${node} logged "${quoteOf(sighting, MAX_QUOTE)}" at ${path}:${line}. ${why}`;
   const what = sighting.isDeath ? 'shows a crash' : 'matches logPatterns';
+  const remark = { kind: 'excused-line', message, ops: [] };
+  if (excuse === 'survived') return { ...remark, brief: `${path}:${line} shows a failure that ${node} has survived.` };
   const brief = `${path}:${line} ${what}, but a fault of that node's disk may explain it.`;
-  return { kind: 'excused-line', message, ops: [], ...(isDoubtful && { brief }) };
+  return isDoubtful ? { ...remark, brief } : remark;
 }
 
 /** Returns the line without its timestamp and passwords. A long one is cut so that the match stays. */

@@ -6,8 +6,9 @@ import type { StoredLogPatterns } from '../../store/schema.js';
 const PIECE_BYTES = 16_384;
 const OVERLAP_BYTES = 512;
 const NEWLINE = 0x0a;
-/** How many earlier lines come with a match. One of them may have a timestamp. */
-const CONTEXT_LINES = 30;
+/** How many lines come with a match: enough for a stack trace before it, and for the top of one after it. */
+const CONTEXT_LINES = 200;
+const LATER_LINES = 20;
 const LEADING_WILDCARD = /^\.\*\??/;
 
 /** A line of a log that matches a pattern, and none of those to ignore. */
@@ -21,6 +22,7 @@ export interface LogMatch {
   /** Whether the pattern is one of faultline's own, and not of the system. */
   readonly isDeath: boolean;
   readonly before: readonly string[];
+  readonly after: string[];
 }
 
 /** A line, or a part of a long one. */
@@ -32,13 +34,17 @@ interface Piece extends Pick<LogMatch, 'line' | 'byte' | 'text'> {
 export async function* matchesIn(log: NodeLog, patterns: StoredLogPatterns): AsyncGenerator<LogMatch> {
   const splitter = new LineSplitter();
   const matcher = new LineMatcher(patterns);
+  const waiting: LogMatch[] = [];
   for await (const chunk of withLastNewline(log.content())) {
     splitter.add(chunk);
     for (let piece = splitter.next(); piece !== undefined; piece = splitter.next()) {
+      for (const { after } of waiting) after.push(piece.text);
+      if (waiting[0]?.after.length === LATER_LINES) yield* waiting.splice(0, 1);
       const match = matcher.match(piece);
-      if (match !== undefined) yield match;
+      if (match !== undefined) waiting.push(match);
     }
   }
+  yield* waiting;
 }
 
 /** Cuts the chunks of a file into lines, and long lines into overlapping pieces. */
@@ -99,7 +105,15 @@ class LineMatcher {
     const { line, byte, text } = piece;
     const pattern = this.#patternFor(piece);
     const isDeath = pattern !== undefined && this.#deaths.includes(pattern);
-    const match = pattern && { line, byte, text, pattern, isDeath, before: this.#recent.slice(-CONTEXT_LINES) };
+    const match = pattern && {
+      line,
+      byte,
+      text,
+      pattern,
+      isDeath,
+      before: this.#recent.slice(-CONTEXT_LINES),
+      after: [],
+    };
     this.#recent.push(text);
     if (this.#recent.length > 2 * CONTEXT_LINES) this.#recent.splice(0, CONTEXT_LINES);
     return match;
@@ -117,7 +131,7 @@ class LineMatcher {
 }
 
 /** A leading `.*` changes nothing, except that the search takes quadratic time. */
-function compiled({ source, flags }: StoredLogPatterns['found'][number]): RegExp {
+export function compiled({ source, flags }: StoredLogPatterns['found'][number]): RegExp {
   return new RegExp(source.replace(LEADING_WILDCARD, ''), flags);
 }
 

@@ -1,5 +1,4 @@
 /** Places the matching lines of a log in the run, and finds their excuses. */
-import { soundsDeliberate } from '../../../src/crash-lines.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { exitNote, phaseStart } from '../../../src/history/notes.js';
 import { SpanIndex } from '../../../src/history/spans.js';
@@ -9,6 +8,7 @@ import { LogTimes } from '../../analysis/log-lines.js';
 import { logMessage } from '../../shared/log-text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
 import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
+import { deathReader, type Death, type DeathReader } from './log-deaths.js';
 import { LogExcuses, type Excuse } from './log-excuses.js';
 import { matchesIn, type LogMatch } from './log-matches.js';
 
@@ -17,6 +17,9 @@ const SEQUEL_NS = 1000 * NS_PER_MS;
 
 /** How far apart the last lines of a program and the note of its exit may be. */
 const EXIT_NS = 5000 * NS_PER_MS;
+
+/** How many lines above a match may have its timestamp. */
+const TIMESTAMP_LINES = 30;
 
 /** When a line was written: the first event after it and its time in nanoseconds, where known. */
 interface Place {
@@ -27,13 +30,14 @@ interface Place {
 const NOWHERE: Place = { event: undefined, time: undefined };
 
 /** A match with its place in the run. */
-export interface Sighting extends Pick<NodeLog, 'node' | 'path'>, Omit<LogMatch, 'before'>, Place {
+export interface Sighting extends Pick<NodeLog, 'node' | 'path'>, Omit<LogMatch, 'before' | 'after'>, Place {
   readonly excuse: Excuse | undefined;
 }
 
 /** What the searches of all logs of a run share. */
 export interface LogSearch {
   readonly patterns: StoredLogPatterns;
+  readonly readDeath: DeathReader;
   readonly excuses: LogExcuses;
   readonly isDeployed: boolean;
   /** The events at which the load began and the run was done. */
@@ -62,6 +66,7 @@ export function logSearchOf(
   const { notes } = history;
   return {
     patterns,
+    readDeath: deathReader(patterns),
     excuses: new LogExcuses(plan, history),
     isDeployed: plan.deployed !== undefined,
     loadEvent: phaseStart(notes, 'load')?.index ?? 0,
@@ -89,6 +94,7 @@ export async function* sightingsIn(log: NodeLog, search: LogSearch): AsyncGenera
   const reader = new LogReader(log, search);
   for await (const match of matchesIn(log, search.patterns)) {
     const sighting = reader.sightingOf(match);
+    if (sighting === undefined) continue;
     if (!sighting.isDeath || !endedProgram(sighting, search)) yield sighting;
   }
 }
@@ -121,13 +127,17 @@ class LogReader {
     this.#wasWatched = firstEvent < search.doneEvent;
   }
 
-  sightingOf({ before, ...match }: LogMatch): Sighting {
+  sightingOf(found: LogMatch): Sighting | undefined {
+    const { line, byte, pattern, isDeath, before } = found;
+    const death = isDeath ? this.#search.readDeath(found) : { text: found.text };
+    if (death === undefined) return undefined;
+    const { text } = death;
     const { node, path } = this.#log;
-    const place = this.#placeOf(match.byte);
-    const excuse = this.#excuseFor(match.text, place) ?? this.#excuseForDeath(match, place);
+    const place = this.#placeOf(byte);
+    const excuse = this.#excuseFor(text, place) ?? (isDeath ? this.#excuseForDeath(death, place) : undefined);
     const needsTimestamp = excuse === undefined && !this.#wasWatched;
-    const time = needsTimestamp ? this.#timestampOf([...before, match.text]) : place.time;
-    return { ...match, node, path, event: place.event, time, excuse };
+    const time = needsTimestamp ? this.#timestampOf([...before.slice(-TIMESTAMP_LINES), found.text]) : place.time;
+    return { line, byte, pattern, isDeath, text, node, path, event: place.event, time, excuse };
   }
 
   /** Advances to the first noted size of the log that includes this byte. */
@@ -156,9 +166,9 @@ class LogReader {
     return excuse ?? (isSequel ? 'complaint' : undefined);
   }
 
-  #excuseForDeath({ text, isDeath }: Omit<LogMatch, 'before'>, { time }: Place): Excuse | undefined {
-    if (!isDeath) return undefined;
-    return soundsDeliberate(text) ? 'deliberate' : this.#search.excuses.excuseForCrash(this.#log.node, text, time);
+  #excuseForDeath({ text, excuse }: Death, { time }: Place): Excuse | undefined {
+    if (excuse === 'deliberate') return excuse;
+    return this.#search.excuses.excuseForCrash(this.#log.node, text, time) ?? excuse;
   }
 
   /** The latest time of some lines, by their timestamps. */

@@ -7,6 +7,7 @@ import type { Operation } from '../../../src/history/op.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
+import { isLine } from '../../../src/line-kinds.js';
 import { traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
@@ -54,9 +55,6 @@ const AT_ONCE_NS = 1000 * NS_PER_MS;
 const MAX_QUOTE = 100;
 /** The folders of an absolute path, if it has at least three. */
 const FOLDERS = /(?<![\w/:.])(\/[^\s/]+){3,}(?=\/)/g;
-const ALARMING = /\b(warn(ing)?|wrn|err(or)?|fatal|panic|crit(ical)?|fail(ed|ure)?|cannot|unable)\b/i;
-const FATAL = /error|fatal|panic/i;
-const ERROR_LEVEL = /\b(ERROR|FATAL|PANIC)\b/;
 /** An unexpected exit with the end of its log: `exit code 1: Error: bad checksum`. */
 const EXIT_WITH_TAIL = /^(.*?): (.*)$/s;
 /** The runner's warning about a node: `not up after healing: n2: no answer`. */
@@ -118,7 +116,7 @@ export function crashOf(nodes: StoredResults['nodes'], name: string): string | u
   if (exit === undefined) return undefined;
   const [, how = '', tail = ''] = EXIT_WITH_TAIL.exec(exit) ?? [];
   const lines = tail.trim().split('\n');
-  const line = traceMessage(tail) ?? lines.findLast((text) => FATAL.test(text)) ?? lines.at(-1);
+  const line = traceMessage(tail) ?? lines.findLast((text) => isLine(text, 'error')) ?? lines.at(-1);
   return line ? `(${how}): "${quoted(logText(line))}"` : `(${how})`;
 }
 
@@ -338,14 +336,14 @@ async function unusualLogs({ readLogs, history, results, to }: Standstill): Prom
 
 function commonestWarning({ dated, undated }: UnusualLogs, { from }: Standstill): Quote | undefined {
   const during = dated.filter(({ time }) => time >= from);
-  const warnings = [...during, ...undated].filter(({ text }) => ALARMING.test(text));
+  const warnings = [...during, ...undated].filter(({ text }) => isLine(text, 'error', 'complaint', 'warning'));
   const groups = groupBy(warnings, (warning) => warning.source + shapeOf(warning));
   return [...groups.values()].sort((a, b) => b.length - a.length)[0]?.at(-1);
 }
 
 function lastError({ dated, sourcesOf }: UnusualLogs, node: string | undefined): Quote | undefined {
   const sources = sourcesOf(node);
-  return dated.findLast(({ source, text }) => sources.includes(source) && ERROR_LEVEL.test(text));
+  return dated.findLast(({ source, text }) => sources.includes(source) && isLine(text, 'errorLevel'));
 }
 
 /** Lines that differ only in numbers count as the same. */

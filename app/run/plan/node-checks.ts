@@ -1,5 +1,5 @@
 /** What a plan stores for the checks that look at the nodes instead of the clients: crashes, logs and terms. */
-import { DEATH_LINES } from '../../../src/crash-lines.js';
+import { patternsOf } from '../../../src/line-kinds.js';
 import { hasOneLeaderPerTerm } from '../../../src/plugin/leaders.js';
 import type { LogPattern } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -27,7 +27,8 @@ export function withCrashCheck(plan: StoredPlan, system: System): StoredPlan {
   const logPatterns = {
     found: plan.logPatterns?.found ?? [],
     ignored: system.ignoredLogPatterns?.map(storedPattern) ?? [],
-    deaths: DEATH_LINES.map(storedPattern),
+    deaths: patternsOf('death', 'childExit', 'threadDeath').map(storedPattern),
+    blame: patternsOf('blame').map(storedPattern),
   };
   return { ...plan, checksCrashes: true, logPatterns };
 }

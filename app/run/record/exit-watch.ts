@@ -1,8 +1,13 @@
+import { joinedPatterns } from '../../../src/plugin/log-patterns.js';
+import { stretched } from '../../../src/time/timeout-factor.js';
 import { describeExit } from '../../shared/exits.js';
+import { quietMs } from '../../store/log-growth.js';
 import type { Recording } from './recording.js';
 
 const POLL_MS = 50;
 const REPORT_MS = 500;
+/** A program that lives this long after a stack trace has handled it. */
+const QUIET_MS = 2000;
 
 /** Makes each unexpected exit from now on an event of the history. */
 export class ExitWatch implements Disposable {
@@ -24,7 +29,7 @@ export class ExitWatch implements Disposable {
     if (signal.aborted) return;
     for (const exit of run.cluster.unexpectedExits().slice(this.#seen)) {
       this.#seen++;
-      const note = describeExit(exit, run.system);
+      const note = describeExit(exit, { ...joinedPatterns(run.system), wasQuiet: this.#wasQuiet(exit.node) });
       recorder.note('monitor', 'exit', note);
       if (note.isCrash) this.#crash.abort(new Error(`${note.node} crashed`));
     }
@@ -39,6 +44,11 @@ export class ExitWatch implements Disposable {
 
   [Symbol.dispose](): void {
     this.#cancel?.();
+  }
+
+  #wasQuiet(node: string): boolean {
+    const { plan, sinks } = this.recording;
+    return plan.world === undefined && (quietMs(sinks.runDir, node) ?? 0) > stretched(QUIET_MS);
   }
 
   #poll(): void {
