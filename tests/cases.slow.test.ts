@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { standIn as minio } from '../clusters/docker/testing/stand-ins/minio.js';
 import { suiteSchema } from '../src/options/suite-schema.js';
 import { run, scratchFolder } from './command.js';
 import { COMPOSE_CASES, textOf } from './doc-commands.js';
@@ -46,4 +47,9 @@ it.each(COMPOSE_CASES)('the case %s has a control, and is in the manual', (name)
     .split('\n')
     .find((line) => line.includes(`/${name}/README.md`));
   expect(row).toContain(options === '' ? '| none |' : `\`${options}\``);
+});
+
+it('builds the MinIO that the tests run', () => {
+  const installed = textOf('examples/cases/minio-abandoned-overwrite/Dockerfile').match(/minio-server\S*/g);
+  expect(installed).toEqual(minio.conda);
 });
