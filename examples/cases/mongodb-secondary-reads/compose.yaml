@@ -1,6 +1,6 @@
 # A replica set of three members. It elects after 2 s instead of 10 s, which only makes a run shorter.
 x-member: &member
-  image: ${MONGO_IMAGE:-mongo:8}
+  image: ${MONGO_IMAGE:-mongo:7}
   command: mongod --replSet rs0 --bind_ip_all
 
 services:
@@ -8,7 +8,7 @@ services:
   mongo2: { <<: *member, volumes: ['mongo2:/data/db'] }
   mongo3: { <<: *member, volumes: ['mongo3:/data/db'] }
   init:
-    image: ${MONGO_IMAGE:-mongo:8}
+    image: ${MONGO_IMAGE:-mongo:7}
     depends_on: [mongo1, mongo2, mongo3]
     command:
       - sh

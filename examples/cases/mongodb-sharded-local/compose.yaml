@@ -1,6 +1,6 @@
 # The smallest sharded cluster: a router, a config server and two shards. The finding needs no replicas and no faults.
 x-mongo: &mongo
-  image: ${MONGO_IMAGE:-mongo:8}
+  image: ${MONGO_IMAGE:-mongo:7}
 
 services:
   router:
