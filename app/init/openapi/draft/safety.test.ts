@@ -159,6 +159,16 @@ describe('the draft', () => {
     expect(await play((await api.draft()).text, api)).toEqual({ carts: ['close'] });
   });
 
+  it('names a withheld field even if later refusals are about another one', async () => {
+    const api = new FakeApi();
+    api.on('POST /loans', ({ body }) => ('remark' in body ? [400, { remark: 'too long' }] : [500]));
+    addCollection(api, '/loans', object({ isbn: { ...STRING, example: '978' }, remark: STRING }, 'isbn'));
+    await expect(api.draft()).rejects.toMatchObject({
+      message: expect.stringContaining('POST /loans (isbn) → 500') as string,
+      hint: expect.stringContaining('--any-value') as string,
+    });
+  });
+
   it('sends no risky operation, and judges by whole words', async () => {
     const api = new FakeApi();
     const risky = [

@@ -1,4 +1,5 @@
 /** Searches for fields and values that the server accepts, guided by its refusals. */
+import type { AppResponse } from '../../../../../src/plugin/app-tests.js';
 import { isList, isObject } from '../../../../deployed/application/serial/variation.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { anyOf, wordsOf } from '../words.js';
@@ -42,7 +43,7 @@ export function firstChoice(all: readonly Field[]): Choice {
   return choiceOf([...required, ...[...names, ...texts].slice(0, 1)]);
 }
 
-/** A required field stays even if all its guesses are withheld, so that its request is refused and not sent without it. */
+/** A required field stays even if all its guesses are withheld, so that its request is not sent without it. */
 export function mayBeChosen({ isRequired, guesses }: Field): boolean {
   return isRequired || guesses.length > 0;
 }
@@ -71,14 +72,17 @@ export async function search<T>(options: Search<T>): Promise<T> {
   throw accepted ?? doubtIn(setbacks, options) ?? setbacks[0] ?? new Setback('cut');
 }
 
-/** Blames the last refusal on the values that were withheld, unless it is about other fields. */
+/** Blames the first and the last refusal on the values that were withheld, unless they are about other fields. */
 function doubtIn(setbacks: readonly Setback[], { fields, starts, focus }: Search<unknown>): Setback | undefined {
-  const response = setbacks.findLast(({ reason }) => reason === 'refused')?.response;
-  if (response === undefined || STATUSES_BESIDE_VALUES.has(response.status)) return undefined;
-  const named = namedIn(response.body, fields);
+  const refusals = setbacks.filter(({ reason }) => reason === 'refused').flatMap(({ response }) => response ?? []);
   const sent = focus === undefined ? starts.flatMap((choice) => [...choice.keys()]) : [focus];
-  const doubts = (named.length > 0 ? named : sent).flatMap(({ withheld }) => withheld);
-  return doubts.length === 0 ? undefined : Setback.inDoubt(doubts, response);
+  const doubtsOf = ({ status, body }: AppResponse): readonly string[] => {
+    if (STATUSES_BESIDE_VALUES.has(status)) return [];
+    const named = namedIn(body, fields);
+    return (named.length > 0 ? named : sent).flatMap(({ withheld }) => withheld);
+  };
+  const blamed = [...refusals.slice(0, 1), ...refusals.slice(-1)].filter((refusal) => doubtsOf(refusal).length > 0);
+  return blamed.length === 0 ? undefined : Setback.inDoubt(blamed.flatMap(doubtsOf), blamed[0]);
 }
 
 /** What to try if the response gives no hint. */
