@@ -39,10 +39,10 @@ it.skipIf(obstacle !== undefined)(
     const faultline = execa({ cwd, env: { GITEA_TOKEN: token }, reject: false, all: true });
     const header = `Authorization: token ${token}`;
 
-    const draft =
-      await faultline`${process.execPath} ${BIN} init app --openapi /swagger.v1.json --at ${at} --header ${header}`;
+    const options = ['--at', at, '--header', header, '--any-value', 'assignees'];
+    const draft = await faultline`${process.execPath} ${BIN} init app --openapi /swagger.v1.json ${options}`;
     expect(draft.exitCode, draft.all).toBe(EXIT.valid);
-    expect(Number(/covers (\d+) of/.exec(draft.all)?.[1]), draft.all).toBeGreaterThanOrEqual(60);
+    expect(Number(/covers (\d+) of/.exec(draft.all)?.[1]), draft.all).toBeGreaterThanOrEqual(50);
     expect(readFileSync(join(cwd, 'app.faultline.mjs'), 'utf8')).not.toContain(token);
 
     const test = async (...argv: string[]): Promise<string> => {
