@@ -6,6 +6,7 @@ import type { CheckOptions, KeyFinding } from './linearizable/judge.js';
 import type { AnyModel } from './linearizable/model.js';
 import { modelOf } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted } from './meaning/index.js';
+import { auditedAsync } from './own-model/audit.js';
 import { beforePrinting, budgetOf, inTime, withDeadline, within } from './shared/budget.js';
 
 /** Longer histories are not checked for weaker promises. */
@@ -26,8 +27,10 @@ export async function checkHistory(
 ): Promise<CheckResult> {
   const chosen = modelOf(model);
   const limits = withDeadline(options);
-  return inTime(limits, () =>
-    interpreted(table, builtInName(chosen), limits, (meant) => checkPlain(meant, fitted(chosen, meant), limits)),
+  return auditedAsync(chosen, limits.initial, (used) =>
+    inTime(limits, () =>
+      interpreted(table, builtInName(used), limits, (meant) => checkPlain(meant, fitted(used, meant), limits)),
+    ),
   );
 }
 

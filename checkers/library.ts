@@ -46,6 +46,7 @@ import {
   type TransactionModel,
 } from './linearizable/models/index.js';
 import { builtInName, fitted, interpreted, interpretedOperations, isDelete } from './meaning/index.js';
+import { audited, auditedAsync } from './own-model/audit.js';
 import { budgetOf, inTime } from './shared/budget.js';
 
 export {
@@ -155,16 +156,20 @@ export async function checkLinearizableParallel(
 ): Promise<LinearizabilityResult> {
   return timed({ history, model }, options, NO_FINDINGS, async (limits) => {
     const { input, chosen } = accepted(history, model);
-    const check = async (table: OpTable): Promise<CheckResult> =>
-      inTime(limits, () => checkInParallel(table, fitted(chosen, table), limits));
-    const result = await interpreted(tableOf(input.operations), builtInName(chosen), limits, check);
+    const result = await auditedAsync(chosen, limits.initial, (used) => {
+      const check = async (table: OpTable): Promise<CheckResult> =>
+        inTime(limits, () => checkInParallel(table, fitted(used, table), limits));
+      return interpreted(tableOf(input.operations), builtInName(used), limits, check);
+    });
     return asked(linearizabilityResult(result, input), input, chosen, limits);
   });
 }
 
 function linearizable(operations: readonly Operation[], model: AnyModel, limits: CheckOptions): CheckResult {
-  const check = (table: OpTable): CheckResult => checkTable(table, fitted(model, table), limits);
-  return interpreted(tableOf(operations), builtInName(model), limits, check);
+  return audited(model, limits.initial, (used) => {
+    const check = (table: OpTable): CheckResult => checkTable(table, fitted(used, table), limits);
+    return interpreted(tableOf(operations), builtInName(used), limits, check);
+  });
 }
 
 function asked<R extends Result>(result: R, { operations }: Accepted, chosen: AnyModel, limits: CheckOptions): R {

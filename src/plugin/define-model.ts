@@ -22,7 +22,8 @@ interface ModelParts<S> {
 export interface ModelByAnswers<S> extends ModelParts<S> {
   /**
    * Returns the next state and the operation's result, or undefined if the operation is impossible in this state. It
-   * must be a pure function and must not modify `state`. If `result` is omitted, the result is not checked.
+   * must be a pure function and must not modify `state`. Leave out `result` for an operation whose result is never
+   * checked. Otherwise give one in every state, with null for "nothing".
    */
   apply(
     state: S,
@@ -56,7 +57,7 @@ export function defineModel<S>(parts: ModelByAnswers<S> | ModelBySteps<S>): Sequ
 }
 
 function stepBy<S>(parts: ModelByAnswers<S>, state: S, { f, argument, result }: ModelOp): S | undefined {
-  const next = parts.apply(state, { f, argument });
+  const next = parts.apply(state, { f, argument }) ?? undefined;
   if (next === undefined || next.result === undefined || result === undefined) return next?.state;
   return canonical(next.result) === canonical(result) ? next.state : undefined;
 }

@@ -1,0 +1,71 @@
+/** Tells whether a `step` that returns false or null means a state, or means that the operation is impossible. */
+import { canonical } from '../../src/index.js';
+import type { ModelOp } from '../linearizable/model.js';
+import { listOf } from '../shared/words.js';
+import { attempt, noIn, THROWN, type Loophole, type No, type Watch } from './watch.js';
+
+/** A result that no operation has. */
+const NONSENSE = '\0no such result';
+
+export function refusalLoophole(watch: Watch): Loophole | undefined {
+  const { model } = watch;
+  const noes = [...watch.noes.keys()].filter((no) => !isState(no, watch));
+  if (noes.length === 0) return undefined;
+  return {
+    step: (state, op) => {
+      const next = model.step(state, op);
+      return noes.some((no) => no === noIn(next)) ? undefined : next;
+    },
+    cause: `the function step of the model ${model.name} returned ${listOf(noes)}, which counts as the next state`,
+    advice:
+      'Return undefined from step if the operation is impossible, and otherwise only the next state. If that is ' +
+      'the state, put it into an object, such as { value }.',
+  };
+}
+
+function isState(no: No, watch: Watch): boolean {
+  // Any list may come to begin with false.
+  if (no === '[false, state]' || isLike(no, watch.initial)) return canRefuse(watch, watch.states);
+  const states = watch.states.filter((state) => !isLike(no, state));
+  if (!canRefuse(watch, states)) return false;
+  // A model may refuse some operations in one way, and some in another.
+  return !punishesWrongResult(no, watch, states) && !dependsOnState(no, watch, states) && canGoOn(no, watch);
+}
+
+/** Whether a state has the same type. */
+function isLike(no: 'false' | 'null', state: unknown): boolean {
+  return no === 'null' ? state === null : typeof state === 'boolean';
+}
+
+/** Whether `step` ever returns undefined. If not, it accepts every history. */
+function canRefuse(watch: Watch, states: readonly unknown[]): boolean {
+  if (watch.hasRefused && states.length === watch.states.length) return true;
+  const bare = Object.keys(watch.model.operations).map((f) => ({ f, argument: null, known: true, result: null }));
+  const probes = [...watch.calls, ...bare].flatMap((op) => [op, withNonsense(op)]);
+  return states.some((state) => probes.some((op) => stepOf(watch, state, op) === undefined));
+}
+
+/** Whether an operation that leads to an ordinary state leads to this value once its result is wrong. */
+function punishesWrongResult(no: No, watch: Watch, states: readonly unknown[]): boolean {
+  const punishes = (state: unknown, op: ModelOp): boolean =>
+    isOrdinary(stepOf(watch, state, op)) && noIn(stepOf(watch, state, withNonsense(op))) === no;
+  return watch.calls.some((op) => states.some((state) => punishes(state, op)));
+}
+
+/** Whether an operation that was not given `false` leads to it from one state, and to an ordinary one from another. */
+function dependsOnState(no: No, watch: Watch, states: readonly unknown[]): boolean {
+  // Null is also what a conditional delete leaves.
+  if (no !== 'false') return false;
+  const calls = (watch.noes.get(no) ?? []).filter(({ argument }) => !canonical(argument).includes('false'));
+  return calls.some((op) => states.some((state) => isOrdinary(stepOf(watch, state, op))));
+}
+
+/** Whether the model can take this value as its state without throwing. */
+function canGoOn(no: No, watch: Watch): boolean {
+  const state = no === 'null' ? null : false;
+  return watch.calls.every((op) => stepOf(watch, state, op) !== THROWN);
+}
+
+const withNonsense = (op: ModelOp): ModelOp => ({ ...op, known: true, result: NONSENSE });
+const stepOf = ({ model }: Watch, state: unknown, op: ModelOp): unknown => attempt(() => model.step(state, op));
+const isOrdinary = (next: unknown): boolean => next !== undefined && next !== THROWN && noIn(next) === undefined;

@@ -1,0 +1,130 @@
+/** Observes what a user's model does during a check, and keeps samples with which it can be probed afterward. */
+import type { ModelByAnswers } from '../../src/index.js';
+import type { AnyModel, ModelOp } from '../linearizable/model.js';
+
+/** What `apply` returns for an operation that is possible. */
+export type Applied = NonNullable<ReturnType<ModelByAnswers<unknown>['apply']>>;
+
+/** A value that many programs return to say no, but that faultline takes for the next state. */
+export type No = 'false' | 'null' | '[false, state]';
+
+const MAX_STATES = 24;
+/** A model may stay in a few states forever, and a key takes long to compute. */
+const MAX_COMPARED_STATES = 1000;
+const MAX_CALLS = 8;
+const FUNCTIONS = ['init', 'key', 'show', 'complaint', 'observes', 'overwrites', 'leadsTo', 'blind', 'representatives'];
+
+/** What `attempt` returns if the model throws. */
+export const THROWN = Symbol('thrown');
+
+/** A probe may give a model what it never expected. */
+export function attempt<T>(probe: () => T): T | typeof THROWN {
+  try {
+    return probe();
+  } catch {
+    return THROWN;
+  }
+}
+
+export function noIn(value: unknown): No | undefined {
+  if (value === false) return 'false';
+  if (value === null) return 'null';
+  return Array.isArray(value) && value.length === 2 && value[0] === false ? '[false, state]' : undefined;
+}
+
+/** A copy of a model with another `step`. The original may be an instance of a class. */
+export function withStep(model: AnyModel, step: AnyModel['step']): AnyModel {
+  const bound = FUNCTIONS.flatMap((name) => {
+    const part: unknown = Reflect.get(model, name);
+    return typeof part === 'function' ? [[name, part.bind(model) as unknown] as const] : [];
+  });
+  const { name, description, operations } = model;
+  return { ...model, name, description, operations, ...Object.fromEntries(bound), step };
+}
+
+export class Watch {
+  readonly model: AnyModel;
+  readonly initial: unknown;
+  /** Some different states, beginning with the initial one. */
+  readonly states: unknown[] = [];
+  /** Whether `step` has ever returned undefined. */
+  hasRefused = false;
+  /** Some operations for which `step` returned each of these. */
+  readonly noes = new Map<No, ModelOp[]>();
+  /** The names of the operations for which `apply` has given a result. */
+  readonly answered = new Set<string>();
+  /** By name, some operations whose answers passed only because `apply` gave no result. */
+  readonly unchecked = new Map<string, ModelOp[]>();
+  readonly #calls = new Map<string, ModelOp[]>();
+  readonly #keys = new Set<unknown>();
+  #compared = 0;
+
+  constructor(model: AnyModel, initial: unknown) {
+    this.model = model;
+    this.initial = model.init(initial);
+    this.#noteState(this.initial);
+  }
+
+  /** Some operations of each name. */
+  get calls(): readonly ModelOp[] {
+    return [...this.#calls.values(), ...this.noes.values()].flat();
+  }
+
+  /** The model to check with. It behaves like the original. */
+  watched(): AnyModel {
+    return withStep(this.model, (state, op) => this.#step(state, op));
+  }
+
+  /** What the model's `apply` returns. Undefined if it has none. */
+  apply(state: unknown, { f, argument }: ModelOp): Applied | undefined {
+    return (this.model as Partial<ModelByAnswers<unknown>>).apply?.(state, { f, argument }) ?? undefined;
+  }
+
+  #step(state: unknown, op: ModelOp): unknown {
+    const next = this.model.step(state, op);
+    keep(this.#calls, op.f, op);
+    if (next === undefined) {
+      this.hasRefused = true;
+      return next;
+    }
+    this.#noteState(next);
+    if ('apply' in this.model) this.#noteResult(state, op);
+    else this.#noteNo(next, op);
+    return next;
+  }
+
+  #noteState(state: unknown): void {
+    if (this.states.length === MAX_STATES || this.#compared++ > MAX_COMPARED_STATES) return;
+    const key = attempt(() => this.model.key(state));
+    if (this.#keys.has(key)) return;
+    this.#keys.add(key);
+    this.states.push(state);
+  }
+
+  #noteResult(state: unknown, op: ModelOp): void {
+    const hasAnswer = (op.result ?? null) !== null;
+    if (!hasAnswer) return;
+    if (this.apply(state, op)?.result === undefined) keep(this.unchecked, op.f, op);
+    else this.answered.add(op.f);
+  }
+
+  #noteNo(next: unknown, op: ModelOp): void {
+    const no = noIn(next);
+    if (no !== undefined) keep(this.noes, no, op);
+  }
+}
+
+function keep<K>(samples: Map<K, ModelOp[]>, name: K, op: ModelOp): void {
+  const kept = samples.get(name);
+  if (kept === undefined) samples.set(name, [op]);
+  else if (kept.length < MAX_CALLS && !kept.includes(op)) kept.push(op);
+}
+
+/** A way in which a model may have let a wrong answer pass. */
+export interface Loophole {
+  /** The model's `step` without it. */
+  readonly step: AnyModel['step'];
+  /** What the model does, and how to repair it. */
+  readonly cause: string;
+  readonly advice: string;
+}
