@@ -12,8 +12,9 @@ import {
   type OpTable,
   type Verdict,
 } from '../src/index.js';
-import { transactionsIn } from '../src/internal.js';
+import { transactionsIn, type Transactions } from '../src/internal.js';
 import { judgeLevel, PROMISES, type Level } from './consistency/index.js';
+import { levelFor } from './isolation/default-level.js';
 import { decideIsolation } from './isolation/decide.js';
 import type { Coverage } from './isolation/decision.js';
 import {
@@ -27,7 +28,13 @@ import { isLevel, spelledPromise, STRICT } from './isolation/names.js';
 import { repeatedError } from './isolation/repeated.js';
 import { isolationResult } from './isolation/result.js';
 import { withTypeSlips } from './isolation/type-slips.js';
-import { acceptHistory, type Accepted, type GivenHistory } from './library/given-history.js';
+import {
+  acceptHistory,
+  acceptTimeless,
+  type Accepted,
+  type GivenHistory,
+  type HistoryCompletion,
+} from './library/given-history.js';
 import { withQuestion } from './library/question.js';
 import { decisionBySearch, NO_LEVELS } from './library/repeated-values.js';
 import { timed } from './library/timed.js';
@@ -66,7 +73,7 @@ export { MAJOR_LEVELS as ISOLATION_LEVELS, type MajorLevel as IsolationLevel } f
 export type { Explained, ExplainedOperation, ExplainedStep } from './linearizable/explanation.js';
 export type { Model, ModelOp, AnyModel } from './linearizable/model.js';
 export { models } from './linearizable/models/index.js';
-export type { GivenHistory, HistoryEvent, HistoryOperation } from './library/given-history.js';
+export type { GivenHistory, HistoryCompletion, HistoryEvent, HistoryOperation } from './library/given-history.js';
 export { Recorder, type Recorded } from './library/recorder.js';
 export type { Coverage, KeyFinding };
 
@@ -110,7 +117,7 @@ export interface LinearizabilityResult extends Result {
 export interface IsolationOptions extends LibraryOptions {
   /** What the keys hold. By default, the steps tell: `append` means lists, and `w` or `write` means registers. */
   readonly model?: TransactionModel | 'rw-register' | AnyModel | undefined;
-  /** The level that `valid` and `anomalies` are about. Defaults to `strict-serializable`. */
+  /** The level that `valid` and `anomalies` are about. Defaults to the strongest that the history can show. */
   readonly promise?: IsolationLevel | undefined;
 }
 
@@ -192,7 +199,10 @@ export function checkPromise(level: Level, history: GivenHistory, options: Libra
 }
 
 function promiseResult(level: Level, history: GivenHistory, limits: CheckOptions): Result {
-  const input = acceptHistory(history, (f) => Object.hasOwn(casRegisterModel.operations, f) || isDelete('register', f));
+  const input = acceptTimeless(
+    history,
+    (f) => Object.hasOwn(casRegisterModel.operations, f) || isDelete('register', f),
+  );
   if (!input.hasProcesses)
     throw new FaultlineError(
       'history-input',
@@ -214,26 +224,38 @@ function promiseResult(level: Level, history: GivenHistory, limits: CheckOptions
  *
  * @example checkIsolation(history, { promise: 'snapshot-isolation' }).anomalies[0]?.brief;
  */
-export function checkIsolation(history: GivenHistory, options: IsolationOptions = {}): IsolationResult {
+export function checkIsolation(
+  history: GivenHistory | readonly HistoryCompletion[],
+  options: IsolationOptions = {},
+): IsolationResult {
   const level = spelledPromise(String(options.promise ?? STRICT));
   if (!isLevel(level)) throw unknown('level', 'isolation level', options.promise, ISOLATION_LEVELS);
-  return timed({ history }, options, NO_LEVELS, (limits) => levelsResult(level, history, options, limits));
+  return timed({ history }, options, NO_LEVELS, (limits) =>
+    levelsResult(options.promise === undefined ? undefined : level, history, options, limits),
+  );
 }
 
 function levelsResult(
-  level: IsolationLevel,
-  history: GivenHistory,
+  promise: IsolationLevel | undefined,
+  history: GivenHistory | readonly HistoryCompletion[],
   options: IsolationOptions,
   limits: CheckOptions,
 ): IsolationResult {
-  const input = acceptHistory(history, (f) => f === 'txn' || Object.hasOwn(registerModel.operations, f));
+  const input = acceptTimeless(history, (f) => f === 'txn' || Object.hasOwn(registerModel.operations, f));
+  const { hasTime = true, hasProcesses } = input;
+  const level = levelFor({ hasTime, strays: hasProcesses ? 0 : input.operations.length }, promise);
   const { model = inferredModel(input.operations, limits.initial) } = options;
   const name = ownName(typeof model === 'string' ? model : String(model?.name));
   if (!isTransactionModel(name)) throw unknown('model', 'model of transactions', name, TRANSACTION_MODELS);
-  const transactions = transactionsIn(input.operations, { hasLists: name === 'list-append', initial: limits.initial });
+  const stepsIn = (operations: readonly Operation[], initial: unknown): Transactions => ({
+    ...transactionsIn(operations, { hasLists: name === 'list-append', initial }),
+    hasTime,
+  });
+  const transactions = stepsIn(input.operations, limits.initial);
   const decision = decideIsolation(transactions, level, budgetOf(limits));
   const judged = (): CheckResult & Pick<IsolationResult, 'levels' | 'coverage'> => {
     if ('repeated' in decision) {
+      if (!hasTime) throw repeatedError(transactions, decision);
       const searched = linearizable(input.operations, modelOf(name), limits);
       if (searched.valid !== true && level !== STRICT) throw repeatedError(transactions, decision);
       return { ...searched, ...decisionBySearch(transactions, searched) };
@@ -247,8 +269,7 @@ function levelsResult(
   const strongest = strongestOf(MAJOR_LEVELS.filter((major) => levels[major] === true));
   const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
   return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
-    const steps = transactionsIn(other, { hasLists: name === 'list-append', initial: how.initial });
-    const again = decideIsolation(steps, level, budgetOf(how), { onlyPromise: true });
+    const again = decideIsolation(stepsIn(other, how.initial), level, budgetOf(how), { onlyPromise: true });
     return 'levels' in again ? again.levels[level] : linearizable(other, modelOf(name), how).valid;
   });
 }

@@ -27,6 +27,7 @@ export { isAddition, isReadStep, isTransaction, stepsOf, expectedValue, writtenV
 export type { SetUse } from './history/unordered.js';
 export type { RecordedHit } from './history/hits.js';
 export { keyedPair } from './history/keyed-pair.js';
+export { argumentOf } from './history/lone-completion.js';
 export * from './history/notes.js';
 export * from './history/objects.js';
 export { firstPosition, OperationList } from './history/operation-list.js';

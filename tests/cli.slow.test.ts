@@ -260,7 +260,7 @@ describe('mistakes end with one clear message, no stack trace, and exit code 254
     ['no type', '{"process":0,"f":"write","value":1}\n', /type/],
     [
       'a completion without an invocation',
-      '{"process":0,"type":"ok","f":"write","value":1}\n',
+      '{"process":0,"type":"ok","f":"write","value":1}\n{"process":0,"type":"invoke","f":"read"}\n',
       /without an invocation/,
     ],
     [

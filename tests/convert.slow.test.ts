@@ -132,7 +132,7 @@ describe('faultline convert', () => {
     ['page.html', '<html>', /page\.html: the file is a web page/],
     [
       'unpaired.edn',
-      '{:process 0, :type :ok, :f :read, :value 3}',
+      '{:process 0, :type :ok, :f :read, :value 3}\n{:process 0, :type :invoke, :f :read}',
       /unpaired\.edn:1:1: process 0 completes read \(ok\) that it did not invoke/,
     ],
   ])('says where %s is malformed, exits 254 and leaves nothing behind', async (name, text, message) => {

@@ -242,9 +242,10 @@ describe('clients that have names', () => {
   });
 
   it('complete what they invoked, like those that have numbers', async () => {
-    expect(
-      (await run(['check', '-', '--model', 'register'], '{"process":"alice","type":"ok","f":"read","value":1}\n')).err,
-    ).toMatch(/event 0: completion of process alice without an invocation/);
+    const excerpt = '{"process":"alice","type":"ok","f":"read","value":1}\n{"process":0,"type":"invoke","f":"read"}\n';
+    expect((await run(['check', '-', '--model', 'register'], excerpt)).err).toMatch(
+      /event 0: completion of process alice without an invocation/,
+    );
   });
 });
 

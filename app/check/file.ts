@@ -198,6 +198,10 @@ async function judgeHistory(
 ): Promise<Judgement> {
   const { table } = history;
   const outcome = await judgeAs(reading, history, limits)
+    .then(async (judgement) => {
+      await assertNoOtherWrite(judgement.result, history, reading, limits);
+      return judgement;
+    })
     .catch(ifLate)
     .catch(async (error: unknown) => {
       throw await advised(error, limits, (advice) => advice.withBetterReading(error, history, reading, limits));
@@ -210,6 +214,19 @@ async function judgeHistory(
   const left = beforePrinting(limits, result.anomalies.length);
   const questioned = await advised(result, left, (advice) => advice.withQuestion(result, history, reading, left));
   return { result: questioned, table, evidence };
+}
+
+/** Throws a usage error if the verdict depends on whether a write sent the value of its invocation or its completion. */
+async function assertNoOtherWrite(
+  result: CheckResult,
+  history: ReadHistory,
+  reading: Reading,
+  limits: TimedLimits,
+): Promise<void> {
+  const { otherWrites = [] } = history.table;
+  if (otherWrites.length === 0 || result.reason?.kind === 'time-limit') return;
+  const { assertIndifferent } = await import('./other-writes.js');
+  await assertIndifferent(result, history, reading, limits);
 }
 
 function warningsAbout(judged: CheckResult, { table, events }: ReadHistory): readonly string[] {

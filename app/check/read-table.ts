@@ -94,7 +94,8 @@ async function parseTable(
   builder.circumstances = row.inFull && new Circumstances();
   await addBatches(history.batches, builder, events, timer);
   const table = step(timer, timer.bytes, 'bytes', () => builder.build());
-  return { table: Object.assign(table, { hasTime: sessions === undefined }), torn: history.torn(), initial };
+  const hasTime = sessions === undefined && table.hasTime !== false;
+  return { table: Object.assign(table, { hasTime }), torn: history.torn(), initial };
 }
 
 async function addBatches(

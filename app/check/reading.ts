@@ -19,7 +19,7 @@ import {
   type JudgeLimits,
   type ModelRow,
 } from '../registry/models.js';
-import { choicesAmong, isDelivery, LINEARIZABLE, promiseName } from '../registry/promises.js';
+import { choicesAmong, isDelivery, isLevel, isTimeless, LINEARIZABLE, promiseName } from '../registry/promises.js';
 import { plural } from '../shared/text.js';
 import type { Mapping } from './map/outcome.js';
 import { unlessClientsLeftOut } from './named-clients.js';
@@ -107,10 +107,26 @@ function assertFits({ name, table }: ReadHistory, reading: Reading, models: read
   if (isBuiltIn) assertOrdered(table, row.name, level, name);
   const usesOwnOperations = level === undefined || isDelivery(level);
   if (usesOwnOperations && row.transactions === undefined) assertOperations(table, row);
+  if (table.hasTime === false) assertNeedsNoTime(name, row, level);
   if (init === undefined) return;
   for (const model of models) assertBegins(init.value, model, row);
   if (row.hasStatements === true && !EMPTY_STATES.includes(jsonOf(init.value)))
     throw usageError(`--init does not apply to the model ${row.name}`, 'Begin the history with an operation init.');
+}
+
+/** Rejects a guarantee that depends on which operation ended before another began. */
+function assertNeedsNoTime(name: string, row: ModelRow, level: string | undefined): void {
+  // The checkers of transactions choose and refuse their levels by themselves.
+  if (row.transactions !== undefined || row.hasStatements === true) return;
+  const timeless = Object.keys(row.promises).filter(isTimeless);
+  // What a bank guarantees follows from an isolation level.
+  const isPossible = level === undefined ? timeless.some(isLevel) : timeless.includes(level);
+  if (isPossible) return;
+  const subject = level === undefined ? `the model ${row.name}` : `--promise ${level}`;
+  const record = 'Record the invocation of each operation too, or the times of its start and end.';
+  const hint =
+    timeless.length === 0 ? record : `${record} Or use a --promise without real time. ${choicesAmong(timeless)}`;
+  throw usageError(`${name} does not record when its operations ran, which ${subject} needs`, hint);
 }
 
 /** Rejects an operation that may have taken effect and that the model lacks. Ignoring it could change the verdict. */

@@ -104,8 +104,8 @@ export class Trials {
     const builder = builderOf(stepsOf(row, init === undefined ? initial : init.value), operations.length);
     builder.circumstances = row.inFull && new Circumstances();
     for (const event of events) builder.add(event);
-    const { hasTime = true, passedOver = [], isOfRun = false, sets = [] } = table;
-    const built = Object.assign(builder.build(), { hasTime, passedOver, isOfRun, sets });
+    const { hasTime = true, passedOver = [], isOfRun = false, sets = [], strays = 0 } = table;
+    const built = Object.assign(builder.build(), { hasTime, passedOver, isOfRun, sets, strays });
     return { ...this.#history, events, table: built };
   }
 }

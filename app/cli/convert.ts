@@ -104,7 +104,8 @@ async function convert(source: string, options: OptionValues<typeof OPTIONS>, co
 
 /** The events of a history. After the last, it says what a map has left out, and throws if that was everything. */
 async function* batchesOf({ batches, mapping }: OpenedInput, context: CliContext): AsyncGenerator<readonly Op[]> {
-  yield* batches;
+  // Invocations that were made up would pass for a record of real time.
+  for await (const batch of batches) yield batch.filter((op: ReadOp) => op.isAssumed !== true);
   if (mapping === undefined) return;
   const { module, mapper } = mapping;
   if (mapper.origins.isAllSkipped) throw usageError(`${module.name} skipped every record`, ALL_SKIPPED_HINT);

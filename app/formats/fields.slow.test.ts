@@ -44,20 +44,9 @@ describe.each(
     ['key', call('read', null, { key: 'b' }, { key: 'a' }), 'completes read of key "a" with key "b"'],
     ['key, after a failure', call('write', 2, { key: 8, type: 'fail' }, { key: 7 }), 'of key 7 with key 8'],
     ['lack of a key', call('write', 2, { key: 'b' }), 'its invocation has no key'],
-    ['value, in doubt', call('write', null, { type: 'info', value: 6 }), 'reports an unknown outcome for 6'],
   ])("refuses a completion that contradicts its invocation's %s", async (_, events, message) => {
     const { code, text } = await check([...WARM, ...events], '--model', 'register');
     expect([code, text]).toEqual([254, expect.stringMatching(new RegExp(`:6:\\d+: process 0 .*${message}`))]);
-  });
-
-  it.each([
-    ['multi-register', 'txn', [['w', 1, 5]], [['w', 1, 6]]],
-    ['list-append', 'txn', [['append', 'x', 'a']], [['append', 'x', 'b']]],
-    ['log', 'send', [['send', 1, 5]], [['send', 2, 5]]],
-  ])('refuses other steps in doubt for %s', async (model, f, asked, value) => {
-    const first = call(f, asked, { type: 'info' });
-    const { code, text } = await check([...first, ...call(f, asked, { type: 'info', value })], '--model', model);
-    expect([code, text]).toEqual([254, expect.stringMatching(/:4:\d+: process 0 invoked/)]);
   });
 
   it.each(['timed-out', ['timeout', 'no answer'], null])('takes %j in doubt for a reason', async (value) => {

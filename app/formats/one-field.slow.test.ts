@@ -20,7 +20,7 @@ type Item = Readonly<Record<string, unknown>>;
 const IGNORED: Readonly<Record<string, (before: Item, after: Item) => boolean>> = {
   '`index`, apart from the order of events': (a, b) => a.index !== b.index,
   'the value of a `fail` event': (a, b) => a.value !== b.value && a.type === 'fail',
-  "the value of an `info` event, unless a write's value differs": (a, b) =>
+  'the value of an `info` event': (a, b) =>
     a.value !== b.value && a.type === 'info' && !(a.f === 'write' && typeof b.value === 'number'),
   'the `result` of an operation that did not succeed': (a, b) => a.result !== b.result && a.type !== 'ok',
   'an operation\'s `error` if it means "no error", such as `false` or `OK`': (a, b) =>
@@ -113,7 +113,12 @@ it.each<[string, (items: Item[]) => string, () => Promise<OpTable>, string[]]>([
     writeFileSync(file, write(items));
     try {
       const table = await read();
-      return JSON.stringify([Array.from(table.f, (_, row) => table.operation(row)), table.ignoredFields, table.notes]);
+      return JSON.stringify([
+        Array.from(table.f, (_, row) => table.operation(row)),
+        table.ignoredFields,
+        table.notes,
+        table.otherWrites?.map(({ value }) => value),
+      ]);
     } catch (error) {
       if (error instanceof FaultlineError && error.exitCode === 254) return 'refused';
       throw error;

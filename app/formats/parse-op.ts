@@ -16,7 +16,7 @@ import {
   wrapperProblem,
   type Fields,
 } from './fields.js';
-import { contradictionOf, type Invoked } from '../../src/history/completions.js';
+import { contradictionOf, discrepancyOf, type Discrepancy, type Invoked } from '../../src/history/completions.js';
 import { END_OF_LINE, parseJson } from '../../src/history/json.js';
 
 /**
@@ -151,11 +151,17 @@ export function assertInOrder(
   throw new OutOfOrder('history-order', position, disorder);
 }
 
-/** Throws FaultlineError `history-line` (usage) if the line contradicts the invocation that it completes. */
-export function assertCompletes(line: OpLine, invoked: Invoked | undefined, place: LinePlace, text: string): void {
-  if (invoked === undefined || line.type === 'invoke') return;
+/** Compares a line with the invocation that it completes. Throws FaultlineError `history-line` (usage). */
+export function compared(
+  line: OpLine,
+  invoked: Invoked | undefined,
+  place: LinePlace,
+  text: string,
+): Discrepancy | undefined {
+  if (invoked === undefined || line.type === 'invoke') return undefined;
   const contradiction = contradictionOf(invoked, line);
-  if (contradiction === undefined) return;
+  const subject = (): string => `${place.file}:${place.line}:${columnOf('value', text)}: process ${line.process}`;
+  if (contradiction === undefined) return discrepancyOf(invoked, line, subject);
   const { field, message, hint } = contradiction;
   throw lineError('history-line', place, columnOf(field, text), `process ${line.process} ${message}`, hint);
 }

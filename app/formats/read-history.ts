@@ -1,5 +1,6 @@
 import { closeSync, constants, createReadStream, openSync, readSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
+import type { Discrepancy } from '../../src/history/completions.js';
 import type { Op, ProcessId } from '../../src/history/op.js';
 import { eachLine, readLines, unreadableError, type Line } from './lines.js';
 import type { SplitKey } from './import/keyed-lines.js';
@@ -7,7 +8,7 @@ import { tornLine } from './json-error.js';
 import { plainText } from './plain-text.js';
 import type { ReadTimer } from './read-timer.js';
 import { EventOrder, type OrderWatch } from './event-order.js';
-import { assertCompletes, assertInOrder, opOf, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
+import { assertInOrder, compared, opOf, parseOpLine, type LinePlace, type OpLine } from './parse-op.js';
 import { mayBeClient, type ReadOp } from '../../src/history/table/index.js';
 
 /** The result of reading a history. */
@@ -144,19 +145,21 @@ class OpReader {
   /** Numbers the event after checking that its own index and time agree with its position. */
   #place(line: OpLine, place: LinePlace, text: string): ReadOp {
     assertInOrder(line, this.#order, place, text);
-    this.#pair(line, place, text);
+    const discrepancy = this.#pair(line, place, text);
     const index = this.#count++;
     if (line.index !== index) this.renumbered = true;
     const bare = opOf(line, index, this.#order.timeFor(line.time));
-    const op = this.#open === undefined || line.ignored === undefined ? bare : { ...bare, ignored: line.ignored };
+    const read = this.#open === undefined || line.ignored === undefined ? bare : { ...bare, ignored: line.ignored };
+    const op = discrepancy === undefined ? read : { ...read, discrepancy };
     return this.splitKey?.(op, place.line) ?? op;
   }
 
-  #pair(line: OpLine, place: LinePlace, text: string): void {
+  #pair(line: OpLine, place: LinePlace, text: string): Discrepancy | undefined {
     const { process } = line;
-    if (this.#open === undefined || !mayBeClient(process)) return;
-    assertCompletes(line, this.#open.get(process), place, text);
+    if (this.#open === undefined || !mayBeClient(process)) return undefined;
+    const discrepancy = compared(line, this.#open.get(process), place, text);
     if (line.type === 'invoke') this.#open.set(process, line);
     else this.#open.delete(process);
+    return discrepancy;
   }
 }

@@ -8,7 +8,7 @@ import {
   usualDelivery,
 } from '../../checkers/delivery/promises.js';
 import { EVENTUAL } from '../../checkers/eventual/promise.js';
-import { implies } from '../../checkers/isolation/levels.js';
+import { implies, needsTime } from '../../checkers/isolation/levels.js';
 import { isLevel, spelledPromise as spelledLevel, STRICT } from '../../checkers/isolation/names.js';
 import { levelName } from '../../checkers/isolation/words.js';
 import { PROMISES, type ModelRow } from '../../checkers/model-table.js';
@@ -45,6 +45,11 @@ export function isDelivery(name: string): boolean {
 /** Whether a promise is about the order in which each client worked. */
 export function isOfSessions(name: string): boolean {
   return Object.hasOwn(REGISTER_PROMISES, name) || ABOUT_SESSIONS.test(name);
+}
+
+/** Whether a promise can be checked without knowing when operations ran. */
+export function isTimeless(name: string): boolean {
+  return isLevel(name) ? !needsTime(name) : Object.hasOwn(REGISTER_PROMISES, name);
 }
 
 /** The strongest promise about reads that registers keep, by the details of a failed check of linearizability. */

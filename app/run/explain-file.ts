@@ -4,6 +4,7 @@ import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
 import { deadlineIn, ifLate, leavingTime, msLeft, until, type Deadline } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
+import type { ReadOp } from '../../src/history/table/index.js';
 import { sessionsOf } from '../formats/formats.js';
 import type { OpenedHistory } from '../formats/import/open-history.js';
 import { answeredBy, isClientOp, type Op, type Operation, type ProcessId } from '../../src/history/op.js';
@@ -124,7 +125,7 @@ async function operationsIn(
   const history = await opening;
   for await (const batch of history.batches) {
     // The order of such a file is not one of time, so bars would mislead.
-    if (sessionsOf(history.format) !== undefined) break;
+    if (sessionsOf(history.format) !== undefined || batch.some((op: ReadOp) => op.isAssumed)) break;
     for (const op of batch.filter(isClientOp)) {
       const invoke = op.type === 'invoke' ? op : open.get(op.process);
       if (op === invoke) open.set(op.process, op);

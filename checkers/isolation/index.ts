@@ -1,4 +1,4 @@
-import { FaultlineError, pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
+import { pairFaults, type FaultlineError, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
 import { ifTimeAllows, transactionsOf, type Transactions } from '../../src/internal.js';
 import { checkHistory } from '../check-history.js';
 import type { CheckOptions } from '../linearizable/judge.js';
@@ -7,9 +7,10 @@ import { withMonitor } from '../linearizable/monitor.js';
 import { withoutLosses } from '../lost/symptoms.js';
 import { budgetOf, inTime, within } from '../shared/budget.js';
 import { detailsByGroup } from './by-group.js';
+import { levelFor } from './default-level.js';
 import { decideIsolation } from './decide.js';
 import { unlessNothingSeen, withRemark } from './evidence.js';
-import { isLocal, needsTime, type IsolationLevel } from './levels.js';
+import { isLocal, type IsolationLevel } from './levels.js';
 import { LEVEL_SENTENCES, STRICT } from './names.js';
 import { repeatedError } from './repeated.js';
 import { isolationResult } from './result.js';
@@ -22,9 +23,6 @@ export interface IsolationOptions {
   /** The state of a register that was never written. Defaults to the context's initial value, or null. */
   readonly init?: unknown;
 }
-
-/** The strongest level that a history without real time can show. */
-const STRICT_WITHOUT_TIME = 'strong-session-serializable';
 
 /** Checks that the transactions of a run keep a level. Only the strict level can be monitored. */
 export function isolation({ model, level, init }: IsolationOptions): Checker {
@@ -87,13 +85,7 @@ async function judged(
   } catch (error) {
     return asTypeSlip(error, model, options);
   }
-  const level = promise ?? (transactions.hasTime ? STRICT : STRICT_WITHOUT_TIME);
-  if (!transactions.hasTime && needsTime(level)) {
-    throw new FaultlineError('bad-option', `--promise ${level}: this format does not record when transactions ran`, {
-      kind: 'usage',
-      hint: `Choose a level without real time. The strongest is ${STRICT_WITHOUT_TIME}.`,
-    });
-  }
+  const level = levelFor(table, promise);
   const decision = decideIsolation(transactions, level, budgetOf(options));
   if ('repeated' in decision) return ifRepeated(repeatedError(transactions, decision), transactions);
   const worded = isolationResult(transactions, decision, level, options.firstFault);

@@ -12,6 +12,7 @@ import {
   type OpType,
   type Operation,
 } from '../../src/index.js';
+import { argumentOf } from '../../src/internal.js';
 
 /** An invocation, or the completion of its process's pending invocation. Events must be listed in real-time order. */
 export interface HistoryEvent {
@@ -61,6 +62,9 @@ export interface HistoryOperation {
 /** An input history, which consists of either events or operations. */
 export type GivenHistory = readonly HistoryEvent[] | readonly HistoryOperation[];
 
+/** How a transaction ended, in a history that has no invocations, and so no real time. */
+export type HistoryCompletion = Omit<HistoryEvent, 'process' | 'f'> & Partial<Pick<HistoryEvent, 'process' | 'f'>>;
+
 /** A validated history. */
 export interface Accepted {
   /** The kind of item in the input array. */
@@ -71,6 +75,8 @@ export interface Accepted {
   at(events: readonly number[]): readonly number[];
   /** Whether the input says which client performed each operation. */
   readonly hasProcesses: boolean;
+  /** False if the order of the operations says nothing about real time. */
+  readonly hasTime?: boolean;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -99,6 +105,31 @@ export function acceptHistory(history: GivenHistory, isOperation: IsOperation): 
   return first !== null && typeof first === 'object' && 'start' in first
     ? acceptOperations(items)
     : acceptEvents(items, isOperation);
+}
+
+/** Like `acceptHistory`, for a check that may do without real time. It also takes a history of completions alone. */
+export function acceptTimeless(
+  history: GivenHistory | readonly HistoryCompletion[],
+  isOperation: IsOperation,
+): Accepted {
+  const items: readonly unknown[] = Array.isArray(history) ? history : [];
+  if (items.length === 0 || !items.every(isCompletion)) return acceptHistory(history as GivenHistory, isOperation);
+  const hasProcesses = items.every(({ process }) => process !== undefined);
+  const completions = items.map((fields, i) => {
+    const f = nameIn({ f: 'txn', ...fields }, `event ${i}`);
+    const isClient = typeof fields.process !== 'string' || isOperation(f);
+    return eventOf({ ...fields, f, ...(isClient && !hasProcesses && { process: i }) }, i);
+  });
+  const events = completions.flatMap(({ error, ...call }) => [
+    { ...call, type: 'invoke', value: argumentOf(call) },
+    { ...call, error },
+  ]);
+  const at = (indexes: readonly number[]): readonly number[] => [...new Set(indexes.map((index) => index >> 1))];
+  return { ...acceptEvents(events, isOperation), at, hasProcesses, hasTime: false };
+}
+
+function isCompletion(item: unknown): item is Fields {
+  return isRecord(item) && !('start' in item) && item['type'] !== 'invoke';
 }
 
 function acceptEvents(items: readonly unknown[], isOperation: IsOperation): Accepted {

@@ -221,8 +221,8 @@ class Expander {
 
   /** At any level, a transaction can see only writes that were sent before it ended. */
   #wasSent({ txn }: Write): boolean {
-    const { invoked, completed } = this.#table;
-    return invoked[txn]! < completed[this.#txn]!;
+    const { invoked, completed, hasTime = true } = this.#table;
+    return !hasTime || invoked[txn]! < completed[this.#txn]!;
   }
 
   #add(row: Row, version: number, mark: Mark): void {
@@ -255,7 +255,7 @@ class Expander {
       events,
       operation: (txn) => table.operation(txn),
       hasLists: false,
-      hasTime: true,
+      hasTime: table.hasTime ?? true,
       firstStep: this.#firstStep,
       isWrite: this.#isWrite.subarray(0, steps),
       key: this.#key.subarray(0, steps),

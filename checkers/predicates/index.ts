@@ -1,11 +1,12 @@
 import { pairFaults, type Checker, type CheckResult, type OpTable } from '../../src/index.js';
 import { detailsByGroup } from '../isolation/by-group.js';
+import { levelFor } from '../isolation/default-level.js';
 import { decideIsolation } from '../isolation/decide.js';
 import type { Decision } from '../isolation/decision.js';
 import { unlessNothingSeen, withRemark } from '../isolation/evidence.js';
 import type { Scene } from '../isolation/explain-scene.js';
 import { isLocal, type IsolationLevel } from '../isolation/levels.js';
-import { LEVEL_SENTENCES, STRICT } from '../isolation/names.js';
+import { LEVEL_SENTENCES } from '../isolation/names.js';
 import { briefOf, isolationResult, type Telling } from '../isolation/result.js';
 import type { CheckOptions } from '../linearizable/judge.js';
 import { withoutLosses } from '../lost/symptoms.js';
@@ -56,7 +57,7 @@ export async function checkPredicates(
   promise: IsolationLevel | undefined,
   options: CheckOptions,
 ): Promise<CheckResult> {
-  const result = inTime(options, () => judged(table, promise ?? STRICT, options));
+  const result = inTime(options, () => judged(table, levelFor(table, promise), options));
   return result.valid === false && promise === undefined ? withRemark(result, 'no --promise was given') : result;
 }
 

@@ -14,11 +14,19 @@ export interface Invoked {
 
 /** `message` follows the name of the process. */
 export interface Contradiction {
-  readonly field: 'f' | 'key' | 'value';
+  readonly field: 'f' | 'key';
   readonly message: string;
   readonly hint: string;
 }
 
+/** Another value than its invocation's, with which a write of unknown outcome completes. */
+export interface Discrepancy {
+  /** The position in the file, the process and both values. */
+  readonly message: string;
+  readonly lacksArgument: boolean;
+}
+
+type Completed = Invoked & { readonly type: OpType; readonly error?: unknown };
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The operations whose argument is what they write. */
@@ -27,13 +35,10 @@ const WRITING_STEPS: readonly unknown[] = ['w', 'write', 'append', 'send'];
 const MIXED_UP = 'Check that the client does not mix up its answers, and that each thread has its own process number.';
 
 /**
- * The checkers take the name and key of an operation from its invocation, and the argument too unless it succeeded.
- * Returns what is wrong if a completion says something else about them.
+ * The checkers take the name and key of an operation from its invocation. Returns what is wrong if a completion says
+ * something else about them.
  */
-export function contradictionOf(
-  invoked: Invoked,
-  { type, f, key, value, error }: Invoked & { readonly type: OpType; readonly error?: unknown },
-): Contradiction | undefined {
+export function contradictionOf(invoked: Invoked, { type, f, key }: Completed): Contradiction | undefined {
   if (f !== invoked.f) {
     return {
       field: 'f',
@@ -41,7 +46,9 @@ export function contradictionOf(
       hint: `Give a completion the same f as its invocation. ${MIXED_UP}`,
     };
   }
-  if (key !== undefined && key !== invoked.key) {
+  // Go writes the zero value of each field of an answer that never came.
+  const isPlaceholder = type !== 'ok' && (key === '' || key === 0);
+  if (key !== undefined && key !== invoked.key && !isPlaceholder) {
     if (invoked.key === undefined) {
       return {
         field: 'key',
@@ -57,12 +64,24 @@ export function contradictionOf(
       };
     }
   }
-  if (type !== 'info' || !writesOther(f, invoked.value, value, error !== undefined)) return undefined;
-  return {
-    field: 'value',
-    message: `invoked ${f} with ${shown(invoked.value)}, but reports an unknown outcome for ${shown(value)}`,
-    hint: 'Put the value that may have been written into the invocation, and the reason into the field error.',
-  };
+  return undefined;
+}
+
+/** The checkers take the argument from the invocation. `subject` gives the position and the process for the message. */
+export function discrepancyOf(invoked: Invoked, completed: Completed, subject: () => string): Discrepancy | undefined {
+  const { type, f, value, error } = completed;
+  if (type !== 'info') return undefined;
+  const argument = invoked.value;
+  if (!writesOther(f, argument, value, error !== undefined)) return undefined;
+  const conflict = `invoked ${f} with ${shown(argument)}, but reports an unknown outcome for ${shown(value)}`;
+  return { message: `${subject()} ${conflict}`, lacksArgument: hasNull(f, argument) };
+}
+
+/** Whether an invocation leaves open what it writes. */
+function hasNull(f: string, argument: unknown): boolean {
+  if (!isList(argument)) return argument === null;
+  if (WRITING.has(f)) return argument.at(-1) === null;
+  return argument.some((step) => isList(step) && WRITING_STEPS.includes(step[0]) && step.at(-1) === null);
 }
 
 function writesOther(f: string, argument: unknown, value: unknown, hasError: boolean): boolean {

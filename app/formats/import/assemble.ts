@@ -1,8 +1,14 @@
-import { contradictionOf, type Invoked } from '../../../src/history/completions.js';
+import { contradictionOf, discrepancyOf, type Invoked } from '../../../src/history/completions.js';
 import { isOperationRecord, type Fields } from '../fields.js';
 import { EventOrder, OutOfOrder, type OrderWatch } from '../event-order.js';
 import type { Key, Op, ProcessId } from '../../../src/history/op.js';
-import { isNamedClient, type IsOperation, type ReadOp, type TableBuilder } from '../../../src/history/table/index.js';
+import {
+  isNamedClient,
+  mayBeClient,
+  type IsOperation,
+  type ReadOp,
+  type TableBuilder,
+} from '../../../src/history/table/index.js';
 import type { LineCount } from '../plain-text.js';
 import type { ReadTimer } from '../read-timer.js';
 import { eventOf } from './event-of.js';
@@ -15,9 +21,6 @@ import { formatError, positionText, type Place } from './text-error.js';
 const UNPAIRED_HINT =
   'Every completion must follow an invocation by the same process. An excerpt cannot be checked, because it lacks ' +
   'the earlier writes.';
-const NO_INVOCATIONS_HINT =
-  'If the file has only completions, put an invocation before each, and choose a --promise that needs no real time, ' +
-  'such as serializable or sequential.';
 
 const LOG_STEPS: readonly unknown[] = ['send', 'poll', 'consume'];
 
@@ -34,6 +37,8 @@ export interface ImportOptions extends OrderWatch {
   readonly keyed?: boolean;
   /** Identifies clients among named processes. Without it, no named process is a client. */
   readonly isOperation?: IsOperation;
+  /** Set if a file without any invocation must be refused. */
+  readonly needsInvocations?: boolean;
   readonly timer?: ReadTimer | undefined;
   /** A reader that counts its lines anyway can spare the front end that work. */
   readonly lines?: LineCount;
@@ -53,7 +58,8 @@ interface SharedTable {
 
 /**
  * Builds a history from a stream of imported events. Events are numbered consecutively in file order, and `fail` and
- * `info` events get their invocation's argument as their value, unless they say what a log answered before the failure.
+ * `info` events get their invocation's argument as their value, unless they say what a log answered before the failure,
+ * or that something else was written. If a file has no invocation at all, its completions are marked `isAlone`.
  *
  * Throws FaultlineError `history-format` (usage) if an index or time contradicts the event's position, a client
  * completes an operation that it did not invoke, contradicts its invocation or has two open at once, or a keyed value
@@ -69,12 +75,21 @@ export class Assembler {
   readonly #open = new Map<ProcessId, Invoked>();
   readonly #nameless: Nameless;
   #hasInvoked = false;
+  /** Whether a named process had an `info` that was taken for a note, but may have been a completion. */
+  #hasDoubtfulNote = false;
+  /** Set if the clients begin with a completion. If an invocation follows after all, the file is an excerpt. */
+  #unpaired: Error | undefined;
 
   constructor(options: ImportOptions, table?: SharedTable) {
     this.#options = options;
     this.#progress = table?.progress ?? { events: 0, order: new EventOrder(options) };
     this.#builder = table?.builder;
     this.#nameless = new Nameless(options.source);
+  }
+
+  /** Whether the clients have had only completions so far. */
+  get lacksInvocations(): boolean {
+    return this.#unpaired !== undefined;
   }
 
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
@@ -97,10 +112,34 @@ export class Assembler {
     const disorder = this.#progress.order.add(process, event.type, event.index, event.time);
     if (disorder !== undefined) throw new OutOfOrder('history-format', positionText(source, event.place), disorder);
     const invoked = this.invocationOf(process);
-    const isClient = typeof process === 'number' || isNamedClient(process, event, invoked !== undefined, isOperation);
-    if (!isClient) return this.#op(event, process, event.key, event.value);
+    if (!this.#isOfClient(process, event, invoked !== undefined)) {
+      this.#hasDoubtfulNote ||= mayBeClient(process) && isOperation(event.f);
+      return this.#op(event, process, event.key, event.value);
+    }
     const split = keyed ? keyedEvent(event, source, invoked, this.#hasInvoked) : event;
-    return event.type === 'invoke' ? this.#invoke(split, process, invoked) : this.#complete(split, process, invoked);
+    if (event.type === 'invoke') return this.#invoke(split, process, invoked);
+    return invoked === undefined ? this.#alone(split, process) : this.#complete(split, process, invoked);
+  }
+
+  #isOfClient(process: ProcessId, event: ForeignEvent, isOpen: boolean): boolean {
+    if (typeof process === 'number') return true;
+    const { isOperation = isNoOperation } = this.#options;
+    if (!this.lacksInvocations) return isNamedClient(process, event, isOpen, isOperation);
+    return mayBeClient(process) && (event.type !== 'info' || isOperation(event.f));
+  }
+
+  get #mayLackInvocations(): boolean {
+    return !this.#hasInvoked && !this.#hasDoubtfulNote && this.#options.needsInvocations !== true;
+  }
+
+  #alone(event: ForeignEvent, process: ProcessId): ReadOp {
+    const { f, type, key, value, place } = event;
+    const isNameless = event.process === undefined;
+    const who = isNameless ? 'an event without a process' : `process ${process}`;
+    const message = `${who} completes ${f} (${type}) that it did not invoke`;
+    this.#unpaired ??= formatError(this.#options.source, place, message, UNPAIRED_HINT);
+    if (!this.#mayLackInvocations) throw this.#unpaired;
+    return { ...this.#op(event, process, key, value), isAlone: true, ...(isNameless && { isStray: true }) };
   }
 
   /** Takes the next index for an event that the caller assembles by itself. */
@@ -115,6 +154,7 @@ export class Assembler {
 
   #invoke(event: ForeignEvent, process: ProcessId, stillOpen: Invoked | undefined): Op {
     const { f, key, value, place } = event;
+    if (this.#unpaired !== undefined) throw this.#unpaired;
     if (stillOpen !== undefined) {
       const message = `process ${process} invokes ${f} while its ${stillOpen.f} is still open`;
       throw formatError(this.#options.source, place, message, 'A process can have only one open operation at a time.');
@@ -124,24 +164,27 @@ export class Assembler {
     return this.#op(event, process, key, value);
   }
 
-  #complete(event: ForeignEvent, process: ProcessId, invoked: Invoked | undefined): Op {
+  #complete(event: ForeignEvent, process: ProcessId, invoked: Invoked): ReadOp {
     const { source } = this.#options;
-    const { f, type, value, place } = event;
-    if (invoked === undefined) {
-      const hint = this.#hasInvoked ? UNPAIRED_HINT : `${UNPAIRED_HINT} ${NO_INVOCATIONS_HINT}`;
-      throw formatError(source, place, `process ${process} completes ${f} (${type}) that it did not invoke`, hint);
-    }
+    const { type, value, place } = event;
     this.#open.delete(process);
     const contradiction = contradictionOf(invoked, event);
     if (contradiction !== undefined)
       throw formatError(source, place, `process ${process} ${contradiction.message}`, contradiction.hint);
+    const discrepancy = discrepancyOf(invoked, event, () => `${positionText(source, place)}: process ${process}`);
+    if (discrepancy !== undefined) return { ...this.#op(event, process, invoked.key, value), discrepancy };
     return this.#op(event, process, invoked.key, type === 'ok' || hasStepsOfLog(event) ? value : invoked.value);
   }
 
   /** Jepsen's older tests of queues record the dequeues of a drain while the drain is open, under the same process. */
   #processOf(event: ForeignEvent): ProcessId {
-    const process = event.process ?? this.#nameless.processOf(event);
+    const process = event.process ?? this.#madeUpProcess(event);
     return event.f === 'dequeue' && this.invocationOf(process)?.f === 'drain' ? `drain-of-${process}` : process;
+  }
+
+  #madeUpProcess(event: ForeignEvent): number {
+    const isAlone = event.type !== 'invoke' && this.#mayLackInvocations;
+    return isAlone ? this.#nameless.unused() : this.#nameless.processOf(event);
   }
 
   #op(event: ForeignEvent, process: ProcessId, key: Key | undefined, value: unknown): ReadOp {

@@ -111,7 +111,10 @@ describe('readJepsenEdn', () => {
     ['{:process 0 :type :invoke :f :read}\n{:type :ok}', 'h.edn:2:1: txn (ok) has no process'],
     ['\n{:process 0}', 'h.edn:2:1: an event without a type'],
     ['{:process 0 :type :done :f :read}', 'h.edn:1:1: "done" is not an event type'],
-    ['{:process 0 :type :ok :f :read}', 'h.edn:1:1: process 0 completes read (ok) that it did not invoke'],
+    [
+      '{:process 0 :type :ok :f :read} {:process 0 :type :invoke :f :read}',
+      'h.edn:1:1: process 0 completes read (ok) that it did not invoke',
+    ],
     ['42', 'h.edn:1:1: expected an event, found 42'],
   ])('locates the error in %j', (text, message) => {
     expect(() => read(text)).toThrow(message);

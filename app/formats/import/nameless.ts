@@ -41,6 +41,11 @@ export class Nameless {
     return event.type === 'invoke' ? this.#invoke(open, event) : this.#complete(open, event);
   }
 
+  /** A process for an operation that has only one event. */
+  unused(): number {
+    return this.#next++;
+  }
+
   #openCalls(f: string): Open {
     let open = this.#open.get(f);
     if (open === undefined) {

@@ -5,6 +5,7 @@ import { blockingChunksOf, chunksOf, sizeOf, type ReadResult } from '../read-his
 import type { ReadTimer } from '../read-timer.js';
 import type { IsOperation } from '../../../src/history/table/index.js';
 import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat, type RecordFormat } from '../formats.js';
+import { hasOnlyCompletions, Invocations } from './invocations.js';
 
 /** Options for `openHistory`. */
 export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
@@ -90,15 +91,15 @@ export async function eventsIn({ format, chunks }: OpenedText, options: OpenOpti
   return { format, batches: await sorted(batches), torn: () => torn };
 }
 
-/** The options for a reader, and a function that puts that reader's events in the order that was asked for. */
+/** The options for a reader, and a function that completes its events and puts them in the order asked for. */
 export function inOrder(options: Omit<OpenOptions, 'format'>) {
   const { name, order, timer } = options;
   const stamps: Stamp[] = [];
   const importOptions = { ...options, source: name, ...(order && { onStamp: (stamp: Stamp) => stamps.push(stamp) }) };
   const sorted = async (batches: OpenedHistory['batches']): Promise<OpenedHistory['batches']> => {
-    if (order === undefined) return batches;
+    if (order === undefined) return new Invocations().in(batches);
     const { reordered } = await import('../reorder.js');
-    return reordered(batches, stamps, order, name, timer);
+    return new Invocations().in(reordered(batches, stamps, order, name, timer));
   };
   return { importOptions, sorted };
 }
@@ -127,5 +128,7 @@ async function detected(
   const sample = head.subarray(0, bytes);
   const isAll = head.length < bytes || bytes >= MAX_SAMPLE_BYTES;
   const format = options.format ?? (isAll ? detectFormat(sample, options.name) : formatIn(sample, options.name, false));
-  return format === undefined ? detected(all, options, 16 * bytes) : { format, all };
+  if (format === undefined) return detected(all, options, 16 * bytes);
+  // The reader of NDJSON needs each event in full.
+  return { format: format === 'ndjson' && hasOnlyCompletions(sample) ? 'json' : format, all };
 }

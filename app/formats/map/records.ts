@@ -1,5 +1,6 @@
 /** Splits a file into records, without interpreting them. */
 import { withExactIntegers } from '../../../src/history/data.js';
+import type { ReadOp } from '../../../src/history/table/index.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { MAP } from '../ascii.js';
 import { formatIn, type HistoryFormat, type RecordFormat } from '../formats.js';
@@ -114,10 +115,16 @@ function* recordsOfLines(lines: readonly Line[], read: (line: Line) => unknown):
 }
 
 async function* jepsenRecords(chunks: Chunks, events: LineEvents, { name, onTorn }: RecordOptions): RecordBatches {
-  yield* lineRecords(chunks, name, ({ text, number, terminated }) =>
-    withExactIntegers(events.read(text, number, terminated)),
-  );
+  yield* lineRecords(chunks, name, ({ text, number, terminated }) => {
+    const op = events.read(text, number, terminated);
+    return op && withExactIntegers(withoutNotes(op));
+  });
   onTorn?.(events.end());
+}
+
+/** What the reader has noted about an event is no field of its record. */
+function withoutNotes({ isAlone: _isAlone, discrepancy: _discrepancy, ...event }: ReadOp): ReadOp {
+  return event;
 }
 
 async function* ednRecords(chunks: Chunks, { name, timer }: RecordOptions): RecordBatches {

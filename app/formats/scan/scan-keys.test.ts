@@ -46,6 +46,7 @@ it.each([
   ['an answer without its key', INVOKED + line('ok', 'write', null)],
   ['a reason in place of the pair', INVOKED + line('info', 'write', ['timeout', 'no answer'])],
   ['a reason in the pair', line('invoke', 'cas', [1, [2, 3]]) + line('fail', 'cas', [1, 'mismatch'])],
+  ['another value in doubt', INVOKED + line('info', 'write', [1, 3])],
   ['a named client', call('write', [1, 2], 'ok', { process: 'alice' })],
   ['a nemesis', call('start', ['n1', 'n2'], 'info', { process: 'nemesis' })],
   ['dequeues within a drain', line('invoke', 'drain', [1, null]) + call('dequeue', [1, 7]) + line('ok', 'drain', null)],
@@ -65,12 +66,6 @@ it.each([
   [INVOKED + line('ok', 'cas', [1, [2, 3]]), 'completes cas, but it invoked write'],
   [INVOKED + line('ok', 'write', [3, 2]), 'completes write of key 1 with key 3'],
   [INVOKED + line('ok', 'write', 2, { key: 1 }), 'its invocation has no key'],
-  [INVOKED + line('info', 'write', [1, 3]), 'invoked write with [1,2], but reports an unknown outcome for [1,3]'],
-  [line('invoke', 'cas', [1, 2, 3]) + line('info', 'cas', [1, 2, 4]), 'invoked cas with [1,2,3]'],
-  [
-    line('invoke', 'cas', [1, 2, 3]) + line('ok', 'cas', [1, [2, 3]]) + INVOKED + line('info', 'write', [1, 3]),
-    'invoked write with [1,2]',
-  ],
 ])('refuses %j as the full reader does', async (mistake, message) => {
   const scanned = await outcomeOf(scannedTable, USUAL + mistake);
   expect(scanned).toContain(message);

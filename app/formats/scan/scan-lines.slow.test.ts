@@ -158,9 +158,8 @@ describe('scanning NDJSON', () => {
   });
 
   it('pairs events as History does', async () => {
-    await expect(scannedTable('{"process":0,"type":"ok","f":"read","value":1}\n')).rejects.toThrow(
-      /event 0: completion of process 0 without an invocation/,
-    );
+    const excerpt = '{"process":0,"type":"ok","f":"read","value":1}\n{"process":0,"type":"invoke","f":"read"}\n';
+    await expect(scannedTable(excerpt)).rejects.toThrow(/event 0: completion of process 0 without an invocation/);
     await expect(
       scannedTable('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"invoke","f":"write","value":2}\n'),
     ).rejects.toThrow(/event 1: process 0 invokes write while its read \(#0\) is still open/);

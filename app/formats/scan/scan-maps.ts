@@ -7,6 +7,7 @@ import { Assembler } from '../import/assemble.js';
 import { EdnReader, plain } from '../import/edn.js';
 import { eventOf } from '../import/event-of.js';
 import type { ForeignEvent } from '../import/foreign-event.js';
+import { Invocations } from '../import/invocations.js';
 import { EdnEvents } from '../import/jepsen-edn.js';
 import { JsonEvents } from '../import/jepsen-json.js';
 import { keyedEvent } from '../import/keyed-event.js';
@@ -52,7 +53,10 @@ export class MapReader implements TableReader {
     this.#assembler = new Assembler(options, { progress: this.#eventScanner, builder });
     const Parser = syntax === 'json' ? JsonEvents : EdnEvents;
     this.#parser = new Parser(options, this.#assembler);
-    this.#pieces = new Pieces(this.#parser, options.source, options.timer, (op) => builder.add(op));
+    const invocations = new Invocations();
+    this.#pieces = new Pieces(this.#parser, options.source, options.timer, (op) => {
+      for (const event of invocations.of(op)) builder.add(event);
+    });
   }
 
   get line(): number {
@@ -98,7 +102,7 @@ export class MapReader implements TableReader {
   #scanner(): EventScanner | OperationScanner | undefined {
     const { operations } = this.#assembler;
     const events = this.#eventScanner;
-    if (this.#parser.isClosed) return undefined;
+    if (this.#parser.isClosed || this.#assembler.lacksInvocations) return undefined;
     if (operations === undefined) return events.events > 0 ? events : undefined;
     if (this.#isKeyed) return undefined;
     return (this.#operationScanner ??= new OperationScanner(operations, events, this.#builder, this.#expectedRows));

@@ -1,12 +1,12 @@
 import { FaultlineError } from '../../errors.js';
-import type { Invoked } from '../completions.js';
+import type { Discrepancy, Invoked } from '../completions.js';
 import { pairingError } from '../pairing.js';
 import { isRunnerNote } from '../notes.js';
 import { type Key, type Op, type OpType, type ProcessId, isClientOp, type Operation } from '../op.js';
 import { doubled } from '../transactions/pairs.js';
 import { placeOfSet, type SetUse } from '../unordered.js';
 import type { Circumstances } from './circumstances.js';
-import { OUTCOME, valueOf, type OpTable } from './op-table.js';
+import { OUTCOME, valueOf, type OpTable, type OtherWrite } from './op-table.js';
 import { NamedClients, type IsOperation } from './named-clients.js';
 import { ProcessSlots } from './process-slots.js';
 import { operationIn } from './rows.js';
@@ -24,8 +24,18 @@ const OUTCOMES: Readonly<Record<Exclude<OpType, 'invoke'>, number>> = {
   info: OUTCOME.info,
 };
 
-/** An event from a file, with the names of its fields that were not read. `isStray` if its process is made up. */
-export type ReadOp = Op & { readonly ignored?: readonly string[]; readonly isStray?: true };
+/** An event from a file. */
+export interface ReadOp extends Op {
+  /** The names of its fields that were not read. */
+  readonly ignored?: readonly string[];
+  /** Set if its process is made up. */
+  readonly isStray?: true;
+  /** Set on the completions of a file without invocations, until the reader has made those up. */
+  readonly isAlone?: true;
+  /** Set on such an invocation. */
+  readonly isAssumed?: true;
+  readonly discrepancy?: Discrepancy;
+}
 
 /** Builds an OpTable from a stream of events, pairing completions with invocations. */
 export class TableBuilder {
@@ -34,6 +44,7 @@ export class TableBuilder {
   readonly keys: (Key | undefined)[] = [];
   readonly #ignoredFields = new Set<string>();
   readonly #sets: SetUse[] = [];
+  readonly #otherWrites: OtherWrite[] = [];
   /** Set it before the first event to keep times, nodes and the events of other processes. */
   circumstances: Circumstances | undefined;
   /** Set it before the first event if the table must give back each value exactly as it was written. */
@@ -45,6 +56,7 @@ export class TableBuilder {
   readonly #slots: ProcessSlots;
   #rows: number;
   #isOfRun = false;
+  #hasTime = true;
   #size = 0;
   #eventCount = 0;
   #f: Uint8Array;
@@ -119,10 +131,12 @@ export class TableBuilder {
       return;
     }
     if (op.isStray === true) this.strays = (this.strays ?? 0) + 1;
+    if (op.isAssumed === true) this.#hasTime = false;
     op.ignored?.forEach((name) => this.ignore(name));
     if (type === 'fail' || type === 'info') {
       const idOf = (text: string | undefined): number => (text === undefined ? -1 : this.values.id(text));
-      this.addPartialResult?.(op.value, this.openRow(process));
+      if (op.discrepancy === undefined) this.addPartialResult?.(op.value, this.openRow(process));
+      else this.#otherWrites.push({ ...op.discrepancy, event: op.index, value: op.value });
       this.complete(op.index, process, OUTCOMES[type], idOf(error?.code), idOf(error?.message));
       return;
     }
@@ -253,6 +267,8 @@ export class TableBuilder {
       isOfRun: this.#isOfRun,
       ignoredFields: [...this.#ignoredFields],
       sets: this.#sets,
+      otherWrites: this.#otherWrites,
+      hasTime: this.#hasTime,
       f: this.#f.subarray(0, size),
       key: this.#key.subarray(0, size),
       process,

@@ -1,3 +1,4 @@
+import type { Discrepancy } from '../completions.js';
 import type { Key, Op, Operation, OpError } from '../op.js';
 import type { SetUse } from '../unordered.js';
 import type { PassedOver } from './named-clients.js';
@@ -46,6 +47,8 @@ export interface OpTable {
   readonly sets?: readonly SetUse[];
   /** The number of operations that belong to no session, because their client is unknown or had another open. */
   readonly strays?: number;
+  /** The writes in a file whose outcome is unknown, and whose completion has another value than their invocation. */
+  readonly otherWrites?: readonly OtherWrite[];
   /** False if the order of events says nothing about real time, as in formats that record only sessions. */
   readonly hasTime?: boolean;
   /** The time of each client event by its index, in nanoseconds. Only if the checker has asked for it. */
@@ -58,6 +61,12 @@ export interface OpTable {
   readonly sentTo?: (row: number) => string | undefined;
   /** Returns a row as an Operation, for display. */
   operation(row: number): Operation;
+}
+
+/** The value of a completion, with the index of that event. */
+export interface OtherWrite extends Discrepancy {
+  readonly event: number;
+  readonly value: unknown;
 }
 
 /** A table with all that a run has recorded. */
