@@ -101,6 +101,8 @@ export interface Result {
   /** One line. */
   readonly summary: string;
   readonly anomalies: readonly LocatedAnomaly[];
+  /** The number of operations that ended as `info`, or never. Missing if the check was interrupted. */
+  readonly unknownOutcomes?: number;
   /** Suggests a change that would make an invalid history valid, such as another initial value. */
   readonly question?: string;
 }
@@ -213,7 +215,7 @@ function promiseResult(level: Level, history: GivenHistory, limits: CheckOptions
     interpretedOperations(operations, 'cas-register', how, (meant) => judgeLevel(level, meant, how));
   const { valid, summary, anomalies } = judge(input.operations, limits);
   const subject = { operations: input.operations, model: 'cas-register', limits };
-  const result = { valid, summary, anomalies: located(anomalies, input) };
+  const result = { valid, summary, anomalies: located(anomalies, input), unknownOutcomes: unknownOutcomesIn(input) };
   return withQuestion(result, subject, (other, _, how) => judge(other, how).valid);
 }
 
@@ -267,7 +269,8 @@ function levelsResult(
   const { valid, summary, anomalies, levels: all, coverage } = judged();
   const levels = Object.fromEntries(MAJOR_LEVELS.map((major) => [major, all[major]])) as IsolationResult['levels'];
   const strongest = strongestOf(MAJOR_LEVELS.filter((major) => levels[major] === true));
-  const whole = { valid, summary, anomalies: located(anomalies, input), levels, strongest, coverage };
+  const unknownOutcomes = unknownOutcomesIn(input);
+  const whole = { valid, summary, anomalies: located(anomalies, input), unknownOutcomes, levels, strongest, coverage };
   return withQuestion(whole, { operations: input.operations, model: name, limits }, (other, _, how) => {
     const again = decideIsolation(stepsIn(other, how.initial), level, budgetOf(how), { onlyPromise: true });
     return 'levels' in again ? again.levels[level] : linearizable(other, modelOf(name), how).valid;
@@ -323,9 +326,14 @@ function linearizabilityResult(
     valid,
     summary,
     anomalies: located(anomalies, input),
+    unknownOutcomes: unknownOutcomesIn(input),
     explained: findings.flatMap(({ explained }) => explained ?? []),
     findings,
   };
+}
+
+function unknownOutcomesIn({ operations }: Accepted): number {
+  return operations.filter(({ completion }) => (completion?.type ?? 'info') === 'info').length;
 }
 
 function located(anomalies: readonly Anomaly[], input: Accepted): readonly LocatedAnomaly[] {

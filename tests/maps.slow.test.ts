@@ -138,3 +138,47 @@ describe('the module', () => {
     expect((await faultline('check', saved(oneWins), ...options)).exitCode).toBe(0);
   });
 });
+
+describe('the statuses in a draft', () => {
+  const HEADER = 'client,method,key,value,start,end,status,error';
+  const reads = Array.from({ length: 1500 }, (_, n) => `2,GET,x,a,${20 + 2 * n},${21 + 2 * n},200,`);
+  const endingWith = (last: string): string => lines(HEADER, '1,PUT,x,a,10,15,204,', ...reads, last);
+  const reviewed = async (text: string): Promise<string> =>
+    draftIn((await check(text)).err).replace(/.*draft = true.*/, '');
+
+  it.each([
+    ['404', '', 2],
+    ['404', 'Request failed', 2],
+    ['404 Not Found', '', 2],
+    ['404', 'no such key', 1],
+    ['NOT_FOUND', '', 1],
+    ['error', 'key not found', 2],
+    ['503', '', 0],
+  ])('include a late %s with the error "%s"', async (status, error, code) => {
+    const text = endingWith(`2,GET,x,,9000,9001,${status},${error}`);
+    const draft = await reviewed(text);
+    expect(draft).toContain(`"${status}": `);
+    expect(await check(text, '--map', saved(draft, 'mjs'))).toMatchObject({ code });
+  });
+
+  it('let no 404 pass in a later file, and count what is unknown', async () => {
+    const map = saved(await reviewed(endingWith('')), 'mjs');
+    expect(await check(endingWith('2,GET,x,,9000,9001,404,'), '--map', map)).toMatchObject({ code: 2 });
+    const timedOut = endingWith('1,PUT,x,b,9000,9001,504,');
+    expect((await check(timedOut, '--map', map)).out).toMatch(/VALID[^]*1 unknown outcome/);
+    expect(JSON.parse((await check(timedOut, '--map', map, '--json')).out)).toMatchObject({ unknownOutcomes: 1 });
+  });
+
+  it('apply to separate requests and responses', async () => {
+    const call = (id: number, op: string, value: string, status: number): object[] => [
+      { id, phase: 'request', op, key: 'x', value },
+      { id, phase: 'response', op, key: 'x', value, status },
+    ];
+    const verdictOf = async (...calls: object[][]): Promise<number> => {
+      const text = lines(...calls.flat().map((record) => JSON.stringify(record)));
+      return (await check(text, '--map', saved(await reviewed(text), 'mjs'))).code;
+    };
+    expect(await verdictOf(call(1, 'get', '', 404), call(2, 'put', 'a', 204), call(3, 'get', 'a', 200))).toBe(0);
+    expect(await verdictOf(call(1, 'put', 'a', 204), call(2, 'get', 'a', 200), call(3, 'get', '', 404))).toBe(2);
+  });
+});

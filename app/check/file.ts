@@ -1,5 +1,5 @@
 import { isUsageError } from '../../src/errors.js';
-import type { OpTable } from '../../src/history/table/index.js';
+import { OUTCOME, type OpTable } from '../../src/history/table/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
@@ -72,8 +72,9 @@ export async function judgeFile(
 
   const { result, table } = judgement;
   const operations = table?.size ?? 0;
-  const json = { source, model: options.model, level, operations, leftOut: leftOutOf(judgement), ms, ...result };
-  return { name: inputName(source), sentence, operations, ms, result, calls: callsOf(judgement, limits), json };
+  const counts = { operations, unknownOutcomes: table === undefined ? 0 : unknownOutcomesIn(table) };
+  const json = { source, model: options.model, level, ...counts, leftOut: leftOutOf(judgement), ms, ...result };
+  return { name: inputName(source), sentence, ...counts, ms, result, calls: callsOf(judgement, limits), json };
 }
 
 async function readAndJudge(
@@ -96,6 +97,12 @@ async function readAndJudge(
     await assertNotMisread(history, reading, options, beforePrinting(limits, result.anomalies.length));
   if (mapping === undefined) return judgement;
   return { ...judgement, result: mappedResult(result, mapping), skipped: mapping.mapper.origins.skipped };
+}
+
+function unknownOutcomesIn({ outcome }: OpTable): number {
+  let count = 0;
+  for (let row = outcome.indexOf(OUTCOME.info); row >= 0; row = outcome.indexOf(OUTCOME.info, row + 1)) count++;
+  return count;
 }
 
 function mayBeMisread({ valid, reason }: CheckResult): boolean {

@@ -13,7 +13,7 @@ import {
 } from '../shared/findings.js';
 import { figuresText } from '../shared/result-answer.js';
 import { clip, clipWords, hang, plural, printable, showCount, wrapMessage } from '../shared/text.js';
-import { fileAnswer, type CheckedFile } from './answer.js';
+import { fileAnswer, unknownOutcomesText, type CheckedFile } from './answer.js';
 import { recordsText } from './map/outcome.js';
 
 export interface CheckLayout extends Layout {
@@ -54,11 +54,12 @@ export function filesText(files: readonly CheckedFile[], layout: CheckLayout): s
   const body = layout.verbose
     ? sorted.map((file) => findingsText(file, layout))
     : [...sorted.slice(0, MAX_FILES).map(row), ...omitted(files.length - MAX_FILES, 'more file'), ''];
-  const extent = groups.flatMap((group) => {
+  const shares = groups.flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];
     return `${showCount(group.length)} of ${plural(files.length, 'file')} ${fileAnswer(first).verdict}`;
   });
+  const extent = [...shares, ...unknownOutcomesText(files.reduce((sum, file) => sum + file.unknownOutcomes, 0))];
   const answer = shortAnswer(worst);
   const advice = answer.advice ?? 'Check this file alone to see its findings.';
   const ending =

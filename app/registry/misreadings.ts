@@ -4,3 +4,4 @@ export { asRenamed, readsOnlyUnwritten } from '../../checkers/misreading/nonsens
 export { hasKey, withKeys, withoutKeys, type Rewrite } from '../../checkers/misreading/rewrites.js';
 export { FOREIGN_MODELS } from '../../checkers/misreading/foreign-models.js';
 export { isChangeName } from '../../checkers/meaning/terms.js';
+export { saysNothingThere } from '../../checkers/meaning/replies.js';

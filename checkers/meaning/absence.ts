@@ -110,11 +110,21 @@ class Survey {
       const role = roles[f[row] as number] as Role;
       if (role.isDelete) this.deletes.push(row);
       if (outcome[row] === OUTCOME.fail) this.#noteFailure(row, role);
+      else if (outcome[row] === OUTCOME.info && role.isRead && !isRun) this.#noteUnknownRead(row, role);
       const readOneValue = role.isRead && outcome[row] === OUTCOME.ok && result2[row] === NO_VALUE;
       if (!readOneValue) continue;
       if (result[row] === nullId) this.readsNull = true;
       else if (words.length > 0 && words.includes(result[row] as number)) this.absences.set(row, 'surely');
     }
+  }
+
+  /** A harness that takes every error for an unknown outcome does so with "no such key" too. */
+  #noteUnknownRead(row: number, role: Role): void {
+    const { names, f } = this.#table;
+    // To say that such an operation took nothing would rule out what the history allows.
+    if (TAKES.includes(names[f[row] as number] as string)) return;
+    this.#noteFailure(row, role);
+    if (this.absences.has(row)) this.absences.set(row, 'maybe');
   }
 
   #noteFailure(row: number, { isCas, canFindNothing }: Role): void {

@@ -24,8 +24,9 @@ const OTHER_THING = [
 ];
 /** The codes of a request that never reached the data. Their messages may quote a failed look-up of the leader. */
 const UNSENT = /open.?failed|not?.?(primary|master|leader|sent)|connect/i;
-/** 20 is Maelstrom's code, `exhausted` a poll of Kafka that timed out, and `unsuccessful` stands for `ok: false`. */
-const MAYBE = /^(20|(http|status)?404|missing|exhausted|nothing|no(message|job)s?|nonode|unsuccessful)$/;
+/** 20 is Maelstrom's code, `exhausted` a poll of Kafka that timed out, and the last two stand for `ok: false`. */
+const MAYBE =
+  /^(20|(http|status)?404(notfound)?|missing|exhausted|nothing|no(message|job)s?|nonode|unsuccessful|false)$/;
 const OUTAGE = /timed?\W*out|unavailable|refused/;
 /** Codes that leave everything to the message. */
 const GENERIC_CODE = /^(err(or)?|exception|fail(ed|ure)?)$/i;

@@ -7,11 +7,11 @@ export interface Census {
   readonly echoes: number;
   readonly nulls: number;
   readonly booleans: number;
-  /** The failures that come with an error. */
+  /** The failures and unknown outcomes that come with an error. */
   readonly errors: number;
 }
 
-/** The ways in which an operation can end. `UNSAID` is an unknown outcome, or a failure without an error. */
+/** The ways in which an operation can end. `UNSAID` is a failure or an unknown outcome without an error. */
 const ECHO = 0;
 const NULL = 1;
 const BOOLEAN = 2;
@@ -43,7 +43,7 @@ function count(table: OpTable, counts: Int32Array, nullId: number, trueId: numbe
   for (let row = 0; row < size; row++) {
     const id = result[row];
     let ending = OTHER;
-    if (outcome[row] !== OUTCOME.ok) ending = outcome[row] === OUTCOME.fail && id !== -1 ? ERROR : UNSAID;
+    if (outcome[row] !== OUTCOME.ok) ending = id === -1 ? UNSAID : ERROR;
     else if (id === argument[row] && result2[row] === argument2[row]) ending = ECHO;
     else if (result2[row] !== -1 || id === -1) ending = OTHER;
     else if (id === nullId) ending = NULL;

@@ -12,14 +12,13 @@ import {
   wordsOf,
   type Path,
 } from './paths.js';
+import { errorCode, isSuccess, statusesIn, typesTable } from './statuses.js';
 
 const MARK = 'export const draft = true; // Delete this line once you have checked each guess below.';
 const MAX_NAMES = 12;
 const MAX_NAME_LENGTH = 80;
 /** The values by which records say that they are invocations. */
 const INVOKES = /^(inv(oke|oked|ocation)?|call|req(uest)?|start|begin)$/i;
-const SUCCEEDS = /^(ok|success|true|done|ret(urn)?|res(p|ponse)?|reply|end|finish|complete|committed|2\d\d)$/i;
-const FAILS = /^(fail|aborted)$/i;
 /** The names that are guessed for operations that the model lacks, in order of preference. */
 const READ_NAMES = { theirs: /^(r|0)$|get|read|load|fetch/i, ours: ['read', 'get'] };
 const WRITE_NAMES = { theirs: /^(w|1)$|put|write|set|store/i, ours: ['write', 'put'] };
@@ -33,8 +32,18 @@ export interface DraftHints {
   readonly value?: Path | undefined;
 }
 
-/** Returns the lines of the module. */
-export function draftOf(records: readonly unknown[], hints: DraftHints): readonly string[] {
+/** The fields of the function's result, and the field of the records that tells how an operation ended. */
+interface Parts {
+  readonly lines: readonly string[];
+  readonly ending?: Path | undefined;
+}
+
+/** Returns the lines of the module. It guesses from the first `records`, but lists the statuses of `all`. */
+export async function draftOf(
+  records: readonly unknown[],
+  all: AsyncIterable<unknown>,
+  hints: DraftHints,
+): Promise<readonly string[]> {
   const [first] = records;
   if (!isObject(first)) return [MARK, ...unnamedDraft(typeof first === 'string')];
   const fields = new Guesses(records);
@@ -43,14 +52,16 @@ export function draftOf(records: readonly unknown[], hints: DraftHints): readonl
   const f = fields.take(/\b(f|op|operation|kind|action|method|verb|cmd|command|fn|func|type|name)$/, areNames);
   const names = fields.distinct(f).map((name) => `${literal(name)}: ${JSON.stringify(nameFor(name, hints))}`);
   const isPlain = records.every(isPlainEvent) && !hints.result && !hints.value;
-  const parts = isPlain ? ['...record,'] : partsOf(fields, phase, hints);
+  const { lines, ending }: Parts = isPlain ? { lines: ['...record,'] } : partsOf(fields, phase, hints);
+  const statuses = ending && [...new Set([...fields.distinct(ending), ...(await statusesIn(all, ending))])];
   const unused = shorten(fields.unused(hints).join(', '), 200);
   return [
     MARK,
     ...(hints.operations === undefined ? [] : [`// The model has the operations ${hints.operations.join(', ')}.`]),
     `const names = { ${names.join(', ')} };`,
+    ...(statuses === undefined ? [] : typesTable(statuses.filter((status) => !isInvocation(status)))),
     'export default (record) => ({',
-    ...parts.map((part) => `  ${part}`),
+    ...lines.map((line) => `  ${line}`),
     f === undefined ? '  f: undefined, // the name of the operation' : `  f: names[${code(f)}] ?? ${code(f)},`,
     '});',
     ...(isPlain || unused === '' ? [] : [`// Unused fields, which may matter: ${unused}`]),
@@ -73,7 +84,7 @@ function unnamedDraft(isLine: boolean): readonly string[] {
   ];
 }
 
-function partsOf(fields: Guesses, phase: Path | undefined, hints: DraftHints): readonly string[] {
+function partsOf(fields: Guesses, phase: Path | undefined, hints: DraftHints): Parts {
   const { code } = fields;
   const times = phase === undefined ? timeParts(fields) : [];
   const client = fields.take(/\b(process|proc|client|thread|worker|session|actor|who|[cpt]id)( id)?$/);
@@ -85,23 +96,23 @@ function partsOf(fields: Guesses, phase: Path | undefined, hints: DraftHints): r
   const value = hints.value ?? fields.take(ARGUMENT_WORDS);
   const result = answer ?? value;
   const ending = outcome ?? phase;
-  const type = ending === undefined ? undefined : typeCode(ending, fields);
-  const shared = [
-    `process: ${code(process)}, // the client`,
-    ...(key === undefined ? [] : [`key: ${code(key)},`]),
-    ...(error === undefined ? [] : [`error: ${code(error)},`]),
-  ];
-  const meaning = "// 'fail': certainly no effect; 'info': unknown";
+  const type = ending && `types[${code(ending)}] ?? 'info'`;
+  const message = error && code(error);
+  const reason = ending === undefined ? message : errorCode(code(ending), message);
+  const shared = [`process: ${code(process)}, // the client`, ...(key === undefined ? [] : [`key: ${code(key)},`])];
   if (phase === undefined) {
     const values = [`value: ${code(value)}, // the argument`, `result: ${code(result)} ?? null, // the answer`];
-    return [...shared, ...values, ...times, ...(type === undefined ? [] : [`type: ${type}, ${meaning}`])];
+    const outcomes = [...(type ? [`type: ${type},`] : []), ...(reason ? [`error: ${reason},`] : [])];
+    return { lines: [...shared, ...values, ...times, ...outcomes], ending };
   }
   const isInvoke = `${code(phase)} === ${JSON.stringify(fields.distinct(phase).find(isInvocation))}`;
-  return [
+  const lines = [
     ...shared,
     `value: ${isInvoke} ? ${code(value)} : ${code(result)}, // the argument, or the answer`,
-    `type: ${isInvoke} ? 'invoke' : ${type}, ${meaning}`,
+    `type: ${isInvoke} ? 'invoke' : ${type},`,
+    `error: ${isInvoke} ? undefined : ${reason},`,
   ];
+  return { lines, ending };
 }
 
 function timeParts(fields: Guesses): readonly string[] {
@@ -122,12 +133,6 @@ function timeParts(fields: Guesses): readonly string[] {
   return [`start: ${time},`, `end: ${time} + ${convert}(${code(duration)}), // Both need the same unit.`];
 }
 
-function typeCode(path: Path, fields: Guesses): string {
-  const known = fields.distinct(path).filter((word) => isSuccess(word) || FAILS.test(word));
-  const types = known.map((word) => `${literal(word)}: '${isSuccess(word) ? 'ok' : 'fail'}'`);
-  return `{ ${types.join(', ')} }[${fields.code(path)}] ?? 'info'`;
-}
-
 function nameFor(name: string, { operations = [] }: DraftHints): string {
   const alike = [READ_NAMES, WRITE_NAMES].find(({ theirs }) => theirs.test(name))?.ours ?? [];
   return [name, name.toLowerCase(), ...alike].find((candidate) => operations.includes(candidate)) ?? name;
@@ -136,7 +141,6 @@ function nameFor(name: string, { operations = [] }: DraftHints): string {
 const literal = (name: string): string => (/^[a-z]\w*$/i.test(name) ? name : JSON.stringify(name));
 const isWord = (text: string): boolean => /^[a-z_-]+$/i.test(text);
 const isInvocation = (text: string): boolean => INVOKES.test(text);
-const isSuccess = (text: string): boolean => SUCCEEDS.test(text);
 const isName = (text: string): boolean => text.length <= MAX_NAME_LENGTH && !isSuccess(text);
 const areNames = (texts: readonly string[]): boolean => texts.length < MAX_NAMES && texts.every(isName);
 const areTimes = (texts: readonly string[]): boolean =>

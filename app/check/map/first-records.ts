@@ -1,4 +1,5 @@
 import { isUsageError } from '../../../src/errors.js';
+import { ifLate } from '../../../src/time/deadline.js';
 import type { RecordFormat } from '../../formats/formats.js';
 import { plainChunks } from '../../formats/import/open-history.js';
 import { openRecords, type RecordOptions } from '../../formats/map/records.js';
@@ -8,6 +9,16 @@ import type { Glimpse } from './glimpse.js';
 export interface FirstRecords {
   readonly format: RecordFormat | undefined;
   readonly records: readonly SourceRecord[];
+}
+
+/** The data of all records, unless the history is damaged or the time runs out before its end. */
+export async function* allRecords(glimpse: Glimpse, options: RecordOptions): AsyncGenerator<unknown> {
+  try {
+    const { records } = await openRecords(plainChunks(glimpse.source(), options).chunks, options);
+    for await (const batch of records) for (const { data } of batch) yield data;
+  } catch (error) {
+    if (!isUsageError(error)) ifLate(error);
+  }
 }
 
 /** Reads at least `count` records, unless the history ends or is damaged before. */

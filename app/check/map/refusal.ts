@@ -5,7 +5,7 @@ import { recordText } from '../../formats/map/mapper.js';
 import type { RecordOptions } from '../../formats/map/records.js';
 import { printable } from '../../shared/text.js';
 import { draftOf, isPlainEvent } from './draft.js';
-import { firstRecords } from './first-records.js';
+import { allRecords, firstRecords } from './first-records.js';
 import type { Glimpse } from './glimpse.js';
 import { Misread } from './misread-error.js';
 
@@ -31,12 +31,13 @@ export async function withDraft(
   if (first === undefined || isBinary) return error;
   const misread = error instanceof Misread ? error.fields : undefined;
   if (!isOfModel && misread === undefined && sample.every(isPlainEvent)) return error;
+  const draft = await draftOf(sample, allRecords(glimpse, options), { operations, ...misread });
   const hint = [
     `${error.hint ?? ''}\n`,
     '  The first record is:',
     `    ${printable(recordText(first))}`,
     '  To say what the records mean, save this draft as map.mjs, correct it, and add --map map.mjs:',
-    ...draftOf(sample, { operations, ...misread }).map((line) => `    ${printable(line)}`),
+    ...draft.map((line) => `    ${printable(line)}`),
     ...(isOfModel ? [`  ${OWN_MODEL}`] : []),
   ];
   return new FaultlineError(error.code, error.message, { kind: 'usage', hint: hint.join('\n'), cause: error });
