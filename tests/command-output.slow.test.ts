@@ -117,7 +117,10 @@ it('doctor starts with what is ready, and lists only what is missing', () => {
 
 describe('check of a file', () => {
   const textOf = (result: CheckResult): string =>
-    fileText({ name: 'h.edn', operations: 9, ms: 1, result }, { columns: 80, color: false, verbose: false });
+    fileText(
+      { name: 'h.edn', operations: 9, unknownOutcomes: 0, ms: 1, result },
+      { columns: 80, color: false, verbose: false },
+    );
 
   it('groups the findings and ends with the answer', async () => {
     const { out } = await run([...CHECK, invalid]);

@@ -19,14 +19,15 @@ import {
 import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { briefOf, simplestFirst } from '../shared/findings.js';
 import { lookUp } from '../shared/suggest.js';
-import { printable } from '../shared/text.js';
+import { plural, printable } from '../shared/text.js';
 import type * as Advice from './advice.js';
 import type { CheckedFile, FileResult } from './answer.js';
-import { formatOf, inputName, unreadResult, warnOfTornLine, withMapOffer } from './history-input.js';
+import { formatOf, inputName, knownOperations, unreadResult, warnOfTornLine, withMapOffer } from './history-input.js';
+import { footprintOf, type Footprint } from './kindred-files.js';
 import { Glimpse } from './map/glimpse.js';
-import { mappedError, mappedResult, mappingWarnings } from './map/outcome.js';
+import { mappedResult, mappingWarnings, placedError, placedResult } from './map/outcome.js';
 import { assertSessions, processWarnings } from './named-clients.js';
-import { ANY_ROW, knownOperations, readTable, type ReadOptions } from './read-table.js';
+import { ANY_ROW, readTable, type ReadOptions } from './read-table.js';
 import { guaranteeOf, judgeAs, type ReadHistory, type Reading } from './reading.js';
 
 /** The options of `check` that control how a file is read and checked. */
@@ -53,7 +54,7 @@ export async function judgeFile(
   limits: TimedLimits,
   context: CliContext,
   prefix = '',
-): Promise<CheckedFile & { readonly json: unknown }> {
+): Promise<CheckedFile & { readonly json: unknown; readonly footprint: Footprint | undefined }> {
   const reading = await statedReading(source, options, limits, context);
   const { row } = reading;
   const replacesBuiltIn = MODELS[row.name] !== undefined && MODELS[row.name] !== row && fileModels[row.name] === row;
@@ -65,7 +66,9 @@ export async function judgeFile(
   const watched = { ...options, glimpse: new Glimpse(source) };
   const judgement = await readAndJudge(reading, source, watched, limits, context, prefix).catch(
     async (error: unknown) => {
-      throw await withMapOffer(error, source, watched, Object.keys(row.operations));
+      // Each file of a joined history has made its own offer.
+      const isOffered = options.joined !== undefined && !(isUsageError(error) && error.code === 'model-operation');
+      throw isOffered ? error : await withMapOffer(error, source, watched, Object.keys(row.operations));
     },
   );
   const ms = Math.round(clock.now() / NS_PER_MS);
@@ -73,8 +76,32 @@ export async function judgeFile(
   const { result, table } = judgement;
   const operations = table?.size ?? 0;
   const counts = { operations, unknownOutcomes: table === undefined ? 0 : unknownOutcomesIn(table) };
-  const json = { source, model: options.model, level, ...counts, leftOut: leftOutOf(judgement), ms, ...result };
-  return { name: inputName(source), sentence, ...counts, ms, result, calls: callsOf(judgement, limits), json };
+  const json = {
+    source,
+    joined: options.joined,
+    model: options.model,
+    level,
+    ...counts,
+    leftOut: leftOutOf(judgement),
+    ms,
+    ...result,
+  };
+  const footprint = table && options.period && footprintOf(source, table, options.period);
+  return {
+    name: nameOf(source, options),
+    footprint,
+    sentence,
+    ...counts,
+    ms,
+    result,
+    calls: callsOf(judgement, limits),
+    json,
+  };
+}
+
+function nameOf(source: string, { joined }: FileOptions): string {
+  if (joined === undefined) return inputName(source);
+  return `${source} joined with ${joined.length === 2 ? joined[1] : plural(joined.length - 1, 'other file')}`;
 }
 
 async function readAndJudge(
@@ -88,14 +115,16 @@ async function readAndJudge(
   const history = await readAs(reading, source, options, context, prefix);
   if (history === undefined) return { result: unreadResult(options.timer) };
   const { mapping } = history;
+  const places = history.places ?? mapping?.mapper.origins;
   const judgement = await judgeHistory(history, reading, limits, context, prefix).catch(async (error: unknown) => {
     if (isUsageError(error)) await assertNotMisread(history, reading, options, limits);
-    throw mapping === undefined ? error : mappedError(error, mapping);
+    throw places === undefined ? error : placedError(error, places);
   });
   const { result } = judgement;
   if (mayBeMisread(result))
     await assertNotMisread(history, reading, options, beforePrinting(limits, result.anomalies.length));
-  if (mapping === undefined) return judgement;
+  if (places === undefined) return judgement;
+  if (mapping === undefined) return { ...judgement, result: placedResult(result, places) };
   return { ...judgement, result: mappedResult(result, mapping), skipped: mapping.mapper.origins.skipped };
 }
 
@@ -116,13 +145,17 @@ async function assertNotMisread(
   options: WatchedOptions,
   limits: TimedLimits,
 ): Promise<void> {
-  const { name, table } = history;
+  const { table } = history;
+  // Of joined files, the first is searched.
+  const name = options.joined?.[0] ?? history.name;
   const hasFixedFields = table.isOfRun === true || table.hasTime === false;
   if (hasFixedFields) return;
   const { assertRightFields } = await import('./map/misread.js');
   const timer = new ReadTimer(limits.deadline);
   const again = { name, timer, isOperation: knownOperations(reading.row), ...formatOf(options) };
-  await assertRightFields(history, reading, { glimpse: options.glimpse, options: again }, limits).catch(ifLate);
+  await assertRightFields({ ...history, name }, reading, { glimpse: options.glimpse, options: again }, limits).catch(
+    ifLate,
+  );
 }
 
 /** Whether the value of `--model` is the path of a module. */
@@ -187,12 +220,19 @@ async function readAs(
     showProgress(context, '');
     return undefined;
   }
-  const { table, torn, initial, mapping } = read;
+  const { table, torn, initial, mapping, places } = read;
   assertSessions(table, level, reading.row.isLog);
   warnOfTornLine(torn, context, prefix);
   for (const warning of mapping === undefined ? [] : mappingWarnings(mapping))
     notice(context, `faultline: ${prefix}${warning}`);
-  return { name: inputName(source), table, events, mapping, initial: options.init === undefined ? initial : undefined };
+  return {
+    name: nameOf(source, options),
+    table,
+    events,
+    mapping,
+    places,
+    initial: options.init === undefined ? initial : undefined,
+  };
 }
 
 /** Checks a history and prints the warnings. A refusal, or a result that may come from wrong options, gets advice. */
@@ -223,7 +263,7 @@ async function judgeHistory(
   return { result: questioned, table, evidence };
 }
 
-/** Throws a usage error if the verdict depends on whether a write sent the value of its invocation or its completion. */
+/** Throws a usage error if the verdict depends on which of its two values a write has sent. */
 async function assertNoOtherWrite(
   result: CheckResult,
   history: ReadHistory,

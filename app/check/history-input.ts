@@ -1,4 +1,5 @@
 import { isUsageError } from '../../src/errors.js';
+import type { IsOperation } from '../../src/history/table/index.js';
 import { flag, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
 import type { CheckResult } from '../../src/plugin/checker.js';
 import { ifLate } from '../../src/time/deadline.js';
@@ -12,7 +13,7 @@ import {
   type RecordFormat,
 } from '../formats/formats.js';
 import { openHistory, type OpenedHistory, type OpenOptions } from '../formats/import/open-history.js';
-import { models } from '../registry/models.js';
+import { models, type ModelRow } from '../registry/models.js';
 import type { ReadResult } from '../formats/read-history.js';
 import type { ReadTimer } from '../formats/read-timer.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
@@ -60,8 +61,13 @@ export function isOperation(f: string): boolean {
   return OPERATIONS.has(f);
 }
 
+/** Recognizes the operations of this model, which may be a plug-in's, and of all built-in ones. */
+export function knownOperations({ operations }: ModelRow): IsOperation {
+  return (f) => Object.hasOwn(operations, f) || isOperation(f);
+}
+
 /** The values of `--format`, `--map`, `--keyed` and `--order`. */
-export interface FormatFlags extends Pick<OrderWatch, 'onDoubt'> {
+export interface FormatFlags extends Pick<OrderWatch, 'onDoubt' | 'period'> {
   readonly format?: string | undefined;
   readonly map?: string | undefined;
   readonly keyed?: boolean | undefined;
@@ -95,6 +101,7 @@ export function inputOf(source: string, flags: FormatFlags, context: CliContext,
     name,
     isOperation: isClientCall,
     onDoubt: flags.onDoubt,
+    period: flags.period,
     timer: flags.timer,
     onChunk: (chunk) => flags.glimpse?.keep(chunk),
     ...formatOf(flags),

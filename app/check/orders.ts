@@ -80,7 +80,7 @@ function unsortableHint(order: Order, { message, hint }: FaultlineError): string
 }
 
 /** Spreading the context would call the getter `signal`, after which Ctrl-C no longer ends the process. */
-function silenced(context: CliContext): CliContext {
+export function silenced(context: CliContext): CliContext {
   return Object.create(context, { err: { value: () => undefined } }) as CliContext;
 }
 

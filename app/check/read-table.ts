@@ -1,6 +1,6 @@
 import type { Op } from '../../src/history/op.js';
 import { Circumstances } from '../../src/history/table/circumstances.js';
-import type { IsOperation, OpTable, TableBuilder } from '../../src/history/table/index.js';
+import type { OpTable, TableBuilder } from '../../src/history/table/index.js';
 import { FORMATS, sessionsOf } from '../formats/formats.js';
 import { eventsIn, openText, type OpenedHistory } from '../formats/import/open-history.js';
 import type { ReadResult } from '../formats/read-history.js';
@@ -9,13 +9,15 @@ import { canScan, expectedRows, scanTable } from '../formats/scan/scan-table.js'
 import { builderOf, type Stepped } from '../formats/scan/stepped.js';
 import type { ModelRow } from '../registry/models.js';
 import type { CliContext } from '../shared/context.js';
-import { assertTimed, inputOf, isOperation, openThrough, type FormatFlags } from './history-input.js';
-import type { Mapping } from './map/outcome.js';
+import { assertTimed, inputOf, knownOperations, openThrough, type FormatFlags } from './history-input.js';
+import type { Mapping, Places } from './map/outcome.js';
 
 /** The options of `check` that control how a file is read. */
 export interface ReadOptions extends FormatFlags {
   readonly init?: { readonly value: unknown } | undefined;
   readonly timer: ReadTimer;
+  /** With `--join`, the paths of all files. */
+  readonly joined?: readonly string[] | undefined;
 }
 
 interface ReadTable {
@@ -24,6 +26,8 @@ interface ReadTable {
   /** For a parsed file, the initial state of `--init`, or else the one that its format prescribes. */
   readonly initial?: unknown;
   readonly mapping?: Mapping | undefined;
+  /** For joined files, where each event comes from. */
+  readonly places?: Places;
 }
 
 /** Reads a history without taking its values apart. */
@@ -47,6 +51,13 @@ export async function readTable(
   context: CliContext,
   events?: Op[],
 ): Promise<ReadTable> {
+  if (options.joined !== undefined) {
+    const { openJoined } = await import('./joined-input.js');
+    const history = await openJoined(options.joined, options, row, context);
+    const { mapping, places, hasTime } = history;
+    const read = await parseTable(history, source, options, row, events);
+    return { ...read, table: Object.assign(read.table, { hasTime }), mapping, places };
+  }
   const isKnown = knownOperations(row);
   const { input, options: opening } = inputOf(source, options, context, isKnown);
   if (options.map !== undefined) {
@@ -117,9 +128,4 @@ async function addBatches(
     step(timer, batch.length, 'events', () => step(timer, batchBytes, 'bytes', add));
     if (batch.length > 0) addedBytes = timer.bytes;
   }
-}
-
-/** Recognizes the operations of this model, which may be a plug-in's, and of all built-in ones. */
-export function knownOperations({ operations }: ModelRow): IsOperation {
-  return (f) => Object.hasOwn(operations, f) || isOperation(f);
 }

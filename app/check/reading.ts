@@ -21,7 +21,7 @@ import {
 } from '../registry/models.js';
 import { choicesAmong, isDelivery, isLevel, isTimeless, LINEARIZABLE, promiseName } from '../registry/promises.js';
 import { plural } from '../shared/text.js';
-import type { Mapping } from './map/outcome.js';
+import type { Mapping, Places } from './map/outcome.js';
 import { unlessClientsLeftOut } from './named-clients.js';
 import { stepsOf } from './read-table.js';
 
@@ -44,6 +44,8 @@ export interface ReadHistory {
   readonly initial?: unknown;
   /** Set if it was read through a map. */
   readonly mapping?: Mapping | undefined;
+  /** Set if it was joined from several files. */
+  readonly places?: Places | undefined;
 }
 
 /** The guarantee to check. `level` is undefined for the model's own. Throws a usage error if the model lacks it. */
@@ -97,7 +99,8 @@ export async function judgeAs(
 }
 
 /** Throws a usage error if the values, the operations or the initial state do not fit the model. */
-function assertFits({ name, table }: ReadHistory, reading: Reading, models: readonly AnyModel[]): void {
+function assertFits(history: ReadHistory, reading: Reading, models: readonly AnyModel[]): void {
+  const { name, table } = history;
   const { row, init } = reading;
   const isRegister = models.some(({ register }) => register !== undefined);
   const hasSteps = stepsOf(row, undefined) !== undefined;
@@ -107,7 +110,7 @@ function assertFits({ name, table }: ReadHistory, reading: Reading, models: read
   if (isBuiltIn) assertOrdered(table, row.name, level, name);
   const usesOwnOperations = level === undefined || isDelivery(level);
   if (usesOwnOperations && row.transactions === undefined) assertOperations(table, row);
-  if (table.hasTime === false) assertNeedsNoTime(name, row, level);
+  if (table.hasTime === false) assertNeedsNoTime(history, row, level);
   if (init === undefined) return;
   for (const model of models) assertBegins(init.value, model, row);
   if (row.hasStatements === true && !EMPTY_STATES.includes(jsonOf(init.value)))
@@ -115,7 +118,7 @@ function assertFits({ name, table }: ReadHistory, reading: Reading, models: read
 }
 
 /** Rejects a guarantee that depends on which operation ended before another began. */
-function assertNeedsNoTime(name: string, row: ModelRow, level: string | undefined): void {
+function assertNeedsNoTime({ name, places }: ReadHistory, row: ModelRow, level: string | undefined): void {
   // The checkers of transactions choose and refuse their levels by themselves.
   if (row.transactions !== undefined || row.hasStatements === true) return;
   const timeless = Object.keys(row.promises).filter(isTimeless);
@@ -123,7 +126,8 @@ function assertNeedsNoTime(name: string, row: ModelRow, level: string | undefine
   const isPossible = level === undefined ? timeless.some(isLevel) : timeless.includes(level);
   if (isPossible) return;
   const subject = level === undefined ? `the model ${row.name}` : `--promise ${level}`;
-  const record = 'Record the invocation of each operation too, or the times of its start and end.';
+  const clock = places === undefined ? '' : ', with times from one clock';
+  const record = `Record both the start and the end of each operation${clock}.`;
   const hint =
     timeless.length === 0 ? record : `${record} Or use a --promise without real time. ${choicesAmong(timeless)}`;
   throw usageError(`${name} does not record when its operations ran, which ${subject} needs`, hint);

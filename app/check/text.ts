@@ -14,7 +14,7 @@ import {
 import { figuresText } from '../shared/result-answer.js';
 import { clip, clipWords, hang, plural, printable, showCount, wrapMessage } from '../shared/text.js';
 import { fileAnswer, unknownOutcomesText, type CheckedFile } from './answer.js';
-import { recordsText } from './map/outcome.js';
+import { recordsText, type PlacedAnomaly } from './map/outcome.js';
 
 export interface CheckLayout extends Layout {
   readonly verbose: boolean;
@@ -154,9 +154,11 @@ function proofOf(anomaly: Anomaly, width: number, limit?: number): readonly stri
   return [...proof, ...hang('    ', recordsSentence(anomaly, limit === undefined ? Infinity : MAX_EVENTS), width)];
 }
 
-function recordsSentence(anomaly: Anomaly, limit: number): string {
+function recordsSentence(anomaly: PlacedAnomaly, limit: number): string {
   const records = recordsText(anomaly, limit);
-  return records === '' ? '' : `In the file, see ${records}.`;
+  if (records === '') return '';
+  const isJoined = anomaly.records?.[0]?.file !== undefined;
+  return `In the ${isJoined ? 'files' : 'file'}, see ${records}.`;
 }
 
 function omitted(count: number, noun: string): readonly string[] {

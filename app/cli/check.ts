@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { parseFlags } from '../shared/load-options.js';
@@ -6,6 +6,7 @@ import { duration, flag, text, usageError, option, type OptionValues, size } fro
 import { EXIT, FaultlineError } from '../../src/errors.js';
 import { parseJson } from '../../src/history/json.js';
 import { deadlineIn } from '../../src/time/deadline.js';
+import { Period } from '../formats/period.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import { printable } from '../shared/text.js';
 import { MODELS, DEFAULT_LIMITS, limitsFor, type TimedLimits } from '../registry/models.js';
@@ -19,15 +20,18 @@ import {
   openThrough,
   orderOption,
   formatOf,
+  type FormatFlags,
 } from '../check/history-input.js';
 import { historiesAt, type HistoryFile } from '../check/history-path.js';
-import { judgeInAnyOrder } from '../check/orders.js';
+import { joinWarning } from '../check/kindred-files.js';
+import { judgeInAnyOrder, silenced } from '../check/orders.js';
 import type { CheckedFile } from '../check/answer.js';
 import { recordRemarks } from '../check/map/outcome.js';
 import { commandWith } from './options.js';
 import { filesText, fileText } from '../check/text.js';
 import { mergeVerdicts } from '../../src/history/op.js';
 import { judgeFile } from '../check/file.js';
+import { ANY_ROW } from '../check/read-table.js';
 
 const OPTIONS = {
   model: option({
@@ -56,6 +60,11 @@ const OPTIONS = {
   map: mapOption,
   keyed: keyedOption,
   order: orderOption,
+  join: option({
+    flag: '--join',
+    help: 'check the files as one history, such as one file for each client; their times must come from one clock',
+    parse: flag,
+  }),
   timeLimit: option({
     flag: '--time-limit <duration>',
     help: 'stop reading and checking a history after this long; the verdict is then "unknown"',
@@ -114,12 +123,30 @@ async function check(
   const history = isRun ? statSync(join(sources[0], 'history.ndjson'), { throwIfNoEntry: false }) : undefined;
   const limits = limitsOf(options, context.uptimeMs?.(), limitsFor(history?.size ?? 0));
   const files = isRun ? [] : sources.flatMap((path) => historiesAt(path, options.format));
-  if (files.length > 1) return checkFiles(files, options, limits, context);
+  if (files.length > 1 && sources.includes('-'))
+    throw usageError('standard input cannot be combined with files', 'Check it separately.');
+  if (files.length > 1 && options.join !== true) return checkFiles(files, options, limits, context);
   if (options.explain !== undefined) explainTarget(options.explain);
   const [file] = files;
-  if (file !== undefined) return checkFile(file, options, limits, context);
+  if (file !== undefined) return checkFile({ ...file, joined: pathsToJoin(files) }, options, limits, context);
   const { checkRun } = await import('../check/stored-run.js');
   return checkRun(sources[0], options, limits, context);
+}
+
+/** A history file, or the first of several that make up one history. */
+interface Source extends HistoryFile {
+  readonly joined?: readonly string[] | undefined;
+  /** Receives its times, if they are compared with those of other files. */
+  readonly period?: Period;
+}
+
+function pathsToJoin(files: readonly HistoryFile[]): readonly string[] | undefined {
+  if (files.length === 1) return undefined;
+  const paths = files.map(({ path }) => path);
+  const real = paths.map((path) => (statSync(path).isFile() ? realpathSync(path) : path));
+  const repeated = paths.find((_, n) => real.indexOf(real[n] as string) < n);
+  if (repeated === undefined) return paths;
+  throw usageError(`--join: ${repeated} is named twice, so its operations would count twice`, 'Name each file once.');
 }
 
 function assertExists(source: string): void {
@@ -142,24 +169,23 @@ export function isStoredRun(source: string): boolean {
 }
 
 /** Returns the verdict of a file, and the options with which it was read. */
-async function judge(
-  history: HistoryFile,
-  asked: CheckOptions,
-  limits: TimedLimits,
-  context: CliContext,
-  prefix?: string,
-) {
+async function judge(history: Source, asked: CheckOptions, limits: TimedLimits, context: CliContext, prefix?: string) {
   const options = flagsFor(history, asked, context);
   const details = options.json === true || options.explain !== undefined;
-  const { order = options.order, ...file } = await judgeInAnyOrder(history.path, context, (trialContext, flags) => {
+  const { path, joined, period } = history;
+  const judgeWith = (trialContext: CliContext, flags: FormatFlags) => {
     const timer = new ReadTimer(limits.deadline, options.timeLimit === undefined);
-    return judgeFile(history.path, { ...options, ...flags, timer }, { ...limits, details }, trialContext, prefix);
-  });
+    const reading = { ...options, ...flags, joined, period, timer };
+    return judgeFile(path, reading, { ...limits, details }, trialContext, prefix);
+  };
+  // Joined files have no order of lines that their times could contradict.
+  if (joined !== undefined) return { file: await judgeWith(context, {}), format: formatOf(options) };
+  const { order = options.order, ...file } = await judgeInAnyOrder(path, context, judgeWith);
   return { file, format: formatOf({ ...options, order }) };
 }
 
 async function checkFile(
-  source: HistoryFile,
+  source: Source,
   options: CheckOptions,
   limits: TimedLimits,
   context: CliContext,
@@ -169,7 +195,12 @@ async function checkFile(
   const deadline = beforePage(explain, end);
   const keptMs = end.at - deadline.at;
   const { file, format } = await judge(source, options, { ...limits, deadline }, context);
-  const reopen = (timer: ReadTimer) => openThrough(options.map, source.path, { name: source.path, ...format, timer });
+  const reopen = async (timer: ReadTimer) => {
+    if (source.joined === undefined)
+      return openThrough(options.map, source.path, { name: source.path, ...format, timer });
+    const { openJoined } = await import('../check/joined-input.js');
+    return openJoined(source.joined, { ...format, map: options.map, timer }, ANY_ROW, silenced(context));
+  };
   const history = source.path === '-' ? undefined : reopen;
   try {
     // Waiting for a pipe may have moved the deadline.
@@ -199,19 +230,21 @@ async function checkFiles(
   context: CliContext,
 ): Promise<number> {
   const { explain, json = false, verbose = false } = options;
-  if (explain !== undefined) throw usageError('--explain takes one history', 'Check the files one at a time.');
-  if (sources.some(({ path }) => path === '-'))
-    throw usageError('standard input cannot be combined with files', 'Check it separately.');
+  if (explain !== undefined)
+    throw usageError('--explain takes one history', 'Check the files one at a time, or add --join.');
   const files = [];
   for (const [i, source] of sources.entries()) {
     try {
       const fileLimits = i === 0 ? limits : limitsOf(options);
-      files.push((await judge(source, options, fileLimits, context, `${printable(source.path)}: `)).file);
+      const watched = { ...source, period: new Period() };
+      files.push((await judge(watched, options, fileLimits, context, `${printable(source.path)}: `)).file);
     } catch (error) {
       notice(context, `faultline: stopped at ${printable(source.path)}`);
       throw error;
     }
   }
+  const warning = joinWarning(files.flatMap(({ footprint }) => footprint ?? []));
+  if (warning !== undefined) notice(context, `faultline: ${warning}`);
   const documents = files.map((file) => file.json);
   context.out(json ? `${JSON.stringify(documents, null, 2)}\n` : filesText(files, { ...outLayout(context), verbose }));
   return exitCodeOf(files);

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../src/errors.js';
 import type { OpType, ProcessId } from '../../src/history/op.js';
 import { shortened } from './import/text-error.js';
+import type { Period } from './period.js';
 
 /**
  * Threads read the clock before they log an event, so timestamps can go back slightly in a sound history. The tolerance
@@ -31,6 +32,8 @@ export interface OrderWatch {
   readonly onStamp?: ((stamp: Stamp) => void) | undefined;
   /** Called when an end and a beginning have changed places, even by so little that it is tolerated. */
   readonly onDoubt?: (() => void) | undefined;
+  /** Learns when the history happened. */
+  readonly period?: Period | undefined;
 }
 
 /** An index or time that contradicts earlier events. */
@@ -114,6 +117,7 @@ export class EventOrder {
       this.#endOffset = offset;
       this.#endBegan = lacksStart ? time : began;
     }
+    this.#watch.period?.add(time);
     this.#time = time;
     return time;
   }
@@ -141,6 +145,7 @@ export class EventOrder {
 
   /** Returns the time to record for the last added event: its own, or one nanosecond after the previous event. */
   timeFor(time: number | undefined): number {
+    if (time !== undefined) this.#watch.period?.add(Number(time));
     this.#time = time ?? this.#time + 1;
     return this.#time;
   }

@@ -125,7 +125,8 @@ async function operationsIn(
   const history = await opening;
   for await (const batch of history.batches) {
     // The order of such a file is not one of time, so bars would mislead.
-    if (sessionsOf(history.format) !== undefined || batch.some((op: ReadOp) => op.isAssumed)) break;
+    if (sessionsOf(history.format) !== undefined || history.hasTime === false) break;
+    if (batch.some((op: ReadOp) => op.isAssumed)) break;
     for (const op of batch.filter(isClientOp)) {
       const invoke = op.type === 'invoke' ? op : open.get(op.process);
       if (op === invoke) open.set(op.process, op);

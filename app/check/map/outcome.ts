@@ -2,25 +2,37 @@
 import { FaultlineError, isUsageError } from '../../../src/errors.js';
 import type { Anomaly, UnknownReason } from '../../../src/plugin/checker.js';
 import type { Place } from '../../formats/import/text-error.js';
-import type { Mapper } from '../../formats/map/mapper.js';
 import type { Origins } from '../../formats/map/origins.js';
 import { eventsNamed, simplestFirst } from '../../shared/findings.js';
 import { andList, plural, printable, showCount } from '../../shared/text.js';
 import type { FileResult } from '../answer.js';
 import type { MapModule } from './load.js';
 
+/** The place of a record. It has a line if it went through a map, and a file if several were joined. */
+interface RecordPlace extends Partial<Place> {
+  readonly file?: string;
+  readonly output?: number;
+}
+
+/** Knows the record from which each event was made. */
+export interface Places {
+  readonly placeOfEvent: (event: number) => RecordPlace | undefined;
+}
+
 /** How a history was read. */
 export interface Mapping {
   readonly module: MapModule;
-  readonly mapper: Mapper;
+  readonly mapper: {
+    readonly origins: Places & Pick<Origins, 'records' | 'skipped' | 'isAllSkipped'>;
+    readonly lacksKeys: boolean;
+  };
 }
 
-/** The place in the file of the record from which an event was made. */
-interface EventRecord extends Place {
+interface EventRecord extends RecordPlace {
   readonly event: number;
 }
 
-/** A finding, with the records of its events if they went through a map. */
+/** A finding, with the records of its events if they went through a map or were joined. */
 export type PlacedAnomaly = Anomaly & { readonly records?: readonly EventRecord[] };
 
 export const ALL_SKIPPED_HINT = 'Check the conditions in its function, and that it has a return statement.';
@@ -52,6 +64,11 @@ export function mappedResult(result: FileResult, { module, mapper: { origins } }
       advice: 'Compare them with your records, then delete the line that exports draft.',
     });
   }
+  return placedResult(result, origins);
+}
+
+/** Adds the places of records to a result. */
+export function placedResult(result: FileResult, origins: Places): FileResult {
   const anomalies = result.anomalies.map((anomaly) => ({ ...anomaly, records: recordsOf(anomaly, origins) }));
   const { reason } = result;
   if (reason === undefined) return { ...result, anomalies };
@@ -64,7 +81,7 @@ function withheld(why: Required<Pick<UnknownReason, 'brief' | 'message' | 'advic
   return { valid: 'unknown', summary: why.message, anomalies: [], reason: { kind: 'too-little-evidence', ...why } };
 }
 
-function recordsOf(anomaly: Anomaly, origins: Origins): readonly EventRecord[] {
+function recordsOf(anomaly: Anomaly, origins: Places): readonly EventRecord[] {
   const events = [...new Set(eventsNamed(anomaly))].sort((a, b) => a - b);
   return events.flatMap((event) => {
     const place = origins.placeOfEvent(event);
@@ -92,18 +109,19 @@ export function recordRemarks({ anomalies }: FileResult): readonly string[] {
   return records === '' ? [] : [`The simplest finding is at ${records}`];
 }
 
-function placeText({ line, column }: Place): string {
-  return column === undefined ? `line ${line}` : `line ${line} column ${column}`;
+function placeText({ file, line, column }: RecordPlace): string {
+  const parts = [file && printable(file), line && `line ${line}`, column && `column ${column}`];
+  return parts.filter(Boolean).join(' ');
 }
 
 /** Adds the lines of records to the refusal of an event. Returns any other error as it is. */
-export function mappedError(error: unknown, { mapper }: Mapping): unknown {
+export function placedError(error: unknown, origins: Places): unknown {
   if (!isUsageError(error)) return error;
-  const message = withLines(error.message, mapper.origins);
+  const message = withLines(error.message, origins);
   return new FaultlineError(error.code, message, { kind: 'usage', hint: error.hint, cause: error });
 }
 
-function withLines(text: string, origins: Origins): string {
+function withLines(text: string, origins: Places): string {
   return text.replace(NAMED_EVENTS, (words, first: string, second: string | undefined) => {
     const places = [first, second ?? first].flatMap((event) => origins.placeOfEvent(Number(event)) ?? []);
     return places.length === 0 ? words : `${words} (${andList([...new Set(places.map(placeText))])})`;

@@ -94,9 +94,9 @@ export class Assembler {
 
   /** Reads the fields of a map. Whole operations may come in any order, so their events follow at the `end`. */
   read(fields: Fields, place: Place): Op | undefined {
-    const { source, isOperation } = this.#options;
+    const { source, isOperation, period } = this.#options;
     const isFirst = this.#progress.events === 0 && this.operations === undefined;
-    if (isFirst && isOperationRecord(fields)) this.operations = new Operations(source, isOperation);
+    if (isFirst && isOperationRecord(fields)) this.operations = new Operations(source, isOperation, period);
     if (this.operations === undefined) return this.add(eventOf(fields, source, place));
     this.operations.add(fields, place);
     return undefined;

@@ -53,6 +53,19 @@ export class Calls {
     this.#content[row] = content;
   }
 
+  /** The clients, the first start, and the last start or end. */
+  summary(): { readonly clients: readonly ProcessId[]; readonly first: number; readonly last: number } {
+    let first = Infinity;
+    let last = -Infinity;
+    for (let row = 0; row < this.#size; row++) {
+      const start = this.#start[row] as number;
+      const end = this.#end[row] as number;
+      first = Math.min(first, start);
+      last = Math.max(last, end === Infinity ? start : end);
+    }
+    return { clients: this.#clients, first, last };
+  }
+
   /** Call it once, after the last `add`. Equal times prove no order, so such calls overlap. */
   *moments(): Generator<Moment> {
     const start = this.#start.subarray(0, this.#size);
@@ -134,6 +147,8 @@ class Processes {
 
 /** The time from which the others count, so that nanoseconds since 1970 stay exact. */
 export class Origin {
+  /** As the file has it. */
+  readonly exact: number;
   readonly #time: number;
   readonly #whole: number | bigint | undefined;
   readonly #asBigint: bigint;
@@ -142,6 +157,7 @@ export class Origin {
 
   /** `time` may be an ExactNumber. */
   constructor(time: number) {
+    this.exact = time;
     this.#time = Number(time);
     this.#whole = wholeNumber(time);
     this.#asBigint = BigInt(this.#whole ?? 0);

@@ -8,7 +8,7 @@ export type SplitKey = (op: ReadOp, line: number) => ReadOp;
 /** Does what `--keyed` asks for with NDJSON. A `builder` must get each event before the next one is split. */
 export function keySplitter(options: ImportOptions, builder?: TableBuilder): SplitKey {
   // The reader has already checked the order.
-  const inAnyOrder = { ...options, onStamp: () => undefined, needsInvocations: true };
+  const inAnyOrder = { ...options, onStamp: () => undefined, period: undefined, needsInvocations: true };
   const table = builder && { builder, progress: { events: 0, order: new EventOrder(inAnyOrder) } };
   const assembler = new Assembler(inAnyOrder, table);
   return (op, line) => {

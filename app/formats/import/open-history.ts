@@ -8,7 +8,7 @@ import { detectFormat, formatIn, FORMATS, SAMPLE_BYTES, type HistoryFormat, type
 import { hasOnlyCompletions, Invocations } from './invocations.js';
 
 /** Options for `openHistory`. */
-export interface OpenOptions extends Pick<OrderWatch, 'onDoubt'> {
+export interface OpenOptions extends OrderWatch {
   /** The name of the history in messages. */
   readonly name: string;
   /** Detected from the first bytes by default. */
@@ -41,6 +41,8 @@ export interface OpenedText {
 /** A history that is being read. */
 export interface OpenedHistory {
   readonly format: RecordFormat;
+  /** False if the order of its events is made up, although its format could record one. */
+  readonly hasTime?: boolean;
   /** Batches of events, in order. Iteration throws a usage error on malformed input. */
   readonly batches: AsyncIterable<readonly Op[]>;
   /** Returns the last line if it was truncated. Call it after reading all batches. */

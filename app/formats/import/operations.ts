@@ -17,6 +17,7 @@ import {
   type Fields,
 } from '../fields.js';
 import { isError, OUTCOME_NAMES, outcomeOf, splitFlags, typeCalled, type Claim } from '../outcome.js';
+import type { Period } from '../period.js';
 import { Calls, Origin, type Moment } from './calls.js';
 import { eventOf, numberInText } from './event-of.js';
 import type { ForeignEvent } from './foreign-event.js';
@@ -86,13 +87,15 @@ export class Operations {
   isNested = false;
   readonly #source: string;
   readonly #isOperation: IsOperation;
+  readonly #period: Period | undefined;
   readonly #parsed: Call[] = [];
   /** Porcupine's events of calls that have not returned, by their ID. */
   readonly #called = new Map<string, { readonly fields: Fields; readonly place: Place }>();
   /** Counts Porcupine's events, which have an order but no times. */
   #logicalTime = 0;
 
-  constructor(source: string, isOperation: IsOperation = () => false) {
+  constructor(source: string, isOperation: IsOperation = () => false, period?: Period) {
+    this.#period = period;
     this.#source = source;
     this.#isOperation = isOperation;
   }
@@ -130,7 +133,13 @@ export class Operations {
   moments(): Generator<Moment> {
     for (const { fields, place } of this.#called.values()) this.add(fields, place);
     this.#assertAnswers();
+    this.#notePeriod();
     return this.calls.moments();
+  }
+
+  #notePeriod(): void {
+    if (this.#period === undefined || this.origin === undefined) return;
+    this.#period.operations = { origin: this.origin.exact, isLogical: this.#logicalTime > 0, ...this.calls.summary() };
   }
 
   eventFor(moment: Moment): ForeignEvent | undefined {

@@ -152,7 +152,8 @@ export class Mapper {
     this.#hasKeyField = 'key' in first;
     const lacksStart = 'start' in first && first.type !== 'invoke';
     if (!lacksStart && !isOperationRecord(first)) return;
-    const operations = new Operations(this.#options.source, this.#options.isOperation);
+    const { source, isOperation, period } = this.#options;
+    const operations = new Operations(source, isOperation, period);
     this.#whole = { operations, calls: new MappedCalls(operations, this.origins) };
   }
 
