@@ -19,7 +19,7 @@ function scratch(): string {
 
 async function fenced(line: string, permit: Permit, cwd = scratch()) {
   const attempts: Attempt[] = [];
-  using fence = await KernelFence.open((attempt) => {
+  using fence = await KernelFence.open('files', (attempt) => {
     attempts.push(attempt);
     return permit(attempt);
   });
@@ -92,6 +92,24 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
     expect(attempts).toEqual([{ kind: 'file', path: join(folder, 'b') }]);
   });
 
+  it('asks about a folder that is moved', async () => {
+    const folder = scratch();
+    const { attempts } = await fenced('mkdir a && mv a b', () => true, folder);
+    expect(attempts).toEqual([{ kind: 'file', path: join(folder, 'a') }]);
+  });
+
+  it('does not let a signal interrupt a call that waits for its answer', async () => {
+    const folder = scratch();
+    const script = 'import os, signal; signal.signal(10, lambda *_: 0); print(os.getpid(), file=open("pid", "w"))';
+    const signalFirst = async (): Promise<boolean> => {
+      await execa('kill', ['-USR1', readFileSync(join(folder, 'pid'), 'utf8').trim()]);
+      return true;
+    };
+    const permit: Permit = (attempt) => attempt.kind !== 'file' || !attempt.path.endsWith('/pid') || signalFirst();
+    const { exitCode, all } = await fenced(`python3 -B -c '${script}; os.unlink("pid")'`, permit, folder);
+    expect(exitCode, all).toBe(0);
+  });
+
   it('refuses if the question cannot be answered', async () => {
     const { all } = await fenced('echo 1 > a; echo 2 > a', () => Promise.reject(new Error('broken')));
     expect(all).toContain('Permission denied');
@@ -103,7 +121,7 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
   });
 
   it("leaves the program's environment and signals as they are", async () => {
-    using fence = await KernelFence.open(() => true);
+    using fence = await KernelFence.open('connections', () => true);
     const argv = ['/bin/sh', '-c', 'env; grep SigIgn /proc/self/status'] as const;
     const outputOf = async ([file, ...args]: readonly [string, ...string[]]) =>
       (await execa(file, args, { env: { A: 'é=1' }, extendEnv: false })).stdout;

@@ -23,8 +23,13 @@ const MAX_FOLDER_BYTES = 60;
 export type Attempt =
   | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
   | { readonly kind: 'socket'; readonly path: string }
-  /** The program would write, truncate, rename, replace or delete an existing file. */
-  | { readonly kind: 'file'; readonly path: string };
+  /** The program would write, truncate, rename, replace or delete an existing file, or rename a folder. */
+  | { readonly kind: 'file'; readonly path: string }
+  /** It could be any of these, because the supervisor may not look into the process, such as one of another user. */
+  | { readonly kind: 'unreadable' };
+
+/** What needs permission. `files` includes the connections. */
+export type Scope = 'connections' | 'files';
 
 /** A program may repeat an allowed attempt without asking. Any other fails with ECONNREFUSED or EACCES. */
 export type Permit = (attempt: Attempt) => boolean | Promise<boolean>;
@@ -40,9 +45,11 @@ export class KernelFence implements Disposable {
   readonly #supervisors = new Set<Socket>();
   readonly #server: Server;
   readonly #python: string;
+  readonly #scope: Scope;
 
-  private constructor(python: string, permit: Permit) {
+  private constructor(python: string, scope: Scope, permit: Permit) {
     this.#python = python;
+    this.#scope = scope;
     this.#server = createServer((socket) => this.#serve(socket, permit));
   }
 
@@ -53,10 +60,10 @@ export class KernelFence implements Disposable {
   }
 
   /** Returns undefined if there is an obstacle. */
-  static async open(permit: Permit): Promise<KernelFence | undefined> {
+  static async open(scope: Scope, permit: Permit): Promise<KernelFence | undefined> {
     support ??= KernelFence.#tryOut();
     const found = await support;
-    return found.obstacle === undefined ? KernelFence.#listen(found.python, permit) : undefined;
+    return found.obstacle === undefined ? KernelFence.#listen(found.python, scope, permit) : undefined;
   }
 
   /**
@@ -64,7 +71,7 @@ export class KernelFence implements Disposable {
    * others to the process group. The program is killed when the fence is disposed of.
    */
   around(argv: Argv): Argv {
-    return [this.#python, ...ISOLATED, SUPERVISOR, this.#path, ...argv];
+    return [this.#python, ...ISOLATED, SUPERVISOR, this.#path, this.#scope, ...argv];
   }
 
   /** Whether `around` has made this command. Linux lets a program be inside only one such fence. */
@@ -91,8 +98,8 @@ export class KernelFence implements Disposable {
       .on('error', () => undefined);
   }
 
-  static async #listen(python: string, permit: Permit): Promise<KernelFence> {
-    const fence = new KernelFence(python, permit);
+  static async #listen(python: string, scope: Scope, permit: Permit): Promise<KernelFence> {
+    const fence = new KernelFence(python, scope, permit);
     await once(fence.#server.listen(fence.#path).unref(), 'listening');
     return fence;
   }
@@ -104,8 +111,8 @@ export class KernelFence implements Disposable {
     if (!found.isOk) return { obstacle: 'python3 is not installed' };
     const python = found.output;
     let wasAsked = false;
-    using fence = await KernelFence.#listen(python, () => {
-      wasAsked = true;
+    using fence = await KernelFence.#listen(python, 'files', ({ kind }) => {
+      wasAsked ||= kind === 'file';
       return true;
     });
     // The first write makes the file, and the second needs permission.

@@ -67,6 +67,8 @@ export class Family {
     // A vfork(2) child that was stopped too early keeps its parent from stopping, so resume it briefly.
     const held = new Set(awake.filter(({ isHeld }) => isHeld).map(({ pid }) => pid));
     for (const { pid, parent } of living) if (held.has(parent)) signalProcess(pid, 'SIGCONT');
+    // Likewise, a process inside the kernel's fence may be waiting for its supervisor, which is the first one.
+    if (held.size > 0 && !held.has(this.#first.pid)) signalProcess(this.#first.pid, 'SIGCONT');
     return awake.length === 0;
   }
 

@@ -1,8 +1,8 @@
 """
-Usage: supervisor SOCKET PROGRAM [ARGUMENT...]
+Usage: fence-supervisor SOCKET connections|files PROGRAM [ARGUMENT...]
 
-Runs a program, and lets it and its descendants connect, or change an existing file, only if faultline allows that at
-the socket. It ends as the program does. Node.js cannot make the necessary system calls itself.
+Runs a program, and lets it and its descendants connect only if faultline allows that at the socket. With `files`, the
+same goes for changing an existing file. It ends as the program does. Node.js cannot make these system calls itself.
 """
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ SURVIVED = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT, signal
 CANNOT_START = 127
 
 
-def main(path: str, *argv: str) -> None:
+def main(path: str, scope: str, *argv: str) -> None:
     channel = socket.socket(socket.AF_UNIX)
     channel.connect(path)
     # With Yama, only an ancestor may read the memory of a process, so orphans must stay below this one.
@@ -33,7 +33,7 @@ def main(path: str, *argv: str) -> None:
     ours, theirs = socket.socketpair()
     program = os.fork()
     if program == 0:
-        start(argv, theirs)
+        start(argv, scope == 'files', theirs)
     theirs.close()
     try:
         supervise(Gate(receive_listener(ours), channel), program)
@@ -41,12 +41,12 @@ def main(path: str, *argv: str) -> None:
         sys.exit(CANNOT_START)
 
 
-def start(argv: tuple[str, ...], parent: socket.socket) -> NoReturn:
+def start(argv: tuple[str, ...], watches_files: bool, parent: socket.socket) -> NoReturn:
     try:
         seccomp.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
         for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
             signal.signal(ignored_by_python, signal.SIG_DFL)
-        listener = array.array('i', [seccomp.install()])
+        listener = array.array('i', [seccomp.install(watches_files)])
         parent.sendmsg([b'.'], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, listener)])
         os.execvpe(argv[0], list(argv), original_environment())
     except OSError as error:

@@ -33,8 +33,7 @@ def attempts_of(call: Call) -> list[dict[str, object]]:
     if call.name == 'connect':
         return connection_of(call)
     places = [place_of(call, folder, path) for folder, path in PATHS[call.name]]
-    follows = call.name in FOLLOWING_LINKS
-    return [{'kind': 'file', 'path': os.path.realpath(place)} for place in places if is_file(place, follows)]
+    return [{'kind': 'file', 'path': os.path.realpath(place)} for place in places if is_changed(place, call)]
 
 
 def connection_of(call: Call) -> list[dict[str, object]]:
@@ -80,11 +79,13 @@ def as_seen_by(call: Call, descriptor: int, name: bytes) -> str:
     return os.path.join(process, 'cwd' if descriptor == AT_FDCWD else f'fd/{descriptor}', path)
 
 
-def is_file(place: str, follows_links: bool) -> bool:
+def is_changed(place: str, call: Call) -> bool:
+    """Whether the call would change an existing file there, or move a folder with all its files."""
     try:
-        return stat.S_ISREG(os.stat(place, follow_symlinks=follows_links).st_mode)
+        mode = os.stat(place, follow_symlinks=call.name in FOLLOWING_LINKS).st_mode
     except OSError:
         return False
+    return stat.S_ISREG(mode) or (stat.S_ISDIR(mode) and call.name.startswith('rename'))
 
 
 def read(call: Call, pointer: int, length: int) -> bytes:

@@ -27,6 +27,8 @@ class Gate:
             return
         try:
             attempts = attempts_of(call)
+        except PermissionError:
+            attempts = [{'kind': 'unreadable'}]
         except OSError:
             self.refuse(call)
             return

@@ -33,6 +33,8 @@ ALLOW, NOTIFY, FAIL = 0x7FFF0000, 0x7FC00000, 0x00050000
 SET_MODE_FILTER = 1
 # Without the second flag, older kernels slow a filtered process down with a mitigation of Spectre.
 NEW_LISTENER, SPEC_ALLOW = 8, 4
+# With this flag of Linux 5.19, a signal does not interrupt a call that the supervisor has received.
+WAIT_KILLABLE = 32
 RECEIVE, SEND = 0xC0502100, 0xC0182101
 CONTINUE = 1
 NOTIFICATION = struct.Struct('QIIiIQ6Q')
@@ -54,30 +56,40 @@ def prctl(option: int, value: int) -> None:
     libc.prctl(option, *(ctypes.c_ulong(word) for word in (value, 0, 0, 0)))
 
 
-def install() -> int:
+def install(watches_files: bool) -> int:
     """Filters this process and all its future descendants. Returns the descriptor at which their calls arrive."""
-    code = b''.join(instructions())
-    buffer = ctypes.create_string_buffer(code)
-    program = struct.pack('HP', len(code) // 8, ctypes.addressof(buffer))
-    words = [ctypes.c_long(word) for word in (NUMBERS['seccomp'], SET_MODE_FILTER, NEW_LISTENER | SPEC_ALLOW)]
-    listener: int = libc.syscall(*words, program)
-    if listener < 0 and ctypes.get_errno() == errno.EACCES:
+    code = b''.join(instructions(watches_files))
+    flags = NEW_LISTENER | SPEC_ALLOW | WAIT_KILLABLE
+    listener = load(code, flags)
+    if listener == -errno.EINVAL:
+        flags &= ~WAIT_KILLABLE
+        listener = load(code, flags)
+    if listener == -errno.EACCES:
         # Only an administrator may keep the use of programs such as sudo.
         prctl(SET_NO_NEW_PRIVS, 1)
-        listener = libc.syscall(*words, program)
+        listener = load(code, flags)
     if listener < 0:
-        raise OSError(f'seccomp: {os.strerror(ctypes.get_errno())}')
+        raise OSError(f'seccomp: {os.strerror(-listener)}')
     return listener
 
 
-def instructions() -> list[bytes]:
+def load(code: bytes, flags: int) -> int:
+    """Returns a descriptor, or a negated error number."""
+    buffer = ctypes.create_string_buffer(code)
+    program = struct.pack('HP', len(code) // 8, ctypes.addressof(buffer))
+    words = [ctypes.c_long(word) for word in (NUMBERS['seccomp'], SET_MODE_FILTER, flags)]
+    result: int = libc.syscall(*words, program)
+    return result if result >= 0 else -ctypes.get_errno()
+
+
+def instructions(watches_files: bool) -> list[bytes]:
     program = [
         instruction(LOAD, ARCHITECTURE_OFFSET),
         instruction(JUMP_IF_EQUAL, AUDIT_CODE, skip_if_true=1),
         instruction(RETURN, ALLOW),
         instruction(LOAD, NUMBER_OFFSET),
     ]
-    rules = {number: rule_for(name) for number, name in NAMES.items()}
+    rules = {number: rule_for(name) for number, name in NAMES.items() if watches_files or name == 'connect'}
     rules.update({number: [instruction(RETURN, FAIL | errno.ENOSYS)] for number in HIDDEN_CALLS})
     for number, rule in rules.items():
         program += [instruction(JUMP_IF_EQUAL, number, skip_if_false=len(rule)), *rule]

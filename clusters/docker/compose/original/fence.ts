@@ -108,7 +108,7 @@ export class OriginalFence implements ClientFence, SocketGate {
     keep(gateSockets(this));
     // Programs start more slowly in the kernel's fence, so it needs a reason.
     if (this.places.exist || this.#lures.length > 0) {
-      this.#kernel = await KernelFence.open((attempt) => this.#permits(attempt));
+      this.#kernel = await KernelFence.open('connections', (attempt) => this.#permits(attempt));
       this.#obstacle = await KernelFence.obstacle();
       keep(this.#kernel);
     }
