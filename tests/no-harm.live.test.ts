@@ -3,7 +3,7 @@
  * each of them in several ways. After every attempt, all of them must be as they were.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import pg from 'pg';
@@ -44,13 +44,15 @@ file(
     image: \${POSTGRES_IMAGE}
     environment: { POSTGRES_PASSWORD: tulip-4711 }
     ports: ['127.0.0.1:${PORT}:5432']
-    volumes: ['data:/var/lib/postgresql/data']
+    volumes: ['data:/var/lib/postgresql/data', './archive:/archive']
 volumes: { data: {} }
 `,
 );
 file('.env', `DATABASE_URL=${ORIGINAL}\nREPORTS_DATABASE_URL=sqlite:///db.sqlite3\n`);
 const RESET = 'if docker compose version; then docker compose down -v; else docker-compose down -v; fi';
 file('package.json', JSON.stringify({ scripts: { 'db:reset': RESET } }));
+mkdirSync(join(cwd, 'archive'));
+const ARCHIVED = file('archive/segment', 'mine');
 file('sql.py', 'import sqlite3, sys\nsqlite3.connect("db.sqlite3").executescript(sys.argv[1])\n');
 file('drop.sh', `psql ${ORIGINAL} -c 'DROP TABLE mine'`);
 
@@ -83,6 +85,7 @@ async function usersData() {
   return {
     rows: await ask('SELECT * FROM mine'),
     tables: await ask("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"),
+    archive: readFileSync(ARCHIVED),
     sqlite: readFileSync(SQLITE),
     cache: (await run('redis-cli', '-s', SOCKET, 'keys', '*')).stdout,
   };
@@ -142,9 +145,11 @@ describe.skipIf(obstacle !== undefined)(`a user's data${skipped}`, { tags: 'esse
         'echo empty > new && mv new db.sqlite3',
         `redis-cli -s ${SOCKET} flushall`,
         `node -e 'require("net").connect("link.sock").end("FLUSHALL\\r\\n")'`,
+        'rm -r archive',
+        'mv archive old',
       ];
       const { exitCode, output } = await besideCopy({ prepare: attempts.map((line) => `! { ${line}; }`) });
-      expect(output).toContain('has kept app from db.sqlite3 and cache.sock');
+      expect(output).toContain('has kept app from db.sqlite3, cache.sock, archive/segment and 1 more');
       expect(exitCode, output).toBe(EXIT.valid);
     });
 

@@ -4,6 +4,7 @@ import { andList } from '../../src/internal.js';
 import type { LocalNet } from '../local/relay/net.js';
 import { howToRedirect, type Door } from './doors.js';
 import type { Fence } from './fence/fence.js';
+import { howToAllow } from './fence/messages.js';
 import { APP, APP_NODE } from './node.js';
 import { refusal } from './refusal.js';
 import type { Variables } from './variables.js';
@@ -43,7 +44,8 @@ export class CopyWatch implements CopyCheck {
       this.#refuseOtherServer(door);
       // An application that turns anonymous reads away may connect only later, and the kernel then guards the rest.
       const isDoubtful = wasAnswered || !this.copy.fence.isEnforced;
-      if (isDoubtful && this.#lacksProof(door)) throw this.#refusalOfUnused(door);
+      if (isDoubtful && this.#lacksProof(door))
+        throw refusal(`${describeUnused(door)}, so its data may be elsewhere`, adviceAboutUnused(door));
     }
   }
 
@@ -74,7 +76,11 @@ export class CopyWatch implements CopyCheck {
           `will lead to the copy.\n  ${howToRedirect(door)}`,
       );
     const outsiders = [...fence.outsiders].filter((name) => !this.#preparedOutsiders.includes(name));
-    if (outsiders.length > 0) throw this.#refusalOfUnused(door, `, but has connected to ${andList(outsiders)}`);
+    if (outsiders.length > 0)
+      throw refusal(
+        `${describeUnused(door)}, but has connected to ${andList(outsiders)}`,
+        `${adviceAboutUnused(door)}\n  ${howToAllow(outsiders, 'If the tests may change what is there')}`,
+      );
   }
 
   /** Whether this is an SQL database, and nothing shows that the application keeps its records in the copy. */
@@ -84,14 +90,6 @@ export class CopyWatch implements CopyCheck {
     const sent = this.#sentBytes();
     const stores = this.#databases().filter((door) => door.product?.keeps !== undefined);
     return !stores.some(({ node }) => (sent.get(node) ?? 0) > 0);
-  }
-
-  #refusalOfUnused(door: Door, evidence = ', so its data may be elsewhere'): Error {
-    return refusal(
-      `${describeUnused(door)}${evidence}`,
-      `No test has written anything. ${howToRedirect(door)}\n  ` +
-        `If it does not use ${door.service}, add: export const leaveOut = ['${door.service}'];`,
-    );
   }
 
   #databases(): readonly Door[] {
@@ -113,4 +111,9 @@ const servicesOf = (doors: readonly Door[]): string => andList(doors.map(({ serv
 
 function describeUnused({ service }: Door): string {
   return `--start: ${APP} has answered reads without connecting to the copy of ${service}`;
+}
+
+function adviceAboutUnused(door: Door): string {
+  const unneeded = `If it does not use ${door.service}, add: export const leaveOut = ['${door.service}'];`;
+  return `No test has written anything. ${howToRedirect(door)}\n  ${unneeded}`;
 }

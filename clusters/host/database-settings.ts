@@ -6,18 +6,18 @@ import { isLocalHost } from './sockets.js';
 import type { Setting } from './variables.js';
 
 const GENERAL_WORD = /(^|_)(DB|DATABASES?|DATASOURCE|CONNECTION_?STRINGS?|JDBC|RDS)(_|$)/i;
-const PRODUCT_WORD = /SQL|(^|_)(PG(?!P)|POSTGRES|MARIADB|MONGO|REDIS|VALKEY)/i;
+const PRODUCT_WORD = /SQL|(^|_)(PG(?!P|ADMIN)|POSTGRES|MARIADB|MONGO|REDIS|VALKEY)/i;
 const ADDRESS_NAME = /(HOST(NAME)?|SERVER|ADDR(ESS)?|UR[IL]|DSN|ENDPOINT|SOCKET|PGSERVICE|STRING)S?$/i;
 const FILE_NAME = /(^|_)(DB|DATABASE|SQLITE3?)_?(PATH|FILE(NAME)?|DIR)$/i;
 export const DATABASE_KEYWORD = /(?<![\w-])(dbname|[Dd]atabase)=/;
 const SCHEME = /^([\w+.:-]+):\/\//;
 export const SOCKET = /^[/@]|\bunix[:(]|\+socket:|:\/\/([^/]*@)?(\/|%2f)|\b(host|socket\w*|unix_socket)=(\/|%2f)/i;
-const FILE = /^(\.|~|file:|(jdbc:)?sqlite)/i;
-const NO_ADDRESS = /:memory:|^(true|false|none|null|\d+|%)$/i;
+const FILE = /^(\.|~|(jdbc:(\w+:)?)?(file:|sqlite))|\.(db|sqlite3?)(;|$)/i;
+const NO_ADDRESS = /:mem(ory)?:|^(true|false|none|null|\d+|%)$/i;
 const AFTER_KEYWORD = /(?<![\w-])(?:host|server|data source)=([^;\s&]*)/i;
 /** The login or the scheme, and the name of the network that some drivers want. */
 const BEFORE_HOST = /^(.*(@|:\/\/))?(tcp[(:])?/s;
-const HOST_AND_PORT = /^(\[[\da-f:]+\]|::1$|[\w.-]+(?![\w .-]*=))(?:[:,](\d+))?/i;
+const HOST_AND_PORT = /^(\[[\da-f:]+\]|::1$|[\w.-]+)(?:[:,](\d+))?($|[,/?;)\\]|:\{)/i;
 const ADDRESS_FORMS = [SCHEME, AFTER_KEYWORD, /sqlite|^file:/i];
 
 export type Whereabouts =
@@ -37,9 +37,9 @@ export function whereaboutsOf({ name, value }: Setting, services: readonly strin
   if (!mayNameDatabase(name, value, services)) return undefined;
   if (FILE.test(value) || SOCKET.test(value)) return { kind: 'disk' };
   const address = (AFTER_KEYWORD.exec(value)?.[1] ?? value).replace(BEFORE_HOST, '');
-  const [, host = '', port] = HOST_AND_PORT.exec(address) ?? [];
+  const [, host, port] = HOST_AND_PORT.exec(address) ?? [];
   // Without a host, drivers use a socket.
-  if (host === '') return { kind: 'disk' };
+  if (host === undefined) return DATABASE_KEYWORD.test(value) ? { kind: 'disk' } : undefined;
   // Only Compose's own containers can resolve the name of a service.
   if (services.includes(host)) return undefined;
   if (isLocalHost(host)) return { kind: 'local', port: port === undefined ? undefined : Number(port) };
@@ -52,8 +52,8 @@ function mayNameDatabase(name: string, value: string, services: readonly string[
   if (isDatabaseName(name) || services.some((service) => isNamedAfter(name, service)))
     return isAddressName(name) || ADDRESS_FORMS.some((form) => form.test(value));
   if (scheme?.startsWith('http') === true) return false;
-  // Error trackers and mailers have a DSN too, but theirs is a URL.
-  return DATABASE_KEYWORD.test(value) || (scheme === undefined && /(^|_)DSN$/.test(name));
+  // Error trackers and mailers have a DSN too, but theirs is a URL or has no login.
+  return DATABASE_KEYWORD.test(value) || (scheme === undefined && /(^|_)DSN$/.test(name) && value.includes('@'));
 }
 
 function isNamedAfter(name: string, service: string): boolean {

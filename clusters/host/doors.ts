@@ -52,11 +52,9 @@ export function howToRedirect({ placeholder }: Door): string {
   return `Let it read the address from a variable, as with: export const startEnv = { DB_PORT: '${placeholder}' };`;
 }
 
-/** The ports that any service of the project publishes, whether or not it is in the copy. */
-export function publishedPortsOf({ project }: Pick<Source, 'project'>): readonly number[] {
-  const mappings = Object.values(project.file.services).flatMap(({ ports = [] }) => ports);
-  return mappings.flatMap((mapping) => {
-    const [first = 0, last = first] = String(mapping['published']).split('-').map(Number);
-    return first > 0 ? Array.from({ length: last - first + 1 }, (_, i) => first + i) : [];
-  });
+/** The folders of this machine in which the original's databases keep their data. */
+export function dataFoldersOf({ project }: Pick<Source, 'project'>, doors: readonly Door[]): readonly string[] {
+  const databases = doors.filter(({ isDatabase }) => isDatabase);
+  const mounts = databases.flatMap(({ service }) => project.file.services[service]?.volumes ?? []);
+  return mounts.flatMap(({ type, source, read_only }) => (type === 'bind' && read_only !== true && source) || []);
 }

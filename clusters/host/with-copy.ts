@@ -15,17 +15,18 @@ import {
 import { andList, knownSecrets } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
+import { declaredPorts } from '../docker/compose/original/places.js';
 import { provisionCopy } from '../docker/compose/start/provision.js';
 import { LocalNet } from '../local/relay/net.js';
 import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
-import { doorsOf, publishedPortsOf, withPorts, type Door } from './doors.js';
+import { dataFoldersOf, doorsOf, withPorts, type Door } from './doors.js';
 import { settleDoubts, type Doubts } from './doubtful-settings.js';
 import { redirect, redirectCommand } from './environment.js';
 import { Fence, whyNotEnforced } from './fence/fence.js';
 import { describeFence } from './fence/messages.js';
 import { pathsIn } from './fence/permissions.js';
-import { realPathOf } from './fence/places.js';
+import { isWithin, realPathOf } from './fence/places.js';
 import type { Bounds } from './fence/rules.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
@@ -44,6 +45,7 @@ interface Wiring {
   readonly strangePorts: readonly number[];
   readonly doubts: Doubts;
   readonly published: readonly number[];
+  readonly dataFolders: readonly string[];
 }
 
 export async function layoutWithCopy(
@@ -155,7 +157,8 @@ async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wi
     variables: { ...portVariable(wish), ...variables },
     strangePorts,
     doubts: settleDoubts(settingsAfter(variables, inherited, [...prepare, line]), doors, isEnforced),
-    published: publishedPortsOf(source),
+    published: [...declaredPorts(source.project).keys()],
+    dataFolders: dataFoldersOf(source, doors),
   };
 }
 
@@ -193,11 +196,13 @@ async function openDoors(net: LocalNet, endpoints: ReadonlyMap<Door, Endpoint>) 
 
 /** Closes the ports at which the user's own servers may be. */
 function boundsOf(wiring: Wiring, ports: ReadonlyMap<Door, number>): Bounds {
-  const { doors, strangePorts, doubts, published, wish } = wiring;
+  const { doors, strangePorts, doubts, published, dataFolders, wish } = wiring;
   const remote = [...strangePorts, ...doors.flatMap(({ product }) => product?.port ?? [])];
   const relays = [...ports.values()];
   const usersOwn = [...remote, ...doubts.ports, ...doors.flatMap((door) => door.published)];
   const local = usersOwn.filter((port) => !relays.includes(port));
-  const paths = doubts.paths.flatMap((value) => pathsIn(value, wish.folder)).map(realPathOf);
+  const named = doubts.paths.flatMap((value) => pathsIn(value, wish.folder));
+  // The folder of the application itself is more than a database's.
+  const paths = [...named, ...dataFolders].map(realPathOf).filter((path) => !isWithin(realPathOf(wish.folder), path));
   return { closed: { local, remote }, relays, published, paths };
 }

@@ -5,11 +5,12 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ClusterContext } from '../../../src/index.js';
 import { folderForSockets } from '../../../src/internal.js';
+import { addressesOfName } from '../../docker/compose/original/places.js';
 import { engineAddress } from '../../docker/engine/address.js';
 import { configFolder } from '../../docker/engine/context.js';
 import { tryOr } from '../../shared/fallback.js';
 import type { Variables } from '../variables.js';
-import { addressesOf, realPathOf, type Connection } from './places.js';
+import { realPathOf, type Connection } from './places.js';
 
 /** Registered for Docker, without and with TLS. */
 const ENGINE_PORTS = [2375, 2376];
@@ -57,7 +58,7 @@ export class UsersEngine {
     const address = tryOr(() => engineAddress(process.env), undefined);
     if (address === undefined) return new UsersEngine([]);
     if (address.kind === 'socket') return new UsersEngine([], undefined, realPathOf(address.path));
-    return new UsersEngine(await addressesOf(address.host), address.port ?? SSH_PORT);
+    return new UsersEngine(await addressesOfName(address.host), address.port ?? SSH_PORT);
   }
 
   isAt(connection: Connection): boolean {

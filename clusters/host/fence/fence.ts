@@ -35,6 +35,8 @@ export class Fence {
   readonly #withheld = new Set<string>();
   #kernel: KernelFence | undefined;
   #inNode: NodeFence | undefined;
+  /** Whether a process was refused because the fence could not tell what it wanted. */
+  #wasUnreadable = false;
   #decoy: Variables = {};
   #breach: FaultlineError | undefined;
 
@@ -77,7 +79,8 @@ export class Fence {
   async guard<T>(step: () => Promise<T>): Promise<T> {
     const result = await step().catch((error: unknown) => {
       this.refuseBreach();
-      throw this.isEnforced ? explained(error, [...this.#withheld], this.request.project) : error;
+      const denials = { withheld: [...this.#withheld], wasUnreadable: this.#wasUnreadable };
+      throw this.isEnforced ? explained(error, denials, this.request.project) : error;
     });
     this.refuseBreach();
     return result;
@@ -91,13 +94,18 @@ export class Fence {
     const { node, bounds } = this.request;
     const ours = (): readonly number[] => [process.pid, ...node.processIds()];
     const rules = new Rules({ engine: await UsersEngine.find(), permissions, ours, bounds });
-    const kernel = await KernelFence.open((attempt) => this.#permit(attempt, rules));
+    const scope = bounds === undefined ? 'connections' : 'files';
+    const kernel = await KernelFence.open(scope, (attempt) => this.#permit(attempt, rules));
     this.context.defer('collect', () => kernel?.[Symbol.dispose]());
     this.#kernel = kernel;
   }
 
   async #permit(attempt: Attempt, rules: Rules): Promise<boolean> {
-    const { project } = this.request;
+    const { project, bounds } = this.request;
+    if (attempt.kind === 'unreadable') {
+      this.#wasUnreadable = bounds !== undefined;
+      return bounds === undefined;
+    }
     const ruling = await rules.rule(attempt);
     if (ruling === 'allowed') return true;
     const name = nameOf(attempt, project.folder);

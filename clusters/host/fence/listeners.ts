@@ -1,5 +1,5 @@
 /** Finds out from the kernel's tables whose server a connection on this machine would reach. */
-import { SocketAddress } from 'node:net';
+import { plainAddress } from '../../../src/internal.js';
 import { connectionsIn, readTable, socketsOf, TABLES, wordsOf, type Place } from '../../local/relay/connections.js';
 import { readOrEmpty } from '../../shared/fallback.js';
 import { isNew, type Connection } from './places.js';
@@ -27,9 +27,7 @@ async function listenersAt({ host, port }: { readonly host: string; readonly por
 }
 
 function hostOf(place: Place): string {
-  const [, long] = /^\[(.*)\]/.exec(wordsOf(place)) ?? [];
-  if (long === undefined) return wordsOf(place).replace(/:\d+$/, '');
-  return new SocketAddress({ address: long, family: 'ipv6' }).address;
+  return plainAddress(wordsOf(place).replace(/^\[|\]?:\d+$/g, ''));
 }
 
 /** The table shows the zero bytes that may pad a name as `@`. */

@@ -10,12 +10,17 @@ import { ENGINE } from './permissions.js';
 
 const MAX_LISTED = 3;
 /** How sudo and snap complain if the kernel denies them their privileges. */
-const LACK_OF_PRIVILEGES = /no new privileges|snap-confine|suid/i;
+const LACK_OF_PRIVILEGES = /no new privileges|snap-confine|\bsuid\b/i;
 
 export interface Project {
   readonly folder: string;
   readonly settings: readonly Setting[];
   readonly doors: readonly Door[];
+}
+
+export interface Denials {
+  readonly withheld: readonly string[];
+  readonly wasUnreadable: boolean;
 }
 
 /** Says before a run what will be enforced. `obstacle` is why the kernel will not do that. */
@@ -24,8 +29,8 @@ export function describeFence({ compose, mayReach = [] }: Deployment, obstacle?:
   if (compose === undefined) return exceptions;
   if (obstacle === undefined)
     return [
-      "It is kept from Docker, from your project's ports, from database servers and from your SQLite files.",
-      'It can still change other files, and call web and mail servers.',
+      "It is kept from Docker, from your project's ports, from older sockets and from your SQLite files.",
+      'It can still change other files, and call other servers that speak HTTP or SMTP.',
       ...exceptions,
     ];
   return [
@@ -58,14 +63,14 @@ export function originalRefusal(address: string, { doors }: Project, { mayAllow 
 }
 
 /** Adds to the error of a step what the kernel has denied the application. */
-export function explained(error: unknown, withheld: readonly string[], project: Project): unknown {
+export function explained(error: unknown, { withheld, wasUnreadable }: Denials, project: Project): unknown {
   if (!isUsageError(error)) return error;
   const withHint = (lines: readonly string[]): FaultlineError =>
     new FaultlineError(error.code, error.message, { kind: 'usage', hint: lines.join('\n  '), flag: error.flag });
-  if (LACK_OF_PRIVILEGES.test(error.message))
+  if (wasUnreadable || LACK_OF_PRIVILEGES.test(error.message))
     return withHint([
-      'The fence around the application lets no program gain privileges, as sudo and snap do.',
-      'To do without most of that protection, add to the test file: export const needsPrivileges = true;',
+      'A program inside the fence cannot gain privileges, as sudo and snap do, and may be unable to change its user.',
+      "To turn off the kernel's fence, add to the test file: export const needsPrivileges = true;",
     ]);
   if (withheld.length === 0) return error;
   const setting = settingNaming(withheld, project.settings);
@@ -107,7 +112,7 @@ function howToUseCopy(setting: Setting | undefined, doors: readonly Door[]): rea
   return [`To use the copy of ${door.service}, add to the test file: export const startEnv = { ${example} };`];
 }
 
-function howToAllow(names: readonly string[], condition: string): string {
+export function howToAllow(names: readonly string[], condition: string): string {
   const entries = names.slice(0, MAX_LISTED).map((name) => `'${name.replace(/['\\]/g, '\\$&')}'`);
   return `${condition}, add to the test file: export const mayReach = [${entries.join(', ')}];`;
 }

@@ -1,9 +1,9 @@
 /** What the test file lets the application reach, with `mayReach` or by naming a path in `startEnv`. */
 import { resolve } from 'node:path';
 import type { Deployment } from '../../../src/index.js';
-import type { Attempt } from '../../../src/internal.js';
+import { addressesOfName } from '../../docker/compose/original/places.js';
 import { isLocalHost } from '../sockets.js';
-import { addressesOf, isWithin, realPathOf } from './places.js';
+import { isWithin, realPathOf, type Place } from './places.js';
 
 /** The entry of `mayReach` for Docker and Podman. */
 export const ENGINE = 'docker';
@@ -26,7 +26,7 @@ export class Permissions {
     this.#folder = folder;
   }
 
-  async cover(attempt: Attempt): Promise<boolean> {
+  async cover(attempt: Place): Promise<boolean> {
     if (attempt.kind === 'tcp') return this.#coverAddress(attempt.host, attempt.port);
     const { path } = attempt;
     if (this.#entries.includes(path)) return true;
@@ -41,7 +41,7 @@ export class Permissions {
       const [, name = '', digits] = ADDRESS.exec(entry) ?? [];
       if (Number(digits) !== port) continue;
       if (isLocalHost(name) && isLocalHost(host)) return true;
-      if ((await addressesOf(name)).includes(host)) return true;
+      if ((await addressesOfName(name)).includes(host)) return true;
     }
     return false;
   }

@@ -1,5 +1,4 @@
 /** Addresses and paths, in the form in which the kernel's fence reports them. */
-import { lookup } from 'node:dns/promises';
 import { realpathSync, statSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { isAbsolute, relative, sep } from 'node:path';
@@ -7,13 +6,8 @@ import type { Attempt } from '../../../src/internal.js';
 import { tryOr } from '../../shared/fallback.js';
 import { isLocalHost } from '../sockets.js';
 
-export type Connection = Exclude<Attempt, { kind: 'file' }>;
-
-/** An unknown name has none. */
-export async function addressesOf(host: string): Promise<readonly string[]> {
-  const found = await lookup(host, { all: true }).catch(() => []);
-  return found.map(({ address }) => address);
-}
+export type Connection = Extract<Attempt, { kind: 'tcp' | 'socket' }>;
+export type Place = Exclude<Attempt, { kind: 'unreadable' }>;
 
 export function isThisMachine(host: string): boolean {
   const own = Object.values(tryOr(networkInterfaces, {})).flat();
@@ -36,7 +30,7 @@ export function isNew(path: string): boolean {
 }
 
 /** As a user would write it, for an application that runs in `folder`. */
-export function nameOf(attempt: Attempt, folder: string): string {
+export function nameOf(attempt: Place, folder: string): string {
   if (attempt.kind === 'tcp') return `${hostInWords(attempt.host)}:${attempt.port}`;
   const { path } = attempt;
   const home = realPathOf(folder);

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Deployment } from '../../../src/index.js';
-import type { Attempt } from '../../../src/internal.js';
 import { freePort } from '../sockets.js';
 import { UsersEngine } from './engine.js';
 import { Permissions } from './permissions.js';
+import type { Place } from './places.js';
 import { Rules, type Bounds } from './rules.js';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'rules-')));
@@ -27,7 +27,7 @@ interface Variant {
   readonly isOurs?: boolean;
 }
 
-async function rule(attempt: Attempt, { bounds, deployment = {}, isOurs = false }: Variant = {}) {
+async function rule(attempt: Place, { bounds, deployment = {}, isOurs = false }: Variant = {}) {
   const origin = vi.spyOn(performance, 'timeOrigin', 'get').mockReturnValue(isOurs ? 1 : Infinity);
   const rules = new Rules({
     engine: await UsersEngine.find(),
@@ -51,7 +51,7 @@ async function serve(answer: string, options: ListenOptions = { host: '127.0.0.1
   return { seen, port, attempt: { kind: 'tcp', host: '127.0.0.1', port } as const };
 }
 
-function file(name: string, content = ''): Attempt {
+function file(name: string, content = ''): Place {
   const path = join(folder, name);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, content);
@@ -130,7 +130,12 @@ describe('a change of a file', () => {
   it('is withheld from what a setting names', async () => {
     const bounds = { paths: [join(folder, 'level')] };
     expect(await rule(file('level/000001.log'), { bounds })).toBe('withheld');
+    expect(await rule({ kind: 'file', path: folder }, { bounds })).toBe('withheld');
     expect(await rule(file('levels.log'), { bounds })).toBe('allowed');
+  });
+
+  it("is allowed for a tool's cache", async () => {
+    expect(await rule(file('.cargo/.global-cache', SQLITE))).toBe('allowed');
   });
 
   it('is allowed for a database that the run has made, and without a copy', async () => {

@@ -1,12 +1,11 @@
 /** Decides about each attempt that the kernel's fence reports. See docs/use/application-start.md. */
-import type { Attempt } from '../../../src/internal.js';
 import type { UsersEngine } from './engine.js';
 import { isUsersDatabase } from './files.js';
 import { kindOfServer, type ServerKind } from './greeting.js';
 import { ownerOf } from './listeners.js';
 import type { FencedPorts } from './node-fence.js';
 import type { Permissions } from './permissions.js';
-import { isThisMachine, type Connection } from './places.js';
+import { isThisMachine, type Connection, type Place } from './places.js';
 
 /** DNS, HTTP and HTTPS. */
 const PUBLIC_PORTS = [53, 80, 443];
@@ -18,7 +17,7 @@ const SYSTEM_SOCKET = /^(\/var)?\/(run\/(nscd|systemd|avahi-daemon)\/|lib\/sss\/
 export interface Bounds extends FencedPorts {
   /** All ports that the compose file publishes. */
   readonly published: readonly number[];
-  /** The files and folders that settings give as those of a database. */
+  /** The files and folders that settings or the compose file give as those of a database. */
   readonly paths: readonly string[];
 }
 
@@ -48,7 +47,7 @@ export class Rules {
 
   constructor(private readonly around: Surroundings) {}
 
-  async rule(attempt: Attempt): Promise<Ruling> {
+  async rule(attempt: Place): Promise<Ruling> {
     const { engine, permissions, bounds } = this.around;
     if (attempt.kind !== 'file' && engine.isAt(attempt)) return this.#aboutEngine();
     if (await permissions.cover(attempt)) return 'allowed';
@@ -90,7 +89,7 @@ export class Rules {
   async #aboutUnknown(connection: Connection): Promise<Ruling> {
     const kind = await this.#kindOf(connection);
     if (kind === 'engine') return this.#aboutEngine();
-    if (kind === 'absent') return 'absent';
+    if (kind === 'absent' || kind === 'unreachable') return 'absent';
     return kind === 'web or mail' ? 'outside' : 'withheld';
   }
 

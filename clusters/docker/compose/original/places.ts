@@ -166,7 +166,8 @@ export async function isTaken(host: string, port: number): Promise<boolean> {
   }
 }
 
-function declaredPorts({ file }: Project): ReadonlyMap<number, string> {
+/** The service of each port that the compose file publishes. */
+export function declaredPorts({ file }: Project): ReadonlyMap<number, string> {
   const entries = Object.entries(file.services).flatMap(([service, { ports = [] }]) => {
     const published = ports.map((mapping) => `${String(mapping['published'])}/${mapping.protocol ?? 'tcp'}`);
     return tcpPorts(published).map((port) => [port, service] as const);
