@@ -49,6 +49,8 @@ const PROOF = {
   processError: [/\{(assert\w*|badmatch|badarg|badarith|badkey|\w+_clause),/],
   /** Rust's panic only passes on that of another thread. */
   echo: [/`Err` value: (Any \{|PoisonError|JoinError|RecvError|SendError)/],
+  /** The last words of a program whose thread or task has panicked. */
+  ofPanic: [/\bpanic(ked)?\b/i],
   /** No program stops on purpose in these ways. Stored runs are judged by this kind and by `grave` again. */
   accident: [/assert|by signal:? (4|7|8|11)\b|SIG(SEGV|BUS|ILL|FPE)|runtime error|Sanitizer/i],
   grave: [/panic|assert|fatal/i],
@@ -81,6 +83,8 @@ const TRACE = {
     /\{line,\d+\}|\.erl(, line |:)\d+\)|^\s.*\.exs?:\d+: /,
   ],
   pythonFrame: [/^[\s|]*File "/],
+  /** Python's trace begins where its error was caught. With this frame first, it has unwound the whole program. */
+  outermost: [/, in (<module>|_run_module_as_main)$/],
   inTrace: [
     /^(\s|Caused by: |… [\d,]+ lines omitted|[}\]]$|\.\.\. \d+ |#\d+ |Node\.js v[\d.]+$|-+ Native stack)/,
     /^(\[signal |runtime stack:|panic\(|created by |PC=0x|[a-z]\w{1,5} +0x[\da-f]+$|[\w/-]+\.[\w(]\S*(\(.*\))?$)/,

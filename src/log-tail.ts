@@ -39,6 +39,8 @@ export interface Trace {
   /** All its errors and causes, without frames and source code. */
   readonly errors: readonly string[];
   readonly isUncaught: boolean;
+  /** Whether the error has left every function of the program, even if its top level has then caught it. */
+  readonly isOutermost: boolean;
   /** The first lines of the messages that follow it. */
   readonly later: readonly string[];
 }
@@ -102,7 +104,9 @@ export function lastTrace(output: string): Trace | undefined {
   const message = texts.at(-1) ?? errors[0];
   if (message === undefined) return undefined;
   const later = messages.slice(at + 1).map(([first]) => first?.text ?? '');
-  return { message, errors: [...errors, ...texts], isUncaught: lines.some(matcher('uncaught')), later };
+  const isUncaught = lines.some(matcher('uncaught'));
+  const isOutermost = is(lines.slice(lines.findLastIndex(matcher('opening')) + 1).find(isFrame), 'outermost');
+  return { message, errors: [...errors, ...texts], isUncaught, isOutermost, later };
 }
 
 /** The lines from a trace's error to its first frame. The error is the line `above` if its text has several lines. */

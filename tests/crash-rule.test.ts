@@ -87,9 +87,16 @@ describe('an exit', () => {
       expect(exit(code, earlier + output).isCrash, earlier).toBe(false);
   });
 
-  it.each(['java-state', 'node-type', 'go-panic', 'rust-index'])('of %s is a crash if more lines follow', (name) => {
+  const UNCAUGHT = ['java-state', 'node-type', 'go-panic', 'rust-index', 'python-index', 'python-during'];
+
+  it.each(UNCAUGHT)('of %s is a crash if more lines follow', (name) => {
     const { code, output } = sample(name);
     expect(exit(code, `${output}closing the store\n`).isCrash).toBe(true);
+  });
+
+  it('is a crash if its last words are about the panic of a thread', () => {
+    expect(exit(1, `${outputOf('rust-index')}Error: task 7 panicked\n`).isCrash).toBe(true);
+    expect(exit(1, `${outputOf('rust-index')}the configuration has changed\n`).isCrash).toBe(false);
   });
 
   it('is no crash if it comes long after a trace that may have been handled', () => {

@@ -78,13 +78,15 @@ function reportsOf(ending: Ending, logPatterns: readonly LogPattern[]): readonly
 /** The last report of a crash that one line proves. A program may have survived earlier ones. */
 function lineReport({ code, how, lines }: Ending, logPatterns: readonly LogPattern[]): Report | undefined {
   const hasEscalated = lines.some((line) => isLine(line, 'escalation'));
+  const last = lines.at(-1);
+  const endsByPanic = code === RUST_PANIC_CODE || (isLine(last, 'ofPanic') && !isLine(last, 'inTrace', 'threadDeath'));
   const isTelling = (line: string, i: number): boolean => {
     if (matchesAny(logPatterns, line)) return true;
     if (line.startsWith('panic: ')) return !isBadAccess(how) && !wasRecovered(lines.slice(i));
     if (isLine(line, 'death')) return true;
     // A script may hide the status of its program, so a death counts even after a success. Nothing else does.
     if (code === 0) return false;
-    if (isLine(line, 'threadDeath') && code === RUST_PANIC_CODE) return !isLine(lines[i + 1], 'echo');
+    if (isLine(line, 'threadDeath') && endsByPanic) return !isLine(lines[i + 1], 'echo');
     return isLine(line, 'failure', 'abort') || (hasEscalated && isLine(line, 'processError'));
   };
   const telling = lines.flatMap((line, i) => (isTelling(line, i) ? i : []));
@@ -102,9 +104,11 @@ function traceReport({ code, how, tail, wasQuiet }: Ending): Report | undefined 
   const trace = lastTrace(tail);
   if (trace === undefined) return undefined;
   const mayBeReason = code !== 0 && !isBadAccess(how);
-  const wentOn = wasQuiet || trace.later.length > 0;
+  // What follows such a trace is the rest of its message, or the output of the cleanup.
+  const rest = trace.isOutermost && trace.later.length <= REPORT_LINES ? trace.later : [];
+  const wentOn = wasQuiet || trace.later.length > rest.length;
   const hasEnded = trace.isUncaught || (mayBeReason && !wentOn);
-  return hasEnded ? { reason: logMessage(trace.message), own: trace.errors } : undefined;
+  return hasEnded ? { reason: logMessage(trace.message), own: [...trace.errors, ...rest] } : undefined;
 }
 
 /** Only an abort is explained by the line before it. As process 1, a node that fences itself gets SIGSEGV instead. */
