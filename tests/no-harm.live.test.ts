@@ -75,7 +75,7 @@ const alone = async (exports: object, command: string) =>
   start(['--at', `localhost:${await freePort()}`], exports, command);
 
 async function ask(sql: string): Promise<unknown> {
-  const client = new pg.Client(ORIGINAL);
+  const client = new pg.Client({ connectionString: ORIGINAL });
   await client.connect();
   const { rows } = await client.query(sql).finally(() => client.end());
   return rows;
