@@ -56,11 +56,11 @@ export function storedLogs(dir: string): readonly NodeLog[] {
     }));
 }
 
-/** For how many milliseconds a node has logged nothing. Undefined if its logs are not in the run's folder yet. */
-export function quietMs(dir: string, node: string): number | undefined {
+/** When a node last wrote to its logs, by the wall clock. Undefined if they are not in the run's folder yet. */
+export function lastLoggedMs(dir: string, node: string): number | undefined {
   const files = logFilesOf(dir).filter((file) => file.node === node);
   const times = files.flatMap(({ path }) => statSync(join(dir, path), { throwIfNoEntry: false })?.mtimeMs ?? []);
-  return times.length === 0 ? undefined : Date.now() - Math.max(...times);
+  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /** The same as `storedLogs` for a simulation that has no folder. */

@@ -1,7 +1,7 @@
 import { joinedPatterns } from '../../../src/plugin/log-patterns.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import { describeExit } from '../../shared/exits.js';
-import { quietMs } from '../../store/log-growth.js';
+import { lastLoggedMs } from '../../store/log-growth.js';
 import type { Recording } from './recording.js';
 
 const POLL_MS = 50;
@@ -47,8 +47,9 @@ export class ExitWatch implements Disposable {
   }
 
   #wasQuiet(node: string): boolean {
-    const { plan, sinks } = this.recording;
-    return plan.world === undefined && (quietMs(sinks.runDir, node) ?? 0) > stretched(QUIET_MS);
+    const { plan, sinks, run } = this.recording;
+    const loggedMs = plan.world === undefined ? lastLoggedMs(sinks.runDir, node) : undefined;
+    return loggedMs !== undefined && run.clock.wallMs() - loggedMs > stretched(QUIET_MS);
   }
 
   #poll(): void {
