@@ -76,6 +76,7 @@ export { failed, neverConnected } from './plugin/client-errors.js';
 export * from './options/define-suite.js';
 export * from './plugin/reach.js';
 export * from './plugin/define-cluster.js';
+export type { Ownership } from './control/ownership.js';
 export type * from './control/provider.js';
 export type * from './control/statements.js';
 export type * from './control/deployment.js';

@@ -4,6 +4,7 @@ export * from './control/instance-of.js';
 export * from './control/logged-error.js';
 export * from './control/needs-client.js';
 export { Obstacle } from './control/obstacle.js';
+export * from './control/ownership.js';
 export * from './control/separate-servers.js';
 export { argvOfLine, callsEngine, simpleCommandsIn, wordsIn, type Word } from './control/shell-words.js';
 export { PROTOCOLS } from './control/statements.js';

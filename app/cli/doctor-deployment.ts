@@ -9,6 +9,7 @@ import { newFolder } from '../doctor/examine-system.js';
 import { isFailure, ok, type DoctorFinding } from '../doctor/finding.js';
 import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
+import { ownershipOn } from '../registry/cluster-facts.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { configure } from '../run/plan/configure.js';
 import { FaultTable } from '../run/plan/fault-table.js';
@@ -22,7 +23,6 @@ import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';
 import { andList, hang, hangCommand, plural } from '../shared/text.js';
 import { showWaits } from '../shared/waiting.js';
-import { isInUse } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { doctorText, findingText, isReady, missingLines } from './doctor-text.js';
 import { examiner } from '../doctor/examiner.js';
@@ -76,7 +76,7 @@ export async function checkDeployment(
     return hasFailed ? EXIT.invalid : EXIT.valid;
   }
 
-  const hasFaults = asked.at === undefined;
+  const hasFaults = !isOutOfReach(options, host);
   const faults = hasFaults ? faultsOf(options, host) : ok('faults', 'none, because --at has only addresses');
   const missing = verbose && hasFaults ? missingLines(host, width) : [];
   output.json(faults);
@@ -103,8 +103,12 @@ export async function checkDeployment(
   return EXIT.valid;
 }
 
+function isOutOfReach({ deployed }: TargetOptions, { provider }: HostReport): boolean {
+  return ownershipOn(provider, deployed?.deployment).processes === 'out-of-reach';
+}
+
 function showApplicationFaults(options: TargetOptions, host: HostReport, output: Output): void {
-  const findings = isInUse(options.deployed)
+  const findings = isOutOfReach(options, host)
     ? [ok('faults', 'none. --at finds the races of concurrent requests, and --start or --compose adds faults.')]
     : applicationFaults(planRun(options, 1, 0, host), tableOf(options, host));
   for (const finding of findings) {

@@ -10,6 +10,7 @@ import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
 import { clusters } from '../registry/built-ins.js';
+import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { runTask } from '../run/controller/outside.js';
 import { planRun } from '../run/plan/plan.js';
 import { partsOf, targetOf } from '../run/plan/target.js';
@@ -108,7 +109,7 @@ async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: Cli
   let answeredMs = 0;
   const receive = (finding: DoctorFinding): void => {
     showProgress(context, '');
-    if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, plan.cluster === 'local');
+    if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, hasLocalProcesses(plan.cluster));
     if (finding.check === 'answers') answeredMs = (clock.now() - startNs) / NS_PER_MS;
     const heading = findings.some(isFailure) ? undefined : `Not ready: ${title}`;
     findings.push(finding);

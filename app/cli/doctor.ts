@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { accessOf, HOST_OPTIONS, nodeCountOf } from '../../src/options/host-options.js';
+import { traitsOfCluster } from '../registry/cluster-facts.js';
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { flag, integer, list, text, type OptionValues } from '../../src/options/option-spec.js';
@@ -146,7 +147,7 @@ function clusterNames({ cluster }: DoctorOptions, hasHosts: boolean): readonly s
 
 /** Builds the report for a cluster that could not be examined. */
 function unusable(provider: string, error: unknown): HostReport {
-  const what = provider === 'docker' ? 'engine' : 'host';
+  const what = traitsOfCluster(provider).containers === true ? 'engine' : 'host';
   const fact = { what, ok: false, detail: messageOf(error), ...defined({ remedy: hintOf(error) }) };
   return { provider, facts: [fact], capabilities: new Map() };
 }

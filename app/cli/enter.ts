@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import type { FaultlineError } from '../../src/errors.js';
 import { option, text, usageError } from '../../src/options/option-spec.js';
 import { liveNodes, type LiveNode } from '../registry/built-ins.js';
+import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { shellAdvice } from '../run/keep-running.js';
 import { shortPath } from '../run/report.js';
 import { controllerOf, isController } from '../server/controller.js';
@@ -100,7 +101,7 @@ function refusal(folder: RunFolder, name: string): FaultlineError {
   const plan = folder.plan();
   if (plan.links === 'packets')
     return usageError(`${cannot}: its nodes are not up, or belong to another user`, 'If it is starting, try again.');
-  if (plan.cluster === 'local')
+  if (hasLocalProcesses(plan.cluster))
     return usageError(
       `${cannot}: it uses relays, so its nodes have no namespaces`,
       'Run the program directly: the nodes listen on 127.0.0.1, and --keep-running lists their ports.',

@@ -202,7 +202,7 @@ export const COMMON_MEMBERS: readonly CommonMembers[] = [
     heading: 'run.cluster',
     module: 'control/cluster',
     type: 'Cluster',
-    names: ['provider', 'nodes', 'net', 'supports'] satisfies (keyof Cluster)[],
+    names: ['provider', 'ownership', 'nodes', 'net', 'supports'] satisfies (keyof Cluster)[],
   },
 ];
 

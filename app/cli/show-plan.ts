@@ -137,7 +137,7 @@ function imagined(plan: StoredPlan, host?: HostReport): Cluster {
     if (capability === 'clock' && usesClockFile(system, host)) return true;
     return host === undefined || host.capabilities.get(capability)?.ok === true;
   };
-  return { provider: plan.cluster, nodes, supports } as unknown as Cluster;
+  return { provider: plan.cluster, ownership: plan.ownership, nodes, supports } as unknown as Cluster;
 }
 
 function faultLines({ time, process, f, value }: Op, width: number): readonly string[] {

@@ -22,6 +22,7 @@ import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
 import { plural } from '../shared/text.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
+import { ownershipIn } from '../store/schema.js';
 import { commandWith } from './options.js';
 import { MAX_TRIES, REAL_DEFAULTS, RealShrink } from './shrink-real.js';
 
@@ -61,9 +62,10 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
           `${path}: a run with --app cannot be shrunk, because it already shows the smallest round that failed`,
           'To narrow a failure down, repeat the test with --tests NAME. Add --nemesis none to see if it needs faults.',
         );
-      if (stored.deployed !== undefined && stored.deployed.deployment.compose === undefined)
+      const flag = stored.deployed === undefined ? `--cluster ${stored.cluster}` : `--${stored.cluster}`;
+      if (ownershipIn(stored).data === 'users')
         throw usageError(
-          `${path}: a run with --${stored.cluster} cannot be shrunk, because that would test your system many times`,
+          `${path}: a run with ${flag} cannot be shrunk, because that would test your system many times`,
           'Repeat the test on a private copy with --compose docker-compose.yml, and shrink that run.',
         );
       await useStoredPlugins(stored, context);

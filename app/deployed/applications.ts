@@ -1,4 +1,5 @@
 /** Keeps the loaded test files of `--app`, so that planning and checking can look them up without waiting. */
+import type { Ownership } from '../../src/control/ownership.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { workloads } from '../registry/built-ins.js';
@@ -36,9 +37,9 @@ export async function useApplication(named: NamedTests): Promise<Application | u
   return applicationOf(named);
 }
 
-/** Throws a usage error if the loaded file must not run on this cluster. Call it before anything starts. */
-export function requireCopyIfAsked(named: NamedTests, cluster: string | undefined): void {
-  if (applicationOf(named)?.file.onlyInCopy !== true || cluster === 'compose') return;
+/** Throws a usage error if the loaded file must not run on such nodes. Call it before anything starts. */
+export function requireCopyIfAsked(named: NamedTests, { data }: Ownership): void {
+  if (applicationOf(named)?.file.onlyInCopy !== true || data === 'disposable') return;
   throw usageError(
     `${named.app} may run only in a private copy, because its requests could reach existing data`,
     'Use --compose FILE, or draft the file again with --at. If the requests can do no harm on this server, remove ' +

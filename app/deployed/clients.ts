@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import type { Deployment } from '../../src/control/deployment.js';
+import type { Ownership } from '../../src/control/ownership.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { Admin } from '../../src/plugin/admin.js';
 import type { ClusterControls, DeployedSystem, KnownDatabase } from '../../src/plugin/known-database.js';
 import { databaseHints, knownDatabases, workloads } from '../registry/built-ins.js';
+import { ownershipOn } from '../registry/cluster-facts.js';
 import { guess } from '../shared/suggest.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import type { LoadedFile } from './client-file/load.js';
@@ -54,30 +56,33 @@ export function warningsAbout(
   chosen: readonly string[] | undefined,
   cluster: string | undefined,
 ): readonly string[] {
-  const hasLogs = cluster !== 'at';
+  const ownership = cluster === undefined ? undefined : ownershipOn(cluster);
+  const hasLogs = ownership?.processes !== 'out-of-reach';
   const { warnings = [], system, traits } = files.get(client ?? '') ?? {};
   const isChosen = (name: string): boolean => chosen?.some((each) => each === name || each === 'all') ?? true;
   const untried = (system?.workloads ?? []).filter((name) => isChosen(name) && !workloads[name]?.trial?.length);
   return [
     ...warnings,
     ...(hasLogs || !traits?.logPatterns?.length ? [] : ['ignoring logPatterns, because --at cannot read the logs']),
-    ...unusableControls(files.get(client ?? '') ?? {}, cluster),
+    ...unusableControls(files.get(client ?? '') ?? {}, ownership),
     ...untried.map(
       (name) => `the workload ${name} has no trial, so a mistake in this file may look like a bug of the system`,
     ),
   ].map((text) => `faultline: ${client}: ${text}`);
 }
 
+/** `ownership` is undefined without a deployment. */
 function unusableControls(
   { controls = {}, system, status }: Partial<LoadedFile>,
-  cluster: string | undefined,
+  ownership: Ownership | undefined,
 ): readonly string[] {
-  if (cluster === 'at') return Object.keys(controls).map((name) => `ignoring ${name}, because --at injects no faults`);
+  if (ownership?.processes === 'out-of-reach')
+    return Object.keys(controls).map((name) => `ignoring ${name}, because --at injects no faults`);
   const warnings: string[] = [];
-  if (controls.members !== undefined && cluster !== 'compose')
+  if (controls.members !== undefined && ownership?.data !== 'disposable')
     warnings.push(`ignoring members, because ${ONLY_COPIES}`);
   // An adapter or a known database finds the leader by itself.
-  const isOnItsOwn = cluster !== undefined && system !== undefined;
+  const isOnItsOwn = ownership !== undefined && system !== undefined;
   if (controls.transfer !== undefined && isOnItsOwn && status === undefined && system.primaries === undefined)
     warnings.push('ignoring transfer, because it needs status or primary to find the leader');
   return warnings;

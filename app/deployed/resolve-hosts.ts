@@ -2,6 +2,10 @@ import dns from 'node:dns';
 import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';
 import type { Cluster } from '../../src/control/cluster.js';
+import { isAddressedByUser, ownershipOf } from '../../src/control/ownership.js';
+import { traitsOfCluster } from '../registry/cluster-facts.js';
+
+const UNCHANGED: Disposable = { [Symbol.dispose]: () => undefined };
 
 const clusters = new Set<Pick<Cluster, 'nodes'>>();
 let isInstalled = false;
@@ -10,19 +14,20 @@ let isInstalled = false;
  * Makes the host names of the nodes resolve in this process until the result is disposed. Many drivers connect to names
  * that the server tells them.
  */
-export function resolveHosts({ provider, nodes }: Pick<Cluster, 'provider' | 'nodes'>): Disposable {
-  // The names of --at already resolve, and the server may listen on only one of their addresses.
+export function resolveHosts(cluster: Pick<Cluster, 'provider' | 'ownership' | 'nodes'>): Disposable {
+  // Names that the user has given already resolve, and the server may listen on only one of their addresses.
+  if (isAddressedByUser(ownershipOf(cluster))) return UNCHANGED;
   // The address of a pod may belong to another host in this machine's network.
-  if (provider === 'at' || provider === 'kube') return { [Symbol.dispose]: () => undefined };
+  if (traitsOfCluster(cluster.provider).pods === true) return UNCHANGED;
   if (!isInstalled) {
     isInstalled = true;
     dns.lookup = translating(dns.lookup);
     dns.promises.lookup = translating(dns.promises.lookup);
     syncBuiltinESMExports();
   }
-  const cluster = { nodes };
-  clusters.add(cluster);
-  return { [Symbol.dispose]: () => void clusters.delete(cluster) };
+  const entry = { nodes: cluster.nodes };
+  clusters.add(entry);
+  return { [Symbol.dispose]: () => void clusters.delete(entry) };
 }
 
 function translating<F extends (...args: never[]) => unknown>(lookup: F): F {

@@ -11,11 +11,13 @@
 import { parse } from 'node:path';
 import type { Answers, Deployment, Guess, Layout } from '../../src/control/deployment.js';
 import { instanceOf } from '../../src/control/instance-of.js';
+import { BORROWED_NODES, isAddressedByUser } from '../../src/control/ownership.js';
 import { WrongGuess } from '../../src/control/wrong-guess.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { clusters, nemeses } from '../registry/built-ins.js';
+import { ownershipOn } from '../registry/cluster-facts.js';
 import { BUNDLED_SYSTEM, impliedSystem, refuseIdleDatabases } from '../registry/implied-system.js';
 import { withCaveat } from '../shared/caveat.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -23,7 +25,7 @@ import { defined } from '../shared/defined.js';
 import { portablePath } from '../shared/paths.js';
 import { lookUp } from '../shared/suggest.js';
 import { orList } from '../shared/text.js';
-import { isInUse, type StoredDeployed } from '../store/deployed.js';
+import type { StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { asWebAddresses, speaksTls, withPorts } from './addresses.js';
 import type { Application } from './application/load.js';
@@ -89,9 +91,10 @@ class TargetResolver {
     const file: UserFile | undefined =
       (await useApplication(options)) ?? (await this.#loadClientFile(options, cluster));
     if (cluster === undefined) return withSystem(options);
-    requireCopyIfAsked(options, cluster);
-    if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const deployment = deploymentOf(options, file);
+    const ownership = ownershipOn(cluster, deployment);
+    requireCopyIfAsked(options, ownership);
+    if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const { layout, database, ports } =
       file?.system === undefined
         ? await this.#findDatabase(cluster, deployment, options)
@@ -99,7 +102,7 @@ class TargetResolver {
     // With --app, the application has started, even if its pages or its proxy have not.
     const unstartedUsers = options.app === undefined ? (layout.unstartedUsers ?? []) : [];
     const found: StoredDeployed = {
-      name: folderName(cluster === 'at' ? (database?.name ?? nameOfFile(options)) : layout.name) || cluster,
+      name: folderName(isAddressedByUser(ownership) ? (database?.name ?? nameOfFile(options)) : layout.name) || cluster,
       deployment: { ...storedDeployment(deployment, ports), ...defined({ server: layout.server }) },
       instances: layout.instances,
       ...defined({ startMs: layout.startMs, caveat: layout.caveat, database }),
@@ -108,7 +111,7 @@ class TargetResolver {
       ...(asksForRaces(options) && file?.status === undefined && { steered: true }),
     };
     const deployed = checkedAgainstDatabase(found, options);
-    const nemesis = options.nemesis ?? (isInUse(deployed) ? ['none'] : undefined);
+    const nemesis = options.nemesis ?? (ownership.processes === 'out-of-reach' ? ['none'] : undefined);
     return {
       ...options,
       ...defined({ at: deployment.at, nemesis }),
@@ -157,7 +160,9 @@ class TargetResolver {
       const { name, instances, startMs, guess } = target.layout;
       if (guess === undefined || !hasDoubtfulTiers(guess)) return undefined;
       const draft = { name, deployment: {}, instances, spared: [], ...defined({ startMs }) };
-      const file = { tryOut, system: deployedParts(draft, options).system, chosen: options.workload ?? [] };
+      // The trial needs no control that could harm the data.
+      const { system } = deployedParts(draft, BORROWED_NODES, options);
+      const file = { tryOut, system, chosen: options.workload ?? [] };
       await tryFileAtTiers(target, guess, file, { options, firstCopy }, context);
       return undefined;
     };
@@ -307,7 +312,7 @@ export async function reopenTarget(plan: StoredPlan, context: CliContext): Promi
   await useClient(plan.client);
   const application = await useApplication(plan);
   if (plan.deployed === undefined) return undefined;
-  requireCopyIfAsked(plan, plan.cluster);
+  requireCopyIfAsked(plan, ownershipOn(plan.cluster, plan.deployed.deployment));
   const unstored = { ...application?.commands, ...(plan.stepping && { tapsStatements: true }) };
   const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...unstored }, context);
   const before = labelsOf(plan.deployed);

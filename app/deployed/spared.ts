@@ -1,7 +1,9 @@
 import { clientNodes, labelOf, type Cluster } from '../../src/control/cluster.js';
+import { hasDisposableData, type Owned } from '../../src/control/ownership.js';
 import { FaultlineError, hintOf, isUsageError, messageOf } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
+import { ownershipOn } from '../registry/cluster-facts.js';
 import { andList } from '../shared/text.js';
 import { FULL_DISK, type StoredDeployed } from '../store/deployed.js';
 
@@ -24,7 +26,7 @@ export interface SparedKind {
 
 /** The faults that a deployment does not get, because `--nemesis` does not name their kind. A plan stores them. */
 export function sparedFaults(cluster: string, nemesis: readonly string[] = []): string[] {
-  const ifNamed = cluster === 'compose' ? [...DESTRUCTIVE, FULL_DISK] : DESTRUCTIVE;
+  const ifNamed = ownershipOn(cluster).data === 'disposable' ? [...DESTRUCTIVE, FULL_DISK] : DESTRUCTIVE;
   return ifNamed.filter((fault) => !isNamed(fault, nemesis));
 }
 
@@ -56,8 +58,8 @@ export function sparedKinds(
 }
 
 /** Refuses the faults on files that a run names, if the trial write has left every volume of a copy empty. */
-export async function requireData(cluster: Pick<Cluster, 'provider' | 'nodes'>, named: readonly string[] = []) {
-  if (cluster.provider !== 'compose' || named.length === 0) return;
+export async function requireData(cluster: Owned & Pick<Cluster, 'nodes'>, named: readonly string[] = []) {
+  if (!hasDisposableData(cluster) || named.length === 0) return;
   const nodes = clientNodes(cluster);
   const lists = await Promise.all(nodes.map(({ disk }) => disk.list().catch(() => undefined)));
   const areAllEmpty = lists.every((files) => files?.length === 0);
@@ -70,8 +72,8 @@ export async function requireData(cluster: Pick<Cluster, 'provider' | 'nodes'>, 
 }
 
 /** Mentions the small disk in the error of a setup, since nothing in the user's project points to it. */
-export function withSmallDisk(error: unknown, cluster: Pick<Cluster, 'provider' | 'supports'>): unknown {
-  const hasSmallDisk = cluster.provider === 'compose' && cluster.supports('full-disk');
+export function withSmallDisk(error: unknown, cluster: Owned & Pick<Cluster, 'supports'>): unknown {
+  const hasSmallDisk = hasDisposableData(cluster) && cluster.supports('full-disk');
   if (!hasSmallDisk || !(error instanceof Error)) return error;
   const small =
     `For ${FULL_DISK}, each data volume of the copy is a tmpfs of at most 1 GiB. If the server wants more free ` +

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isAddressedByUser, type Ownership } from '../../src/control/ownership.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { adminCallsOf } from '../../src/plugin/admin.js';
 import type { ClusterControls, DeployedSystem } from '../../src/plugin/known-database.js';
@@ -79,14 +80,9 @@ function withCommands(system: System, { compact, compactKeepsLog = false, transf
 }
 
 /** Adds the controls that a deployment allows. Those of the client file replace those of the known database. */
-function withControls(
-  system: System,
-  { deployment }: StoredDeployed,
-  own: ClusterControls,
-  known: ClusterControls = {},
-): System {
-  if (deployment.at !== undefined) return system;
-  if (deployment.compose === undefined) return withCommands(system, own);
+function withControls(system: System, ownership: Ownership, own: ClusterControls, known: ClusterControls = {}): System {
+  if (isAddressedByUser(ownership)) return system;
+  if (ownership.data !== 'disposable') return withCommands(system, own);
   const commanded = withCommands(withCommands(system, known), own);
   const members = own.members ?? known.members;
   return members === undefined ? commanded : withMembers(commanded, members);
@@ -108,11 +104,16 @@ export function describedSystem({ database, steered }: StoredDeployed, code: Use
 }
 
 /** Builds the parts of a run whose nodes the provider has already started. */
-export function deployedParts(deployed: StoredDeployed, code: UserCode, systemOptions: unknown = {}) {
+export function deployedParts(
+  deployed: StoredDeployed,
+  ownership: Ownership,
+  code: UserCode,
+  systemOptions: unknown = {},
+) {
   const { client } = code;
   const described = withLoadedStatus(describedSystem(deployed, code), client);
   const plain = systemOf(described, deployed, detectionWith(systemOptions, described, client));
-  const system = withControls(plain, deployed, loadedControls(client), described.clusterControls);
+  const system = withControls(plain, ownership, loadedControls(client), described.clusterControls);
   const adminCalls = { ...withPlainOutcomes(adminCallsOf(described)), ...loadedAdminCalls(client, 'client') };
   return {
     system: withAdminCalls(system, adminCalls),

@@ -8,6 +8,7 @@ import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { heeding } from '../../src/time/within.js';
 import { stretched } from '../../src/time/timeout-factor.js';
+import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { isolationHint } from '../run/record/isolation.js';
 import { nodeOfThread } from '../run/record/recording.js';
 import { reviveNodes } from '../run/record/run-nodes.js';
@@ -222,7 +223,7 @@ function hasTunnel({ system }: Run, node: Node): boolean {
 
 async function stillReachable({ run }: DoctorTrial, node: Node): Promise<string | undefined> {
   // A port forwarder accepts connections even when the node is down.
-  if (run.cluster.provider !== 'local') return undefined;
+  if (!hasLocalProcesses(run.cluster.provider)) return undefined;
   for (const port of run.system.ports) {
     const isReachable = (await whyUnreachable(node.endpoint(port))) === undefined;
     if (isReachable) return port;

@@ -5,7 +5,7 @@ import { partsOf } from '../run/plan/target.js';
 import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
 import { footprintOf } from '../run/report.js';
-import type { StoredPlan } from '../store/schema.js';
+import { ownershipIn, type StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import { checkClosing, checkOperations } from './checks.js';
 import { examinationOf, hasLeader } from './examine-system.js';
@@ -31,7 +31,7 @@ export async function* examineDeployment(
   { waiting, announce }: Listeners,
 ): AsyncGenerator<DoctorFinding> {
   const { plan: first, runId } = examinationOf(plans[0] as StoredPlan, runDir);
-  if (first.deployed?.deployment.compose === undefined) announce(footprintText(first, runId, plans.length));
+  if (ownershipIn(first).data === 'users') announce(footprintText(first, runId, plans.length));
   const shared = await provision(first, partsOf(first), { runId, runDir, waiting }, signal);
   await using _cluster = shared.cluster;
   for (const [index, plan] of plans.entries()) {

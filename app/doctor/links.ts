@@ -1,6 +1,7 @@
 import type { Node } from '../../src/control/cluster.js';
 import { detourWords } from '../../src/control/links.js';
 import { messageOf } from '../../src/errors.js';
+import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { systemNeeds } from '../shared/system-needs.js';
 import { LinkUse } from '../run/record/links.js';
 import type { Run } from '../../src/plugin/system.js';
@@ -57,7 +58,7 @@ function silence({ cluster, system }: Run): DoctorFinding {
     `Each node must connect to the others at node.peer(..., '${peerPorts[0]}').`,
     'If the nodes do not communicate, set peerPorts: [].',
   ];
-  const hasRelays = cluster.provider === 'local' && !cluster.supports('addresses');
+  const hasRelays = hasLocalProcesses(cluster.provider) && !cluster.supports('addresses');
   if (hasRelays) remedies.push("If they communicate over UDP, set needs: ['addresses']; relays carry only TCP.");
   return failure('links', unaffected, remedies.join(' '));
 }

@@ -106,10 +106,6 @@ export function isBuiltInWorkload(name: string): boolean {
   return WORKLOADS.some((workload) => workload === workloads[name]);
 }
 
-export function isBuiltInCluster(provider: ClusterProvider): boolean {
-  return CLUSTERS.includes(provider);
-}
-
 function byName<T extends { readonly name: string }>(plugins: readonly T[]): Readonly<Record<string, T>> {
   return Object.fromEntries(plugins.map((plugin) => [plugin.name, plugin]));
 }

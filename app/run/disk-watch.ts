@@ -1,4 +1,5 @@
 import { messageOf } from '../../src/errors.js';
+import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { diskError, isFull, noRoom, ranOut } from '../shared/full-disk.js';
 import type { LogFile } from '../store/node-logs.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -69,7 +70,7 @@ export class DiskWatch implements Disposable {
   }
 
   get #dataDir(): string | undefined {
-    return this.#plan.cluster === 'local' ? this.#dir : undefined;
+    return hasLocalProcesses(this.#plan.cluster) ? this.#dir : undefined;
   }
 
   /** Whether a node's report of a full disk is certain not to come from an injected fault. */

@@ -1,6 +1,7 @@
 import { messageOf } from '../../src/errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
+import { traitsOfCluster } from '../registry/cluster-facts.js';
 import { columns } from '../shared/columns.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { shellWord } from '../shared/text.js';
@@ -70,16 +71,7 @@ export function announceKept(plan: StoredPlan, runId: string, nodes: readonly Ke
 /** The command that opens a shell on a node, if the cluster has one. */
 export function shellAdvice({ links, cluster, access }: StoredPlan, runId: string, node: string): string | undefined {
   if (links === 'packets') return `faultline enter --run ${runId} ${node}`;
-  if (cluster === 'docker') return `docker exec -it ${shellWord(`faultline-${runId}-${node}`)} sh`;
-  const host = access?.hosts[Number(node.slice(1)) - 1];
-  if (cluster !== 'ssh' || access === undefined || host === undefined) return undefined;
-  const { key, jump, knownHosts } = access;
-  const words = [
-    ...(key === undefined ? [] : ['-i', key]),
-    ...(jump === undefined ? [] : ['-J', jump]),
-    ...(knownHosts === undefined ? [] : ['-o', `UserKnownHostsFile=${knownHosts}`]),
-  ];
-  return ['ssh', ...words, `ssh://${host}`].map(shellWord).join(' ');
+  return traitsOfCluster(cluster).shellCommand?.({ runId, name: node, access })?.map(shellWord).join(' ');
 }
 
 /** Says so if --keep-running is set for a simulation. It is no error, because a suite may mix clusters. */

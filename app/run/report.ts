@@ -22,7 +22,7 @@ import { faultNames } from '../store/fault-names.js';
 import { expectedLoadMs } from '../store/round-length.js';
 import { TOUR } from '../store/rounds.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
+import { ownershipIn, type StoredPlan, type StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { awaitsFailover, isOpenEnded, loadLimitMs } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
@@ -143,10 +143,10 @@ function applicationLines(plan: StoredPlan): readonly string[] {
   const pace = `${plural(concurrency, 'client')}${rate === 0 ? '' : `, at most ${plural(rate, 'call')} per second`}`;
   const where = andList(deployed?.instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])) ?? []);
   const hasLoad = plan.stepping?.isAll !== true;
-  const { compose, start } = deployed?.deployment ?? {};
-  const copy = start === undefined ? PRIVATE_COPY : 'The services are a private copy. The application is not.';
+  const isContained = deployed?.deployment.start === undefined;
+  const copy = isContained ? PRIVATE_COPY : 'The services are a private copy. The application is not.';
   return [
-    compose === undefined
+    ownershipIn(plan).data === 'users'
       ? `The tests leave their data behind in ${where}${hasLoad ? ', for hundreds of ids' : ''}.`
       : copy,
     ...(hasLoad ? [`seed ${seed}: ${tests} of ${app}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`] : []),
@@ -155,9 +155,9 @@ function applicationLines(plan: StoredPlan): readonly string[] {
 }
 
 /** Only an application that faultline starts can be stepped. About any other, the run says so itself. */
-export function steppingLines({ stepping, deployed, tests = [] }: StoredPlan): readonly string[] {
-  const { compose, start } = deployed?.deployment ?? {};
-  if (stepping === undefined || (compose ?? start) === undefined) return [];
+export function steppingLines(plan: StoredPlan): readonly string[] {
+  const { stepping, tests = [] } = plan;
+  if (stepping === undefined || ownershipIn(plan).processes !== 'ours') return [];
   const { timeMs, hasFaults, holds = [], isAll } = stepping;
   const cuts = holds.filter(({ kind }) => kind === 'cut').length;
   const repeated = holdsText(holds.length - cuts, cuts);
@@ -214,7 +214,7 @@ export function deploymentLines(plan: StoredPlan, runId: string): readonly strin
   if (deployed === undefined) return client === undefined ? [] : [`client: ${client}`];
   const conditions = conditionsOf(plan);
   const nodes = [`nodes: ${nodesText(deployed)}`, ...(conditions === undefined ? [] : [conditions])];
-  if (deployed.deployment.compose !== undefined) return [...nodes, PRIVATE_COPY];
+  if (ownershipIn(plan).data === 'disposable') return [...nodes, PRIVATE_COPY];
   const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;
   const length = leastTimeMs === undefined ? formatDuration(timeMs) : `${formatDuration(leastTimeMs)} or more`;
   const data = footprintOf(plan, runId);

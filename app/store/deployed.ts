@@ -71,11 +71,6 @@ export type StoredDeployed = z.infer<typeof deployedSchema>;
 /** Unless this fault is spared, a copy has a small disk in memory, on which a database may behave differently. */
 export const FULL_DISK = 'disk/full-disk';
 
-/** Whether a run tests addresses that may have other users, so that even its final reads keep to --rate. */
-export function isInUse(deployed: StoredDeployed | undefined): boolean {
-  return deployed?.deployment.at !== undefined && deployed.deployment.start === undefined;
-}
-
 /** "n1 = db, n2 = replica" */
 export function nodesText({ instances }: StoredDeployed): string {
   return instances.map(({ label }, i) => `n${i + 1} = ${label}`).join(', ');

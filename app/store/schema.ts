@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { ownershipOf, ownershipSchema, type Ownership } from '../../src/control/ownership.js';
 import { RESOURCES } from '../../src/history/notes.js';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
@@ -97,6 +98,8 @@ export const planSchema = z.object({
   /** Why the rounds cannot steer elections, followed by what would help. */
   racesNote: z.string().exactOptional(),
   deployed: deployedSchema.exactOptional(),
+  /** Whose the nodes are. Absent in runs of older versions, so ask `ownershipIn`. */
+  ownership: ownershipSchema.exactOptional(),
   /** The tiers that an adapter declares. Ask `tiersOf`, which also knows those of a deployment. */
   tiers: z.array(tierSchema).readonly().exactOptional(),
   /** Why the adapter's function `tier` was ignored. */
@@ -366,4 +369,9 @@ export type StoredFault = StoredResults['faults'][number];
 /** Whether a plan tests a system that does not come with faultline. */
 export function isUsersSystem({ deployed, client, plugins = [] }: StoredPlan): boolean {
   return deployed !== undefined || client !== undefined || plugins.length > 0;
+}
+
+/** Whose the nodes of a run are. */
+export function ownershipIn({ cluster, ownership, deployed }: StoredPlan): Ownership {
+  return ownershipOf({ provider: cluster, ownership }, deployed?.deployment);
 }

@@ -7,6 +7,7 @@ import {
   type Instance,
   type Node,
 } from '../../src/index.js';
+import { REMOTE_NODES } from '../../src/internal.js';
 
 const NO_POWER = {
   ok: false,
@@ -18,6 +19,8 @@ const NO_POWER = {
 export const atProvider = defineCluster({
   name: 'at',
   description: 'A running system at the addresses of --at, without faults.',
+  powerLayer: true,
+  ownership: () => REMOTE_NODES,
   examine: async () => ({ provider: 'at', facts: [], capabilities: new Map([['power-loss', NO_POWER]]) }),
   layout: async ({ at = [] }) => ({ name: 'at', instances: at.map(instanceAt), lines: [] }),
   provision: async ({ deployment, runDir }) => ({

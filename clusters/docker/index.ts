@@ -3,19 +3,13 @@ import { abandonedOn, restoreAbandoned } from './attach/restore.js';
 import { cleanEngine, leftoversOn } from './clean.js';
 import { examineDocker } from './examine.js';
 import { provisionDocker } from './provision.js';
-import { defineCluster, FaultlineError } from '../../src/index.js';
+import { defineCluster, FaultlineError, type ClusterProvider } from '../../src/index.js';
+import { OWN_NODES } from '../../src/internal.js';
 
-/**
- * Runs nodes as containers on the engine that the docker command would use, with real packets, real limits and
- * unmodified images. See docs/nodes/docker-cluster.md.
- */
-export const dockerProvider = defineCluster({
-  name: 'docker',
-  description: 'Docker containers from unmodified images, with packet, clock, memory and disk faults.',
+/** What all providers of containers on a Docker engine have in common. */
+export const ON_ENGINE: Pick<ClusterProvider, 'containers' | 'powerLayer' | 'leftovers' | 'clean'> = {
   containers: true,
-  isolatesRuns: true,
-  examine: examineDocker,
-  provision: provisionDocker,
+  powerLayer: true,
   leftovers: async () => {
     const { docker } = await connectEngine(process.env);
     return (await Promise.all([abandonedOn(docker), leftoversOn(docker)])).flat();
@@ -32,4 +26,19 @@ export const dockerProvider = defineCluster({
       return [];
     }
   },
+};
+
+/**
+ * Runs nodes as containers on the engine that the docker command would use, with real packets, real limits and
+ * unmodified images. See docs/nodes/docker-cluster.md.
+ */
+export const dockerProvider = defineCluster({
+  ...ON_ENGINE,
+  name: 'docker',
+  description: 'Docker containers from unmodified images, with packet, clock, memory and disk faults.',
+  isolatesRuns: true,
+  ownership: () => OWN_NODES,
+  shellCommand: ({ runId, name }) => ['docker', 'exec', '-it', `faultline-${runId}-${name}`, 'sh'],
+  examine: examineDocker,
+  provision: provisionDocker,
 });

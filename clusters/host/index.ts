@@ -3,6 +3,7 @@
  * (with-copy.ts). See docs/use/application-start.md.
  */
 import { defineCluster, type ClusterProvider, type Deployment } from '../../src/index.js';
+import { ownershipOf } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { layoutAlone, provisionAlone } from './alone.js';
 import { capabilitiesOf } from './capabilities.js';
@@ -15,6 +16,11 @@ export function withStart(plain: ClusterProvider): ClusterProvider {
   const providerOf = (deployment?: Deployment): ClusterProvider => (deployment?.start === undefined ? plain : starting);
   return {
     ...plain,
+    ownership: (deployment) => {
+      const ownership = ownershipOf({ provider: plain.name, ownership: plain.ownership?.(deployment) });
+      // The application is faultline's to stop, but it keeps its data wherever it would without `--start`.
+      return deployment?.start === undefined ? ownership : { ...ownership, processes: 'ours' };
+    },
     layout: (deployment, ...rest) => (providerOf(deployment) as Required<ClusterProvider>).layout(deployment, ...rest),
     examine: (options) => providerOf(options.deployment).examine(options),
     provision: (request) => providerOf(request.deployment).provision(request),

@@ -1,5 +1,5 @@
 import { defineCluster, type Deployment, type Layout } from '../../src/index.js';
-import { andList, instanceOf } from '../../src/internal.js';
+import { andList, BORROWED_NODES, instanceOf } from '../../src/internal.js';
 import { sparingLines, survey, withSparing } from './examine.js';
 import { refuseLocked } from './lock.js';
 import { provisionPods } from './provision.js';
@@ -19,7 +19,11 @@ const AT_RISK = [
 export const kubeProvider = defineCluster({
   name: 'kube',
   description: 'The running pods that --kube names, through kubectl.',
+  pods: true,
   isolatesRuns: false,
+  powerLayer: true,
+  ownership: () => BORROWED_NODES,
+  cleanCommand: 'faultline clean with the same --kube',
   layout: layoutOf,
   examine: async ({ deployment, prepare }) => {
     const { facts, capabilities, forbidden } = await survey(await select(deployment), deployment);

@@ -1,4 +1,5 @@
 import { defineCluster } from '../../src/index.js';
+import { OWN_NODES } from '../../src/internal.js';
 import { cleanProcesses, leftoverProcesses } from '../shared/programs/clean.js';
 import { examineLocal } from './examine.js';
 import { namespaces } from './namespaces/enclosure.js';
@@ -13,6 +14,8 @@ export const localProvider = defineCluster({
   description: 'Processes on this machine, in network namespaces or behind TCP relays. Faults need no privileges.',
   isolatesRuns: true,
   namespaces,
+  powerLayer: true,
+  ownership: () => OWN_NODES,
   examine: examineLocal,
   provision: provisionLocal,
   clean: cleanProcesses,

@@ -1,4 +1,5 @@
 import { defineCluster } from '../../src/index.js';
+import { OWN_NODES } from '../../src/internal.js';
 import { SimClock } from './clock.js';
 import { provisionSim, SIM_CAPABILITIES } from './provision.js';
 import { calmer, confine, drawSetting, reseed, simSettingSchema, troubledLinks } from './setting.js';
@@ -9,6 +10,7 @@ export const simProvider = defineCluster({
   description:
     'A deterministic simulation in virtual time: the same programs on simulated networks, clocks and disks. ' +
     'The same seed repeats a run byte for byte.',
+  ownership: () => OWN_NODES,
   virtual: {
     clock: () => new SimClock(),
     setting: simSettingSchema,

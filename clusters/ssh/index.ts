@@ -1,4 +1,5 @@
-import { defineCluster, FaultlineError, messageOf, type CleanOptions } from '../../src/index.js';
+import { defineCluster, FaultlineError, messageOf, type CleanOptions, type NodeOfRun } from '../../src/index.js';
+import { OWN_NODES } from '../../src/internal.js';
 import { examineSsh, namedHosts } from './examine.js';
 import { provisionSsh } from './provision.js';
 import { Host } from './access/host.js';
@@ -13,10 +14,26 @@ export const sshProvider = defineCluster({
   name: 'ssh',
   description: 'Your own hosts, reached over SSH (--hosts). Network faults need root or sudo.',
   hosts: true,
+  powerLayer: true,
+  ownership: () => OWN_NODES,
+  shellCommand,
   examine: examineSsh,
   provision: provisionSsh,
   clean: cleanSsh,
 });
+
+function shellCommand({ name, access }: NodeOfRun): readonly string[] | undefined {
+  const host = access?.hosts[Number(name.slice(1)) - 1];
+  if (access === undefined || host === undefined) return undefined;
+  const { key, jump, knownHosts } = access;
+  return [
+    'ssh',
+    ...(key === undefined ? [] : ['-i', key]),
+    ...(jump === undefined ? [] : ['-J', jump]),
+    ...(knownHosts === undefined ? [] : ['-o', `UserKnownHostsFile=${knownHosts}`]),
+    `ssh://${host}`,
+  ];
+}
 
 /** Removes the leftovers of killed runs from every given host. */
 async function cleanSsh({ access, dryRun, runId, onFailure }: CleanOptions): Promise<readonly string[]> {

@@ -5,6 +5,7 @@ import type { Endpoint } from './endpoint.js';
 import type { Detour, Net } from './links.js';
 import type { Exchange } from './machine.js';
 import type { LiveInstance } from './deployment.js';
+import type { Ownership } from './ownership.js';
 import type { StatementTap } from './statements.js';
 import { getsClients, type Tier } from './tiers.js';
 
@@ -243,6 +244,11 @@ export interface CopyCheck {
 export interface Cluster extends AsyncDisposable {
   /** The name of the provider, as given to `--cluster`. */
   readonly provider: string;
+  /**
+   * Whose the nodes are, if the provider declares that: `processes` is `ours`, `borrowed` or `out-of-reach`, and `data`
+   * is `disposable` or `users`. The run sets it.
+   */
+  readonly ownership?: Ownership;
   /** All nodes, in order, whether or not their programs are running. */
   readonly nodes: readonly Node[];
   /** Injects, heals and measures faults on the links between the nodes. */

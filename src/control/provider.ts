@@ -3,6 +3,7 @@ import type { Clock } from '../time/clock.js';
 import type { Capability } from './capability.js';
 import type { HostReport } from './host-report.js';
 import type { LinkMode, Namespaces } from './namespaces.js';
+import type { Ownership } from './ownership.js';
 import type { Simulation, RunMatter } from './machine.js';
 import type { TraceEvent } from '../history/trace.js';
 import type { z } from 'zod';
@@ -120,6 +121,8 @@ export interface ClusterProvider {
   readonly description: string;
   /** Set if the nodes run container images. */
   readonly containers?: true;
+  /** Set if the nodes are pods, which can be evicted and deleted, and whose addresses only their cluster knows. */
+  readonly pods?: true;
   /** Set if the nodes are hosts that the user names. */
   readonly hosts?: true;
   /** Whether its runs share no servers, addresses or files, even from different processes. `--parallel` needs it. */
@@ -128,6 +131,14 @@ export interface ClusterProvider {
   readonly virtual?: VirtualWorld;
   /** Set if `--links` applies. */
   readonly namespaces?: Namespaces;
+  /** Set if the nodes lose their power, if at all, through faultline's own file system under their data folders. */
+  readonly powerLayer?: true;
+  /** Says whose the nodes are. By default, their processes are faultline's, and their data is disposable. */
+  ownership?(deployment?: Deployment): Ownership;
+  /** Returns the command that opens a shell on a node of a run in progress. */
+  shellCommand?(node: NodeOfRun): readonly string[] | undefined;
+  /** What the user should run if a run could not clean up. Defaults to `faultline clean`. */
+  readonly cleanCommand?: string;
   /**
    * Checks what the host supports right now. `faultline doctor` prints the report, and a run uses it to refuse
    * unsupported faults before it starts. With `prepare`, also builds what is missing (such as an image with the
@@ -152,6 +163,14 @@ export interface ClusterProvider {
   clean(options: CleanOptions): Promise<readonly string[]>;
   /** Lists what `clean` would remove. It must be quick: `test` and `doctor` call it too. */
   leftovers?(): Promise<readonly Leftover[]>;
+}
+
+/** A node of a run in progress. */
+export interface NodeOfRun {
+  readonly runId: string;
+  /** `n1`, `n2` and so on. */
+  readonly name: string;
+  readonly access?: HostAccess | undefined;
 }
 
 /** One thing that a killed run left behind. */

@@ -147,7 +147,14 @@ const SHAPES = {
     independentKeys: z.boolean().optional(),
     needsFinal: z.boolean().optional(),
   }),
-  cluster: z.looseObject({ name: NAME, description: z.string(), examine: METHOD, provision: METHOD, clean: METHOD }),
+  cluster: z.looseObject({
+    name: NAME,
+    description: z.string(),
+    ownership: METHOD.optional(),
+    examine: METHOD,
+    provision: METHOD,
+    clean: METHOD,
+  }),
   database: z.looseObject({
     name: NAME,
     aliases: z.array(NAME).optional(),

@@ -64,7 +64,8 @@ export function paceFor(run: Timing, nemesis: string): Pace {
  * Simulated runs keep their pace, because a seed must keep its history.
  */
 function leastCutMs({ system, systemOptions, cluster, nemesisTraits, timeMs }: Timing, nemesis: string): number {
-  if (cluster?.provider === 'sim' || harmByName(nemesis, nemesisTraits).state !== 'partly cut') return 0;
+  const isSimulated = cluster?.exchange !== undefined;
+  if (isSimulated || harmByName(nemesis, nemesisTraits).state !== 'partly cut') return 0;
   const timeoutMs = system?.electionTimeoutMs?.(systemOptions) ?? 0;
   return timeoutMs <= timeMs / 3 ? timeoutMs : 0;
 }

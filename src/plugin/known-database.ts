@@ -1,6 +1,7 @@
 import type { z } from 'zod';
-import type { Endpoint, Node } from '../control/cluster.js';
+import type { Cluster, Endpoint, Node } from '../control/cluster.js';
 import type { DatabaseHints, Instance } from '../control/deployment.js';
+import type { Ownership } from '../control/ownership.js';
 import type { LogPatterns } from './log-patterns.js';
 import type { System, Run } from './system.js';
 
@@ -73,7 +74,7 @@ export interface DeployedSystem extends Pick<
   sqlBegin?(workload: string, options: unknown): string | undefined;
   /** Returns a line for the start of a run, about the settings from which its promise follows. */
   conditions?(
-    run: Pick<Run, 'workload' | 'systemOptions' | 'nemeses' | 'promise'>,
+    run: Pick<Run, 'workload' | 'systemOptions' | 'nemeses' | 'promise'> & Pick<Cluster, 'ownership'>,
     provider: string,
   ): string | undefined;
   /** Completes the sentence "It writes ...": where a run's data goes, and whether it is removed afterward. */
@@ -81,6 +82,7 @@ export interface DeployedSystem extends Pick<
     runId: string,
     plan?: Pick<Run, 'rate' | 'timeMs' | 'systemOptions'> & {
       readonly cluster: string;
+      readonly ownership?: Ownership;
       readonly admin?: { readonly calls: readonly string[] } | undefined;
     },
   ): string;

@@ -1,5 +1,6 @@
 import type { Capability } from '../../../src/control/capability.js';
 import type { Cluster } from '../../../src/control/cluster.js';
+import { declaredOwnership, withOwnership } from '../../../src/control/ownership.js';
 import type { ClusterProvider, ProvisionRequest } from '../../../src/control/provider.js';
 import { Random } from '../../../src/random/random.js';
 import { showTime } from '../../../src/text.js';
@@ -29,7 +30,8 @@ export class EarlyStart {
 
   async provision(provider: ClusterProvider, request: EarlyRequest): Promise<Cluster> {
     this.#prepared = request.laterNeeds ?? [];
-    this.#cluster = await provider.provision({
+    const ownership = declaredOwnership(provider, request.deployment);
+    const cluster = await provider.provision({
       ...request,
       ...PORTS,
       runId: this.runId,
@@ -41,6 +43,7 @@ export class EarlyStart {
       random: Random.fromSeed(0),
       log: this.log,
     });
+    this.#cluster = withOwnership(cluster, ownership);
     return this.#cluster;
   }
 

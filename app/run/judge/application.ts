@@ -10,9 +10,8 @@ import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
 import { defined } from '../../shared/defined.js';
 import { andList, capitalized, formatDuration, plural, shellWord, showCount } from '../../shared/text.js';
 import { APP_WORKLOAD, hasEarlierRead, type TestResult, type TestStep } from '../../store/app-tests.js';
-import { isInUse } from '../../store/deployed.js';
 import { NodeNames } from '../../store/node-names.js';
-import type { StoredPlan, StoredResults } from '../../store/schema.js';
+import { ownershipIn, type StoredPlan, type StoredResults } from '../../store/schema.js';
 import type { Evidence, Headline } from './evidence.js';
 import { faultClause, type Subject } from './fault-phrase.js';
 
@@ -59,7 +58,8 @@ export function applicationAnswer(
   const under = counted === 0 ? 'without faults' : `under ${plural(counted, 'fault')}`;
   const headline = `${plural(tests.length, 'test')} passed, in ${plural(operationCount(results), 'call')} ${under}.`;
   const ofScenarios = scenarioAdvice(tests);
-  const sentences = isInUse(plan.deployed)
+  const isOutOfReach = ownershipIn(plan).processes === 'out-of-reach';
+  const sentences = isOutOfReach
     ? [ofScenarios ?? AFTER_PASS_AT, ofStepping, FOR_FAULTS]
     : [ofScenarios, ofStepping, AFTER_PASS];
   return { headline, advice: sentences.filter(Boolean).join(' '), tests };

@@ -11,8 +11,7 @@ import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
-import { isInUse } from '../../store/deployed.js';
-import { isUsersSystem, type StoredAnomaly, type StoredPlan } from '../../store/schema.js';
+import { isUsersSystem, ownershipIn, type StoredAnomaly, type StoredPlan } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
 import { alsoStuck } from './also-stuck.js';
 import { violationDiagnosis } from './causes.js';
@@ -83,7 +82,7 @@ function validSentence({ promise, workload }: StoredPlan, { results }: Evidence)
 /** Says what this way of testing has left out. */
 function validAdvice(plan: StoredPlan, { results }: Evidence): string | undefined {
   const { system, world, deployed, client } = plan;
-  if (isInUse(deployed)) {
+  if (ownershipIn(plan).processes === 'out-of-reach') {
     const lack = results.faults.length === 0 ? 'No faults were injected' : 'No fault hit the nodes';
     return `${lack}. To test under faults, use --compose or --attach.`;
   }

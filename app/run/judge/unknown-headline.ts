@@ -11,9 +11,8 @@ import { resultAnswer } from '../../shared/result-answer.js';
 import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import { expectedLoadMs } from '../../store/round-length.js';
-import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
+import { ownershipIn, type StoredAnomaly, type StoredChecker, type StoredPlan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
-import { isBorrowed } from '../record/provision.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';
@@ -98,7 +97,7 @@ function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCo
     return plan.deployed ? USE_THE_SERVICES : `${finding.advice} Check the adapter: ${doctorCommand(plan)}`;
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
-  if (pointsToAdapter && !isBorrowed({ provider: plan.cluster }))
+  if (pointsToAdapter && ownershipIn(plan).processes !== 'borrowed')
     return `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}`;
   if (gap === 'fault-impossible') return remedyForObstacle(finding?.message ?? '', plan);
   if (gap === 'no-effect' && finding?.advice !== undefined)

@@ -1,28 +1,29 @@
 /** Decides which administrative calls a run makes. `--nemesis` names them like faults, as `admin` or `admin/NAME`. */
+import type { Deployment } from '../../../src/control/deployment.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { ADMIN } from '../../../src/history/admin.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import { adminCallsOf, isAdmin } from '../../../src/plugin/admin.js';
 import type { System } from '../../../src/plugin/system.js';
 import { hasBuiltInAdmin, namesAdmin } from '../../registry/built-ins.js';
+import { ownershipOn } from '../../registry/cluster-facts.js';
 import { lookUp } from '../../shared/suggest.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { meansAll } from './names.js';
-
-/** The clusters whose nodes may have other users, so that moving their data needs the user's word. */
-export const SHARED_CLUSTERS = ['at', 'attach', 'kube'];
 
 /** Returns the calls of a run, if it makes any. Throws a usage error if `words` name one that it cannot make. */
 export function chooseAdmin(
   words: readonly string[] | undefined,
   system: System,
   provider: ClusterProvider,
+  deployment?: Deployment,
 ): StoredPlan['admin'] {
   const offered = adminCallsOf(system);
   const all = Object.keys(offered);
   const isSimulated = provider.virtual !== undefined;
   if (words === undefined || meansAll(words)) {
-    const isSpared = isSimulated || SHARED_CLUSTERS.includes(provider.name);
+    // Moving the user's data needs the user's word.
+    const isSpared = isSimulated || ownershipOn(provider.name, deployment).data === 'users';
     return isSpared || all.length === 0 || !hasBuiltInAdmin() ? undefined : { calls: all };
   }
   const named = words.filter(namesAdmin);

@@ -1,4 +1,5 @@
 /** Plans the faults of a run with `--app`, which has its own table of families. */
+import { isAddressedByUser } from '../../../src/control/ownership.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
@@ -9,7 +10,7 @@ import { applicationOf, type NamedTests } from '../../deployed/applications.js';
 import { formatDuration } from '../../shared/text.js';
 import { PRIORITY } from '../../store/families.js';
 import type { Round, Step } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import { ownershipIn, type StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import {
   each,
@@ -128,7 +129,8 @@ export function applicationSchedule(
   if (rounds.length === 0) return undefined;
   const comparingMs = comparingMsOf(options);
   const timeMs = time ?? MOST_LOAD_MS + pausesMs + comparingMs;
-  const usualCalmMs = Math.min(plan.cluster === 'at' ? CALM.atMs : CALM.ms, Math.round(CALM.share * timeMs));
+  const fullCalmMs = isAddressedByUser(ownershipIn(plan)) ? CALM.atMs : CALM.ms;
+  const usualCalmMs = Math.min(fullCalmMs, Math.round(CALM.share * timeMs));
   const calmMs = isDefault ? Math.max(usualCalmMs, comparingMs) : usualCalmMs;
   const length = { timeMs, calmMs, ...(time === undefined && { playsOnce: true as const }) };
   return { schedule: [...schedule], rounds, families, ...nemesesOf(rounds, plan, false), ...length };

@@ -1,12 +1,14 @@
 /** The first step of planning: looks up what the options name, and refuses what cannot work. */
 import type { HostReport } from '../../../src/control/host-report.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
+import type { Ownership } from '../../../src/control/ownership.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
+import { ownershipOn } from '../../registry/cluster-facts.js';
 import { cycleForPromise } from '../../registry/promised.js';
 import { defined } from '../../shared/defined.js';
 import { faultNames } from '../../store/fault-names.js';
@@ -25,6 +27,7 @@ import { checkedWorkload, workloadCycle } from './workloads.js';
 export interface Choices {
   readonly system: System;
   readonly provider: ClusterProvider;
+  readonly ownership: Ownership;
   readonly access: StoredPlan['access'];
   readonly nodes: number;
   readonly links: Pick<StoredPlan, 'links' | 'linksNote'>;
@@ -72,6 +75,7 @@ export function makeChoices(options: TargetOptions, number: number, host: HostRe
   return {
     system,
     provider,
+    ownership: ownershipOn(provider.name, options.deployed?.deployment),
     access,
     nodes,
     links,
@@ -110,7 +114,7 @@ function chooseFaults(
 ): Pick<Choices, 'faults' | 'nemesisWords'> {
   const sources = { count: nodes, hosts, instances: deployed?.instances, tiers: tiersOf(table.run) };
   const asWritten = new Map(nemesis?.map((word) => [withNumberedNodes(word, sources), word]));
-  const admin = chooseAdmin(nemesis, table.system, provider);
+  const admin = chooseAdmin(nemesis, table.system, provider, deployed?.deployment);
   const faults = {
     ...chooseNemeses(nemesis && withoutAdmin([...asWritten.keys()]), table, sources),
     ...defined({ admin }),

@@ -9,13 +9,13 @@ import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { clusters, isBuiltInNemesis } from '../../registry/built-ins.js';
+import { ownershipOn, traitsOfCluster } from '../../registry/cluster-facts.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { FULL_DISK } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
-import { SHARED_CLUSTERS } from './admin.js';
 import { nemesisOfFault, REQUEST } from './names.js';
 import {
   bringsCapability,
@@ -136,7 +136,7 @@ function capabilityRule(
 
 function podsRule(fault: string, { run, host }: Circumstances): Rule | undefined {
   if (!isBuiltInNemesis(nemesisOfFault(fault))) return undefined;
-  if (run.cluster !== 'kube')
+  if (traitsOfCluster(run.cluster).pods !== true)
     return never(fault, 'pods', { why: 'the nodes are no pods', remedy: 'Test pods with --kube.' });
   const support = host?.capabilities.get('terminate');
   const evicts = support?.ok === true && fault.includes('evict') ? support.evicts : undefined;
@@ -207,9 +207,9 @@ function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | u
 
 /** A server may mishandle an abandoned request in a way that harms its other users. */
 function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | undefined {
-  if (name !== ABANDON || !isBuiltInNemesis(name) || !SHARED_CLUSTERS.includes(run.cluster)) return undefined;
-  // The application of --start has no other clients.
-  if (run.deployed?.deployment.start !== undefined) return undefined;
+  if (name !== ABANDON || !isBuiltInNemesis(name)) return undefined;
+  // A server that faultline has started has no other clients.
+  if (ownershipOn(run.cluster, run.deployed?.deployment).processes === 'ours') return undefined;
   return ifNamed(name, 'deployment', `with --${run.cluster}, it runs only if --nemesis names it`);
 }
 

@@ -3,6 +3,7 @@ import type { HostReport } from '../../../src/control/host-report.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { FULL_DISK_SPARED } from '../../deployed/spared.js';
+import { ownershipOn, traitsOfCluster } from '../../registry/cluster-facts.js';
 import { tiersOf } from '../../store/tiers.js';
 import { configure } from './configure.js';
 import type { Cause, Rule } from './fault-rules.js';
@@ -85,16 +86,17 @@ function shortNote(leftOut: readonly LeftOut[], host: HostReport): string {
 }
 
 /** The containers of a project get clock faults unless the engine rules them out, as on arm64. */
-function noClocksNote({ provider, capabilities }: HostReport): string {
-  const clock = capabilities.get('clock');
-  const isProject = provider === 'compose' || provider === 'attach';
+function noClocksNote(host: HostReport): string {
+  const clock = host.capabilities.get('clock');
+  const isProject = isDeployment(host) && traitsOfCluster(host.provider).containers === true;
   return isProject && clock?.ok === false ? `This run has no clock faults: ${clock.why}\n` : '';
 }
 
-/** The request for consent has announced kills. */
+/** The request for consent has announced kills. A provider of pods names those that it spares by itself. */
 function noKillsNote({ provider, capabilities }: HostReport): string {
   const kill = capabilities.get('kill');
-  return provider === 'attach' && kill?.ok === false ? `No node is stopped: ${kill.why}\n` : '';
+  const areAnnounced = ownershipOn(provider).processes === 'borrowed' && traitsOfCluster(provider).pods !== true;
+  return areAnnounced && kill?.ok === false ? `No node is stopped: ${kill.why}\n` : '';
 }
 
 function doctorCommand({ provider }: HostReport): string {

@@ -1,11 +1,11 @@
 /** The load of a run whose faults are independent: its clients, its rate and its length. Rounds change some of it. */
+import type { Ownership } from '../../../src/control/ownership.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import type { System } from '../../../src/plugin/system.js';
 import { noticedFaultMs } from '../../../src/plugin/limits.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { defined } from '../../shared/defined.js';
-import { isInUse } from '../../store/deployed.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { clientNodesOf } from '../../store/tiers.js';
 import { BURST_RATE, CALM_MS } from '../../store/timing.js';
@@ -24,6 +24,7 @@ const LEAST_CLIENTS_PER_NODE = 2;
 interface LoadSetting {
   readonly system: System;
   readonly isSimulated: boolean;
+  readonly ownership: Ownership;
   readonly nodes: number;
   /** The tiers that an adapter declares. */
   readonly tiers: readonly Tier[] | undefined;
@@ -60,13 +61,13 @@ export function planLoad(options: TargetOptions, setting: LoadSetting): Load {
 
 /** The workload's own rate and concurrency, if the run may have them. */
 function preferredLoad(options: TargetOptions, setting: LoadSetting): Pick<Workload, 'rate' | 'concurrency'> {
-  const { isSimulated, workload, promise } = setting;
+  const { isSimulated, ownership, workload, promise } = setting;
   // A simulation draws its load.
   if (isSimulated) return {};
   // Addresses that others may use get a high load only if the user has asked for it.
   const isAsked = options.app !== undefined || asksForLoad(options, workload, promise);
   const needsItsClients = workload.together !== undefined;
-  if (isInUse(options.deployed) && !isAsked)
+  if (ownership.processes === 'out-of-reach' && !isAsked)
     return needsItsClients ? defined({ concurrency: workload.concurrency }) : {};
   return workload;
 }
@@ -101,7 +102,7 @@ function startAndEndOf(options: TargetOptions, setting: LoadSetting): Load['star
   const { workload } = setting;
   const hasOwnRate = options.rate !== undefined || workload.rate !== undefined;
   // Servers that may have other users get no burst.
-  const hasBurst = !hasOwnRate && !isInUse(options.deployed);
+  const hasBurst = !hasOwnRate && setting.ownership.processes !== 'out-of-reach';
   return { stopsEarly: true, ...calm, ...defined({ burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined }) };
 }
 

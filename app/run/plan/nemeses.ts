@@ -12,6 +12,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInNemesis, nemeses } from '../../registry/built-ins.js';
+import { traitsOfCluster } from '../../registry/cluster-facts.js';
 import { guess, lookUp } from '../../shared/suggest.js';
 import type { StoredPace, StoredPlan } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
@@ -84,7 +85,7 @@ function isForWindows({ name, insideOperations }: Nemesis): boolean {
 export function defaultNemeses(table: FaultTable): readonly string[] {
   const names = ordinaryNemeses().map(({ name }) => name);
   // A single node may have no rounds to add it. A simulated run must keep the history of its seed.
-  if (table.run.nodes === 1 && table.run.cluster !== 'sim') names.push(ABANDON);
+  if (table.run.nodes === 1 && traitsOfCluster(table.run.cluster).virtual === undefined) names.push(ABANDON);
   return [...new Set(names)].filter((name) => table.row(name).use === 'default');
 }
 

@@ -3,8 +3,7 @@ import { patternsOf } from '../../../src/line-kinds.js';
 import { hasOneLeaderPerTerm } from '../../../src/plugin/leaders.js';
 import type { LogPattern } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
-import { isInUse } from '../../store/deployed.js';
-import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
+import { ownershipIn, type StoredLogPatterns, type StoredPlan } from '../../store/schema.js';
 import { isBundled, isWellKnown } from './known-systems.js';
 import { losesPowerItself } from './power.js';
 
@@ -20,7 +19,8 @@ export function plannedPatterns(system: System, bugs: readonly string[] = []): S
 
 /** Makes crashes findings, unless they are to be expected. */
 export function withCrashCheck(plan: StoredPlan, system: System): StoredPlan {
-  if (system.countsOnRestarts === true || isInUse(plan.deployed) || expectsCrashes(system, plan.bugs)) return plan;
+  if (ownershipIn(plan).processes === 'out-of-reach') return plan;
+  if (system.countsOnRestarts === true || expectsCrashes(system, plan.bugs)) return plan;
   // The patterns of the bundled systems cover all that can end a simulated program.
   if (isBundled(plan) && plan.world !== undefined) return plan;
   if (isWellKnown(plan, system)) return { ...plan, checksCrashes: true };

@@ -1,9 +1,11 @@
 /** What a host and a system lack for a fault. The fault table turns these obstacles into rules. */
 import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
+import { isAddressedByUser } from '../../../src/control/ownership.js';
 import type { System } from '../../../src/plugin/system.js';
 import { ONLY_COPIES } from '../../deployed/clients.js';
 import { clusters } from '../../registry/built-ins.js';
+import { ownershipOn } from '../../registry/cluster-facts.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
@@ -82,7 +84,7 @@ export function bringsCapability(system: System, capability: Capability, host: H
 function whyUnsupported(capability: Capability, host: HostReport, system: System): Reason | undefined {
   if (capability === 'membership' && isDeployment(host)) return whyMembersStay(host, system);
   if (bringsCapability(system, capability, host)) return undefined;
-  if (capability === 'transfer' && isDeployment(host) && host.provider !== 'at')
+  if (capability === 'transfer' && isDeployment(host) && !isAddressedByUser(ownershipOn(host.provider)))
     return { why: 'no client file says how', remedy: 'Export transfer(leader, to), and status or primary.' };
   const support = host.capabilities.get(capability);
   if (support === undefined) return { why: `neither the ${host.provider} cluster nor ${system.name} can` };
@@ -94,7 +96,7 @@ function whyUnsupported(capability: Capability, host: HostReport, system: System
 
 /** Explains why the members of a deployment cannot change, if they cannot. */
 function whyMembersStay(host: HostReport, system: System): Reason | undefined {
-  if (host.provider !== 'compose') return { why: ONLY_COPIES };
+  if (ownershipOn(host.provider).data !== 'disposable') return { why: ONLY_COPIES };
   if (system.members === undefined)
     return { why: 'no client file says how', remedy: 'Export members, as docs/use/membership.md describes.' };
   // Only data on a volume can be deleted.

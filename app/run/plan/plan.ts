@@ -10,7 +10,6 @@ import { promiseName } from '../../registry/promises.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
-import { isInUse } from '../../store/deployed.js';
 import { COMPLETE } from '../../store/families.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
@@ -88,11 +87,12 @@ export function refuseUnknownNames(
 }
 
 function draftPlan(options: Options, choices: Choices, seed: number): Draft {
-  const { system, provider, nodes, workload, promise, faults } = choices;
+  const { system, provider, ownership, nodes, workload, promise, faults } = choices;
   const isSimulated = provider.virtual !== undefined;
   const load = planLoad(options, {
     system,
     isSimulated,
+    ownership,
     nodes,
     tiers: choices.configuration.declaredTiers.tiers,
     workload,
@@ -140,14 +140,15 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
 
 function derivedFields(options: Options, choices: Choices, load: Load) {
   const { livenessBound, bug, deployed } = options;
-  const { system, workload, access, promise } = choices;
+  const { system, ownership, workload, access, promise } = choices;
   const { systemOptions, survivesPower, adviceFor, sqlBeginFor, declaredTiers } = choices.configuration;
   // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
   // before its term is on disk.
-  const checksTerms = !isInUse(deployed) && choices.nodes !== 1;
+  const checksTerms = ownership.processes !== 'out-of-reach' && choices.nodes !== 1;
   return {
     ...choices.links,
     ...declaredTiers,
+    ownership,
     systemOptions,
     workload: workload.name,
     concurrency: load.concurrency,
@@ -195,8 +196,9 @@ function keepingBurst(options: Options, { startAndEnd }: Load): Options {
 /** Completes a draft with its schedule: none, independent faults, those that a simulation draws, or rounds. */
 function withSchedule(draft: Draft, number: number): StoredPlan {
   const { options, plan } = draft;
-  const { provider, period } = draft.choices;
-  if (isInUse(options.deployed)) return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
+  const { provider, ownership, period } = draft.choices;
+  if (ownership.processes === 'out-of-reach')
+    return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
   const table = draft.choices.table.onNodes(plan.nodes);
   const scheduled =
     applicationSchedule(plan, options, table) ?? planSchedule(plan, options, { table, provider, number, period });

@@ -2,7 +2,7 @@
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { isBuiltInCluster, nemeses } from '../../registry/built-ins.js';
+import { nemeses } from '../../registry/built-ins.js';
 import { listedKinds } from '../../store/fault-names.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
@@ -25,7 +25,7 @@ export function losesPowerItself(system: System): boolean {
 
 /** Whether the cluster cuts the power with the layer, if at all. A simulation or a plug-in has its own means. */
 export function hasLayer(provider: ClusterProvider | undefined): boolean {
-  return provider !== undefined && isBuiltInCluster(provider) && provider.virtual === undefined;
+  return provider?.powerLayer === true;
 }
 
 export function usesLayer(system: System, provider: ClusterProvider | undefined): boolean {

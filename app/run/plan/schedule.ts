@@ -15,7 +15,7 @@ import { lookUp } from '../../shared/suggest.js';
 import { COMPLETE } from '../../store/families.js';
 import { owedMsOf } from '../../store/round-length.js';
 import { nemesesIn, type Round } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import { ownershipIn, type StoredPlan } from '../../store/schema.js';
 import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
 import { FAMILIES, LEAST_TIME_MS } from './families.js';
 import { drawFamilies, type DrawnFamilies } from './family.js';
@@ -106,9 +106,10 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
 }
 
 /** Undefined if none is missing, or if no client file describes the system. */
-function missingExports({ deployed, cluster, nodes }: StoredPlan, system: System): string[] | undefined {
+function missingExports(plan: StoredPlan, system: System): string[] | undefined {
+  const { deployed, nodes } = plan;
   if (deployed === undefined || deployed.database !== undefined) return undefined;
-  const mayChangeMembers = cluster === 'compose' && nodes >= 3;
+  const mayChangeMembers = ownershipIn(plan).data === 'disposable' && nodes >= 3;
   const missing = (['members', 'compact', 'transfer'] as const)
     .filter((name) => name !== 'members' || mayChangeMembers)
     .filter((name) => system[name] === undefined);

@@ -8,6 +8,7 @@ import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
 import { adminNemesis, clusters, nemeses, systems } from '../../registry/built-ins.js';
+import { ownershipOn } from '../../registry/cluster-facts.js';
 import { impliedSystem } from '../../registry/implied-system.js';
 import { lookUp } from '../../shared/suggest.js';
 import { systemNeeds } from '../../shared/system-needs.js';
@@ -31,7 +32,10 @@ export function targetOf(
 ): Target {
   const { cluster = 'local', client, deployed, systemOptions = options.option } = options;
   const provider = lookUp('cluster', cluster, clusters);
-  if (deployed !== undefined) return { ...deployedParts(deployed, options, systemOptions), provider };
+  if (deployed !== undefined) {
+    const ownership = ownershipOn(cluster, deployed.deployment);
+    return { ...deployedParts(deployed, ownership, options, systemOptions), provider };
+  }
   const system = lookUp('system', options.system ?? impliedSystem(), systems);
   return { system: client === undefined ? system : withClientFile(system, client), provider };
 }

@@ -1,4 +1,5 @@
 import { clientNodes } from '../../../src/control/cluster.js';
+import { ownershipOf } from '../../../src/control/ownership.js';
 import { messageOf } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
 import { minoritySize } from '../../../src/control/grudges.js';
@@ -8,9 +9,8 @@ import type { Run } from '../../../src/plugin/system.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
 import { stretched, unstretched } from '../../../src/time/timeout-factor.js';
-import { isInUse } from '../../store/deployed.js';
+import { ownershipIn } from '../../store/schema.js';
 import { unhealthyLinks } from './links.js';
-import { isBorrowed } from './provision.js';
 import type { Recording } from './recording.js';
 import { awaitHealing } from './restart-exited.js';
 import { reviveNodes } from './run-nodes.js';
@@ -31,7 +31,7 @@ export async function healPhase(recording: Recording): Promise<void> {
   // Exit quickly after an interrupt. The nodes will be removed anyway.
   if (signal.aborted) return;
   // Nothing has harmed the servers of --at, and nothing here could start them.
-  if (isInUse(recording.plan.deployed)) return;
+  if (ownershipIn(recording.plan).processes === 'out-of-reach') return;
   const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => activity.hasFault(name));
   const open = unhealed();
   let failures = await reviveNodes(run, signal, { mayEnd: open.length > 0 });
@@ -97,7 +97,8 @@ async function reviveLate(run: Run, signal: AbortSignal): Promise<void> {
   const exits = cluster.unexpectedExits().length;
   while (cluster.unexpectedExits().length === exits) await clock.sleep(POLL_MS, signal);
   await reviveNodes(run, signal);
-  while (isBorrowed(cluster) || !(await haveAllStopped(run))) await clock.sleep(POLL_MS, signal);
+  const mayRestart = ownershipOf(cluster).processes === 'borrowed';
+  while (mayRestart || !(await haveAllStopped(run))) await clock.sleep(POLL_MS, signal);
 }
 
 async function haveAllStopped({ cluster }: Run): Promise<boolean> {

@@ -2,6 +2,7 @@ import type { Node } from '../../../src/control/cluster.js';
 import { EXIT, FaultlineError } from '../../../src/errors.js';
 import { opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { hasLocalProcesses } from '../../registry/cluster-facts.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 
 /* Explains the failures that an adapter meets only when its nodes run in network namespaces. */
@@ -60,5 +61,5 @@ export async function listensOnLoopback(node: Node, port: number, run: Run): Pro
 }
 
 function isIsolated({ cluster }: Run): boolean {
-  return cluster.provider === 'local' && cluster.supports('addresses');
+  return hasLocalProcesses(cluster.provider) && cluster.supports('addresses');
 }

@@ -136,7 +136,7 @@ function withKeysForShards(run: Run, { clientsPerGroup }: RunParts['workload']):
 function spaced({ plan, parts, run }: Recording, name: string, faults: Generator, startNs: number): Generator {
   const { timeMs, livenessBoundMs: patienceMs } = plan;
   const stopping = parts.nemeses.filter(stopsPrograms).map((nemesis) => nemesis.name);
-  const isSimulated = run.cluster.provider === 'sim';
+  const isSimulated = parts.provider.virtual !== undefined;
   return run.cluster.nodes.length === 1 && stopping.includes(name)
     ? inTurn(name, faults, { names: stopping, timeMs, patienceMs, startNs })
     : withBreathers(faults, { patienceMs, startNs, isSimulated });

@@ -1,6 +1,6 @@
 import type { Capability } from '../../../src/control/capability.js';
-import type { Cluster } from '../../../src/control/cluster.js';
 import type { Deployment } from '../../../src/control/deployment.js';
+import { declaredOwnership, ownershipOf, withOwnership } from '../../../src/control/ownership.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
 import { tierOf } from '../../../src/control/tiers.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
@@ -14,6 +14,7 @@ import type { Workload } from '../../../src/plugin/workload.js';
 import { Random } from '../../../src/random/random.js';
 import { realClock, type Clock } from '../../../src/time/clock.js';
 import { ignoreTimeoutFactor, useTimeoutFactor } from '../../../src/time/timeout-factor.js';
+import { traitsOfCluster } from '../../registry/cluster-facts.js';
 import { HOOK_TIMEOUT, tearDownClient } from '../../shared/client-hooks.js';
 import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
@@ -112,8 +113,9 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
   const clock = sinks.started?.clock ?? provider.virtual?.clock() ?? realClock();
   if (provider.virtual === undefined) useTimeoutFactor(plan.timeoutFactor);
   else ignoreTimeoutFactor();
+  const ownership = declaredOwnership(provider, parts.deployment);
   sinks.phase?.('provision');
-  const cluster = await (sinks.started ?? provider).provision({
+  const provisioned = await (sinks.started ?? provider).provision({
     runId,
     runDir,
     nodeCount: plan.nodes,
@@ -129,6 +131,7 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
     ...defined({ basePort, image, pull, access, links, tcpBackoff, packages, portNumbers, privateFolders }),
     ...defined({ simulation: simulationOf(plan, parts, sinks), deployment: parts.deployment, readsClockFile }),
   });
+  const cluster = withOwnership(provisioned, ownership);
   learnSecretsOfNodes(cluster.nodes);
   return buildRun(plan, parts, { id: runId, clock, cluster, log, waiting: mentioningJobs(cluster, clock, waiting) });
 }
@@ -205,11 +208,6 @@ export function buildRun(
   };
 }
 
-/** Whether the nodes are the user's running containers or pods, which restart by themselves and outlast the run. */
-export function isBorrowed({ provider }: Pick<Cluster, 'provider'>): boolean {
-  return provider === 'attach' || provider === 'kube';
-}
-
 /** Starts the log lines about what a run has left behind. A run that fails has no results to list it in. */
 export const LEFTOVER_MARK = 'left behind: ';
 
@@ -218,7 +216,7 @@ const REVIVAL_MS = 30_000;
 /** A run that is cut short may end in the middle of a fault, but its client needs the nodes to remove its data. */
 async function reviveBorrowed(run: Run): Promise<void> {
   const { cluster, clock, needs } = run;
-  if (!isBorrowed(cluster) || needs.length === 0) return;
+  if (ownershipOf(cluster).processes !== 'borrowed' || needs.length === 0) return;
   cluster.lost?.throwIfAborted();
   await cluster.net.heal();
   for (const failure of await reviveNodes(run, clock.within(REVIVAL_MS)))
@@ -228,20 +226,19 @@ async function reviveBorrowed(run: Run): Promise<void> {
 /** Lets the client clean up and removes the cluster. Logs and returns a message for each thing that is left behind. */
 export async function tearDown(run: Run): Promise<readonly string[]> {
   const { cluster, system } = run;
+  const { processes, data } = ownershipOf(cluster);
   const left: string[] = [];
   await reviveBorrowed(run).catch((error: unknown) => run.log(`before the teardown: ${messageOf(error)}`));
   await tearDownClient(system.client, run).catch((error: unknown) => {
     run.log(`the client of ${system.name}: teardown failed: ${messageOf(error)}`);
-    // On other clusters, the data goes with the nodes.
-    if (cluster.provider === 'at' || isBorrowed(cluster))
-      left.push(`the run's data was not removed: ${messageOf(error)}`);
+    if (data === 'users') left.push(`the run's data was not removed: ${messageOf(error)}`);
     else if (error instanceof FaultlineError && error.code === HOOK_TIMEOUT) left.push(error.message);
   });
   try {
     await cluster[Symbol.asyncDispose]();
   } catch (error) {
-    const undone = isBorrowed(cluster) ? 'fully restored' : 'removed';
-    const clean = cluster.provider === 'kube' ? 'faultline clean with the same --kube' : 'faultline clean';
+    const undone = processes === 'borrowed' ? 'fully restored' : 'removed';
+    const clean = traitsOfCluster(cluster.provider).cleanCommand ?? 'faultline clean';
     left.push(`the cluster could not be ${undone}: ${messageOf(error)} (run ${clean} to try again)`);
   }
   for (const message of left) run.log(LEFTOVER_MARK + message);

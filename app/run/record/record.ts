@@ -7,11 +7,10 @@ import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { withCaveat } from '../../shared/caveat.js';
 import { defined } from '../../shared/defined.js';
-import { isInUse } from '../../store/deployed.js';
 import { shellWord } from '../../shared/text.js';
 import { familiesOf } from '../../store/families.js';
 import { SHARDS, type Round } from '../../store/rounds.js';
-import type { StoredPlan, StoredResults } from '../../store/schema.js';
+import { ownershipIn, type StoredPlan, type StoredResults } from '../../store/schema.js';
 import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
 import { direct } from './directed.js';
@@ -23,7 +22,7 @@ import { loadPhase } from './load-phase.js';
 import { Monitor } from './monitor/monitor.js';
 import { OverloadWatch, staysOverloaded } from './overload-watch.js';
 import { GoneWatch } from './gone-servers.js';
-import { isBorrowed, provision, tearDown, type RunParts, type RunSinks } from './provision.js';
+import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
@@ -96,7 +95,7 @@ export async function recordRun(
  * measurement takes time, so it is made only if the overload lasted long enough to make the system look stuck.
  */
 async function isBusyWithoutNodes({ plan, run, signal, overloadedMs, livenessBoundMs }: Recording): Promise<boolean> {
-  const areNodesGone = !isInUse(plan.deployed) && !isBorrowed(run.cluster);
+  const areNodesGone = ownershipIn(plan).processes === 'ours';
   const mayLookStuck = plan.parallel === undefined && overloadedMs > livenessBoundMs / 2;
   return areNodesGone && mayLookStuck && !signal.aborted && (await staysOverloaded(run.clock));
 }
@@ -139,7 +138,7 @@ async function idle({ clock, cluster }: Run, signal: AbortSignal): Promise<void>
 /** Returns the monitor, unless a crash has ended the run before its load. */
 async function recordPhases(recording: Recording, claims: ClaimWatch | undefined): Promise<Monitor | undefined> {
   const { plan, run, signal } = recording;
-  await using gone = isInUse(plan.deployed) ? new GoneWatch(recording) : undefined;
+  await using gone = ownershipIn(plan).processes === 'out-of-reach' ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
   await unlessBreached(run.cluster, starting, (limit) => startNodes(run, limit).catch(failedStart(plan)));
   using exits = plan.checksCrashes === true ? new ExitWatch(recording) : undefined;
@@ -236,7 +235,7 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
   });
   monitor.watchRestarts();
   // Polling would add to the load that --rate allows.
-  if (!isInUse(plan.deployed)) monitor.start();
+  if (ownershipIn(plan).processes !== 'out-of-reach') monitor.start();
   return monitor;
 }
 
@@ -264,7 +263,8 @@ async function recover(recording: Recording, monitor: Monitor): Promise<void> {
   if (recording.goesOn && !recording.hasProof && hasCorePhase(recording.plan)) await corePhase(recording, monitor);
   if (!recording.goesOn) return;
   // A worker that a fault has doomed may take until after the healing to exit.
-  const mayExitLate = recording.run.system.countsOnRestarts === true && !isInUse(recording.plan.deployed);
+  const canRestart = ownershipIn(recording.plan).processes !== 'out-of-reach';
+  const mayExitLate = recording.run.system.countsOnRestarts === true && canRestart;
   await (mayExitLate ? restartExitedDuring(finalPhase(recording), recording.run) : finalPhase(recording));
 }
 

@@ -1,8 +1,8 @@
 import { defineCluster, realClock } from '../../../src/index.js';
-import { instanceOf } from '../../../src/internal.js';
+import { BORROWED_NODES, instanceOf } from '../../../src/internal.js';
 import { examineDocker } from '../examine.js';
 import { findImage } from '../image/ensure.js';
-import { dockerProvider } from '../index.js';
+import { ON_ENGINE } from '../index.js';
 import { startMsOf } from '../inspect.js';
 import { findProject, provisionAttached, refusedIn } from './provision.js';
 import { risksOf, watcherWarnings } from './risks.js';
@@ -15,10 +15,11 @@ const NO_POWER = {
 
 /** Injects faults into containers that already run, and restores them. See docs/nodes/attach.md. */
 export const attachProvider = defineCluster({
-  ...dockerProvider,
+  ...ON_ENGINE,
   name: 'attach',
   description: 'The running containers that --attach names. They are restored after the run.',
   isolatesRuns: false,
+  ownership: () => BORROWED_NODES,
   provision: provisionAttached,
   layout: async (deployment) => {
     const { project, all } = await findProject(deployment);

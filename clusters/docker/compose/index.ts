@@ -11,8 +11,9 @@
  * `layout` starts nothing: app/deployed/resolve.ts plans a run from it. `provision` goes through all four steps.
  */
 import { defineCluster, type ClusterProvider, type HostReport } from '../../../src/index.js';
+import { OWN_NODES } from '../../../src/internal.js';
 import { examineDocker } from '../examine.js';
-import { dockerProvider } from '../index.js';
+import { ON_ENGINE } from '../index.js';
 import { loadProject } from './choose/source.js';
 import { draftOf, limitsOf } from './copy/draft.js';
 import { describeBlanks } from './read/unset.js';
@@ -20,9 +21,11 @@ import { provisionCopy } from './start/provision.js';
 import { MissingServices } from './start/start.js';
 
 const provider = defineCluster({
-  ...dockerProvider,
+  ...ON_ENGINE,
   name: 'compose',
   description: 'A private copy of a compose project, with empty volumes and internal networks (--compose).',
+  isolatesRuns: true,
+  ownership: () => OWN_NODES,
   layout: async (deployment, signal, onProgress) => {
     const source = await loadProject(deployment, signal, onProgress);
     const { name, instances, lines, details, guess, unstartedUsers, startMs = 0 } = source.layout;
