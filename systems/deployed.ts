@@ -15,7 +15,7 @@ import {
   type Run,
   type System,
 } from '../src/index.js';
-import { retry, readTextFile, SeparateServers } from '../src/internal.js';
+import { ownershipOf, readTextFile, retry, SeparateServers } from '../src/internal.js';
 
 const HANDSHAKE_MS = 2000;
 const MAX_GREETING_BYTES = 65_536;
@@ -194,7 +194,7 @@ export async function removeData(
 
 /** Whether no address of `--at` accepts connections. Waiting would not help, because faultline has not stopped them. */
 async function areGone({ cluster }: Run): Promise<boolean> {
-  if (cluster.provider !== 'at') return false;
+  if (ownershipOf(cluster).processes !== 'out-of-reach') return false;
   const reasons = await Promise.all(cluster.nodes.map((node) => whyUnreachable(node.endpoint('client'))));
   return reasons.every((reason) => reason !== undefined);
 }

@@ -12,7 +12,15 @@ import { planRun } from '../app/run/plan/plan.js';
 import { partsOf } from '../app/run/plan/target.js';
 import { provision, tearDown } from '../app/run/record/provision.js';
 import { ownershipIn, type StoredPlan } from '../app/store/schema.js';
-import { CAPABILITIES, type Cluster, type ClusterProvider, type HostReport, type Run } from '../src/index.js';
+import {
+  CAPABILITIES,
+  type Cluster,
+  type ClusterProvider,
+  type HostReport,
+  type Node,
+  type Run,
+} from '../src/index.js';
+import { heedingQuota } from '../systems/shared/quota.js';
 
 const OTHER_NAME = 'elsewhere';
 
@@ -169,6 +177,23 @@ it("deletes no member's data because a stored plan calls it disposable", async (
   expect(partsOf(edited).system.members).toBeUndefined();
   expect((await startRun(edited)).cluster.ownership).toEqual(plan.ownership);
   expect(partsOf(await planOn('compose', 'compose')).system.members).toBeDefined();
+});
+
+it.each([
+  ['compose', 'set up'],
+  ['attach', 'refused'],
+  ['kube', 'refused'],
+  ['at', 'refused'],
+] as const)('a known database that is nearly full, on the nodes of %s under another name, is %s', async (like, end) => {
+  register({ ...builtIn(like), name: OTHER_NAME });
+  const run = await startRun(await planOn(OTHER_NAME, like));
+  const nearlyFull = { setting: 'quota', usageAt: async () => ({ used: 99, limit: 100 }) };
+  const guarded = heedingQuota({ open: () => Promise.reject(new Error('not opened')) }, nearlyFull);
+  const cluster = { ...run.cluster, nodes: [{ name: 'n1' } as Node] };
+  const setup = Promise.resolve(guarded.setup?.({ ...run, cluster }, new AbortController().signal));
+  expect(
+    await setup.then(() => 'set up').catch((error: Error) => (/quota/.test(error.message) ? 'refused' : error)),
+  ).toBe(end);
 });
 
 const DATA_LEFT = "the run's data was not removed: no";

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { messageOf, type Node } from '../../src/index.js';
-import { andList } from '../../src/internal.js';
+import { andList, hasDisposableData } from '../../src/internal.js';
 import { builtIn, CHOOSE_NODES, firstBytes, isContainer, refusal, variable } from '../deployed.js';
 import type { Table } from '../sql/client.js';
 import { knownSqlDatabase, labelsOf, replicated } from '../sql/known.js';
@@ -76,7 +76,7 @@ export const POSTGRES: SqlDatabase<PostgresServer> = {
   termOf: async (sql) => Number.parseInt(String((await sql(TIMELINE)).rows[0]?.['timeline']), 16),
   table: (name, options, { cluster, workload }, { compatible }) => ({
     ...tableFor(name, workload, options),
-    ...(compatible === undefined && { check: (sql) => refusePublished(sql, cluster.provider === 'compose') }),
+    ...(compatible === undefined && { check: (sql) => refusePublished(sql, hasDisposableData(cluster)) }),
   }),
 };
 

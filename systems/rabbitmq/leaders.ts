@@ -1,4 +1,5 @@
 import { messageOf, type ClientAdapter, type DeployedSystem, type Node, type Run } from '../../src/index.js';
+import { hasDisposableData } from '../../src/internal.js';
 import { Listeners } from './listeners.js';
 import { describeQueue } from './management.js';
 import { isMirrored } from './rabbitmq-options.js';
@@ -40,7 +41,7 @@ export function leaderParts(
       setup: async (run, signal) => {
         await client.setup?.(run, signal);
         if (isSteered) await listen(run, signal);
-        else if (hasManagement && isSlow && run.cluster.provider === 'compose' && run.nemeses.length > 0)
+        else if (hasManagement && isSlow && hasDisposableData(run.cluster) && run.nemeses.length > 0)
           await listen(run, signal).catch((error: unknown) => run.log(messageOf(error)));
       },
     },

@@ -9,7 +9,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
-import { plural } from '../../src/internal.js';
+import { isAddressedByUser, ownershipOf, plural, type Owned } from '../../src/internal.js';
 import { firstBytes, namespaceOf, refusal, storedSurvival, withClients } from '../deployed.js';
 import { budgetSentence, meterFor } from './budget.js';
 import { S3Client } from './client.js';
@@ -104,7 +104,7 @@ function deployed(product: string): DeployedSystem {
         // A replay is not planned again.
         refuseNewVersioning(product, run.systemOptions);
         const login = await findLogin(withClients(run.cluster.nodes), signal);
-        const session = new Session(run, login, run.cluster.provider === 'at' ? meterFor(run) : undefined);
+        const session = new Session(run, login, mayCostMoney(run.cluster) ? meterFor(run) : undefined);
         sessions.set(run.cluster, session);
         await setUp(session, run, signal);
       },
@@ -132,13 +132,19 @@ async function requireAnswer(node: Node, login: Session['login'], signal: AbortS
   if (status >= 500) throw new Error(`${labelOf(node)} answers with status ${status}`);
 }
 
+/** A store of which faultline has only the address may be a cloud service that charges for requests. */
+function mayCostMoney(cluster: Owned): boolean {
+  return isAddressedByUser(ownershipOf(cluster));
+}
+
 const footprint: NonNullable<DeployedSystem['footprint']> = (id, plan) => {
   const { bucket } = s3Options.parse(plan?.systemOptions ?? {});
   const place =
     bucket === undefined
       ? `to a new bucket, ${namespaceOf({ id })}, and removes it afterward`
       : `under ${namespaceOf({ id })}/ in the bucket ${bucket}, and removes that afterward`;
-  return plan?.cluster === 'at' ? `${place}. ${budgetSentence(plan)}` : place;
+  const hasBudget = plan !== undefined && mayCostMoney({ provider: plan.cluster, ownership: plan.ownership });
+  return hasBudget ? `${place}. ${budgetSentence(plan)}` : place;
 };
 
 function adviceFor(workload: string, options: unknown, product: string): Readonly<Record<string, string>> {

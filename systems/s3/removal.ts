@@ -1,6 +1,7 @@
 /** Removes what a run has written, and nothing else. */
 import { setMaxListeners } from 'node:events';
 import type { Node, Run } from '../../src/index.js';
+import { hasDisposableData } from '../../src/internal.js';
 import { removeData } from '../deployed.js';
 import type { Bucket } from './bucket.js';
 import { S3Error } from './connection.js';
@@ -12,7 +13,7 @@ const LIMIT_MS = { least: 20_000, perKey: 20 };
 
 export async function removeObjects(session: Session, run: Run): Promise<void> {
   // The volumes of a private copy are removed with it.
-  if (run.cluster.provider === 'compose') return;
+  if (hasDisposableData(run.cluster)) return;
   if (!session.mayHaveWritten) return;
   const { bucketName, prefix, options, written } = session;
   if (!session.hasLogin) throw new Error(`cannot remove ${bucketName}/${prefix}: the key no longer works`);

@@ -1,6 +1,6 @@
 /** Gives a run its bucket, and waits until every server serves it. */
 import { labelOf, messageOf, type Node, type Run } from '../../src/index.js';
-import { retry } from '../../src/internal.js';
+import { hasDisposableData, retry } from '../../src/internal.js';
 import { isContainer, refusal, unrelated, withClients } from '../deployed.js';
 import type { Bucket } from './bucket.js';
 import { NotSent, S3Error } from './connection.js';
@@ -20,7 +20,7 @@ export async function setUp(session: Session, run: Run, signal: AbortSignal): Pr
   const first = nodes[0] as Node;
   const { bucketName, options } = session;
   const step = async (node: Node, goal: string, work: (bucket: Bucket, signal: AbortSignal) => Promise<unknown>) => {
-    const limit = clock.within(cluster.provider === 'compose' ? STEP_MS.copy : STEP_MS.running, signal);
+    const limit = clock.within(hasDisposableData(cluster) ? STEP_MS.copy : STEP_MS.running, signal);
     const bucket = session.bucketAt(node);
     using _connection = bucket.connection;
     const onError = (error: unknown): void => {
@@ -40,7 +40,7 @@ export async function setUp(session: Session, run: Run, signal: AbortSignal): Pr
         )
       );
     });
-  } else if (cluster.provider !== 'compose') {
+  } else if (!hasDisposableData(cluster)) {
     await refuseRetention(session, first, clock.within(ATTEMPT_MS, signal));
   }
 

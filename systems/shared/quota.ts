@@ -9,7 +9,7 @@ import {
   type Node,
   type Run,
 } from '../../src/index.js';
-import { MEBIBYTE } from '../../src/internal.js';
+import { hasDisposableData, MEBIBYTE } from '../../src/internal.js';
 
 /** In bytes. Only a positive limit counts. */
 export interface Usage {
@@ -34,7 +34,7 @@ export function heedingQuota(client: ClientAdapter, quota: Quota): ClientAdapter
   return {
     ...client,
     setup: async (run, signal) => {
-      if (run.cluster.provider !== 'compose') {
+      if (!hasDisposableData(run.cluster)) {
         const watch = new QuotaWatch(quota, run);
         await watch.start(signal);
         watches.set(run.cluster, watch);

@@ -51,7 +51,7 @@ it.each([
     const usual: Setup = { product: 'PostgreSQL', isolation: 'repeatable-read', reads: 'own', layout: 'replicas' };
     const setup = setupOf(usual, 'list-append', options);
     expect(
-      hasAsyncCommits(setup, failover, { workload: 'list-append', systemOptions: options, nemeses }, provider),
+      hasAsyncCommits(setup, failover, { workload: 'list-append', systemOptions: options, nemeses }, { provider }),
     ).toBe(skips);
   },
 );

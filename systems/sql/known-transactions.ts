@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { DeployedSystem, Run } from '../../src/index.js';
+import { hasDisposableData, type Owned } from '../../src/internal.js';
 import { refusal } from '../deployed.js';
 import { forKinds, LOSSES } from '../shared/advice.js';
 import { adviceOf, statementAdvice } from './advice.js';
@@ -63,10 +64,10 @@ export function setupOf(usual: Setup | undefined, workload: string, options: unk
 }
 
 /** Whether some commits do not wait for the disk. Outside a private copy, that needs the option. */
-export function hasAsyncCommits(setup: Setup | undefined, failover: boolean, run: Conditions, provider: string) {
+export function hasAsyncCommits(setup: Setup | undefined, failover: boolean, run: Conditions, cluster: Owned) {
   if (setup === undefined) return false;
   const { asyncCommits } = OPTIONS.parse(run.systemOptions ?? {});
-  return asyncCommits ?? (provider === 'compose' && usualAsyncCommits(setup, run, failover));
+  return asyncCommits ?? (hasDisposableData(cluster) && usualAsyncCommits(setup, run, failover));
 }
 
 /** The default of `asyncCommits` for servers that faultline has started. No fault may lose such a commit. */
@@ -106,7 +107,7 @@ export function transactionParts(
     },
     conditions: (run, provider) => {
       const setup = setupOf(usual, run.workload, run.systemOptions);
-      const mode = hasAsyncCommits(setup, failover, run, provider);
+      const mode = hasAsyncCommits(setup, failover, run, { provider, ownership: run.ownership });
       if (setup === undefined) return undefined;
       if (mode === false) return conditionsOf(setup, usual);
       return `${conditionsOf(setup, usual)}\n${ASYNC_COMMITS}${mode === 'flushed' ? FLUSHED : ''}`;

@@ -400,7 +400,7 @@ function tableOptions(settings: Settings, reads: Reads, run: Run): TableOptions 
   return {
     isolation: setup?.isolation,
     flushesReads: settings.showsEarly === true && needsDurableReads(reads, run),
-    asyncCommits: hasAsyncCommits(setup, settings.failover, run, run.cluster.provider),
+    asyncCommits: hasAsyncCommits(setup, settings.failover, run, run.cluster),
   };
 }
 

@@ -1,4 +1,5 @@
 import { labelOf, NS_PER_MS, type Node, type Run } from '../../../src/index.js';
+import { hasDisposableData, type Owned } from '../../../src/internal.js';
 import { refusal } from '../../deployed.js';
 import type { Quota } from '../../shared/quota.js';
 import { infoOf, type Fields } from './servers.js';
@@ -67,9 +68,9 @@ export class EvictionWatch {
   readonly #dueNs = new Map<string, number>();
   #evicts = false;
 
-  constructor(run: Pick<Run, 'clock'> & { cluster: Pick<Run['cluster'], 'provider'> }, look = infoOf) {
+  constructor(run: Pick<Run, 'clock'> & { cluster: Owned }, look = infoOf) {
     this.#run = run;
-    this.#isCopy = run.cluster.provider === 'compose';
+    this.#isCopy = hasDisposableData(run.cluster);
     this.#look = look;
   }
 

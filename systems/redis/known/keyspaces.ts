@@ -6,7 +6,7 @@ import {
   type Node,
   type Run,
 } from '../../../src/index.js';
-import { ADMIN, retry } from '../../../src/internal.js';
+import { ADMIN, hasDisposableData, retry } from '../../../src/internal.js';
 import { namespaceOf, removeData } from '../../deployed.js';
 import { operationOf, OPERATIONS } from '../operations.js';
 import { RedisClient } from '../redis-client.js';
@@ -127,11 +127,11 @@ class Keyspace {
     await this.#tryFor(limitMs, (signal) => resharder.finish(signal));
     if (resharder.openSlot !== undefined) await this.#closeSlot(resharder);
     await this.#removeKeys();
-    if (this.#run.cluster.provider !== 'compose') await this.#moveBack(resharder);
+    if (!hasDisposableData(this.#run.cluster)) await this.#moveBack(resharder);
   }
 
   get #hasFaultsOnUsersNodes(): boolean {
-    return this.#run.cluster.provider !== 'compose' && this.#run.needs.length > 0;
+    return !hasDisposableData(this.#run.cluster) && this.#run.needs.length > 0;
   }
 
   /** Repeats an attempt, and only logs a failure, because the caller checks what is left to do. */
