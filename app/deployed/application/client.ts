@@ -1,5 +1,6 @@
 /** Performs the operations of the rounds, by calling the functions of the test file. */
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
+import { isAddressedByUser, ownershipOf } from '../../../src/control/ownership.js';
 import { isUsageError } from '../../../src/errors.js';
 import { isNumber } from '../../../src/history/exact-number.js';
 import { isRecord } from '../../../src/history/is-record.js';
@@ -272,7 +273,7 @@ export class Session {
   }
 
   #newConnections(): Connections {
-    return new Connections(this.run.cluster.provider === 'at');
+    return new Connections(isAddressedByUser(ownershipOf(this.run.cluster)));
   }
 
   /** Each attempt at a setup gets a new id. A round without a setup gets its own at its first call. */

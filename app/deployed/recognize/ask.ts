@@ -1,6 +1,7 @@
 import { clientNodes, labelOf, type Endpoint, type Node } from '../../../src/control/cluster.js';
 import type { Guess } from '../../../src/control/deployment.js';
 import { NeedsClient } from '../../../src/control/needs-client.js';
+import { hasDisposableData, isAddressedByUser, ownershipOf } from '../../../src/control/ownership.js';
 import { WrongGuess } from '../../../src/control/wrong-guess.js';
 import { hintOf, isUsageError, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
@@ -152,14 +153,14 @@ function answerOf(node: Node, inspection: Inspection): Promise<Answer> {
 }
 
 function forTls({ cluster, named }: Inspection): string {
-  const mayBeS3 = cluster.provider === 'at' && speaksTls(named?.names[0]);
+  const mayBeS3 = isAddressedByUser(ownershipOf(cluster)) && speaksTls(named?.names[0]);
   return mayBeS3 ? 'a client file, or https:// in the address of an S3 store' : 'a client file';
 }
 
 /** Whether a failed handshake is final. Only a new copy may still be starting. */
 async function hasStarted(endpoint: Endpoint, inspection: Inspection, signal: AbortSignal): Promise<boolean> {
   const { cluster, guess, named } = inspection;
-  if (cluster.provider !== 'compose' || withoutClient(inspection) !== undefined) return true;
+  if (!hasDisposableData(cluster) || withoutClient(inspection) !== undefined) return true;
   // CockroachDB serves other protocols on the same port well before that of PostgreSQL.
   const isSureToAnswer = named !== undefined && protocolOf(guess?.database) === named.names[0];
   return !isSureToAnswer && isServing(endpoint, signal);

@@ -1,4 +1,5 @@
 import { clientNodes, labelOf, type Cluster, type Node } from '../../../src/control/cluster.js';
+import { hasDisposableData, type Owned } from '../../../src/control/ownership.js';
 import { SeparateServers } from '../../../src/control/separate-servers.js';
 import { FaultlineError, isUsageError, messageOf, hintOf } from '../../../src/errors.js';
 import { Schedule } from '../../../src/generator/schedule.js';
@@ -13,6 +14,7 @@ import { NS_PER_MS, realClock, type Clock } from '../../../src/time/clock.js';
 import { retry } from '../../../src/time/retry.js';
 import { heeding } from '../../../src/time/within.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
+import { ownershipOn } from '../../registry/cluster-facts.js';
 import { describeExit, exitWords } from '../../shared/exits.js';
 import { workloads } from '../../registry/built-ins.js';
 import { setUpClient } from '../../shared/client-hooks.js';
@@ -29,9 +31,14 @@ const STEADY_MS = 10_000;
 /** How long the servers of a new copy may take to join each other once its jobs are done. */
 const FORMING_MS = 20_000;
 
-/** How long the nodes of a provider may take to answer for the first time. */
-export function firstAnswerMs(provider: string, startMs = 0): number {
-  return provider === 'compose' ? Math.max(FIRST_START_MS, startMs) : ATTEMPT_MS;
+/** How long the nodes of a deployment may take to answer for the first time. */
+export function firstAnswerMs(provider: string, startMs?: number): number {
+  return ownershipOn(provider).data === 'disposable' ? firstStartMs(startMs) : ATTEMPT_MS;
+}
+
+/** The same for nodes that faultline has just started. */
+export function firstStartMs(startMs = 0): number {
+  return Math.max(FIRST_START_MS, startMs);
 }
 
 /** Says what the start waits for. Returns a function that adds the error of the last attempt. */
@@ -64,14 +71,14 @@ function reportsSeparateServers(error: unknown): error is FaultlineError {
  * only once it has stayed the same for a while, with no job at work.
  */
 export function whileForming<T>(
-  cluster: Pick<Cluster, 'provider' | 'jobs'>,
+  cluster: Owned & Pick<Cluster, 'jobs'>,
   attempt: (signal: AbortSignal) => Promise<T>,
   clock: Pick<Clock, 'now'> = realClock(),
 ): (signal: AbortSignal) => Promise<T> {
   let first: { readonly message: string; readonly atNs: number } | undefined;
   return (signal) =>
     attempt(signal).catch(async (error: unknown) => {
-      if (cluster.provider !== 'compose' || !reportsSeparateServers(error)) throw error;
+      if (!hasDisposableData(cluster) || !reportsSeparateServers(error)) throw error;
       const { message, hint } = error;
       if (first?.message !== message) first = { message, atNs: clock.now() };
       const { running = [] } = (await cluster.jobs?.().catch(() => undefined)) ?? {};
@@ -132,7 +139,7 @@ export async function setUpWhenComplete(system: DeployedSystem, run: Run, signal
 
 /** The containers of --attach keep their restart policy, so they may come back. */
 function refuseExitedCopy({ cluster }: Run): void {
-  if (cluster.provider === 'compose') refuseExited(cluster);
+  if (hasDisposableData(cluster)) refuseExited(cluster);
 }
 
 async function requireComplete(system: DeployedSystem, run: Run, limitMs: number, signal: AbortSignal): Promise<void> {

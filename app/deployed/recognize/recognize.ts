@@ -6,6 +6,7 @@ import type { ClusterProvider } from '../../../src/control/provider.js';
 import { WrongGuess } from '../../../src/control/wrong-guess.js';
 import type { KnownDatabase } from '../../../src/plugin/known-database.js';
 import { realClock } from '../../../src/time/clock.js';
+import { ownershipOn } from '../../registry/cluster-facts.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { blameJob, mentioningJobs } from '../../shared/jobs.js';
 import { logWaits, showWaits } from '../../shared/waiting.js';
@@ -82,7 +83,7 @@ export async function startAndAsk<T>(
   const { provider, deployment, layout } = target;
   const { firstCopy } = purpose;
   const { signal } = context;
-  const isCopy = deployment.compose !== undefined;
+  const isCopy = ownershipOn(provider.name, deployment).data === 'disposable';
   const keeper = isCopy && firstCopy?.isWanted === true ? firstCopy : undefined;
   const laterNeeds = isCopy ? await prepareCopy(target, question, purpose, keeper !== undefined, context) : [];
 

@@ -1,5 +1,6 @@
 /** Tells whether a trial has failed because its requests went to the wrong place, and corrects that if it can. */
 import { labelOf, type Node } from '../../../../src/control/cluster.js';
+import { isAddressedByUser, ownershipOf } from '../../../../src/control/ownership.js';
 import { getsClients } from '../../../../src/control/tiers.js';
 import { hintOf, isUsageError } from '../../../../src/errors.js';
 import type { RecordedRequest } from '../../../../src/history/requests.js';
@@ -66,7 +67,7 @@ export class Entrances {
     const { cluster, clock } = this.run;
     const aboutSite = Object.entries(this.file.headers ?? {}).filter(([name]) => ABOUT_SITE.test(name));
     const headers = Object.fromEntries(aboutSite.map(([name, value]) => [name.toLowerCase(), String(value)]));
-    const setting = { headers, isUsersAddress: cluster.provider === 'at', clock, signal: this.signal };
+    const setting = { headers, isUsersAddress: isAddressedByUser(ownershipOf(cluster)), clock, signal: this.signal };
     const endpoint = endpointOf(node);
     return endpoint && new TlsProbe(endpoint, path, setting);
   }

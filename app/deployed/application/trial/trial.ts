@@ -1,5 +1,6 @@
 /** Plays each test with one client and no faults. What goes wrong here is no race, but a mistake or an ordinary bug. */
 import { clientNodes, labelOf, type Node } from '../../../../src/control/cluster.js';
+import { isAddressedByUser, ownershipOf } from '../../../../src/control/ownership.js';
 import { isUsageError } from '../../../../src/errors.js';
 import type { Operation } from '../../../../src/history/op.js';
 import type { RecordedRequest } from '../../../../src/history/requests.js';
@@ -9,7 +10,7 @@ import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { stretched } from '../../../../src/time/timeout-factor.js';
 import { formatDuration } from '../../../shared/text.js';
 import { mistake } from '../../client-file/mistake.js';
-import { firstAnswerMs } from '../../recognize/complete.js';
+import { firstStartMs } from '../../recognize/complete.js';
 import type { Session } from '../client.js';
 import { Entrances } from './entrances.js';
 import { NO_RESPONSE } from '../requests/exchange.js';
@@ -77,7 +78,7 @@ export async function tryTests(session: Session, signal: AbortSignal): Promise<v
       if (isFresh) logs.refuseExited();
       if (!error.isStarting) answeringNs ??= clock.now();
       const hasWaited = (sinceNs = Infinity, ms: number): boolean => clock.now() - sinceNs > stretched(ms) * NS_PER_MS;
-      const isLate = hasWaited(startNs, firstAnswerMs('compose', system.startMs));
+      const isLate = hasWaited(startNs, firstStartMs(system.startMs));
       if (!isFresh || isLate || hasWaited(answeringNs, ERRORS_MS))
         throw await logs.explain(entrances.withAlternatives(error.mistake, trial.requests), error.isStarting);
       waiting?.(`the application to answer: ${error.message.split('\n').at(-1)?.trim()}`);
@@ -216,7 +217,7 @@ class Trial {
 
   get #silence(): string {
     const { cluster } = this.session.run;
-    if (cluster.provider === 'at')
+    if (isAddressedByUser(ownershipOf(cluster)))
       return 'Check that the server is running, and that the address has https:// if it speaks TLS.';
     return 'If another service or port answers HTTP, export service and port.';
   }

@@ -1,5 +1,6 @@
 /** Waits until a server answers. A fresh copy may take a minute, and may turn out to speak TLS. */
 import { labelOf } from '../../../../src/control/cluster.js';
+import { isAddressedByUser, ownershipOf } from '../../../../src/control/ownership.js';
 import { isUsageError } from '../../../../src/errors.js';
 import { usageError } from '../../../../src/options/option-spec.js';
 import { Entrances } from '../../../deployed/application/trial/entrances.js';
@@ -53,9 +54,8 @@ async function ask(server: Server, path: string, start: Start): Promise<{ status
 }
 
 function silence({ node }: Server, obstacle: string, { cluster }: Start): Error {
-  const hint =
-    cluster.provider === 'at'
-      ? 'Check that the server is running, and whether its address needs http:// or https://.'
-      : 'If another service or port answers HTTP, export service and port from a module, and name that in --login.';
+  const hint = isAddressedByUser(ownershipOf(cluster))
+    ? 'Check that the server is running, and whether its address needs http:// or https://.'
+    : 'If another service or port answers HTTP, export service and port from a module, and name that in --login.';
   return usageError(`${labelOf(node)} is not ready: ${obstacle}`, hint);
 }

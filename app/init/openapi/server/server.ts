@@ -1,5 +1,6 @@
 /** The application at which a draft tries its guesses. Requests are made like those of a test. */
 import type { Cluster, Endpoint, Node } from '../../../../src/control/cluster.js';
+import { isAddressedByUser, ownershipOf } from '../../../../src/control/ownership.js';
 import { usageError } from '../../../../src/options/option-spec.js';
 import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { type Clock, NS_PER_S } from '../../../../src/time/clock.js';
@@ -44,7 +45,7 @@ export class Server implements Disposable {
     readonly node: Node,
     private readonly place: Place,
   ) {
-    this.#connections = new Connections(place.cluster.provider === 'at');
+    this.#connections = new Connections(isAddressedByUser(ownershipOf(place.cluster)));
     this.#exported.add(place.settings.headers ?? {});
     learnFromHeaders(this.#exported.headers);
   }
