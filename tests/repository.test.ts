@@ -21,6 +21,37 @@ const CLOCKS = [
 /** Handshakes and logins at real servers. They also happen before a run exists, and never in a simulation. */
 const LOGINS = /^systems\/(deployed|etcd\/login|nats\/known|redis\/known\/servers)\.ts$/;
 
+const CLUSTER_NAME = "'(local|docker|ssh|sim|compose|attach|kube|at)'";
+const NAME_OF_CLUSTER = String.raw`\b(provider|cluster)(\.name)?`;
+/** The ways to ask which cluster this is: a comparison, a `switch`, a list of names, or the option that chose it. */
+const ASKS_FOR_CLUSTER = new RegExp(
+  [
+    `${NAME_OF_CLUSTER} [!=]== ${CLUSTER_NAME}`,
+    String.raw`switch \([\w.]*${NAME_OF_CLUSTER}\)`,
+    String.raw`${CLUSTER_NAME}\]\.includes\([\w.]*${NAME_OF_CLUSTER}\)`,
+    String.raw`\bdeployment\??\.(compose|attach|kube|at) [!=]== undefined`,
+  ].join('|'),
+);
+
+/** The only files outside `clusters/` that may ask. All others ask the provider, mostly for its `ownership`. */
+const MAY_NAME_CLUSTERS = [
+  // This derives the facts for older plans and for plug-ins.
+  'src/control/ownership.ts',
+  // These read or write the options that choose a cluster.
+  'app/deployed/deployment-key.ts',
+  'app/cli/mutants.ts',
+  'app/init/suite.ts',
+  'app/init/openapi/server/start.ts',
+  'app/run/plan/left-out.ts',
+  'app/run/judge/unknown-headline.ts',
+  // These only word a report.
+  'app/run/report.ts',
+  'app/report/tested.ts',
+  // These ask whether the nodes are a private copy.
+  'app/deployed/client-file/session.ts',
+  'app/deployed/client-file/trial.ts',
+];
+
 const linesOf = (name: string): readonly string[] => readFileSync(join(ROOT, name), 'utf8').trimEnd().split('\n');
 
 describe('the repository', () => {
@@ -68,6 +99,14 @@ describe('the repository', () => {
         !LOGINS.test(name),
     ).filter((name) => /(?<![.\w])within\(|(?<![.\w])wallClock\(/.test(readFileSync(join(ROOT, name), 'utf8')));
     expect(culprits).toEqual([]);
+  });
+
+  it('decides nothing by the name of a cluster', () => {
+    const product = /^(src|app|systems|nemeses|workloads|checkers)\/.*\.ts$/;
+    const sources = FILES.filter((name) => product.test(name) && !/\.test\.ts$|\/testing\//.test(name));
+    const asking = sources.filter((name) => linesOf(name).some((line) => ASKS_FOR_CLUSTER.test(line)));
+    expect(asking).toContain('src/control/ownership.ts');
+    expect(asking.filter((name) => !MAY_NAME_CLUSTERS.includes(name))).toEqual([]);
   });
 
   it('skips a quick test only because of the operating system; any other requirement makes it a live test', () => {
