@@ -31,6 +31,7 @@ import type { StoredPlan } from '../store/schema.js';
 import { unknownVariables } from './options.js';
 import { planText } from './show-plan.js';
 import { commandWithTestOptions } from './test-help.js';
+import { uncheckedNote } from './unchecked-note.js';
 
 /** The flags as parsed by Commander, including `config`, the path of a configuration file. */
 type Flags = Readonly<Record<string, unknown>>;
@@ -128,7 +129,7 @@ async function batchOf(
   const host = await examine(options);
   const items = itemsOf({ name: plan.suite, options, seeds: [seed], expected: 'valid', host });
   for (const item of items.slice(0, 64)) item.planned(0);
-  const note = leftOutNote(options, host);
+  const note = leftOutNote(options, host) ?? uncheckedNote(host, (on) => planRun(options, seed, 0, on));
   if (note !== undefined) notice(context, note);
   return withTurn({ ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
 }

@@ -104,11 +104,13 @@ export async function reportOf(engine: Engine, image: string, signal: AbortSigna
   };
 }
 
-function withoutImage(engine: Engine): HostReport {
+/** The report of an engine whose kernel cannot be probed yet. */
+export function withoutImage(engine: Engine): HostReport {
   const unknown: Support = {
     ok: false,
     why: 'not checked because the node image is not built',
     remedy: 'faultline image build',
+    isUnchecked: true,
   };
   const tried: readonly ClusterCapability[] = [
     'links',

@@ -14,7 +14,13 @@ export type Support =
       /** For `terminate`: true if the nodes are pods that may be evicted, or why these pods may not. */
       readonly evicts?: true | { readonly why: string; readonly remedy?: string };
     }
-  | { readonly ok: false; readonly why: string; readonly remedy?: string };
+  | {
+      readonly ok: false;
+      readonly why: string;
+      readonly remedy?: string;
+      /** Set if the host may well support it, but only an examination with `prepare` can tell. */
+      readonly isUnchecked?: true;
+    };
 
 /** A fact about a host that is worth knowing before a run. */
 export interface HostFact {
