@@ -1,11 +1,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /** Receives the unhandled errors of the code that runs in its scope, such as `error` events without a listener. */
-export const strayErrors = new AsyncLocalStorage<{ onStrayError(error: unknown): void }>();
+export const strayErrors = new AsyncLocalStorage<{ readonly onStrayError: ((error: unknown) => void) | undefined }>();
 
-/** For `uncaughtException` listeners: passes the error to its scope, and returns whether there is one. */
+/** For `uncaughtException` listeners: passes the error to its scope, and returns whether that took it. */
 export function handleStrayError(error: unknown): boolean {
   const scope = strayErrors.getStore();
-  scope?.onStrayError(error);
-  return scope !== undefined;
+  scope?.onStrayError?.(error);
+  return scope?.onStrayError !== undefined;
 }

@@ -2,6 +2,7 @@ import { FaultlineError } from '../errors.js';
 import { changesData, stepsOf } from '../history/changes.js';
 import { notData } from '../history/data.js';
 import type { ClientAdapter, Run } from './system.js';
+import { rulesIn, takingRules, type CallRules } from './call-rules.js';
 import type { Call, Client, ClientContext, Outcome } from './client.js';
 import { isLogResult, logResult } from './log-results.js';
 import { Routing } from './routing.js';
@@ -99,7 +100,8 @@ export function defineClient<C, F extends string, Options = unknown>(
   const routes = ({ cluster }: Run<Options>): boolean => parts.routes ?? routings.get(cluster)?.isSeen ?? false;
   const open = async (context: ClientContext, run: Run<Options>, signal: AbortSignal): Promise<Client> => {
     try {
-      return new PartedClient<C>(parts, await parts.connect(context, run, signal), run, worked);
+      const connection = await parts.connect(context, run, signal);
+      return new PartedClient<C>(parts, connection, run, worked, rulesIn(context));
     } catch (error) {
       throw looksLikeTypo(error) ? typo(run.system.name, 'connect', error) : error;
     }
@@ -130,7 +132,7 @@ export function defineClient<C, F extends string, Options = unknown>(
       throw looksLikeTypo(error) ? typo(run.system.name, 'setup', error) : error;
     }
   };
-  return {
+  return takingRules<ClientAdapter<Options>>({
     operations: Object.keys(operations),
     readOnly: parts.readOnly ?? ['read'],
     routes,
@@ -145,7 +147,7 @@ export function defineClient<C, F extends string, Options = unknown>(
     },
     ...(parts.setup === undefined ? {} : { setup: prepare }),
     ...(parts.setupMs === undefined ? {} : { setupMs: parts.setupMs }),
-  };
+  });
 }
 
 /** ClientParts with operations that can be looked up by any name. */
@@ -184,22 +186,36 @@ class PartedClient<C> implements Client {
     private readonly connection: C,
     private readonly run: Pick<Run, 'system' | 'readOnly' | 'forms'>,
     private readonly worked: Set<string>,
+    private readonly rules: CallRules | undefined,
   ) {}
 
   async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
     const operation = this.#operationFor(call.f);
     const { readOnly = this.run.readOnly } = this.parts;
     const onlyReads = !changesData(call, readOnly);
+    if (this.rules !== undefined) {
+      return this.rules({
+        call,
+        onlyReads,
+        perform: async () => this.#returned(call, await operation(this.connection, call, signal)),
+        outcomeOfResult: (result) => this.#outcomeOfResult(call, onlyReads, result),
+        outcomeOfError: (thrown) => this.#outcomeOfError(call, onlyReads, thrown, signal),
+      });
+    }
     let result: unknown;
     try {
-      result = await operation(this.connection, call, signal);
-      // `return failed(...)` must not be recorded as a success.
-      if (result instanceof Failed || result instanceof BadFailure) throw result;
+      result = this.#returned(call, await operation(this.connection, call, signal));
     } catch (thrown) {
       return this.#outcomeOfError(call, onlyReads, thrown, signal);
     }
-    this.worked.add(call.f);
     return this.#outcomeOfResult(call, onlyReads, result);
+  }
+
+  #returned({ f }: Call, result: unknown): unknown {
+    // `return failed(...)` must not be recorded as a success.
+    if (result instanceof Failed || result instanceof BadFailure) throw result;
+    this.worked.add(f);
+    return result;
   }
 
   #operationFor(f: string): ClientOperation<C> {

@@ -1,16 +1,14 @@
 import type { Node } from '../../../src/control/cluster.js';
 import { isUsageError } from '../../../src/errors.js';
 import { MALFORMED } from '../../../src/history/answered.js';
-import { isTransaction } from '../../../src/history/changes.js';
 import { Failed, failureOf, opErrorOf } from '../../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../../src/plugin/client.js';
-import type { OperationForm } from '../../../src/plugin/workload.js';
 import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { mistake, orTrustClient } from './mistake.js';
-import type { Answer, ClientFileSession } from './session.js';
-import { argumentsOf, outcomeOf, throwIfError } from './values.js';
-import { isRejection, statusError } from './watch.js';
+import { resultOf } from './rules.js';
+import type { ClientFileSession } from './session.js';
+import { argumentsOf, outcomeOf } from './values.js';
 
 interface Attempt {
   readonly outcome: Outcome;
@@ -131,9 +129,10 @@ async function connectTo(session: ClientFileSession, node: Node, signal: AbortSi
   return {
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
     invoke: (call, deadline) => {
-      const args = argumentsOf(session.formOf(call.f), session.asStored(call));
+      const form = session.formOf(call.f);
+      const args = argumentsOf(form, session.asStored(call));
       const answering = session.call(call.f, connection, args, deadline);
-      return answering.then((answer) => interpret(session, call, resultOf(session, call, answer)));
+      return answering.then((answer) => interpret(session, call, resultOf(form, call, session.isWrite(call), answer)));
     },
   };
 }
@@ -163,30 +162,4 @@ function interpret(session: ClientFileSession, call: Call, result: unknown): Out
     if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(error.hint));
     return { type: 'info', error: { code: MALFORMED, message: error.message } };
   }
-}
-
-/**
- * Reads a function's result in the light of the HTTP status that it got. Returns null for missing data and false for a
- * refusal, and throws if the status or the result is an error.
- */
-function resultOf(session: ClientFileSession, call: Call, answer: Answer): unknown {
-  const { result, status } = answer;
-  const form = session.formOf(call.f);
-  const isMissing = status === 404 && !isTransaction(call.f) && !session.isWrite(call);
-  const meaning = form.statuses?.[status] ?? (isMissing ? 'nothing' : undefined);
-  if (meaning === 'nothing') return null;
-  if (reportsRefusal(form, call, answer)) return false;
-  if (status >= 300 && meaning !== 'result') throw statusError(status);
-  throwIfError(result);
-  return result;
-}
-
-/**
- * A refusal that is recorded as a failure only claims that nothing happened, which nearly any 4xx shows. One that is
- * recorded as the result `false` makes a claim about the data, so both the status and the function must be explicit.
- */
-function reportsRefusal(form: OperationForm, { f }: Call, { result, status }: Answer): boolean {
-  const isRecordedAsFailure = form.refusal !== undefined || isTransaction(f);
-  if (isRecordedAsFailure) return status >= 400 && status !== 429 && (result === false || result instanceof Response);
-  return form.result === undefined && isRejection(form, status) && result === false;
 }

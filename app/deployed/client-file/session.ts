@@ -23,6 +23,7 @@ import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { withPauseStep } from './pause-step.js';
+import { doubtAboutFailure, missingAwait, type Answer } from './rules.js';
 import { Setups } from './setups.js';
 import { throwIfError, withKeys } from './values.js';
 import { isRejection, statusError, Watch } from './watch.js';
@@ -43,13 +44,6 @@ export interface Connection extends AsyncDisposable {
   readonly db: unknown;
   /** The error that the driver has emitted, if any. */
   error?: unknown;
-}
-
-/** What a function of the file returned. */
-export interface Answer {
-  readonly result: unknown;
-  /** The last HTTP status, which is below 500. It is 0 if there was none, or if the function handles it. */
-  readonly status: number;
 }
 
 /** A search for the primary. */
@@ -74,7 +68,7 @@ export class ClientFileSession {
   readonly created = new Set<string>();
   /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
   isOnTrial = true;
-  /** The wrong answer that has ended the trial of a trusted file. */
+  /** The wrong answer that has ended the trial, if the server is to blame for it. */
   wrongAnswer: string | undefined;
   readonly #port: string;
   readonly #hosts: Disposable;
@@ -187,7 +181,7 @@ export class ClientFileSession {
       try {
         result = await watch.runUntil(signal, work);
       } catch (error) {
-        throw error === signal.reason ? error : this.#withStatus(f, error, watch.status);
+        throw error === signal.reason ? error : this.#meaningOfError(f, error, watch);
       }
     }
     this.#requireAddress(f, watch.peers);
@@ -265,7 +259,7 @@ export class ClientFileSession {
     const { mayNotWait } = this.formOf(f);
     const entered = (): Promise<unknown> =>
       this.#enter(f, work).catch((error: unknown) => {
-        throw this.#withStatus(f, error, watch.status);
+        throw this.#meaningOfError(f, error, watch);
       });
     const { result, isEarly } = await watch.runStrictly(
       this.file.path,
@@ -274,11 +268,7 @@ export class ClientFileSession {
       mayNotWait === 'if-unanswered',
     );
     if (!isEarly || mayNotWait === true) return result;
-    throw mistake(
-      `${f} returned before the server answered`,
-      `Put await before every request in ${f}, and wait for the server's acknowledgment. ` +
-        'If the driver takes a callback, wrap the call in a promise.',
-    );
+    throw missingAwait(f);
   }
 
   #currentLookup(): Lookup | undefined {
@@ -322,6 +312,11 @@ export class ClientFileSession {
         throw mistake(`${f}: ${messageWithPlace(error)}`, 'Look for a typo or a missing await.');
       throw error instanceof TypeError && error.cause === undefined ? new Error(messageWithPlace(error)) : error;
     }
+  }
+
+  #meaningOfError(f: string, error: unknown, watch: Watch): unknown {
+    const doubt = error instanceof Failed ? doubtAboutFailure(watch, error) : undefined;
+    return doubt ?? this.#withStatus(f, error, watch.status);
   }
 
   /**

@@ -16,18 +16,21 @@ import { EVENTUAL, isLevel, STRICT } from '../../registry/promises.js';
 import { firstAnswerMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
 import { FileClient } from './client.js';
+import { refuseHiddenErrors } from './hidden-errors.js';
 import { mistake, orTrustClient, show } from './mistake.js';
 import type { ClientFileSession, Hook } from './session.js';
-import { argumentsOf, isConverted } from './values.js';
+import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
+import { argumentsOf } from './values.js';
 
 const CALL_MS = 5000;
 const SETUP_MS = 60_000;
 const RETRY_MS = 250;
 const POLL_MS = 25;
-/** How long a call on a closed connection gets. Some drivers never answer it. */
-const CLOSED_MS = 200;
 /** The code of a setback in which a call has succeeded with the wrong result. */
 const WRONG_ANSWER = 'wrong-answer';
+/** How often the script is repeated after a wrong answer, and how long its reads may lag behind then. */
+const REPEATS = 5;
+const REPEAT_LAG_MS = 200;
 
 /**
  * Prepares a run: waits for `ready`, calls `setup`, and tries each operation at each node. A cluster that is still
@@ -38,7 +41,9 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
   try {
     await tryOperations(trial, session);
   } catch (error) {
-    if (!session.file.isTrusted || !(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
+    if (!(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
+    const blamesServer = session.file.isTrusted || (await trial.passesAtTimes());
+    if (!blamesServer) throw error;
     session.wrongAnswer = session.describe(error);
     await trial.retry((attempt) => trial.resetKeyless(attempt));
   }
@@ -99,6 +104,10 @@ function lasting({ code, message, hint = '' }: FaultlineError): FaultlineError {
 class ClientFileTrial {
   readonly #script: readonly TrialStep[];
   readonly #limitMs: number;
+  /** How long a read may lag behind. */
+  #lagMs: number;
+  /** The node at which the script has last got a wrong answer. */
+  #wrongAt: Node | undefined;
   /** The first node at which a change succeeded. */
   #writer: Node | undefined;
   #hasSucceeded = false;
@@ -110,12 +119,10 @@ class ClientFileTrial {
     private readonly signal: AbortSignal,
   ) {
     const { workload, programs, file } = session;
-    const trial = workload.trial?.filter(({ needs = [] }) => needs.every((f) => session.has(f))) ?? [];
-    const knowsAll = programs !== undefined && file.operations === undefined;
-    const end = trial.findIndex(({ f }) => !(knowsAll ? f in workload.operations : session.has(f)));
-    this.#script = end < 0 ? trial : trial.slice(0, end);
+    this.#script = scriptOf(workload, session, programs !== undefined && file.operations === undefined);
     const { system, promise, livenessBoundMs = 0 } = session.run;
     this.#limitMs = Math.max(recoveryLimitMs(system), promise === EVENTUAL ? unstretched(livenessBoundMs) : 0);
+    this.#lagMs = this.#limitMs;
   }
 
   async retry<T>(work: (attempt: number) => Promise<T>, what = 'the trial', limitMs = this.#limitMs): Promise<T> {
@@ -252,6 +259,21 @@ class ClientFileTrial {
     return key;
   }
 
+  /**
+   * Whether the script that has got a wrong answer can also pass. The file does the same every time, so the server must
+   * have made the difference. Transactions have been repeated already.
+   */
+  async passesAtTimes(): Promise<boolean> {
+    const node = this.#wrongAt;
+    if (node === undefined || canPromise(this.session.workload.name, STRICT)) return false;
+    this.#lagMs = REPEAT_LAG_MS;
+    for (let attempt = 1; attempt <= REPEATS; attempt++) {
+      const key = await this.runScript(node, attempt).catch(() => this.signal.throwIfAborted());
+      if (key !== undefined) return true;
+    }
+    return false;
+  }
+
   /** Servers that do not share their data would keep every weak promise and break every strong one. */
   async readElsewhere(node: Node, key: string): Promise<void> {
     const last = this.#script.at(-1);
@@ -261,39 +283,18 @@ class ClientFileTrial {
     await this.#withClient(node, (client) => this.#expect(client, node, key, { ...last, when, hint }));
   }
 
-  /** A function that catches errors would turn every fault into lost data. A closed connection provokes an error. */
   async refuseHiddenErrors(): Promise<void> {
     const node = this.session.nodes[0] as Node;
-    const key = `trial${keyCount++}`;
-    // A queue can be read only by taking from it.
-    const takes = ({ f, value }: TrialStep): boolean => value === null && isConverted(this.session.formOf(f));
-    const writes = this.#script.map((step) => this.session.isWrite(step) && !takes(step));
-    const start = writes.indexOf(true);
-    const end = writes.indexOf(false, start);
-    const change = this.#script[start];
-    const read = this.#script[end];
-    if (change === undefined || read === undefined) return;
-    const hidden = (f: string): FaultlineError =>
-      mistake(
-        `${f} hides errors: it reported success on a closed connection`,
-        'Remove the catch, or throw the error again. faultline must know when an outcome is in doubt.',
-      );
-    await this.#withClient(node, async (closed) => {
-      for (const step of this.#script.slice(0, end + 1)) await this.#expect(closed, node, key, step);
-      await closed[Symbol.asyncDispose]();
-      const seen = await closed.invoke({ f: read.f, key, value: read.value }, this.#within(CLOSED_MS));
-      // A consumer may look only into the driver's buffer.
-      const mustAsk = !this.session.isWrite(read) && this.#preparationOf(read) === undefined;
-      if (mustAsk && seen.type === 'ok' && isEmpty(seen.value) && !this.#isRight(read, seen.value))
-        throw hidden(read.f);
-      const other = `${key}-closed`;
-      await this.create(other);
-      for (const { f, value } of this.#script.slice(start, end))
-        if ((await closed.invoke({ f, key: other, value }, this.#within(CLOSED_MS))).type !== 'ok') return;
-      // The driver may have reconnected.
-      await this.#withClient(node, async (client) => {
-        if (!this.#isRight(read, await this.#poll(client, node, other, read))) throw hidden(change.f);
-      });
+    await refuseHiddenErrors(this.session, this.#script, {
+      newKey: async () => {
+        const key = `trial${keyCount++}`;
+        await this.create(key);
+        return key;
+      },
+      withClient: (work) => this.#withClient(node, work),
+      expect: (client, key, step) => this.#expect(client, node, key, step),
+      poll: (client, key, step) => this.#poll(client, node, key, step),
+      within: (ms) => this.#within(ms),
     });
   }
 
@@ -367,17 +368,11 @@ class ClientFileTrial {
     if (this.#settleMs > 0 && this.session.isWrite(step))
       await this.session.run.clock.sleep(this.#settleMs, this.signal);
     const value = await this.#poll(client, node, key, step);
-    if (this.#isRight(step, value)) return;
+    if (isRight(this.session, step, value)) return;
+    this.#wrongAt = this.#script.includes(step) ? node : undefined;
     const shown = showResult(value);
     const message = `${f} at ${labelOf(node)} returned ${shown} instead of ${show(expected?.[0])} ${when}`;
     throw setback(message, this.session.file.isTrusted ? hint : orTrustClient(hint), WRONG_ANSWER);
-  }
-
-  #isRight({ f, expected }: TrialStep, value: unknown): boolean {
-    const { result } = this.session.formOf(f);
-    const sorted = (one: unknown): unknown => (result === 'unordered' && Array.isArray(one) ? one.toSorted() : one);
-    const found = result === 'records' ? (value as readonly unknown[][]).map(([, record]) => record) : value;
-    return expected?.some((each) => isDeepStrictEqual(sorted(each), sorted(found))) ?? true;
   }
 
   /** Repeats a read until it is right or time is up. Whether it may lag behind is for the checkers to decide. */
@@ -387,8 +382,8 @@ class ClientFileTrial {
     await this.#until(async () => {
       value = await this.#perform(client, node, key, step);
       const mayCatchUp = !this.session.isWrite(step) || (step.value === null && isEmpty(value));
-      return this.#isRight(step, value) || !mayCatchUp;
-    });
+      return isRight(this.session, step, value) || !mayCatchUp;
+    }, this.#lagMs);
     return value;
   }
 
@@ -405,14 +400,8 @@ class ClientFileTrial {
 
   /** A read that follows another operation needs that one first, with the same argument, if the client has it. */
   async #prepareFor(client: Client, node: Node, key: string, step: TrialStep): Promise<void> {
-    const f = this.#preparationOf(step);
+    const f = preparationOf(this.session, step);
     if (f !== undefined) await this.#perform(client, node, key, { f, value: step.value });
-  }
-
-  #preparationOf(step: TrialStep): string | undefined {
-    const { session } = this;
-    const { follows } = session.formOf(step.f);
-    return follows !== undefined && !session.isWrite(step) && session.has(follows) ? follows : undefined;
   }
 
   async #perform(client: Client, home: Node, key: string, { f, value }: TrialStep): Promise<unknown> {
@@ -450,10 +439,6 @@ class ClientFileTrial {
 function writesIn(call: TrialStep): number {
   const writes = stepsOf(call)?.filter((step) => !isReadStep(step));
   return (writes ?? rangeStepsOf(call)?.filter((step) => !isQueryStep(step)) ?? []).length;
-}
-
-function isEmpty(value: unknown): boolean {
-  return value === null || value === 0 || isDeepStrictEqual(value, []);
 }
 
 function showResult(value: unknown): string {

@@ -194,7 +194,8 @@ function adviceFor(result: unknown): string {
     : 'Decode the stored number, return null for a missing key, and throw if the server reports an error.';
 }
 
-function wasApplied(f: string, result: unknown): boolean {
+/** Whether a result says yes or no. Throws a usage error if it says neither. */
+export function wasApplied(f: string, result: unknown): boolean {
   const first: unknown = Array.isArray(result) && !('count' in result) ? result[0] : result;
   const fields = Object(first) as Readonly<Record<string, unknown>>;
   const text = textOf(APPLIED.map((field) => fields[field]).find((field) => field !== undefined) ?? first);

@@ -4,15 +4,30 @@ import { basename } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { promiseHooks } from 'node:v8';
 import type { Endpoint } from '../../../src/control/cluster.js';
+import { neverConnected } from '../../../src/plugin/client-errors.js';
 import { onSocketWrite, whenConnected } from '../../../src/plugin/socket-writes.js';
 import type { OperationForm } from '../../../src/plugin/workload.js';
 import { heeding } from '../../../src/time/within.js';
 import { strayErrors } from '../../shared/stray-errors.js';
 
 /** An HTTP request. It has no status until the response arrives. */
-interface Exchange {
+export interface Exchange {
+  method?: string;
+  /** Whether an earlier request of the same call was still under way when it began. */
+  overlaps?: boolean;
   status?: number;
   hasFailed?: boolean;
+  /** Set if it failed before there was a connection. */
+  isUnsent?: boolean;
+}
+
+/** What a function returned, and whether it did so too soon. */
+export interface Observed {
+  readonly result: unknown;
+  /** Whether any of its requests was still under way. */
+  readonly isEarly: boolean;
+  /** Whether it has sent a request, and has waited for nothing at all. */
+  readonly isUnawaited: boolean;
 }
 
 /** Background work of a driver stays in the scope of `connect` for good, so the list of requests needs a limit. */
@@ -20,12 +35,13 @@ const MAX_EXCHANGES = 1000;
 /** How long to wait for the answer to a request that nobody awaits. Some requests have none. */
 const LATE_ANSWER_MS = 100;
 
-/** Observes one call into the client file, to notice failures that the function does not report. */
+/** Observes one call into a user's client, to notice failures that the function does not report. */
 export class Watch {
   readonly exchanges: Exchange[] = [];
   readonly peers: Endpoint[] = [];
 
-  constructor(readonly onStrayError: (error: unknown) => void) {
+  /** Without `onStrayError`, an unhandled error ends the run. */
+  constructor(readonly onStrayError: ((error: unknown) => void) | undefined) {
     subscribeOnce();
   }
 
@@ -61,10 +77,24 @@ export class Watch {
 
   /** Throws if a request may or may not have taken effect, whatever the function made of it. */
   throwIfInDoubt(): void {
-    for (const { status } of this.exchanges) {
-      if (status === undefined) throw new Error('an HTTP request got no complete response');
-      if (status >= 500 || status === 408) throw statusError(status);
-    }
+    for (const exchange of this.exchanges) throwIfInDoubt(exchange);
+  }
+
+  /**
+   * The request on which the result rests, for a function that may try one node after another, or ask several at once.
+   */
+  get decisive(): Exchange | undefined {
+    const { exchanges } = this;
+    const hasOverlap = exchanges.some(({ overlaps }) => overlaps);
+    const success = hasOverlap ? exchanges.find(({ status = Infinity }) => status < 300) : undefined;
+    return success ?? exchanges.findLast(hasEnded) ?? exchanges.at(-1);
+  }
+
+  /** Whether the last request may have changed data, and got no response. */
+  get hasUnansweredChange(): boolean {
+    const last = this.exchanges.at(-1);
+    if (last === undefined || last.status !== undefined || last.isUnsent === true) return false;
+    return last.method !== 'GET' && last.method !== 'HEAD';
   }
 
   /**
@@ -72,11 +102,11 @@ export class Watch {
    * slow for the load. With `isOneWay`, it need not wait for a request that has no answer.
    */
   async runStrictly(
-    file: string,
+    file: string | undefined,
     work: () => unknown,
     signal: AbortSignal,
     isOneWay = false,
-  ): Promise<{ result: unknown; isEarly: boolean }> {
+  ): Promise<Observed> {
     const pending = new Set<Promise<unknown>>();
     const stopHooks = promiseHooks.createHook({
       init: (promise) => void (strayErrors.getStore() === this && pending.add(promise)),
@@ -87,7 +117,7 @@ export class Watch {
     const stopWrites = this.#onWrite((socket) => {
       if (socket.remotePort === undefined) return;
       hasSent = true;
-      if (isCalledFrom(file)) sent.set(socket, socket.bytesRead);
+      if (file !== undefined && isCalledFrom(file)) sent.set(socket, socket.bytesRead);
     });
     try {
       // From here, the microtasks of the function run before any tick, and the tick before any I/O.
@@ -97,14 +127,15 @@ export class Watch {
       const result = await heeding(signal, this.run(work));
       const wasInstant = !hasWaited;
       const unanswered = [...sent].filter(([socket, bytes]) => socket.bytesRead === bytes && socket.writable);
-      const answered = this.exchanges.filter(({ status, hasFailed }) => status !== undefined || hasFailed).length;
+      const answered = this.exchanges.filter(hasEnded).length;
       const leftPromises = pending.size > 0;
       if (unanswered.length > 0) await sleep(LATE_ANSWER_MS);
       // After a stall, the timer fires before the sockets are read.
       await nextTurn().then(nextTurn);
       const neverWaited = wasInstant && (hasSent ? !isOneWay : leftPromises);
       const isAnsweredLate = unanswered.some(([socket, bytes]) => socket.bytesRead > bytes);
-      return { result, isEarly: neverWaited || isAnsweredLate || this.exchanges.length > answered };
+      const isEarly = neverWaited || isAnsweredLate || this.exchanges.length > answered;
+      return { result, isEarly, isUnawaited: wasInstant && (hasSent || this.exchanges.length > 0) };
     } finally {
       stopHooks();
       stopWrites();
@@ -114,6 +145,16 @@ export class Watch {
   #onWrite(listener: (socket: Socket) => void): () => void {
     return onSocketWrite((socket) => strayErrors.getStore() === this && listener(socket));
   }
+}
+
+function hasEnded({ status, hasFailed }: Exchange): boolean {
+  return status !== undefined || hasFailed === true;
+}
+
+/** Throws if the request may or may not have taken effect. */
+export function throwIfInDoubt({ status }: Exchange): void {
+  if (status === undefined) throw new Error('an HTTP request got no complete response');
+  if (status >= 500 || status === 408) throw statusError(status);
 }
 
 /** The statuses that are about the state of the data. A 400, 403 or 404 may as well come from a proxy or a follower. */
@@ -144,7 +185,7 @@ function subscribeOnce(): void {
   if (isSubscribed) return;
   isSubscribed = true;
   const exchanges = new WeakMap<object, Exchange>();
-  type Message = { request: object; response: { statusCode: number } };
+  type Message = { request: { method: string }; response: { statusCode: number }; error: unknown };
   const on = (channels: readonly string[], listener: (message: Message, exchange: Exchange) => void): void => {
     for (const channel of channels)
       subscribe(channel, (message) => listener(message as Message, exchanges.get((message as Message).request) ?? {}));
@@ -152,14 +193,17 @@ function subscribeOnce(): void {
   on(['undici:request:create', 'http.client.request.start'], ({ request }, exchange) => {
     const watch = strayErrors.getStore();
     if (!(watch instanceof Watch) || watch.exchanges.length >= MAX_EXCHANGES) return;
+    exchange.method = request.method;
+    exchange.overlaps = !watch.exchanges.every(hasEnded);
     exchanges.set(request, exchange);
     watch.exchanges.push(exchange);
   });
   on(['undici:request:headers', 'http.client.response.finish'], ({ response }, exchange) => {
     exchange.status = response.statusCode;
   });
-  on(['undici:request:error', 'http.client.request.error'], (_, exchange) => {
+  on(['undici:request:error', 'http.client.request.error'], ({ error }, exchange) => {
     exchange.hasFailed = true;
+    exchange.isUnsent = neverConnected(error);
   });
 }
 
