@@ -29,11 +29,14 @@ createServer(async (request, response) => {
 }).listen(Number(port), host);`;
 
 /** An adapter with an option that selects a mistake. */
-const ADAPTER = `import { connect } from 'node:net';
+const ADAPTER = `import { AsyncLocalStorage } from 'node:async_hooks';
+import { connect } from 'node:net';
 import { defineSystem, failed, neverConnected } from 'faultline';
 const ask = async ({ host, port }, key, method, body, signal) =>
   (await fetch(\`http://\${host}:\${port}/\${key}\`, { method, body, signal })).json();
 const waiting = (signal) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+// faultline sees through this mistake if it sees the request, as it does not with most drivers.
+const unseen = AsyncLocalStorage.snapshot();
 let mistake;
 let added = 0;
 export default defineSystem({
@@ -67,7 +70,8 @@ export default defineSystem({
         if (mistake === 'sleeps') return add();
         if (mistake === 'queues') return add(signal)
           .catch((error) => (neverConnected(error) ? waiting(signal) : Promise.reject(error)));
-        if (mistake === 'denies') return add(signal).catch(() => { throw failed('timeout', 'no answer'); });
+        if (mistake === 'denies') return unseen(() => add(signal))
+          .catch(() => { throw failed('timeout', 'no answer'); });
         return add(signal);
       },
     },

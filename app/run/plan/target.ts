@@ -3,11 +3,12 @@ import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
+import { withUsersRules } from '../../deployed/adapter/system.js';
 import { workloadIn } from '../../deployed/applications.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
-import { adminNemesis, clusters, nemeses, systems } from '../../registry/built-ins.js';
+import { adminNemesis, clusters, isBuiltInSystem, nemeses, systems } from '../../registry/built-ins.js';
 import { ownershipOn } from '../../registry/cluster-facts.js';
 import { impliedSystem } from '../../registry/implied-system.js';
 import { lookUp } from '../../shared/suggest.js';
@@ -37,7 +38,9 @@ export function targetOf(
     return { ...deployedParts(deployed, ownership, options, systemOptions), provider };
   }
   const system = lookUp('system', options.system ?? impliedSystem(), systems);
-  return { system: client === undefined ? system : withClientFile(system, client), provider };
+  if (client !== undefined) return { system: withClientFile(system, client), provider };
+  const staysExact = isBuiltInSystem(system.name) || provider.virtual !== undefined;
+  return { system: staysExact ? system : withUsersRules(system), provider };
 }
 
 /** Resolves the names in a stored plan. Throws a usage error for an unknown name or option. */
