@@ -88,6 +88,10 @@ function unusableControls(
   return warnings;
 }
 
+export function loadedFile(client: string | undefined): LoadedFile | undefined {
+  return files.get(client ?? '');
+}
+
 export function loadedControls(client: string | undefined): ClusterControls {
   return files.get(client ?? '')?.controls ?? {};
 }

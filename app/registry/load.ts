@@ -12,13 +12,14 @@ export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly
 
 /**
  * Loads a plug-in from a file or an installed package. Returns the exports created by the define functions, including
- * those inside an exported array or object. Throws FaultlineError `bad-plugin` (usage) with its name.
+ * those inside an exported array or object. Only a client file that exports `start` may have none. Throws
+ * FaultlineError `bad-plugin` (usage) with its name.
  */
 export async function loadPlugin(name: string): Promise<readonly Brought[]> {
   const module = await imported(name);
   const parts = new Set(Object.values(module).flatMap(partsIn));
   const brought = [...parts].map((thing) => ({ kind: kindOf(thing), thing }) as Brought);
-  if (brought.length > 0) return brought;
+  if (brought.length > 0 || startsNodes(module)) return brought;
   throw badPlugin(
     `--plugin ${name}: it exports nothing that faultline can use`,
     'Export the result of defineSystem, defineDatabase, defineWorkload, defineNemesis, defineChecker or defineCluster.',
@@ -32,6 +33,10 @@ function partsIn(exported: unknown): readonly unknown[] {
   return Object.values(exported).filter((value) => kindOf(value) !== undefined);
 }
 
+function startsNodes(module: Readonly<Record<string, unknown>>): boolean {
+  return typeof module['start'] === 'function' && Object.values(module).flatMap(partsIn).length === 0;
+}
+
 /** The clients of a plug-in's database run against copies. */
 function hasDatabase(module: Readonly<Record<string, unknown>>): boolean {
   const parts = Object.values(module).flatMap(partsIn);
@@ -39,9 +44,10 @@ function hasDatabase(module: Readonly<Record<string, unknown>>): boolean {
 }
 
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
+  const isClient = (module: Readonly<Record<string, unknown>>): boolean => hasDatabase(module) || startsNodes(module);
   const path = pathOf(name);
   try {
-    const module = await importFollowed(path, () => importModule(path), hasDatabase);
+    const module = await importFollowed(path, () => importModule(path), isClient);
     notePluginFile(name, path);
     return module;
   } catch (error) {

@@ -11,6 +11,9 @@ import { fileModels, promisesOf } from './models.js';
 /** The names of the loaded plug-ins, in load order. */
 const loaded = new Set<string>();
 
+/** The client files that were named as plug-ins. They register nothing, and a run stores them as its client. */
+const clientFiles = new Set<string>();
+
 /** The parts that plug-ins provide, by kind and name: `nemesis kill`. */
 const parts = new Map<string, { readonly part: object; readonly plugin: string; readonly replaces: boolean }>();
 
@@ -22,17 +25,22 @@ const parts = new Map<string, { readonly part: object; readonly plugin: string; 
 export async function usePlugins(names: readonly string[]): Promise<void> {
   for (const name of names) {
     if (loaded.has(name)) continue;
-    for (const { kind, thing } of await loadPlugin(name)) {
+    const brought = await loadPlugin(name);
+    for (const { kind, thing } of brought) {
       register(kind, thing, name);
       if (kind === 'workload') fileModels[thing.name] = { ...thing, promises: promisesOf(thing) };
     }
-    loaded.add(name);
+    (brought.length > 0 ? loaded : clientFiles).add(name);
   }
 }
 
 /** Returns the names of the loaded plug-ins, which a worker thread or a replay must also load. */
 export function pluginsInUse(): readonly string[] {
   return [...loaded];
+}
+
+export function clientFilesAmongPlugins(): readonly string[] {
+  return [...clientFiles];
 }
 
 export function hasPluginOf(...kinds: readonly PluginKind[]): boolean {

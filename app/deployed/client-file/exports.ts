@@ -17,6 +17,7 @@ import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
 import { knowsPauseStep } from './pause-step.js';
 import { EXAMPLES, readSettings, type Settings } from './settings.js';
+import { splitOwnNodes, type OwnNodes } from './start.js';
 import { statusExport, type StatusExport } from './status-export.js';
 import { tiersExport } from './tiers-export.js';
 import { listedOperations, refuseMisspelled, workloadsOf } from './workloads.js';
@@ -28,6 +29,7 @@ export interface ClientFile {
   /** The operations and hooks of each available workload. Empty if the file has only settings. */
   readonly workloads: Readonly<Record<string, Functions>>;
   readonly command: CommandLine | undefined;
+  readonly ownNodes: OwnNodes | undefined;
   /** The operations that the program of `command` knows, if the file lists them. */
   readonly operations: readonly string[] | undefined;
   readonly primary: string | UserFunction | undefined;
@@ -42,7 +44,14 @@ export interface ClientFile {
   /** What the file says about the system. It overrules a known database, but adds to its patterns. */
   readonly traits: Pick<
     System,
-    'detectionMs' | 'leaseMs' | 'compactsAfter' | 'failover' | 'oneLeaderPerTerm' | 'survivesPower' | keyof LogPatterns
+    | 'detectionMs'
+    | 'leaseMs'
+    | 'compactsAfter'
+    | 'failover'
+    | 'oneLeaderPerTerm'
+    | 'survivesPower'
+    | 'durable'
+    | keyof LogPatterns
   >;
   /** Whether `txn` knows the step of long readers. */
   readonly pauses: boolean;
@@ -58,7 +67,8 @@ const SERVICE_SETTINGS = ['nodes', 'withoutClients', 'leaveOut', 'alsoStart', 'i
 export function readExports(path: string, module: Exports): ClientFile {
   if (Object.values(module).some((value) => kindOf(value) === 'system'))
     throw mistake('it defines a whole system', `Use --plugin ${path} with --system instead of --client.`);
-  const exports = withGroupNames(membersOf(module), (value, { operations }) => hasAny(value, operations));
+  const members = withGroupNames(membersOf(module), (value, { operations }) => hasAny(value, operations));
+  const { own: ownNodes, others: exports } = splitOwnNodes(path, members);
   refuseMisspelled(exports);
   const settings = readSettings(exports);
   const clientless = clientlessExports(exports, settings);
@@ -76,6 +86,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     choice: { ...choiceOf(settings), ...defined({ tiers: tiersExport(exports) }) },
     workloads: available,
     command,
+    ownNodes,
     operations: command && listedOperations(exports),
     primary: settings.primary,
     ready: settings.ready,
@@ -84,7 +95,8 @@ export function readExports(path: string, module: Exports): ClientFile {
     status,
     admin: adminExport(exports),
     controls,
-    traits: traitsOf(settings),
+    // A program that keeps its data in memory does so whoever starts it.
+    traits: { ...traitsOf(settings), ...(ownNodes?.draft['durable'] === false && { durable: false }) },
     pauses: knowsPauseStep(exports),
     warnings: [...warnings, ...controlWarnings(ownExports, controls)],
     promise: (workload) => promises[workload],

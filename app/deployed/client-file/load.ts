@@ -1,18 +1,21 @@
 import { isUsageError } from '../../../src/errors.js';
 import type { Admin } from '../../../src/plugin/admin.js';
 import type { ClusterControls, DeployedSystem } from '../../../src/plugin/known-database.js';
-import type { Run } from '../../../src/plugin/system.js';
+import type { Run, System } from '../../../src/plugin/system.js';
 import { defined } from '../../shared/defined.js';
 import { fileCalls } from './admin.js';
 import { controlsOf } from './controls.js';
 import { readExports, type ClientFile } from './exports.js';
 import { importUserFile } from './import-file.js';
 import { mistake } from './mistake.js';
+import { ownSystem } from './start.js';
 import { FileStatus } from './status.js';
 import { systemOf, tryFile } from './system.js';
 
 export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'warnings'> {
   readonly system?: DeployedSystem;
+  /** Set if the file has operations and exports `start`. */
+  readonly ownNodes?: { readonly name: string; system(name: string): System };
   readonly status?: FileStatus;
   readonly controls?: ClusterControls;
   /** Returns its administrative calls, given the name of the port that its clients use. */
@@ -31,6 +34,8 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
     const { choice, traits, warnings, primary, admin } = file;
     const { source } = file.status;
     const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
+    const own = file.ownNodes;
+    const ownNodes = own && system && { name: own.name, system: (name: string) => ownSystem(name, own, system) };
     const status = source && new FileStatus(path, source, primary !== undefined);
     const adminCalls = admin && ((port: string) => fileCalls(admin, port));
     return {
@@ -39,7 +44,7 @@ export async function loadClientFile(path: string): Promise<LoadedFile> {
       warnings,
       controls: controlsOf(file.controls),
       tryOut: (run, copyId, signal) => tryFile(file, run, copyId, signal),
-      ...defined({ system, status, adminCalls }),
+      ...defined({ system, ownNodes, status, adminCalls }),
     };
   } catch (error) {
     if (!isUsageError(error)) throw error;
