@@ -8,6 +8,7 @@ import type { Capability } from '../../src/control/capability.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, messageOf, hintOf } from '../../src/errors.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
+import { ownNodesFor } from '../deployed/own-nodes.js';
 import { BUNDLED_SYSTEM, impliedSystem } from '../registry/implied-system.js';
 import { hasPluginOf, namesFromPlugins } from '../registry/registered.js';
 import type { System } from '../../src/plugin/system.js';
@@ -102,10 +103,13 @@ export function doctorCommand(context: CliContext, done: (code: number) => void)
  * Checks a deployment, an adapter or the host, depending on the flags. Returns the exit code. A plug-in that only a
  * variable or a file names does not ask for its adapter, because the host could then never be checked in that project.
  */
-function runDoctor(options: DoctorOptions, namesPlugin: boolean, context: CliContext): Promise<number> {
+async function runDoctor(options: DoctorOptions, namesPlugin: boolean, context: CliContext): Promise<number> {
   const { compose, at, service, client, app, tests, start, startIn, system, cluster } = options;
   if (options.kube !== undefined) return checkPods({ ...options, cluster: cluster?.join() }, context);
   const namesDeployment = (compose ?? at ?? service ?? app ?? tests ?? start ?? startIn) !== undefined;
+  const mayMeanFile = !namesDeployment && (namesPlugin || (client ?? system) !== undefined);
+  const own = mayMeanFile ? await ownNodesFor({ client, system }) : undefined;
+  if (own !== undefined) return examineAdapter({ ...options, ...own }, context);
   const hasOnlyClient = client !== undefined && system === undefined && !hasPluginOf('system');
   if (namesDeployment || hasOnlyClient) return checkDeployment({ ...options, cluster: cluster?.join() }, context);
   const meansAdapter = hasPluginOf('system') && (namesPlugin || client !== undefined);

@@ -123,7 +123,10 @@ function refuseWithoutDeployment({ cluster = 'local', system, client }: Options)
     throw usageError(`--client ${client} needs a database to connect to`, `${where}.${bundled}`);
   }
   if (system === undefined && !hasPluginOf('system'))
-    throw usageError(`--client ${client} needs a system to connect to`, `${where}, or --system NAME.`);
+    throw usageError(
+      `--client ${client} needs a system to connect to`,
+      `${where}, or --system NAME. Or let the file export start.`,
+    );
   if (clusters[cluster]?.virtual !== undefined)
     throw usageError('--client: a client file cannot connect to simulated nodes', 'Use --cluster local.');
 }

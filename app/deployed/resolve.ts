@@ -33,6 +33,7 @@ import { requireCopyIfAsked, TO_TEST_APPLICATION, useApplication } from './appli
 import type { LoadedFile } from './client-file/load.js';
 import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
+import { ownNodesFor } from './own-nodes.js';
 import type { Database } from './recognize/ask.js';
 import type { FirstCopy } from './recognize/first-copy.js';
 import { recognize, tryFileAtTiers, type Target } from './recognize/recognize.js';
@@ -86,7 +87,8 @@ class TargetResolver {
     private readonly firstCopy: FirstCopy | undefined,
   ) {}
 
-  async resolve<Options extends TargetOptions>(options: Options): Promise<Options & TargetOptions> {
+  async resolve<Options extends TargetOptions>(asked: Options): Promise<Options & TargetOptions> {
+    const options: Options = { ...asked, ...(await ownNodesFor(asked)) };
     const cluster = deploymentKey(options);
     const file: UserFile | undefined =
       (await useApplication(options)) ?? (await this.#loadClientFile(options, cluster));

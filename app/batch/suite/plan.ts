@@ -291,7 +291,8 @@ function searchOptions({ entry, overridden, at }: Draft): readonly Mistake[] {
 /** Workloads rotate across the runs, so too few runs would silently skip some of them. */
 function neverTheirTurn({ options, seeds, at, whence }: Draft): readonly Mistake[] {
   const names = options.workload ?? [];
-  const system = options.deployed === undefined ? systems[options.system ?? impliedSystem()] : targetOf(options).system;
+  const isRegistered = (options.deployed ?? options.client) === undefined;
+  const system = isRegistered ? systems[options.system ?? impliedSystem()] : targetOf(options).system;
   const workloads = names.join() === 'all' ? (system?.workloads.length ?? 1) : names.length;
   const runs = seeds.length * (options.runs ?? 1);
   if (workloads <= runs) return [];

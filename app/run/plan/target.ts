@@ -5,6 +5,8 @@ import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { withUsersRules } from '../../deployed/adapter/system.js';
 import { workloadIn } from '../../deployed/applications.js';
+import { loadedFile } from '../../deployed/clients.js';
+import { ownSystemOf } from '../../deployed/own-nodes.js';
 import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import type { SparedKind } from '../../deployed/spared.js';
 import { deployedParts, withClientFile } from '../../deployed/system.js';
@@ -37,7 +39,8 @@ export function targetOf(
     const ownership = ownershipOn(cluster, deployed.deployment);
     return { ...deployedParts(deployed, ownership, options, systemOptions), provider };
   }
-  const system = lookUp('system', options.system ?? impliedSystem(), systems);
+  const own = ownSystemOf(options.system, loadedFile(client));
+  const system = own ?? lookUp('system', options.system ?? impliedSystem(), systems);
   if (client !== undefined) return { system: withClientFile(system, client), provider };
   const staysExact = isBuiltInSystem(system.name) || provider.virtual !== undefined;
   return { system: staysExact ? system : withUsersRules(system), provider };
