@@ -6,8 +6,9 @@ import { HOST_OPTIONS } from '../../src/options/host-options.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { systemsIn } from '../batch/suite/plugins.js';
+import { ownNodesFor, type OwnChoice } from '../deployed/own-nodes.js';
 import { defaultComposeFile } from '../registry/built-ins.js';
-import { usePlugins } from '../registry/registered.js';
+import { clientFilesAmongPlugins, usePlugins } from '../registry/registered.js';
 import { planRun } from '../run/plan/plan.js';
 import { targetOf } from '../run/plan/target.js';
 import type { CliContext } from '../shared/context.js';
@@ -19,7 +20,7 @@ import { composeSuite } from './compose-suite.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
 import { OPENAPI_OPTIONS } from './openapi/options.js';
 import { examiner } from '../doctor/examiner.js';
-import { relativePath } from '../shared/paths.js';
+import { portablePath, relativePath } from '../shared/paths.js';
 
 const ADAPTER_OPTIONS = {
   plugin: { ...TEST_OPTIONS.plugin, defaultText: 'adapter.mjs in this folder or directly below it' },
@@ -45,6 +46,11 @@ ${MAKE_NIGHTLY}`;
 
 /** Options that ask for nodes that faultline starts itself. A compose file that happens to be there yields to them. */
 const OWN_NODES = ['system', 'cluster', 'hosts', 'nodes', 'image', 'bug'] as const;
+
+/** What shows in the text of an adapter. */
+const IMPORTS_FAULTLINE = /['"]faultline['"]/;
+const DEFINES_SYSTEM = /\bdefineSystem\(/;
+const EXPORTS_START = /^export (?:const|(?:async )?function) start\b/m;
 
 /** Faults that need no special promise. A correct system may well rely on its clocks or its disks. */
 const BASIC_FAULTS = ['partition', 'kill', 'pause'];
@@ -74,11 +80,13 @@ export async function starterSuite(flags: Readonly<Record<string, unknown>>, con
   if (flags['at'] !== undefined)
     throw usageError('init: a suite starts what it tests, so it takes no --at', 'Use --compose FILE instead.');
   const configured = loadOptions(TEST_OPTIONS, { flags, environment: context.environment });
+  const nearby = defaultComposeFile('.');
+  const own = await chooseOwnNodes(configured, nearby);
+  if (own !== undefined) return adapterSuite({ ...configured, ...own }, nearby, context);
   const asksForCompose = (configured.compose ?? configured.app ?? flags['service'] ?? flags['client']) !== undefined;
   const adapter = asksForCompose ? { plugin: portable(configured.plugin) } : await chooseAdapter(configured);
   const options = { ...configured, ...adapter };
   await usePlugins(options.plugin ?? []);
-  const nearby = defaultComposeFile('.');
   const conflict = OWN_NODES.find((key) => options[key] !== undefined);
   if (asksForCompose && conflict !== undefined)
     throw usageError(
@@ -94,7 +102,8 @@ export async function starterSuite(flags: Readonly<Record<string, unknown>>, con
 /** A suite for an adapter or a bundled system. `nearby` is a compose file that the user may have meant instead. */
 async function adapterSuite(options: TestOptions, nearby: string | undefined, context: CliContext): Promise<NewFile> {
   const { system, provider } = targetOf(options);
-  const from = options.plugin === undefined ? '' : ` (${options.plugin.join(', ')})`;
+  const files = [...(options.plugin ?? []), options.client ?? []].flat();
+  const from = files.length === 0 ? '' : ` (${files.join(', ')})`;
   const other = nearby === undefined ? '' : ` To test ${nearby} instead, delete the suite and add --compose ${nearby}.`;
   const about =
     options.system === undefined ? BUNDLED : `It tests ${system.name}${from} on the ${provider.name} cluster.${other}`;
@@ -104,6 +113,35 @@ async function adapterSuite(options: TestOptions, nearby: string | undefined, co
   return { ...file, text: await suiteText({ ...options, system: system.name, cluster: provider.name }, context) };
 }
 
+/** The options for a client file that starts its own nodes, if they name one, or if one is the adapter nearby. */
+async function chooseOwnNodes(options: TestOptions, compose: string | undefined) {
+  // Beside a compose file, --client alone asks for that project.
+  const namesOwnNodes = OWN_NODES.some((key) => options[key] !== undefined);
+  if (options.client !== undefined && compose !== undefined && !namesOwnNodes) return undefined;
+  if (options.service !== undefined) return undefined;
+  await usePlugins(options.plugin ?? []);
+  const named = await ownNodesFor(options);
+  const choices = named === undefined ? await nearbyOwnNodes(options) : [named];
+  const [choice, other] = choices;
+  if (choice === undefined) return undefined;
+  if (other !== undefined) throw severalSystems(choices.map(({ client }) => `--client ${shellWord(client)}`));
+  const plugin = options.plugin?.filter((path) => !clientFilesAmongPlugins().includes(path));
+  return { ...choice, client: portablePath(choice.client), plugin: portable(plugin) };
+}
+
+async function nearbyOwnNodes(options: TestOptions): Promise<readonly OwnChoice[]> {
+  if (options.client !== undefined) return [];
+  const paths = nearbyAdapters(EXPORTS_START).filter((path) => !nearbyAdapters(DEFINES_SYSTEM).includes(path));
+  const choices: (OwnChoice | undefined)[] = [];
+  for (const client of paths) choices.push(await ownNodesFor({ ...options, client }));
+  return choices.filter((choice) => choice !== undefined);
+}
+
+function severalSystems(choices: readonly string[]): FaultlineError {
+  const commands = choices.map((flags) => `faultline init ${flags}`);
+  return usageError(['init: there are several systems here. Choose one:', ...commands].join('\n    '));
+}
+
 /** Prefers the configured plug-ins to adapters found nearby. Throws FaultlineError (usage) if several fit. */
 async function chooseAdapter({ plugin = [], system }: TestOptions): Promise<Pick<TestOptions, 'plugin' | 'system'>> {
   const candidatesIn = async (paths: readonly string[]) =>
@@ -111,11 +149,9 @@ async function chooseAdapter({ plugin = [], system }: TestOptions): Promise<Pick
       .flat()
       .filter(({ name }) => system === undefined || name === system);
   const configured = await candidatesIn(plugin);
-  const candidates = configured.length > 0 ? configured : await candidatesIn(nearbyAdapters());
-  if (candidates.length > 1) {
-    const commands = candidates.map(({ path, name }) => `faultline init --plugin ${shellWord(path)} --system ${name}`);
-    throw usageError(['init: there are several systems here. Choose one:', ...commands].join('\n    '));
-  }
+  const candidates = configured.length > 0 ? configured : await candidatesIn(nearbyAdapters(IMPORTS_FAULTLINE));
+  if (candidates.length > 1)
+    throw severalSystems(candidates.map(({ path, name }) => `--plugin ${shellWord(path)} --system ${name}`));
   const paths = [...new Set([...plugin, ...candidates.map(({ path }) => path)])];
   return { plugin: paths.length === 0 ? undefined : portable(paths), system: system ?? candidates[0]?.name };
 }
@@ -125,12 +161,12 @@ function portable(paths: readonly string[] | undefined): string[] | undefined {
 }
 
 /** Reads each file first, because importing an unrelated adapter.js would run it. */
-function nearbyAdapters(): readonly string[] {
+function nearbyAdapters(sign: RegExp): readonly string[] {
   return ['.', ...readdirSync('.').filter((name) => !name.startsWith('.'))]
     .flatMap((folder) => ['mjs', 'js', 'mts', 'ts'].map((extension) => join(folder, `adapter.${extension}`)))
     .filter((path) => {
       try {
-        return /['"]faultline['"]/.test(readFileSync(path, 'utf8'));
+        return sign.test(readFileSync(path, 'utf8'));
       } catch {
         return false;
       }
@@ -150,9 +186,8 @@ async function suiteText(options: TestOptions, context: CliContext): Promise<str
   const isPossible = (name: string): boolean =>
     refusal(() => planRun({ ...open, workload: workloads, nemesis: [name] }, 0, 0, host)) === undefined;
   const faults = BASIC_FAULTS.filter(isPossible);
-  const defaults = (Object.keys(ADAPTER_OPTIONS) as (keyof typeof ADAPTER_OPTIONS)[]).map(
-    (key) => [key, options[key]] as const,
-  );
+  const keys = ['client', ...Object.keys(ADAPTER_OPTIONS)] as ('client' | keyof typeof ADAPTER_OPTIONS)[];
+  const defaults = keys.map((key) => [key, options[key]] as const);
   const matrix = `    matrix:\n      workload: ${inline(workloads)}`;
   const sections = [
     `${suiteHead(Object.fromEntries(defaults), time)}
