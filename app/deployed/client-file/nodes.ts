@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
-import { labelOf, type Endpoint, type Node } from '../../../src/control/cluster.js';
+import { labelOf, type Cluster, type Endpoint, type Node } from '../../../src/control/cluster.js';
+import { hasDisposableData } from '../../../src/control/ownership.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import type { System } from '../../../src/plugin/system.js';
 
@@ -66,6 +67,11 @@ export function nodesMatching(answer: unknown, nodes: readonly Node[], portName:
   // A server knows its port inside the container, which may not be the one that clients use.
   if (onHost.length === 1 || port === undefined) return onHost;
   return onHost.filter((node) => endpointOf(node)?.port === Number(port));
+}
+
+/** Whether the nodes are a new copy of a project, whose original may be running too. */
+export function isCopy(cluster: Cluster): boolean {
+  return hasDisposableData(cluster) && cluster.nodes.some(({ instance }) => instance !== undefined);
 }
 
 export function isLoopback({ host }: Endpoint): boolean {

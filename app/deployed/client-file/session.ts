@@ -21,7 +21,7 @@ import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
 import type { ClientFile } from './exports.js';
 import type { Functions, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
-import { clientPortOf, fileNode, isLoopback, leadsTo, nodesMatching } from './nodes.js';
+import { clientPortOf, fileNode, isCopy, isLoopback, leadsTo, nodesMatching } from './nodes.js';
 import { withPauseStep } from './pause-step.js';
 import { doubtAboutFailure, missingAwait, type Answer } from './rules.js';
 import { Setups } from './setups.js';
@@ -93,7 +93,7 @@ export class ClientFileSession {
     this.functions = file.workloads[workload] ?? {};
     this.nodes = clientNodes(cluster);
     this.#port = clientPortOf(system);
-    this.#mayMissCopy = cluster.provider === 'compose';
+    this.#mayMissCopy = isCopy(cluster);
     this.#hosts = resolveHosts(cluster);
     this.routing = new Routing(run);
     this.programs =

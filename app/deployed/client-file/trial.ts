@@ -18,6 +18,7 @@ import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
 import { FileClient } from './client.js';
 import { refuseHiddenErrors } from './hidden-errors.js';
 import { mistake, orTrustClient, show } from './mistake.js';
+import { isCopy } from './nodes.js';
 import type { ClientFileSession, Hook } from './session.js';
 import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
 import { argumentsOf } from './values.js';
@@ -73,7 +74,7 @@ export async function tryOut(session: ClientFileSession, signal: AbortSignal): P
 async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<ClientFileTrial> {
   const trial = new ClientFileTrial(session, signal);
   const { cluster, system } = session.run;
-  const startMs = cluster.provider === 'compose' ? firstAnswerMs('compose', system.startMs) : undefined;
+  const startMs = isCopy(cluster) ? firstAnswerMs('compose', system.startMs) : undefined;
   await trial.retry(() => trial.ready(), 'ready to return', startMs);
   if (session.functions['setup'] !== undefined)
     await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
@@ -144,10 +145,10 @@ class ClientFileTrial {
   /** A new copy of a cluster serves nothing until a job has joined its nodes and they have held an election. */
   async #mayBeForming(waitedMs: number): Promise<boolean> {
     const { file, run } = this.session;
-    const { provider, nodes } = run.cluster;
-    if (provider !== 'compose' || nodes.length === 1 || file.ready !== undefined || this.#hasSucceeded) return false;
+    const isNewCluster = isCopy(run.cluster) && run.cluster.nodes.length > 1;
+    if (!isNewCluster || file.ready !== undefined || this.#hasSucceeded) return false;
     const jobs = await run.cluster.jobs?.().catch(() => undefined);
-    return jobs?.failure === undefined && waitedMs < stretched(firstAnswerMs(provider, run.system.startMs));
+    return jobs?.failure === undefined && waitedMs < stretched(firstAnswerMs('compose', run.system.startMs));
   }
 
   async ready(): Promise<void> {
