@@ -70,7 +70,7 @@ const ENTRIES = {
   'host-guard': 'dist/clusters/host/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/app/search/run-worker.js',
-  'interim-worker': 'dist/app/run/judge/interim-worker.js',
+  'interim-worker': 'dist/app/cli/interim-program.js',
   searcher: 'dist/app/batch/queue/searcher-program.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };

@@ -1,5 +1,7 @@
 // Gives each bug of a system default runs, and prints how many find it and how soon: npm run finds -- [BUG...]
 import { program } from 'commander';
+import { targetOf } from '../app/deployed/target.js';
+import type { Target } from '../app/run/target/target.js';
 import { History } from '../src/history/history.js';
 import { decisiveFindings } from '../app/analysis/results.js';
 import { clusters, systems } from '../app/registry/built-ins.js';
@@ -61,18 +63,18 @@ function isWanted({ name, survives, kind }: BugInfo): boolean {
 }
 
 /** Simulates a run that ends at its first violation, as a real one does. */
-async function simulate(plan: StoredPlan): Promise<Ran> {
+async function simulate(opened: Target, plan: StoredPlan): Promise<Ran> {
   const ops: Op[] = [];
-  const judge = new RunningJudge(plan);
+  const judge = new RunningJudge(opened, plan);
   let checked = 0;
   const check = async (isAudited: boolean) => {
     if (ops.length < GROWTH * checked) return undefined;
     checked = ops.length;
     return judge.check(isAudited);
   };
-  const parts = { ...checkedParts(plan), interim: { observe: (op: Op) => judge.observe(op), check } };
+  const parts = { ...checkedParts(opened, plan), interim: { observe: (op: Op) => judge.observe(op), check } };
   const outcome = await recordRun(plan, parts, { runId: 'sim', runDir: '/run', event: (op) => ops.push(op) }, signal);
-  return { ops, results: await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 }) };
+  return { ops, results: await judgeRun(opened, plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 }) };
 }
 
 /** Returns the seconds of load until the first wrong answer, or Infinity if there was none. */
@@ -85,8 +87,11 @@ async function timeToFind({ name, workloads }: BugInfo, runSeed: number): Promis
     bug: [name],
     workload: workloads.slice(0, 1),
   };
-  const plan = planRun(options, runSeed, 0, host);
-  const { ops, results } = await (provider.virtual === undefined ? runInMemory(plan, signal) : simulate(plan));
+  const opened = targetOf(options);
+  const plan = planRun(opened, options, runSeed, 0, host);
+  const { ops, results } = await (provider.virtual === undefined
+    ? runInMemory(opened, plan, signal)
+    : simulate(opened, plan));
   const findings = results.verdict === 'invalid' && results.kind === 'safety' ? decisiveFindings(results) : [];
   const proof = ops[Math.min(...findings.map((finding) => Math.max(...finding.ops)))];
   const end = proof ?? phaseStart(ops, 'heal');

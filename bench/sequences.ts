@@ -1,5 +1,6 @@
 // Counts the bugs that each sequence of faults finds in a minute: npm run sequences -- SEQUENCE... [--system NAME]
 import { program } from 'commander';
+import { targetOf } from '../app/deployed/target.js';
 import { clusters, systems } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
 import { planRun } from '../app/run/plan/plan.js';
@@ -31,7 +32,8 @@ const bugs = allBugs.filter(({ survives, kind }) => survives === undefined && ki
 async function finds(sequence: string, { name, workloads }: BugInfo, number: number): Promise<boolean> {
   const workload = workloads.slice(0, 1);
   const options = { ...target, nodes: NODES, time: LOAD_MS, schedule: [sequence], bug: [name], workload };
-  const { results } = await runInMemory(planRun(options, Number(seed), number, host), signal);
+  const opened = targetOf(options);
+  const { results } = await runInMemory(opened, planRun(opened, options, Number(seed), number, host), signal);
   return results.verdict === 'invalid' && results.kind === 'safety';
 }
 

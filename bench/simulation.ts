@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { targetOf } from '../app/deployed/target.js';
 import { ordinaryNemeses } from '../app/run/plan/nemeses.js';
 import { tuneEngine } from '../app/search/engine-tuning.js';
 import { Pool } from '../app/search/pool.js';
@@ -91,7 +92,7 @@ async function speedRow(faults: Faults): Promise<string> {
   const measured: { readonly ms: number; readonly operations: number }[] = [];
   for (const plan of plansOf(faults, RUNS)) {
     const before = process.cpuUsage();
-    const { ops } = await runInMemory(plan, never);
+    const { ops } = await runInMemory(targetOf(plan), plan, never);
     const { user, system } = process.cpuUsage(before);
     measured.push({
       ms: (user + system) / 1000,
@@ -143,7 +144,7 @@ async function wholeRuns(): Promise<string> {
 }
 
 async function inTurn(plans: readonly StoredPlan[]): Promise<void> {
-  for (const plan of plans) await runInMemory(plan, never);
+  for (const plan of plans) await runInMemory(targetOf(plan), plan, never);
 }
 
 const never = new AbortController().signal;

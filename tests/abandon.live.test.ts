@@ -4,13 +4,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { planRun } from '../app/run/plan/plan.js';
 import { scriptOf } from '../app/run/record/script.js';
-import { runInMemory } from '../app/run/run.js';
 import type { StoredResults } from '../app/store/schema.js';
 import { EXIT, type Op } from '../src/index.js';
 import { isAbandoned } from '../src/internal.js';
 import { faultline, scratchFolder } from './command.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 const { folder, file } = scratchFolder();
 

@@ -2,8 +2,6 @@
 import { expect, it } from 'vitest';
 import { adminChecker } from '../app/run/judge/admin-calls.js';
 import { planContext } from '../app/run/judge/check-context.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import { recordRun } from '../app/run/record/record.js';
 import { faultsOf as scriptedFaults } from '../app/run/record/script.js';
 import type { StoredPlan } from '../app/store/schema.js';
@@ -11,6 +9,7 @@ import { ADMIN_CALL_MS } from '../nemeses/admin/index.js';
 import { adminWords, recordedCalls } from '../src/history/admin.js';
 import { phaseStart } from '../src/history/notes.js';
 import { defineAdmin, faultsOf, History, NS_PER_MS, type AdminCall, type Clock, type Op } from '../src/index.js';
+import { partsOf, planRun } from './implied-target.js';
 
 type Calls = (clock: () => Clock) => Record<string, AdminCall>;
 

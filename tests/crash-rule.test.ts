@@ -11,6 +11,7 @@ import { History } from '../src/history/history.js';
 import { lastOutput } from '../src/log-tail.js';
 import type { CheckContext } from '../src/plugin/checker.js';
 import type { System } from '../src/plugin/system.js';
+import { OWN_TRAITS, subjectOf, targetOf } from './implied-target.js';
 
 const SECTIONS = readFileSync(join(import.meta.dirname, 'last-outputs.txt'), 'utf8').split(/^#### /m);
 
@@ -135,11 +136,11 @@ describe('an exit', () => {
 
 describe('the log of a node that goes on', () => {
   const bare = { ...syntheticRun({ seed: 1, operations: 10 }).plan, system: 'own' } as StoredPlan;
-  const PLAN = withCrashCheck(bare, {} as System);
+  const PLAN = withCrashCheck(bare, { ...targetOf({}), ...subjectOf({ name: 'own' } as System) });
 
   async function judged(text: string, plan = PLAN): Promise<string> {
     const log = { node: 'n1', path: 'db.log', sizes: [], content: () => [Buffer.from(text)] };
-    const [checker] = logCheckers(plan, { nodeLogs: () => [log] });
+    const [checker] = logCheckers(plan, OWN_TRAITS, { nodeLogs: () => [log] });
     const result = await checker?.check(History.from([]), {} as CheckContext);
     if (result?.valid !== true) return `INVALID ${result?.anomalies[0]?.quote}`;
     return result.anomalies.some(({ brief }) => brief !== undefined) ? 'warning' : 'VALID';

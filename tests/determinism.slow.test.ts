@@ -2,14 +2,12 @@ import { execa } from 'execa';
 import { Worker } from 'node:worker_threads';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import { parseFlags } from '../app/shared/load-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { systems } from '../app/registry/built-ins.js';
 import { recordRun } from '../app/run/record/record.js';
-import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan } from '../app/store/schema.js';
+import { partsOf, planRun, runInMemory } from './implied-target.js';
 import { hash, PLANS } from './seeded-plans.js';
 
 const never = new AbortController().signal;
@@ -104,7 +102,7 @@ function askedOfNode(event: string): string {
   return `
   const { createHook } = await import('node:async_hooks');
   const { recordRun } = await import('${BUILT.href}run/record/record.js');
-  const { partsOf } = await import('${BUILT.href}run/plan/target.js');
+  const { partsOf } = await import('${BUILT.href}run/plan/parts.js');
   const counts = {};
   // The clock lets the process take a breath now and then.
   const ofClock = (type) => type === 'Immediate' && new Error().stack.includes('/sim/clock.js');

@@ -1,9 +1,6 @@
 /** Simulated runs that end early as real ones do. Their interim checks run on this thread, in virtual time. */
 import { History } from '../src/history/history.js';
-import { checkedParts } from '../app/run/controller/record-task.js';
 import { RunningJudge } from '../app/run/judge/interim.js';
-import { judgeRun } from '../app/run/judge/judge.js';
-import { planRun } from '../app/run/plan/plan.js';
 import type { RunParts } from '../app/run/record/provision.js';
 import { recordRun } from '../app/run/record/record.js';
 import type { StoredPlan } from '../app/store/schema.js';
@@ -11,6 +8,7 @@ import { CALM_MS } from '../app/store/timing.js';
 import { phaseOf } from '../src/history/notes.js';
 import type { Op } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
+import { checkedParts, judgeRun, planRun, targetOf } from './implied-target.js';
 
 /** A plan for three simulated nodes with the fields that a real run without --time has. */
 export function earlyPlan(options: Partial<TestOptions>, seed = 1): StoredPlan {
@@ -24,7 +22,7 @@ export async function earlyRun(
   change: (parts: RunParts, ops: readonly Op[]) => Partial<RunParts> = () => ({}),
 ) {
   const ops: Op[] = [];
-  const parts = { ...checkedParts(plan), interim: new RunningJudge(plan) };
+  const parts = { ...checkedParts(plan), interim: new RunningJudge(targetOf(plan), plan) };
   const sinks = { runId: 'sim', runDir: '/run', event: (op: Op) => ops.push(op) };
   const outcome = await recordRun(plan, { ...parts, ...change(parts, ops) }, sinks, new AbortController().signal);
   const results = await judgeRun(plan, History.from(ops), { ...outcome, runId: 'sim', durationMs: 0 });

@@ -2,12 +2,11 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { clusters } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
 import { scriptOf } from '../app/run/record/script.js';
-import { runInMemory } from '../app/run/run.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { faultline, scratchFolder } from './command.js';
+import { planRun, runInMemory } from './implied-target.js';
 import { repeatIfUnknown } from './repeat.js';
 
 const [PLUGIN = '', CLIENT = ''] = ['gossip', 'gossip-client'].map((name) =>

@@ -2,8 +2,7 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 beforeAll(() => usePlugins([join(import.meta.dirname, 'stores/adapter.mjs')]));
 

@@ -1,18 +1,17 @@
 // @module-tag own-process
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { outlineOf } from '../app/deployed/outline.js';
 import { History } from '../src/history/history.js';
 import { clusters } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
 import { answerOf } from '../app/report/answer.js';
 import { roundsLine } from '../app/report/rounds.js';
-import { judgeRun } from '../app/run/judge/judge.js';
-import { planRun } from '../app/run/plan/plan.js';
 import { probeLines } from '../app/run/report.js';
-import { runInMemory } from '../app/run/run.js';
 import { fewerRounds } from '../app/search/shrink/rounds.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
+import { judgeRun, planRun, runInMemory } from './implied-target.js';
 
 beforeAll(() => usePlugins([join(import.meta.dirname, 'stores/adapter.mjs')]));
 
@@ -219,13 +218,14 @@ describe('the plan', () => {
     planRun({ system, ...options }, 1, number);
 
   it('says why a run may be long', () => {
-    expect(probeLines(live('store')).join()).toContain('six minutes of load, or up to 15 min if failovers are slow.');
-    expect(probeLines(live('store')).join()).toMatch(/No leader is known.*every node is taken away for 30 s/);
-    expect(probeLines({ ...live('store'), client: 'client.mjs' }).join()).toContain('client file that exports status');
-    expect(probeLines(live('store-named')).join()).toContain('A failover may take 1 min');
-    expect(probeLines(live('store-declared')).join()).toContain('6 min 50 s of load, because detectionMs is 12 s');
+    const linesOf = (plan: StoredPlan) => probeLines(plan, outlineOf(plan).traits);
+    expect(linesOf(live('store')).join()).toContain('six minutes of load, or up to 15 min if failovers are slow.');
+    expect(linesOf(live('store')).join()).toMatch(/No leader is known.*every node is taken away for 30 s/);
+    expect(linesOf({ ...live('store'), client: 'client.mjs' }).join()).toContain('client file that exports status');
+    expect(linesOf(live('store-named')).join()).toContain('A failover may take 1 min');
+    expect(linesOf(live('store-declared')).join()).toContain('6 min 50 s of load, because detectionMs is 12 s');
     for (const plan of [live('paxos'), live('store-without'), live('store', { time: 20_000 })])
-      expect(probeLines(plan)).toEqual([]);
+      expect(linesOf(plan)).toEqual([]);
   });
 
   it('is repeated with a liveness bound that can still grow', () => {

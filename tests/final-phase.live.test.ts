@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { clusters } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import { phaseStart } from '../src/history/notes.js';
 import type { TestOptions } from '../src/options/test-options.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 beforeAll(() => usePlugins([join(import.meta.dirname, 'stores/lagging.mjs')]));
 

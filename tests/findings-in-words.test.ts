@@ -6,11 +6,11 @@ import { stepSummary } from '../app/report/ci/step-summary.js';
 import { BATCH, STALE } from '../app/report/ci/testing/batch.js';
 import { summaryText } from '../app/report/console/summary.js';
 import { syntheticRun } from '../app/report/testing/synthetic-run.js';
-import { judgeRun } from '../app/run/judge/judge.js';
 import type { FinishedRun } from '../app/run/report.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { storeHistory, type StoreOptions } from '../checkers/isolation/testing/store.js';
 import { lines, run } from './command.js';
+import { judgeRun } from './implied-target.js';
 
 const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 1, nemeses: [], workload: 'list-append' };
 const FACTS = { runId: 'r', nodes: [], troubles: [], interrupted: false, durationMs: 1 };

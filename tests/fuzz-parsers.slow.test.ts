@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseSuite } from '../app/batch/suite/mistakes.js';
 import { readSuiteFile } from '../app/batch/suite/read-file.js';
-import { planRun } from '../app/run/plan/plan.js';
 import { loadOptions, parseFlags } from '../app/shared/load-options.js';
 import { entriesIn } from '../clusters/docker/compose/read/env-file.js';
 import { inputsOf, passwordsOf } from '../clusters/docker/compose/read/variables.js';
@@ -13,6 +12,7 @@ import { HOST_OPTIONS } from '../src/options/host-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { Random } from '../src/random/random.js';
 import { bulkTmpdir, lines, scratchFolder } from './command.js';
+import { planRun } from './implied-target.js';
 
 const { file } = scratchFolder(bulkTmpdir());
 const ROUNDS = Number(process.env['FUZZ_ROUNDS'] ?? 200);

@@ -1,11 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { systems } from '../app/registry/built-ins.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import { lookUp } from '../app/shared/suggest.js';
 import type { Round } from '../app/store/rounds.js';
 import { isRunnerNote } from '../src/history/notes.js';
 import { NS_PER_MS } from '../src/time/clock.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 const OPTIONS = {
   cluster: 'sim',

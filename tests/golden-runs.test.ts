@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nemeses, systems } from '../app/registry/built-ins.js';
 import { courseOf } from '../app/run/course.js';
-import { runInMemory } from '../app/run/run.js';
 import { ORDERS } from '../clusters/sim/setting.js';
+import { runInMemory } from './implied-target.js';
 import { hash, PLANS } from './seeded-plans.js';
 
 const never = new AbortController().signal;

@@ -1,6 +1,4 @@
 import { expect, it, vi } from 'vitest';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import {
   faultsOf,
   gen,
@@ -13,6 +11,7 @@ import {
   type System,
 } from '../src/index.js';
 import { recordRun } from '../app/run/record/record.js';
+import { partsOf, planRun } from './implied-target.js';
 
 it('heals a fault again once a crashed node is back, and then expects that node to stay up', async () => {
   const plan = planRun({ cluster: 'sim', nodes: 3, time: 3000, nemesis: ['none'] }, 1, 0);

@@ -1,10 +1,9 @@
 // The round that cuts off an idle leader is meant for shards. Here the Paxos service plays it, with its one group.
 import { expect, it } from 'vitest';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import type { Step } from '../app/store/rounds.js';
 import { changesData } from '../src/history/changes.js';
 import { isClientOp } from '../src/history/op.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 const CUT: Step = {
   fault: 'partition/one-node',

@@ -36,8 +36,10 @@ const APP_LAYERS = [
   ['app/shared/'],
   ['app/store/', 'app/formats/', 'app/registry/'],
   ['app/analysis/'],
-  ['app/report/', 'app/deployed/'],
+  ['app/report/'],
   ['app/run/', 'app/server/'],
+  ['app/deployed/'],
+  ['app/open/'],
   ['app/search/', 'app/doctor/', 'app/bundle/'],
   ['app/batch/', 'app/check/'],
   ['app/init/'],
@@ -92,23 +94,25 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   // Planning and judging share only the stored plan.
   {
     from: 'app/run/plan/',
-    to: [
-      'src/',
-      'app/shared/',
-      'app/store/',
-      'app/registry/',
-      'app/deployed/',
-      'app/run/sources/',
-      'app/run/record/provision.ts',
-    ],
+    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/run/target/', 'app/run/record/provision.ts'],
   },
   // Judging knows neither how a run was planned nor how it is reported.
   {
     from: 'app/run/judge/',
-    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/analysis/', 'app/deployed/', 'app/run/record/'],
+    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/analysis/', 'app/run/target/', 'app/run/record/'],
   },
-  // Recording works with the parts that it is handed.
-  { from: 'app/run/record/', to: ['src/', 'app/shared/', 'app/store/', 'app/formats/'] },
+  // Recording works with the parts that it is handed. It looks up only what a provider says about itself.
+  {
+    from: 'app/run/record/',
+    to: [
+      'src/',
+      'app/shared/',
+      'app/store/',
+      'app/formats/',
+      'app/run/target/traits.ts',
+      'app/registry/cluster-facts.ts',
+    ],
+  },
   ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),
 
   { from: 'bench/', to: ['src/', ...APP_LAYERS.slice(0, -1).flat(), ...PLUGINS] },

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { History } from '../src/history/history.js';
 import { verdictWords } from '../app/report/verdict.js';
-import { judgeRun } from '../app/run/judge/judge.js';
 import { findingsSection } from '../app/server/pages/findings.js';
 import { hasFailed, stateOf } from '../app/server/state.js';
 import { runFindings } from '../app/store/run-findings.js';
@@ -13,6 +12,7 @@ import { phaseStart } from '../src/history/notes.js';
 import type { Op } from '../src/index.js';
 import { run, scratchFolder } from './command.js';
 import { earlyPlan, earlyRun } from './early-runs.js';
+import { judgeRun } from './implied-target.js';
 
 const { folder, file } = scratchFolder();
 

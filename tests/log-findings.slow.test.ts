@@ -2,15 +2,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { useClient, warningsAbout } from '../app/deployed/clients.js';
 import { describedSystem } from '../app/deployed/system.js';
+import { warningsAbout } from '../app/deployed/warnings.js';
 import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import type { StoredDeployed } from '../app/store/deployed.js';
 import { RunFolder } from '../app/store/run-folder.js';
 import { defineSystem, EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
+import { planRun, runInMemory, useCode } from './implied-target.js';
 
 const ADAPTER = join(import.meta.dirname, 'brittle/adapter.mjs');
 const scratch = scratchFolder().folder;
@@ -52,13 +51,13 @@ it('the planted bugs of paxos are left to show their own symptoms', () => {
 it('a client file adds to the patterns of a known database, and gets a warning that --at has no logs', async () => {
   const client = join(scratch, 'patterns.mjs');
   writeFileSync(client, "export const logPatterns = ['mine']; export const ignoredLogPatterns = [/planned/];");
-  await useClient(client);
+  const code = await useCode({ client });
   const database = { name: 'etcd', summary: '', settings: { electionMs: 1000 } };
-  const { logPatterns, ignoredLogPatterns } = describedSystem({ database } as unknown as StoredDeployed, { client });
+  const { logPatterns, ignoredLogPatterns } = describedSystem({ database } as unknown as StoredDeployed, code);
   expect(logPatterns).toEqual(expect.arrayContaining([/^panic: /, 'mine']));
   expect(ignoredLogPatterns).toContainEqual(/planned/);
-  expect(warningsAbout(client, undefined, 'at')).toEqual([expect.stringContaining('--at cannot read the logs')]);
-  expect(warningsAbout(client, undefined, 'compose')).toEqual([]);
+  expect(warningsAbout(code, undefined, 'at')).toEqual([expect.stringContaining('--at cannot read the logs')]);
+  expect(warningsAbout(code, undefined, 'compose')).toEqual([]);
 });
 
 it.each([[/panic/], [['']], [[/a|/]], [[7]]])('refuses the patterns %o', (logPatterns) => {

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { clusters } from '../app/registry/built-ins.js';
 import { faultPhrase } from '../app/run/judge/fault-phrase.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import { onFewerNodes } from '../app/search/shrink/script-edit.js';
 import { faultNames } from '../app/store/fault-names.js';
 import { faultsOf, History } from '../src/index.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 const { signal } = new AbortController();
 const host = await clusters['sim']?.examine({ nodeCount: 5, signal });

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
+import { partsOf, planRun } from './implied-target.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-option-values-'));
 const plan = (option: Record<string, unknown>) => planRun({ system: 'mydb', nemesis: ['none'], option }, 1, 0);

@@ -3,13 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { useClient, warningsAbout } from '../app/deployed/clients.js';
 import { sparedFaults } from '../app/deployed/spared.js';
+import { warningsAbout } from '../app/deployed/warnings.js';
 import { clusters } from '../app/registry/built-ins.js';
 import { ownershipOn } from '../app/registry/cluster-facts.js';
 import { shellAdvice } from '../app/run/keep-running.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import { provision, tearDown } from '../app/run/record/provision.js';
 import { ownershipIn, type StoredPlan } from '../app/store/schema.js';
 import {
@@ -21,6 +19,7 @@ import {
   type Run,
 } from '../src/index.js';
 import { heedingQuota } from '../systems/shared/quota.js';
+import { partsOf, planRun, useCode } from './implied-target.js';
 
 const OTHER_NAME = 'elsewhere';
 
@@ -76,7 +75,7 @@ async function planOn(cluster: string, like: Name, more = {}): Promise<StoredPla
   const host = { provider: cluster, facts: [], capabilities } as HostReport;
   const hosts = like === 'ssh' ? { hosts: ['a', 'b', 'c'] } : {};
   if (deployment === undefined) return planRun({ cluster, ...hosts, ...more }, 1, 0, host);
-  await useClient(client);
+  await useCode({ client });
   const instances = [1, 2, 3].map((i) => ({ service: 'db', label: `db-${i}`, hasClients: true }));
   const deployed = { name: 'db', deployment, instances, spared: sparedFaults(cluster) };
   const faults = like === 'at' ? { nemesis: ['none'] } : {};
@@ -117,7 +116,7 @@ async function treatmentOf(cluster: string, like: Name) {
   return {
     plan: { ...plan, cluster: undefined, command, racesNote: unnamed(plan.racesNote) },
     controls: (['members', 'compact', 'transfer'] as const).filter((name) => system[name] !== undefined),
-    warnings: warningsAbout(plan.client, undefined, plan.deployed && cluster),
+    warnings: plan.client === undefined ? [] : warningsAbout(await useCode(plan), undefined, cluster),
     eviction: await planOn(cluster, like, { nemesis: ['terminate/evict'] }).then(() => 'allowed', refusal),
     shell: shellAdvice(plan, 'run', 'n2'),
     cleanup: await cleanupOf(plan),

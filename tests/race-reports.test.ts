@@ -8,10 +8,7 @@ import { summaryText } from '../app/report/console/summary.js';
 import { faultsDuring, meanwhile, meanwhileWords } from '../app/report/html/meanwhile.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
 import { stateUnder } from '../app/analysis/spans.js';
-import { judgeRun } from '../app/run/judge/judge.js';
 import { LogExcuses } from '../app/run/judge/log-excuses.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import { lookUp } from '../app/shared/suggest.js';
 import type { PlayedRounds, Round } from '../app/store/rounds.js';
 import type { StoredPlan, StoredResults } from '../app/store/schema.js';
@@ -20,6 +17,7 @@ import type { HostReport, Support } from '../src/control/host-report.js';
 import { isRecord } from '../src/history/is-record.js';
 import { raceIn, type RaceRecord, type RaceScene } from '../src/history/race.js';
 import { faultsOf, History, type Op, type Operation } from '../src/index.js';
+import { judgeRun, planRun, runInMemory, subjectOf } from './implied-target.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const planned = planRun({ cluster: 'sim', schedule: ['unheard-winner'], nodes: 5, time: 8000, rate: 20 }, 1, 0);
@@ -171,7 +169,8 @@ describe('a setup that does not allow steering', () => {
     expect(doctorText([able], paxos, 200, false)).toContain('steered elections: available');
     expect(doctorText([unable], paxos, 200, false)).toContain('steered elections: not available: no queue. Load one.');
     const leader = ok('leader', '');
-    const detail = (host: HostReport, finding = leader) => racesFinding({ nodes: 3 }, paxos, host, [finding])?.detail;
+    const detail = (host: HostReport, finding = leader) =>
+      racesFinding(subjectOf(paxos), { nodes: 3 }, host, [finding])?.detail;
     expect(detail(able, { ...leader, term: '2' })).toBe('Elections can be steered.');
     expect(detail(able)).toContain('need a term');
     expect(detail(unable)).toContain('no queue. Load one.');

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { runInMemory } from '../app/run/run.js';
 import { planSchema } from '../app/store/schema.js';
+import { runInMemory } from './implied-target.js';
 
 const FOLDER = new URL('regressions/', import.meta.url);
 const CASES = readdirSync(FOLDER).filter((name) => name.endsWith('.json'));

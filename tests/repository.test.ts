@@ -43,7 +43,7 @@ const MAY_NAME_CLUSTERS = [
   'app/init/suite.ts',
   'app/init/openapi/server/start.ts',
   'app/run/plan/left-out.ts',
-  'app/run/judge/unknown-headline.ts',
+  'app/deployed/outline.ts',
   // These only word a report.
   'app/run/report.ts',
   'app/report/tested.ts',

@@ -6,17 +6,15 @@ import { summaryText } from '../app/report/console/summary.js';
 import { roundsPointer, roundsSection } from '../app/report/html/rounds.js';
 import { faultPhrase } from '../app/run/judge/fault-phrase.js';
 import type { Coverage } from '../app/run/judge/figures.js';
-import { judgeRun } from '../app/run/judge/judge.js';
 import { playedRounds } from '../app/run/judge/rounds.js';
-import { planRun } from '../app/run/plan/plan.js';
 import { nemeses } from '../app/registry/built-ins.js';
 import { scriptOf } from '../app/run/record/script.js';
-import { runInMemory } from '../app/run/run.js';
 import { fewerRounds } from '../app/search/shrink/rounds.js';
 import type { PlayedRounds, Round } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { harmByName } from '../src/history/harm.js';
 import { isClientOp, type Op, type RecordedFault } from '../src/index.js';
+import { judgeRun, planRun, runInMemory, targetOf } from './implied-target.js';
 
 const CUT = { fault: 'partition/one-node', at: 'leader', to: { after: 'replaced', plus: 1 } } as const;
 const KILL = { fault: 'kill/one', at: 'follower', from: { after: 'ended', step: 0 }, to: { plus: 0.5 } } as const;
@@ -61,7 +59,9 @@ describe('the report of a run with rounds', () => {
   ])('counts the writes among %s', (_, rename) => {
     const renamed = ops.map((op) => (isClientOp(op) ? { ...op, ...rename(op) } : op));
     const history = AnalyzedHistory.from(renamed, plan.nemesisTraits);
-    expect(playedRounds(plan, history, { unreached: [] } as unknown as Coverage)?.list).toEqual(results.rounds?.list);
+    expect(playedRounds(plan, targetOf(plan).test, history, { unreached: [] } as unknown as Coverage)?.list).toEqual(
+      results.rounds?.list,
+    );
   });
 
   it('marks the round of the wrong answer', () => {

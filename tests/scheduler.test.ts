@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { planRun } from '../app/run/plan/plan.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from '../app/run/plan/testing/adapter.js';
 import { roundMs } from '../app/store/round-length.js';
 import { nemesesIn, REQUEST_SEQUENCES, type Round } from '../app/store/rounds.js';
@@ -7,6 +6,7 @@ import type { StoredPlan } from '../app/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { dryRun } from '../app/run/record/testing/dry-run.js';
 import { firstSeeds } from './finds.js';
+import { planRun } from './implied-target.js';
 
 const GROUPS = { a: ['n1', 'n2', 'n3'], b: ['n3', 'n4', 'n5'] };
 const MINUTE_MS = 60_000;

@@ -1,9 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { History } from '../src/history/history.js';
-import { judgeRun } from '../app/run/judge/judge.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import { PORTFOLIO } from '../app/run/plan/portfolio.js';
 import { nemesesIn } from '../app/store/rounds.js';
 import { FAULT_SEQUENCES } from '../app/run/plan/sequences.js';
@@ -13,6 +10,7 @@ import { RunFolder } from '../app/store/run-folder.js';
 import type { Machine, Op, System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { faultline, run, scratchFolder } from './command.js';
+import { judgeRun, partsOf, planRun } from './implied-target.js';
 
 const { folder } = scratchFolder();
 const planOf = (options: Partial<TestOptions>, number = 0) => planRun({ cluster: 'sim', ...options }, 1, number);

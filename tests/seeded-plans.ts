@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { ordinaryNemeses } from '../app/run/plan/nemeses.js';
-import { planRun } from '../app/run/plan/plan.js';
 import { parseFlags } from '../app/shared/load-options.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
+import { planRun } from './implied-target.js';
 
 /** Seeds that together cover every nemesis, workload and message order. A test checks this. */
 const SEEDS = [20, 12, 26, 22, 11, 15];

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { lagCheckers } from '../app/run/judge/lag-advice.js';
-import { planRun } from '../app/run/plan/plan.js';
 import { CALM_MS } from '../app/store/timing.js';
 import { NS_PER_MS, type Client, type Op, type Run, type System } from '../src/index.js';
 import { earlyPlan, earlyRun } from './early-runs.js';
+import { OWN_TRAITS, planRun } from './implied-target.js';
 
 const ROUNDS = { schedule: ['depose'], faultLength: 1000 };
 const INDEPENDENT = { schedule: ['independent'], nemesis: ['partition', 'pause'], time: 30_000 };
@@ -146,7 +146,7 @@ it.each([
   ['forgets', {}, 2500, false],
 ])('a violation by a store that %s is followed by a wait for its nodes', async (_, options, fromMs, isOffered) => {
   const plan = { ...earlyPlan({ ...options, workload: ['counter'], nemesis: ['partition'] }), plugins: ['own.mjs'] };
-  const suspectedLag = { checkers: lagCheckers(plan), isViolated: async () => false };
+  const suspectedLag = { checkers: lagCheckers(plan, OWN_TRAITS), isViolated: async () => false };
   const run = await earlyRun(plan, ({ system }) => ({ system: forgetful(system, fromMs), suspectedLag }));
   expect(run.verdict).toBe('invalid');
   expect(run.ops.some(({ final }) => final === true)).toBe(true);

@@ -1,13 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { planText } from '../app/cli/show-plan.js';
 import { courseOf } from '../app/run/course.js';
-import { judgeRun } from '../app/run/judge/judge.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import { RACES } from '../app/run/plan/sequences.js';
 import { recordRun } from '../app/run/record/record.js';
-import { runInMemory } from '../app/run/run.js';
 import { fewerRounds } from '../app/search/shrink/rounds.js';
 import { isRace } from '../app/store/rounds.js';
 import type { StoredPlan } from '../app/store/schema.js';
@@ -15,6 +10,7 @@ import { claimNote, leaderNote } from '../src/history/notes.js';
 import { faultsOf, History, type Op, type Run, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { countFinds, firstSeeds } from './finds.js';
+import { judgeRun, partsOf, planRun, planText, runInMemory } from './implied-target.js';
 
 const never = new AbortController().signal;
 const option = { electionTimeoutMs: 100, leaseMs: 0 };

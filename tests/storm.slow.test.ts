@@ -1,8 +1,7 @@
 // @module-tag long
 import { expect, it } from 'vitest';
-import { planRun } from '../app/run/plan/plan.js';
-import { partsOf } from '../app/run/plan/target.js';
 import { recordRun } from '../app/run/record/record.js';
+import { partsOf, planRun } from './implied-target.js';
 
 const never = new AbortController().signal;
 

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { clusters } from '../app/registry/built-ins.js';
 import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 beforeAll(() => usePlugins([join(import.meta.dirname, 'pages/adapter.mjs')]));
 

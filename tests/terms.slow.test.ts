@@ -3,12 +3,11 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { systems } from '../app/registry/built-ins.js';
 import { courseOf } from '../app/run/course.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
 import { summarize } from '../app/search/summary.js';
 import { RunFolder } from '../app/store/run-folder.js';
 import { defineSystem, EXIT, type NodeStatus, type System } from '../src/index.js';
 import { run, scratchFolder } from './command.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 const scratch = scratchFolder().folder;
 const { signal } = new AbortController();

@@ -2,12 +2,12 @@
 import { History } from '../src/history/history.js';
 import type { RecordedRun } from '../app/report/testing/render-html.js';
 import { syntheticRun } from '../app/report/testing/synthetic-run.js';
-import { judgeRun } from '../app/run/judge/judge.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import type { Event } from '../checkers/testing/run-events.js';
 import { between, fault, historyOf, leads, note } from '../checkers/testing/tiered-runs.js';
 import type { Instance } from '../src/control/deployment.js';
 import type { Scope } from '../src/history/scope.js';
+import { judgeRun } from './implied-target.js';
 
 export type Run = Pick<RecordedRun, 'plan' | 'run' | 'results' | 'ops'>;
 

@@ -72,7 +72,7 @@ describe('the time limit of faultline check', () => {
     it('leaves time for the page of --explain', async () => {
       const [judged, drawn] = [vi.spyOn(judge, 'judgeRun'), vi.spyOn(explainFile, 'writeExplanation')];
       await run([...check, '--explain', join(folder, 'run.html')]);
-      expect(judged.mock.lastCall?.[3]?.deadline?.at).toBeLessThan(drawn.mock.lastCall?.[5]?.at ?? 0);
+      expect(judged.mock.lastCall?.[4]?.deadline?.at).toBeLessThan(drawn.mock.lastCall?.[5]?.at ?? 0);
     });
 
     it('drops the figures after the checkers, but keeps the verdict and the counts', async () => {

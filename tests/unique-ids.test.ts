@@ -3,8 +3,7 @@ import { readExports } from '../app/deployed/client-file/exports.js';
 import { outcomeOf } from '../app/deployed/client-file/values.js';
 import { clusters } from '../app/registry/built-ins.js';
 import { decisiveFindings } from '../app/analysis/results.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
+import { planRun, runInMemory } from './implied-target.js';
 
 const { signal } = new AbortController();
 const host = await clusters['sim']?.examine({ nodeCount: 3, signal });

@@ -60,7 +60,7 @@ async function perform(item: BatchItem, plan: StoredPlan, means: Means, context:
     throw new FaultlineError('not-started', messageOf(error), { hint: hintOf(error), cause: error });
   }
   if (isSearchItem(item)) return searchAndStore(item, means.store, means.pace, context);
-  const run = await means.run(plan, means.store, context);
+  const run = await means.run(item.target, plan, means.store, context);
   printJson(item, { dir: run.folder.dir, plan: run.plan, results: run.results }, context);
   const result = { ...resultOf(run), ...defined({ hold: run.hold }) };
   const miss = result.verdict === 'invalid' ? otherFindings(item, run.results) : undefined;

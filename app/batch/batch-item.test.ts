@@ -1,11 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { targetOf } from '../../tests/implied-target.js';
 import { parseFlags } from '../shared/load-options.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import { itemsOf, shardOf, type BatchItem } from './batch-item.js';
+import { itemsOf, shardOf, type BatchItem, type ItemsRequest } from './batch-item.js';
 
+const itemsFor = (request: Omit<ItemsRequest, 'target'>) => itemsOf({ ...request, target: targetOf(request.options) });
 const items = (flags: Record<string, unknown>) =>
-  itemsOf({ name: 'paxos-register', options: parseFlags(TEST_OPTIONS, flags), seeds: [1], expected: 'valid' });
+  itemsFor({ name: 'paxos-register', options: parseFlags(TEST_OPTIONS, flags), seeds: [1], expected: 'valid' });
 
 describe('runs of one command', () => {
   it('are named after their workloads unless a name is set', () => {
@@ -19,14 +21,14 @@ describe('runs of one command', () => {
   });
 
   it('keep the first workload if each must find a bug', () => {
-    const all = itemsOf({ name: 'a', options: parseFlags(TEST_OPTIONS, {}), seeds: [1, 2], expected: 'invalid' });
+    const all = itemsFor({ name: 'a', options: parseFlags(TEST_OPTIONS, {}), seeds: [1, 2], expected: 'invalid' });
     expect(all.map(({ planned }) => planned(0).workload)).toEqual(['register', 'register']);
   });
 });
 
 describe('shards', () => {
   const search = (runs: number, expected: 'valid' | 'invalid' = 'valid', name = 'a') =>
-    itemsOf({ name, entry: name, options: parseFlags(TEST_OPTIONS, { cluster: 'sim', runs }), seeds: [1], expected });
+    itemsFor({ name, entry: name, options: parseFlags(TEST_OPTIONS, { cluster: 'sim', runs }), seeds: [1], expected });
   const unitsOf = (all: readonly BatchItem[]) =>
     all.flatMap(({ name, search }) => search?.chunks.map(({ number }) => `${name} ${number}`) ?? name);
   const shares = (all: readonly BatchItem[], of: number) =>

@@ -5,6 +5,7 @@ import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun, type RunTexts } from '../report/batch.js';
 import { decisiveFindings } from '../analysis/results.js';
+import type { Target } from '../run/target/target.js';
 import { isNamed } from '../shared/finding-names.js';
 import { FEW_EDGES, proofLines } from '../shared/findings.js';
 import { reportedTests } from '../report/ci/app-tests.js';
@@ -12,7 +13,6 @@ import { foundText } from '../report/console/summary.js';
 import { unstartedText } from '../report/verdict.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { planRun } from '../run/plan/plan.js';
-import { targetOf } from '../run/plan/target.js';
 import { workloadPeriod } from '../run/plan/workloads.js';
 import { INDEPENDENT } from '../run/plan/portfolio.js';
 import { replayCommand, shortPath, type FinishedRun } from '../run/report.js';
@@ -28,7 +28,19 @@ import { namedResults } from '../report/named-results.js';
 import { NodeNames } from '../store/node-names.js';
 
 /** One item of a batch: a single run, or a search over many simulated runs. */
-export interface BatchItem {
+export type BatchItem = PlannedItem | OutageItem;
+
+export interface PlannedItem extends Item {
+  readonly target: Target;
+  readonly outage?: undefined;
+}
+
+/** An item whose deployment could not be started or examined. It ends at once with that error. */
+export interface OutageItem extends Item {
+  readonly outage: { readonly error: unknown };
+}
+
+interface Item {
   /** Unique in the batch, and the same from night to night. */
   readonly name: string;
   /** The entry of a suite that it belongs to. */
@@ -45,8 +57,6 @@ export interface BatchItem {
   readonly continues: boolean;
   /** Returns the plan of the n-th run, counting from 0. Only a search has more than one. */
   readonly planned: (number: number, turn?: number) => StoredPlan;
-  /** Set if its deployment could not be started or examined. The item then ends at once with this error. */
-  readonly outage?: { readonly error: unknown };
 }
 
 export interface Search {
@@ -56,7 +66,7 @@ export interface Search {
   readonly planned: (seed: number, number: number) => StoredPlan;
 }
 
-export type SearchItem = BatchItem & { readonly search: Search };
+export type SearchItem = PlannedItem & { readonly search: Search };
 
 export function isSearchItem(item: BatchItem): item is SearchItem {
   return item.search !== undefined;
@@ -99,7 +109,10 @@ export interface ItemResult extends Pick<
 }
 
 /** The settings shared by the items that one set of options creates. */
-export interface ItemsRequest extends Pick<BatchItem, 'name' | 'entry' | 'options' | 'expected' | 'finding'> {
+export interface ItemsRequest extends Pick<
+  PlannedItem,
+  'name' | 'entry' | 'target' | 'options' | 'expected' | 'finding'
+> {
   /** Starting seeds. Each starts `--runs` runs with consecutive seeds. */
   readonly seeds: readonly number[];
   /** Whether the suite file sets the seeds. Such runs have the same plans every night. */
@@ -108,33 +121,35 @@ export interface ItemsRequest extends Pick<BatchItem, 'name' | 'entry' | 'option
 }
 
 /** Expands options into one item per run. Simulated runs are combined into a search. */
-export function itemsOf(request: ItemsRequest): readonly BatchItem[] {
-  const { name, entry, options, seeds, expected, finding, host, hasFixedSeeds = false } = request;
+export function itemsOf(request: ItemsRequest): readonly PlannedItem[] {
+  const { name, entry, target, options, seeds, expected, finding, host, hasFixedSeeds = false } = request;
   const runs = options.runs ?? 1;
   const searches = isSearch(options);
-  const { system, provider } = targetOf(options);
+  const { system, provider, test } = target;
   const isReal = provider.virtual === undefined;
   // Every run must find a known bug, which not every schedule and workload can. An entry that names its
   // finding is planned like a single run instead.
   const { schedule = [INDEPENDENT], workload = system.workloads.slice(0, 1) } = options;
-  // An application gets the same faults in every run anyway.
-  const steady = isReal && expected !== 'valid' && options.app === undefined ? { schedule, workload } : {};
+  const steady = isReal && expected !== 'valid' && !test.hasFixedFaults ? { schedule, workload } : {};
   const planner = (seed: number, number: number) => (_: number, turn?: number) =>
     finding === undefined
-      ? nth({ ...options, ...steady, runs: seeds.length * runs, turn }, seed, number, host)
-      : lookingFor(finding, nth({ ...options, runs: 1, turn: undefined }, seed, 0, host));
-  const inChunk: Search['planned'] = (seed, number) => planRun({ ...options, turn: undefined }, seed, number, host);
+      ? nth(target, { ...options, ...steady, runs: seeds.length * runs, turn }, seed, number, host)
+      : lookingFor(finding, nth(target, { ...options, runs: 1, turn: undefined }, seed, 0, host));
+  const inChunk: Search['planned'] = (seed, number) =>
+    planRun(target, { ...options, turn: undefined }, seed, number, host);
   const searchAt = (seed = 0): Search | undefined =>
     searches ? { chunks: chunksOf(seed, runs), planned: inChunk } : undefined;
   const each = searches
     ? seeds.map((seed) => (number: number) => inChunk(chunkSeed(seed, number), number % CHUNK_RUNS))
     : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => planner(seed + run, start * runs + run)));
-  const asksForPortfolio = options.schedule?.includes('portfolio') ?? options.app === undefined;
+  const asksForPortfolio = options.schedule?.includes('portfolio') ?? !test.hasFixedFaults;
   const usesPortfolio = isReal && asksForPortfolio && each[0]?.(0).schedule !== undefined;
   const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds;
   // Outside a suite, each run is named after its folder, which tells the workload.
-  const names = entry === undefined ? each.slice(0, workloadPeriod(options)).map((plan) => plan(0).suite) : [name];
+  const names =
+    entry === undefined ? each.slice(0, workloadPeriod(target, options)).map((plan) => plan(0).suite) : [name];
   return each.map((planned, index) => ({
+    target,
     options,
     expected,
     continues,
@@ -164,8 +179,14 @@ export function isSearch(options: Pick<TestOptions, 'cluster' | 'runs'>): boolea
 }
 
 /** Plans the n-th run so that it gets exactly this seed. */
-function nth(options: TestOptions, seed: number, number: number, host: HostReport | undefined): StoredPlan {
-  return planRun(options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
+function nth(
+  target: Target,
+  options: TestOptions,
+  seed: number,
+  number: number,
+  host: HostReport | undefined,
+): StoredPlan {
+  return planRun(target, options, (seed - number + 2 ** 32) % 2 ** 32, number, host);
 }
 
 /** A last chunk with fewer runs goes with the one before it. On its own, it might test too little to count. */

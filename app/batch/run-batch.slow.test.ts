@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { FaultlineError } from '../../src/errors.js';
 import { run, scratchFolder } from '../../tests/command.js';
-import { planRun } from '../run/plan/plan.js';
-import { runAndStore } from '../run/run.js';
+import { planRun, runAndStore } from '../../tests/implied-target.js';
 import { readRecord, recordFiles } from '../store/batch-record.js';
 import { runInProcess } from './parallel/run-process.js';
 

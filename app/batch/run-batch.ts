@@ -108,7 +108,7 @@ class BatchRunner {
     return {
       store: this.#storeOptionsOf(item, number),
       pace: { suite, isSpent: this.#isSpent, runChunks },
-      run: parallel === 1 ? runAndStore : (plan, ...rest) => runInProcess({ ...plan, parallel }, ...rest),
+      run: parallel === 1 ? runAndStore : (_target, plan, ...rest) => runInProcess({ ...plan, parallel }, ...rest),
     };
   }
 

@@ -85,10 +85,13 @@ async function storeKept(
     return { kept: { ...kept, dir }, result: { ...result, verdict: 'crashed' } };
   }
   // The long version of an earlier failure may have stopped failing.
-  const long = shrunk !== undefined && kept.chunk < 0 ? undefined : await runAndStore(whole, store, context);
+  const long =
+    shrunk !== undefined && kept.chunk < 0 ? undefined : await runAndStore(item.target, whole, store, context);
   const origin = long && { origin: long.folder.dir };
   const run =
-    shrunk === undefined && long ? long : await runAndStore({ ...planOfKept(item, kept), ...origin }, store, context);
+    shrunk === undefined && long
+      ? long
+      : await runAndStore(item.target, { ...planOfKept(item, kept), ...origin }, store, context);
   const failsAgain = isFailure(run.results) && isFailure((long ?? run).results);
   if (!failsAgain)
     notice(
@@ -146,10 +149,10 @@ async function shrinkFirsts(item: SearchItem, groups: readonly FailureGroup[], c
 
 async function shrinkKept(item: SearchItem, kept: KeptRun, pool: Pool, enough: () => boolean, signal: AbortSignal) {
   const plan = planOfKept(item, kept);
-  const { ops, results } = await runInMemory(plan, signal);
+  const { ops, results } = await runInMemory(item.target, plan, signal);
   const failure = failureOf(results);
   const pinned = { options: pinnedOptions(item), nodes: item.options.nodes !== undefined };
-  const shrunk = await shrinkRun({ plan, ops, failure, pinned, enough, signal }, pool);
+  const shrunk = await shrinkRun({ target: item.target, plan, ops, failure, pinned, enough, signal }, pool);
   if (shrunk === undefined) return undefined;
   const { operations, faults } = shrunk.after;
   const dropped = Object.keys(plan.systemOptions).filter((name) => !Object.hasOwn(shrunk.plan.systemOptions, name));

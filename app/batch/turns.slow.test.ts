@@ -2,8 +2,7 @@
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { run, scratchFolder } from '../../tests/command.js';
-import { planRun } from '../run/plan/plan.js';
-import { runAndStore } from '../run/run.js';
+import { planRun, runAndStore } from '../../tests/implied-target.js';
 import { addTurn, nextTurn } from '../store/turns.js';
 
 // Only the plans matter here, and a run that crashes has had its turn too.

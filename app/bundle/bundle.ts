@@ -6,10 +6,10 @@ import yazl from 'yazl';
 import { messageOf } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hide } from '../../src/secrets/hide.js';
+import { sourcesOf } from '../deployed/sources.js';
 import { setupFacts } from '../report/setup.js';
 import { readRunHistory } from '../run/read-run.js';
 import { writePages } from '../run/report-pages.js';
-import { sourcesOf } from '../run/sources/sources.js';
 import { temporaryFolder } from '../shared/temporary-folder.js';
 import { andList } from '../shared/text.js';
 import { readLogs } from '../store/node-logs.js';
@@ -62,7 +62,7 @@ async function recordedSources(folder: RunFolder, asIs: boolean, signal: AbortSi
     throw usageError('this run comes from a bundle', 'Pass that archive on, or repeat the run and pack the new one.');
   if (sources !== undefined) return { sources, doubts: [] };
   try {
-    const found = (await sourcesOf(folder.plan(), signal)) ?? none;
+    const found = (await sourcesOf(folder.plan(), {}, signal)) ?? none;
     const doubt = 'The run did not record its files, variables and drivers, so they may have changed since.';
     return found.files.length === 0 ? { sources: none, doubts: [] } : { sources: found, doubts: [doubt] };
   } catch (error) {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Hold } from '../../src/history/holds.js';
 import { scratchFolder } from '../../tests/command.js';
-import { useApplication } from '../deployed/applications.js';
-import { planOfShop } from '../run/plan/testing/shop.js';
-import { steppingLines } from '../run/report.js';
+import { useCode } from '../../tests/implied-target.js';
+import { planOfShop } from '../../tests/shop-plans.js';
+import { openTarget } from '../open/open-target.js';
 import type { TestResult } from '../store/app-tests.js';
 import { planSchema, type StoredChecker, type StoredPlan } from '../store/schema.js';
 import { failedAt, holdIn, passed, proofAt } from '../store/testing/stepped-tests.js';
@@ -12,7 +12,7 @@ import { withReplayedHolds } from './stored-holds.js';
 const { file } = scratchFolder();
 const TEST = '{ actions: { buy() {} }, read() {}, always: () => true }';
 const app = file('app.mjs', `export const tests = { stock: ${TEST}, cart: ${TEST}, orders: ${TEST} };`);
-await useApplication({ app });
+await useCode({ app });
 
 const PLAN = planOfShop({ app });
 const STOCK = holdIn('stock');
@@ -32,7 +32,10 @@ describe('a run that has failed only at holds', () => {
     for (const field of ['rounds', 'stopsEarly', 'timing'])
       expect([field in PLAN, field in plan]).toEqual([true, false]);
     expect(planSchema.parse(plan)).toEqual(plan);
-    expect(steppingLines(plan)).toEqual(['Replaying only what failed: 1 hold and 1 lost reply in stock and cart.']);
+    const { test } = await openTarget(plan);
+    expect(test.preview?.(plan).before).toEqual([
+      'Replaying only what failed: 1 hold and 1 lost reply in stock and cart.',
+    ]);
   });
 
   it('is not replayed into the history of its suite', async () => {

@@ -2,9 +2,9 @@
 import type { Hold, SteppingPlan } from '../../src/history/holds.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { functionsOf, SETUP, type AppFile } from '../deployed/application/file.js';
-import { useApplication } from '../deployed/applications.js';
-import { settleMsOf } from '../run/plan/application.js';
-import { usualSteppingTime } from '../run/plan/stepping.js';
+import { settleMsOf } from '../deployed/application/plan/faults.js';
+import { usualSteppingTime } from '../deployed/application/plan/stepping.js';
+import { applicationIn } from '../open/open-target.js';
 import { wholeReplayCommand } from '../run/report.js';
 import { failedHolds, hasFailedOnlyAtHolds } from '../store/failed-holds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -49,7 +49,7 @@ export interface Replayed {
  */
 export async function withReplayedHolds(plan: StoredPlan, run: Replayed, isWhole: boolean): Promise<StoredPlan> {
   const { stepping } = plan;
-  const file = (await useApplication(plan))?.file;
+  const file = (await applicationIn(plan))?.file;
   if (stepping === undefined || file === undefined) return plan;
   const holds = holdsToRepeat(stepping, run.results);
   if (stepping.isAll === true) {
@@ -68,18 +68,17 @@ function holdsToRepeat({ holds = [] }: SteppingPlan, results: Replayed['results'
   return [...failed, ...holds.filter(({ test }) => !failed.some((hold) => hold.test === test))];
 }
 
-async function onlyHolds(
+function onlyHolds(
   plan: StoredPlan,
   stepping: SteppingPlan & { readonly holds: readonly Hold[] },
   file: AppFile,
-): Promise<StoredPlan> {
+): StoredPlan {
   const [lack] = stepping.holds.flatMap((hold) => lackOf(hold, file) ?? []);
   if (lack !== undefined)
     throw usageError(`${file.path} no longer has ${lack}, which the replay needs`, toRunWhole(plan.origin));
   const tests = file.tests.filter(({ name }) => stepping.holds.some(({ test }) => test === name));
   const narrowed = { ...withoutLoadAndFaults(plan), tests: tests.map(({ name }) => name) };
-  await useApplication(narrowed);
-  const settleMs = plan.isBoundFixed === true ? undefined : settleMsOf(narrowed, NO_FAULTS);
+  const settleMs = plan.isBoundFixed === true ? undefined : settleMsOf(file, []);
   return {
     ...narrowed,
     suite: plan.suite.endsWith(SUITE_SUFFIX) ? plan.suite : plan.suite + SUITE_SUFFIX,

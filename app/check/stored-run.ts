@@ -5,9 +5,10 @@ import { phaseStart } from '../../src/history/notes.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
+import { outlineOf } from '../deployed/outline.js';
 import { openHistory } from '../formats/import/open-history.js';
 import { ReadTimer } from '../formats/read-timer.js';
-import { workloadIn } from '../deployed/applications.js';
+import { applicationIn } from '../open/open-target.js';
 import { summaryText } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { readRunHistory } from '../run/read-run.js';
@@ -70,7 +71,8 @@ export async function checkRun(
   const earlier = earlierRun(folder, context);
   const found = withProjectFound(stored, folder, earlier, context);
   const played = await withTestsOfRun(found, history, earlier);
-  const workload = workloadIn(played);
+  const target = outlineOf(played, (await applicationIn(played))?.test);
+  const workload = target.test.workload(played.workload);
   const plan = options.level === undefined ? played : withPromise(played, options.level, workload);
   if (hasTestFileChanged(stored, found, earlier))
     notice(context, printable(`${found.app} has changed since the run. The history is judged by its present rules.`));
@@ -80,7 +82,7 @@ export async function checkRun(
   const fresh =
     read === undefined
       ? unjudgedRun(facts, unreadResult(timer))
-      : await judgeRun(plan, history, facts, { ...limits, deadline });
+      : await judgeRun(target, plan, history, facts, { ...limits, deadline });
   const ofRun = earlier.isIntact && earlier.results !== undefined ? folder.results() : undefined;
   const isSameQuestion = (): boolean => options.level === undefined && !hasCodeChanged(stored, found, earlier);
   const results = hideInRecord(unlessDueToHiding(fresh, ofRun, isSameQuestion, context));

@@ -6,7 +6,7 @@ import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { READ, SETUP } from '../deployed/application/file.js';
 import { testNameOf, testOf } from '../deployed/application/round.js';
-import { useApplication } from '../deployed/applications.js';
+import { applicationIn } from '../open/open-target.js';
 import { pluginsInUse } from '../registry/registered.js';
 import { copiesOf, digestOf } from '../run/sources/sources.js';
 import { notice, type CliContext } from '../shared/context.js';
@@ -53,7 +53,7 @@ export function withProjectFound(plan: StoredPlan, folder: RunFolder, { run }: E
  * Throws a usage error if the file lacks a test or an action of the history.
  */
 export async function withTestsOfRun(plan: StoredPlan, history: History, { results }: EarlierRun) {
-  const application = await useApplication(plan);
+  const application = await applicationIn(plan);
   if (application === undefined) return plan;
   const { file } = application;
   const tests = results?.tests?.map(({ name }) => name);
@@ -65,9 +65,7 @@ export async function withTestsOfRun(plan: StoredPlan, history: History, { resul
   const lost = history.clients.find(({ invoke }) => isLost(invoke))?.invoke;
   if (lost !== undefined)
     throw usageError(`${file.path}: ${testNameOf(lost.key)} no longer has the run's action ${lost.f}`, RESTORE);
-  const narrowed = { ...plan, ...defined({ tests }) };
-  await useApplication(narrowed);
-  return narrowed;
+  return { ...plan, ...defined({ tests }) };
 }
 
 /** Whether the test file, as `withProjectFound` has found it, differs from the one that the run recorded. */

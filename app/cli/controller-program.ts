@@ -2,7 +2,8 @@
 import { storedRunTask } from '../batch/parallel/run-task.js';
 import { examineTask } from '../doctor/examine-system.js';
 import { namespacesTask } from '../doctor/try-namespaces.js';
+import { openTarget } from '../open/open-target.js';
 import { serveTasks } from '../run/controller/inside.js';
 import { recordTask } from '../run/controller/record-task.js';
 
-serveTasks([recordTask, examineTask, namespacesTask, storedRunTask]);
+serveTasks([recordTask, examineTask, namespacesTask, storedRunTask], openTarget);

@@ -1,23 +1,23 @@
 import { readdirSync, rmSync } from 'node:fs';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
-import { applicationOf } from '../deployed/applications.js';
-import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
+import type { TargetOptions } from '../deployed/resolve.js';
 import { applicationFaults } from '../doctor/application-faults.js';
 import { examineDeployment } from '../doctor/examine-deployment.js';
 import { newFolder } from '../doctor/examine-system.js';
 import { isFailure, ok, type DoctorFinding } from '../doctor/finding.js';
 import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
+import { targetResolver } from '../open/open-target.js';
 import { ownershipOn } from '../registry/cluster-facts.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { configure } from '../run/plan/configure.js';
 import { FaultTable } from '../run/plan/fault-table.js';
 import { defaultNemeses } from '../run/plan/nemeses.js';
 import { planRun } from '../run/plan/plan.js';
-import { targetOf } from '../run/plan/target.js';
 import { workloadPeriod } from '../run/plan/workloads.js';
 import { pluginsInUse } from '../registry/registered.js';
+import type { Target } from '../run/target/target.js';
 import { textWidth } from '../shared/answer.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';
@@ -57,33 +57,32 @@ export async function checkDeployment(
   const { width } = output;
   // The trial of an application makes one call at a time, so it needs no proxy at the databases.
   const tried: TargetOptions = asked.app === undefined ? asked : { ...asked, stepping: 'off' };
-  const options = await targetResolver(context)(tried);
-  const host = await examiner(context)(options);
-  const { system } = targetOf(options);
+  const { target, options } = await targetResolver(context)(tried);
+  const host = await examiner(context)(target, options);
   if (!isReady(host)) {
-    context.err(doctorText([host], system, width, verbose));
+    context.err(doctorText([host], target.system, width, verbose));
     return EXIT.crash;
   }
 
   const next = hangCommand('Next:   ', runCommand({ ...asked, plugin: pluginsInUse() }), width);
   if (asked.app !== undefined) {
-    showApplicationFaults(options, host, output);
-    const findings = await tryClient(plansFor(options), verbose, output, context);
-    const tests = applicationOf(asked)?.file.tests.map(({ name }) => name) ?? [];
+    showApplicationFaults(target, options, host, output);
+    const findings = await tryClient(target, plansFor(target, options), verbose, output, context);
+    const tests = target.test.findings ?? [];
     const hasFailed = findings.some(isFailure);
     if (hasFailed) output.text('Not ready.');
     else output.text(...hang('Ready:  ', `${andList(tests)} passed with one client and no faults.`, width), ...next);
     return hasFailed ? EXIT.invalid : EXIT.valid;
   }
 
-  const hasFaults = !isOutOfReach(options, host);
-  const faults = hasFaults ? faultsOf(options, host) : ok('faults', 'none, because --at has only addresses');
+  const hasFaults = !isOutOfReach(target);
+  const faults = hasFaults ? faultsOf(target, options, host) : ok('faults', 'none, because --at has only addresses');
   const missing = verbose && hasFaults ? missingLines(host, width) : [];
   output.json(faults);
   output.text(...hang('Faults: ', faults.detail, width), ...missing);
 
-  const plans = plansFor(options);
-  const findings = await tryClient(plans, verbose, output, context);
+  const plans = plansFor(target, options);
+  const findings = await tryClient(target, plans, verbose, output, context);
   const failed = findings.find(isFailure);
   if (failed !== undefined) {
     output.text(`Not ready for the workload ${failed.workload}.`);
@@ -91,7 +90,7 @@ export async function checkDeployment(
   }
 
   const [plan] = plans;
-  const races = hasFaults && plan !== undefined ? racesFinding(plan, system, host, findings) : undefined;
+  const races = hasFaults && plan !== undefined ? racesFinding(target, plan, host, findings) : undefined;
   if (races !== undefined) output.json(races);
   const workloads = plans.map(({ workload }) => workload).join(', ');
   output.text(
@@ -103,29 +102,28 @@ export async function checkDeployment(
   return EXIT.valid;
 }
 
-function isOutOfReach({ deployed }: TargetOptions, { provider }: HostReport): boolean {
-  return ownershipOn(provider, deployed?.deployment).processes === 'out-of-reach';
+function isOutOfReach({ provider, deployment }: Target): boolean {
+  return ownershipOn(provider.name, deployment).processes === 'out-of-reach';
 }
 
-function showApplicationFaults(options: TargetOptions, host: HostReport, output: Output): void {
-  const findings = isOutOfReach(options, host)
+function showApplicationFaults(target: Target, options: TargetOptions, host: HostReport, output: Output): void {
+  const findings = isOutOfReach(target)
     ? [ok('faults', 'none. --at finds the races of concurrent requests, and --start or --compose adds faults.')]
-    : applicationFaults(planRun(options, 1, 0, host), tableOf(options, host));
+    : applicationFaults(planRun(target, options, 1, 0, host), tableOf(target, options, host));
   for (const finding of findings) {
     output.json(finding);
     output.text(...hang(finding.status === 'ok' ? 'Faults: ' : '        No ', finding.detail, output.width));
   }
 }
 
-function tableOf(options: TargetOptions, host: HostReport): FaultTable {
-  const target = targetOf(options);
+function tableOf(target: Target, options: TargetOptions, host: HostReport): FaultTable {
   const { survivesPower } = configure(target.system, options);
   return new FaultTable(target, { cluster: target.provider.name, nodes: options.nodes, survivesPower }, host);
 }
 
 /** Lists the nemeses of a default run. */
-function faultsOf(options: TargetOptions, host: HostReport): DoctorFinding {
-  const table = tableOf(options, host);
+function faultsOf(target: Target, options: TargetOptions, host: HostReport): DoctorFinding {
+  const table = tableOf(target, options, host);
   return ok('faults', (defaultNemeses(table).join(', ') || 'none') + powerRemark(table));
 }
 
@@ -139,14 +137,15 @@ function powerRemark(table: FaultTable): string {
 }
 
 /** Plans one run without faults for each workload. */
-function plansFor(options: TargetOptions): readonly StoredPlan[] {
+function plansFor(target: Target, options: TargetOptions): readonly StoredPlan[] {
   const calm = { ...options, nemesis: ['none'] };
-  const cycle = Array.from({ length: workloadPeriod(calm) }, (_, number) => planRun(calm, 1, number));
+  const cycle = Array.from({ length: workloadPeriod(target, calm) }, (_, number) => planRun(target, calm, 1, number));
   return [...new Map(cycle.map((plan) => [plan.workload, plan])).values()];
 }
 
 /** Checks the client with each plan, and prints the findings as they come. The nodes' logs are kept after a failure. */
 async function tryClient(
+  target: Target,
   plans: readonly StoredPlan[],
   verbose: boolean,
   output: Output,
@@ -157,7 +156,7 @@ async function tryClient(
   try {
     using display = showWaits(context);
     const listeners = { waiting: display.waiting, announce: (text: string) => notice(context, text) };
-    for await (const finding of examineDeployment(plans, dir, context.signal, listeners)) {
+    for await (const finding of examineDeployment(target, plans, dir, context.signal, listeners)) {
       showProgress(context, '');
       if (isFailure(finding)) ruleOutFullDisk(finding.detail, dir, false);
       output.json(finding);

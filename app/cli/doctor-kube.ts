@@ -2,10 +2,10 @@ import type { Capability } from '../../src/control/capability.js';
 import type { Deployment } from '../../src/control/deployment.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, hintOf, messageOf } from '../../src/errors.js';
-import { useApplication } from '../deployed/applications.js';
-import { hinted, useClient } from '../deployed/clients.js';
+import { hinted } from '../deployed/clients.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { deploymentKey } from '../deployed/deployment-key.js';
+import { loadUserCode } from '../open/open-target.js';
 import { clusters, kubeRole } from '../registry/built-ins.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { textWidth } from '../shared/answer.js';
@@ -32,7 +32,7 @@ const FAULTS = {
 export async function checkPods({ json, verbose, ...options }: TargetOptions, context: CliContext): Promise<number> {
   deploymentKey(options);
   const { kube, helperImage, service, pull } = options;
-  const file = (await useApplication(options)) ?? (await useClient(options.client));
+  const file = await loadUserCode(options);
   const choice = { ...defined(file?.choice ?? {}), hasOperations: file?.system !== undefined };
   const deployment = hinted({ ...choice, ...defined({ kube, helperImage, service, pull }) });
   const role = await kubeRole(deployment);

@@ -3,17 +3,18 @@ import type { ClusterProvider } from '../../src/control/provider.js';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
+import type { Resolved, TargetOptions } from '../deployed/resolve.js';
 import { examinationOf, examineTask, newFolder } from '../doctor/examine-system.js';
 import { isFailure, type DoctorFinding } from '../doctor/finding.js';
 import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
+import { targetResolver } from '../open/open-target.js';
 import { clusters } from '../registry/built-ins.js';
 import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { runTask } from '../run/controller/outside.js';
 import { planRun } from '../run/plan/plan.js';
-import { partsOf, targetOf } from '../run/plan/target.js';
+import type { Target } from '../run/target/target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';
@@ -51,17 +52,17 @@ interface Remarks {
  */
 export async function examineAdapter(asked: AdapterOptions, context: CliContext): Promise<number> {
   const provider = providerFor(asked);
-  const options = await optionsFor(asked, provider, context);
-  const plans = plansFor(options);
+  const { target, options } = await optionsFor(asked, provider, context);
+  const plans = plansFor(target, options);
   const mentionLeftovers = lookForLeftovers(provider, context);
   const tries: FirstTry[] = [];
-  for (const plan of plans) tries.push(await examinePlan(plan, asked, context));
+  for (const plan of plans) tries.push(await examinePlan(target, plan, asked, context));
   const findings = tries.flatMap((firstTry) => firstTry.findings);
 
   const [plan] = plans;
   const [firstTry] = tries;
-  const links = plan && firstTry && (await linksAdvice(plan, firstTry, context));
-  const races = plan && (await racesAdvice(plan, options, findings, context));
+  const links = plan && firstTry && (await linksAdvice(target, plan, firstTry, context));
+  const races = plan && (await racesAdvice(target, plan, options, findings, context));
   printConclusion(findings, { races, links }, asked, context);
   await mentionLeftovers();
   return findings.some(isFailure) ? EXIT.invalid : EXIT.valid;
@@ -78,26 +79,27 @@ function providerFor({ cluster = ['local'] }: AdapterOptions): ClusterProvider {
 }
 
 /** The options of a run without faults. */
-async function optionsFor(
-  asked: AdapterOptions,
-  provider: ClusterProvider,
-  context: CliContext,
-): Promise<TargetOptions> {
-  const target = await targetResolver(context)({ system: asked.system, cluster: provider.name, client: asked.client });
-  const { system } = targetOf(target);
-  const { links, option, workload = ['all'], nodes = system.nodes ?? 3 } = asked;
-  return { ...target, nemesis: ['none'], links, option, workload, nodes };
+async function optionsFor(asked: AdapterOptions, provider: ClusterProvider, context: CliContext): Promise<Resolved> {
+  const named = { system: asked.system, cluster: provider.name, client: asked.client };
+  const { target, options } = await targetResolver(context)(named);
+  const { links, option, workload = ['all'], nodes = target.system.nodes ?? 3 } = asked;
+  return { target, options: { ...options, nemesis: ['none'], links, option, workload, nodes } };
 }
 
 /** Plans one run for each requested workload. */
-function plansFor(options: TargetOptions): readonly StoredPlan[] {
+function plansFor(target: Target, options: TargetOptions): readonly StoredPlan[] {
   // Workloads take turns across runs, so as many runs as the system has workloads cover all the requested ones.
-  const names = new Set(targetOf(options).system.workloads.map((_, number) => planRun(options, 1, number).workload));
-  return [...names].map((name) => planRun({ ...options, workload: [name] }, 1, 0));
+  const names = new Set(target.system.workloads.map((_, number) => planRun(target, options, 1, number).workload));
+  return [...names].map((name) => planRun(target, { ...options, workload: [name] }, 1, 0));
 }
 
 /** Runs the checks of one workload, with a progress line between the findings. */
-async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: CliContext): Promise<FirstTry> {
+async function examinePlan(
+  target: Target,
+  plan: StoredPlan,
+  asked: AdapterOptions,
+  context: CliContext,
+): Promise<FirstTry> {
   const title = titleOf(plan);
   if (asked.verbose === true && asked.json !== true) printLine(context, title);
   showProgress(context, `Checking ${title}`);
@@ -117,7 +119,7 @@ async function examinePlan(plan: StoredPlan, asked: AdapterOptions, context: Cli
     showProgress(context, `Checking ${title}: ${findings.length} done`);
   };
   try {
-    await runTask(examineTask, examinationOf(plan, dir), receive, context.signal);
+    await runTask(target, examineTask, examinationOf(plan, dir), receive, context.signal);
   } finally {
     showProgress(context, '');
   }
@@ -153,13 +155,18 @@ function printFinding(
 }
 
 /** If relays were used although nobody asked for them, says why, or what happens in namespaces. */
-async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContext): Promise<DoctorFinding | undefined> {
+async function linksAdvice(
+  target: Target,
+  plan: StoredPlan,
+  first: FirstTry,
+  context: CliContext,
+): Promise<DoctorFinding | undefined> {
   const hasRelaysByDefault = plan.links === 'relays' && plan.linksNote !== undefined;
-  if (!hasRelaysByDefault || partsOf(plan).system.links === 'relays') return undefined;
+  if (!hasRelaysByDefault || target.system.links === 'relays') return undefined;
   const dir = newFolder();
   showProgress(context, `Trying ${plan.system} in namespaces`);
   try {
-    return await tryNamespaces(examinationOf({ ...plan, links: 'packets' }, dir), first, context.signal);
+    return await tryNamespaces(target, examinationOf({ ...plan, links: 'packets' }, dir), first, context.signal);
   } finally {
     showProgress(context, '');
     rmSync(dir, { recursive: true, force: true });
@@ -168,14 +175,15 @@ async function linksAdvice(plan: StoredPlan, first: FirstTry, context: CliContex
 
 /** Says whether a default run would steer elections, unless the adapter has failed a check. */
 async function racesAdvice(
+  target: Target,
   plan: StoredPlan,
   options: TargetOptions,
   findings: readonly DoctorFinding[],
   context: CliContext,
 ): Promise<DoctorFinding | undefined> {
   if (findings.some(isFailure)) return undefined;
-  const host = await examiner(context)({ ...options, dryRun: true });
-  return racesFinding(plan, targetOf(options).system, host, findings);
+  const host = await examiner(context)(target, { ...options, dryRun: true });
+  return racesFinding(target, plan, host, findings);
 }
 
 function printConclusion(

@@ -3,9 +3,10 @@ import type { HostReport, Support } from '../../src/control/host-report.js';
 import { groupBy } from '../../src/history/group-by.js';
 import type { Nemesis } from '../../src/plugin/nemesis.js';
 import type { System } from '../../src/plugin/system.js';
+import { outlineOf } from '../deployed/outline.js';
 import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../registry/built-ins.js';
-import { FaultTable } from '../run/plan/fault-table.js';
+import { FaultTable, type Subject } from '../run/plan/fault-table.js';
 import { countedNemeses } from '../run/plan/nemeses.js';
 import {
   bringsCapability,
@@ -43,7 +44,12 @@ export function isReady({ facts }: HostReport): boolean {
 
 /** The fault table of a system on this host, with any number of nodes. */
 export function hostTable(report: HostReport, system: System): FaultTable {
-  return new FaultTable({ system }, { cluster: report.provider }, report);
+  return new FaultTable(subjectOf(system), { cluster: report.provider }, report);
+}
+
+/** A host is examined for an adapter, which is spared nothing. */
+function subjectOf(system: System): Subject {
+  return { system, spared: [], traits: outlineOf({ system: system.name }).traits };
 }
 
 /** What a fault lacks as a whole, or else what every one of its kinds lacks. */
@@ -122,7 +128,7 @@ function powerLines(report: HostReport, width: number): readonly string[] {
 /** If the links cannot be cut at all, `missingLines` says why. */
 function racesLines(report: HostReport, system: System, width: number): readonly string[] {
   if (!isReady(report) || report.capabilities.get('links')?.ok !== true) return [];
-  const obstacle = whyNotSteered({}, system, report);
+  const obstacle = whyNotSteered({}, subjectOf(system), report);
   const text =
     obstacle === undefined
       ? 'available for systems whose status has a role and a term (--schedule races)'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { run, scratchFolder } from '../../tests/command.js';
+import { planRun } from '../../tests/implied-target.js';
 import type { LiveNode } from '../registry/built-ins.js';
-import { planRun } from '../run/plan/plan.js';
 import type { CliContext } from '../shared/context.js';
 import { RunFolder } from '../store/run-folder.js';
 import { chooseNode } from './enter.js';

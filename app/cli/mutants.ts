@@ -16,12 +16,12 @@ import type { TestOptions } from '../../src/options/test-options.js';
 import type { BugInfo, ControlInfo, System } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
 import { NS_PER_MS, NS_PER_S, realClock } from '../../src/time/clock.js';
+import { targetOf } from '../deployed/target.js';
 import { clusters, systems } from '../registry/built-ins.js';
 import { BUNDLED_SYSTEM, impliedSystem } from '../registry/implied-system.js';
 import { hasPluginOf } from '../registry/registered.js';
 import { chooseLinks } from '../run/plan/links.js';
 import { planRun } from '../run/plan/plan.js';
-import { targetOf } from '../run/plan/target.js';
 import { liveScore, score, type Mutant, type MutantScore } from '../search/mutants.js';
 import { Pool } from '../search/pool.js';
 import type { ScheduleTrial } from '../search/schedule-score.js';
@@ -286,7 +286,7 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
     bug: { name, kind, part },
     survives,
     planOf: (seed, number) => {
-      const plan = planRun(options, seed, number);
+      const plan = planRun(targetOf(options), options, seed, number);
       return { ...plan, core: false, world: clusters['sim']?.virtual?.calmer(plan.world).whole[0] };
     },
   };
@@ -298,7 +298,13 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
  */
 function bugMutant({ name: system }: System, bug: BugInfo, cluster: string, host: HostReport): Mutant {
   const planner = (hints: Partial<TestOptions>) => (seed: number, number: number) =>
-    planRun({ system, cluster, bug: [bug.name], workload: bug.workloads, ...hints }, seed, number, host);
+    planRun(
+      targetOf({ system, cluster }),
+      { system, cluster, bug: [bug.name], workload: bug.workloads, ...hints },
+      seed,
+      number,
+      host,
+    );
   const { survives, about } = bug;
   if (cluster !== 'sim') return { system, bug, survives, planOf: planner({ nemesis: bug.faults, time: 20_000 }) };
   const hintedPlanOf = about === undefined ? undefined : planner({ about });
@@ -318,7 +324,14 @@ async function controlRuns(
     if (context.signal.aborted || runs === 0) break;
     context.err(`the correct ${name}: ${plural(runs, 'run')}\n`);
     const result = await search({
-      planOf: (number) => planRun({ system: name, cluster: 'sim', workload: ['all'] }, seed, number, host),
+      planOf: (number) =>
+        planRun(
+          targetOf({ system: name, cluster: 'sim' }),
+          { system: name, cluster: 'sim', workload: ['all'] },
+          seed,
+          number,
+          host,
+        ),
       runs,
       goesOn: true,
       pool,

@@ -8,10 +8,10 @@ import { withReplayedHolds } from '../check/stored-holds.js';
 import { withStartCommand } from '../check/stored-start.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
 import { requireConsent } from '../deployed/consent.js';
-import { reopenTarget } from '../deployed/resolve.js';
 import { journalDigest } from '../formats/journal.js';
+import { reopenTarget } from '../open/open-target.js';
 import { clusters } from '../registry/built-ins.js';
-import { withStoredLinks } from '../run/plan/target.js';
+import { withStoredLinks } from '../run/plan/parts.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { firstDifference } from '../run/course.js';
 import { exitCodeOf, worstExitCode } from '../run/judge/judge.js';
@@ -19,6 +19,7 @@ import { noteUnkept } from '../run/keep-running.js';
 import { readRunHistory } from '../run/read-run.js';
 import { faultsOf } from '../run/record/script.js';
 import { runAndStore, type HeldRun, type StoreOptions } from '../run/run.js';
+import type { Target } from '../run/target/target.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
@@ -85,7 +86,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       await useStoredPlugins(whole, context);
       const replayed = { dir: folder.dir, results: earlier.results ?? {} };
       const plan = await withReplayedHolds(whole, replayed, options.whole === true);
-      const layout = await reopenTarget(plan, context);
+      const { target, layout } = await reopenTarget(plan, context);
       const { attach, kube } = plan.deployed?.deployment ?? {};
       const nemesis = [...plan.nemeses, ...adminNames(plan)];
       const time = isOpenEnded(plan) ? undefined : plan.timeMs;
@@ -93,7 +94,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
         requireConsent({ attach, kube, nemesis, time }, layout, { ...flags, attach, kube });
       noteUnkept([plan], context);
       const replay = clusters[plan.cluster]?.virtual === undefined ? replayLive : replayVirtual;
-      done(await replay({ ...earlier, folder }, withStoredLinks(plan), options, context));
+      done(await replay({ ...earlier, folder, target }, withStoredLinks(target, plan), options, context));
     });
 }
 
@@ -101,6 +102,7 @@ type ReplayOptions = OptionValues<typeof OPTIONS>;
 
 interface Original extends EarlierRun {
   readonly folder: RunFolder;
+  readonly target: Target;
 }
 
 function withTestFile(stored: StoredPlan, folder: RunFolder, earlier: EarlierRun, context: CliContext): StoredPlan {
@@ -115,14 +117,15 @@ function withTestFile(stored: StoredPlan, folder: RunFolder, earlier: EarlierRun
 
 /** Runs the plan again and compares the two histories. */
 async function replayVirtual(
-  { folder, run }: Original,
+  original: Original,
   plan: StoredPlan,
   options: ReplayOptions,
   context: CliContext,
 ): Promise<number> {
+  const { folder, run } = original;
   // A history that cannot be compared is reported before anything is stored.
   await historyIn(folder, plan);
-  const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, folder, options, context);
+  const again = await repeat({ ...plan, origin: plan.origin ?? folder.dir }, original, options, context);
   const digestOf = (stored: RunFolder): Promise<string> => journalDigest(stored.path(FILES.history));
   const isIdentical = (await digestOf(folder)) === (await digestOf(again.folder));
   const difference = isIdentical
@@ -154,7 +157,7 @@ async function replayLive(
   options: ReplayOptions,
   context: CliContext,
 ): Promise<number> {
-  const { folder, results = {} } = original;
+  const { results = {} } = original;
   const { times = 1 } = options;
   const hasOnlyHolds = plan.stepping?.isAll === true;
   const scripted = { ...(hasOnlyHolds ? plan : await withRecordedFaults(plan, original)), command: '' };
@@ -164,7 +167,7 @@ async function replayLive(
   let hold: HeldRun['hold'];
   while (!isLast(replays) && hold === undefined && !context.signal.aborted) {
     if (times > 1) context.err(`\nreplay ${replays.length + 1} of ${times}\n`);
-    const again = await repeat(scripted, folder, options, context, (latest) => isLast([...replays, latest]));
+    const again = await repeat(scripted, original, options, context, (latest) => isLast([...replays, latest]));
     replays.push(again.results);
     hold = again.hold;
   }
@@ -194,14 +197,15 @@ async function withRecordedFaults(plan: StoredPlan, { folder, results }: Origina
 
 async function repeat(
   plan: StoredPlan,
-  origin: RunFolder,
+  { folder, target }: Original,
   options: ReplayOptions,
   context: CliContext,
   keepIf?: StoreOptions['keepIf'],
 ) {
   const run = await runAndStore(
+    target,
     plan,
-    { root: options.results, verbose: options.verbose, argv: ['replay', origin.dir], ...defined({ keepIf }) },
+    { root: options.results, verbose: options.verbose, argv: ['replay', folder.dir], ...defined({ keepIf }) },
     context,
   );
   if (options.json === true) context.out(`${JSON.stringify({ dir: run.folder.dir, results: run.results })}\n`);

@@ -5,20 +5,19 @@ import { any, clients, simulate, sleep, timeLimit } from '../../src/generator/in
 import { isAdminEvent } from '../../src/history/admin.js';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { isCompared } from '../deployed/application/file.js';
-import { applicationOf } from '../deployed/applications.js';
 import { replacedParts } from '../registry/registered.js';
-import { deploymentLines, faultLengthText, probeLines, shortLoadText, steppingLines } from '../run/report.js';
-import { partsOf } from '../run/plan/target.js';
+import { faultLengthText, probeLines, shortLoadText } from '../run/report.js';
+import { partsOf } from '../run/plan/parts.js';
 import { postponing } from '../run/record/gates.js';
 import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { usesClockFile } from '../run/plan/obstacles.js';
 import { usesLayer } from '../run/plan/power.js';
-import { buildRun, clusterNeeds } from '../run/record/provision.js';
+import { buildRun, clusterNeeds, type RunParts } from '../run/record/provision.js';
+import type { Target } from '../run/target/target.js';
 import { assumedElectionMs, expectedLoadMs } from '../store/round-length.js';
-import type { StoredPlan } from '../store/schema.js';
+import { instancesOf, type StoredPlan } from '../store/schema.js';
 import { isOpenEnded, loadLimitMs } from '../store/timing.js';
-import { formatDuration, hang, hangCommand, printable, showTime, wrapMessage } from '../shared/text.js';
+import { formatDuration, hang, hangCommand, showTime, wrapMessage } from '../shared/text.js';
 import { roundsLines } from './show-rounds.js';
 
 /** Maximum number of client operations to show. */
@@ -27,20 +26,23 @@ const MAX_SHOWN = 15;
 const STRING_OR_COMMA = /"(?:\\.|[^"\\])*"|,/g;
 
 /** Describes all planned faults and the first client operations, assuming that the system responds instantly. */
-export function planText(plan: StoredPlan, host?: HostReport, width = Infinity): string {
-  const ops = simulated(plan, host);
+export function planText(target: Target, plan: StoredPlan, host?: HostReport, width = Infinity): string {
+  const ops = simulated(target, plan, host);
+  const { before = [], after = callsLines(plan, ops, width) } = target.test.preview?.(plan) ?? {};
   const text = [
     ...replacedParts(),
-    ...deploymentLines(plan, 'RUN'),
-    ...steppingLines(plan),
+    ...target.describe(plan, 'RUN'),
+    ...before,
     '',
     ...warningLines(plan),
-    ...earlyEndLines(plan),
-    ...(plan.rounds === undefined ? [] : [loadText(plan), ...probeLines(plan), '', ...roundsLines(plan, width)]),
+    ...earlyEndLines(target, plan),
+    ...(plan.rounds === undefined
+      ? []
+      : [loadText(plan), ...probeLines(plan, target.traits), '', ...roundsLines(plan, width)]),
     ...faultsLines(plan, ops, width),
     ...adminLines(plan),
     '',
-    ...(plan.app === undefined ? callsLines(plan, ops, width) : testsLines(plan)),
+    ...after,
     '',
   ].join('\n');
   return [...hangCommand('', plan.command, width), wrapMessage(text, width)].join('\n');
@@ -51,9 +53,8 @@ function warningLines(plan: StoredPlan): readonly string[] {
   return shortLoad === undefined ? [] : [`Warning: ${shortLoad}.`, ''];
 }
 
-function earlyEndLines({ stopsEarly, calmMs, burst, app }: StoredPlan): readonly string[] {
-  // An application's violation ends only its own test.
-  if (stopsEarly !== true || app !== undefined)
+function earlyEndLines({ test }: Target, { stopsEarly, calmMs, burst }: StoredPlan): readonly string[] {
+  if (stopsEarly !== true || !test.endsAtViolation)
     return calmMs === undefined ? [] : [`The first ${formatDuration(calmMs)} have no faults.`, ''];
   const calm = calmMs === undefined ? '' : ` Its first ${formatDuration(calmMs)} have no faults.`;
   const rate = burst === undefined ? '' : ` It begins at ${burst.rate} operations a second.`;
@@ -98,19 +99,15 @@ function callsLines(plan: StoredPlan, ops: readonly Op[], width: number): readon
   ];
 }
 
-function testsLines(plan: StoredPlan): readonly string[] {
-  const tests = applicationOf(plan)?.file.tests ?? [];
-  const lines = tests.map((test) => {
-    const rounds = isCompared(test) ? 'pairs of calls and their serial orders' : `rounds of about ${test.calls} calls`;
-    return `  ${test.name}: ${rounds} (${Object.keys(test.actions).join(', ')})`;
-  });
-  return ['Tests (the answers of the application decide what is called next):', ...lines.map(printable)];
-}
-
 /** The simulated history of the load phase. A workload that steers itself needs real answers, so it makes no calls. */
-function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
-  const parts = partsOf(plan);
-  const run = buildRun(plan, parts, { id: 'plan', clock: realClock(), cluster: imagined(plan, host), log: () => {} });
+function simulated(target: Target, plan: StoredPlan, host?: HostReport): readonly Op[] {
+  const parts = partsOf(target, plan);
+  const run = buildRun(plan, parts, {
+    id: 'plan',
+    clock: realClock(),
+    cluster: imagined(plan, parts, host),
+    log: () => {},
+  });
   const work = parts.workload.steersItself ? sleep(plan.timeMs) : clientSchedule(plan, parts, run);
   const independent = parts.nemeses.filter((nemesis) => plan.rounds === undefined || nemesis.drawFault === undefined);
   const isCalm = (timeNs: number): boolean => timeNs < (plan.calmMs ?? 0) * NS_PER_MS;
@@ -123,15 +120,15 @@ function simulated(plan: StoredPlan, host?: HostReport): readonly Op[] {
 }
 
 /** Builds a stub cluster with node names and host capabilities, which is all that schedules need. */
-function imagined(plan: StoredPlan, host?: HostReport): Cluster {
-  const { system, provider, nemeses } = partsOf(plan);
+function imagined(plan: StoredPlan, parts: RunParts, host?: HostReport): Cluster {
+  const { system, provider } = parts;
   const nodes = Array.from({ length: plan.nodes }, (_, index) => ({
     name: `n${index + 1}`,
     index,
-    instance: plan.deployed?.instances[index],
+    instance: instancesOf(plan)?.[index],
     disk: usesLayer(system, provider) ? { cache: {} } : {},
   }));
-  const canFill = clusterNeeds(plan, nemeses).includes('full-disk');
+  const canFill = clusterNeeds(plan, parts).includes('full-disk');
   const supports = (capability: Capability): boolean => {
     if (capability === 'full-disk' && !canFill) return false;
     if (capability === 'clock' && usesClockFile(system, host)) return true;

@@ -6,10 +6,10 @@ import { duration, flag, integer, option, usageError, type OptionValues } from '
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { realClock } from '../../src/time/clock.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
-import { reopenTarget } from '../deployed/resolve.js';
+import { reopenTarget } from '../open/open-target.js';
 import { readRunHistory } from '../run/read-run.js';
 import { clusters } from '../registry/built-ins.js';
-import { withStoredLinks } from '../run/plan/target.js';
+import { withStoredLinks } from '../run/plan/parts.js';
 import { useStoredPlugins } from '../run/plan/stored-plugins.js';
 import { exitCodeOf } from '../run/judge/judge.js';
 import { runAndStore } from '../run/run.js';
@@ -69,27 +69,34 @@ export function shrinkCommand(context: CliContext, done: (code: number) => void)
           'Repeat the test on a private copy with --compose docker-compose.yml, and shrink that run.',
         );
       await useStoredPlugins(stored, context);
-      await reopenTarget(stored, context);
-      const plan = withStoredLinks(stored);
+      const { target } = await reopenTarget(stored, context);
+      const plan = withStoredLinks(target, stored);
       if (results.verdict !== 'invalid')
         throw usageError(`${path}: this run is ${results.verdict}, not invalid`, 'Only an invalid run can be shrunk.');
       const { history } = await readRunHistory(folder.path(FILES.history), plan);
-      const run = { folder, plan, history, results };
+      const run = { target, folder, plan, history, results };
       if (clusters[plan.cluster]?.virtual !== undefined) done(await shrinkSimulated(run, options, context));
       else done(await new RealShrink(run, { ...REAL_DEFAULTS, ...defined(options) }, context).run());
     });
 }
 
 async function shrinkSimulated(run: RecordedRun, options: ShrinkOptions, context: CliContext): Promise<number> {
-  const { folder, plan, history, results } = run;
+  const { target, plan, history, results } = run;
   const { timeLimit = 60_000, jobs } = options;
   // A script has every operation, so it needs all events.
   const ops = [...history.events()];
-  const task = { plan, ops, failure: failureOf(results), signal: context.signal, ...progress(context, timeLimit) };
+  const task = {
+    target,
+    plan,
+    ops,
+    failure: failureOf(results),
+    signal: context.signal,
+    ...progress(context, timeLimit),
+  };
   const shrunk = await inVirtualTime(task, jobs);
   if (context.terminal) context.err('\r\u001b[2K');
   if (context.signal.aborted) return EXIT.interrupted;
-  if (shrunk !== undefined) return conclude(shrunk, folder, options, context);
+  if (shrunk !== undefined) return conclude(shrunk, run, options, context);
   const reason = task.enough()
     ? 'the time ran out before the failure was reproduced. Use a longer --time-limit.'
     : 'the failure could not be reproduced. Check that faultline replay produces the same history.';
@@ -127,13 +134,14 @@ function words({ operations, faults, nodes }: PlanSize): string {
 /** Runs the shrunk plan once more and stores the result. */
 async function conclude(
   shrunk: Shrunk,
-  folder: RunFolder,
+  { target, folder }: RecordedRun,
   options: ShrinkOptions,
   context: CliContext,
 ): Promise<number> {
   const { before, after, trials } = shrunk;
   notice(context, `from ${words(before)} to ${words(after)}, in ${plural(trials, 'run')}\n`);
   const again = await runAndStore(
+    target,
     shrunkFrom(folder.dir, shrunk.plan),
     { root: options.results, verbose: options.verbose, argv: ['shrink', folder.dir] },
     context,

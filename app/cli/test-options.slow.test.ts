@@ -3,16 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { longFlag, optionKey, optionVariable } from '../../src/options/option-spec.js';
 import { TEST_OPTION_ROWS, TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { run, scratchFolder } from '../../tests/command.js';
+import { planRun, useCode } from '../../tests/implied-target.js';
 import { draftsOf } from '../batch/suite/draft.js';
 import { parseSuite } from '../batch/suite/mistakes.js';
 import { usePlugins } from '../registry/registered.js';
 import { batchCommand } from '../run/plan/from-options.js';
-import { planRun } from '../run/plan/plan.js';
 import { loadOptions, optionText, type OptionSources } from '../shared/load-options.js';
 import { planSchema } from '../store/schema.js';
 import { commandWith } from './options.js';
-import { useApplication } from '../deployed/applications.js';
-import { useClient } from '../deployed/clients.js';
 
 const { folder, file } = scratchFolder();
 const PLUGIN = file(
@@ -25,12 +23,12 @@ const PLUGIN = file(
 );
 await usePlugins([PLUGIN]);
 const CLIENT = file('client.mjs', 'export const read = (db, key) => 1, write = (db, key, value) => {};');
-await useClient(CLIENT);
+await useCode({ client: CLIENT });
 const APP = file(
   'app.mjs',
   'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };',
 );
-await useApplication({ app: APP });
+await useCode({ app: APP });
 
 /** Runs are only planned here: no host is contacted. */
 const SSH = { cluster: 'ssh', hosts: '127.0.0.1:1,127.0.0.1:2' };

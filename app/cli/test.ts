@@ -14,8 +14,9 @@ import { runBatch } from '../batch/run-batch.js';
 import { planSuite } from '../batch/suite/plan.js';
 import { requireConsent } from '../deployed/consent.js';
 import { FirstCopy } from '../deployed/recognize/first-copy.js';
-import { targetResolver, type TargetOptions } from '../deployed/resolve.js';
+import type { Resolved, TargetOptions } from '../deployed/resolve.js';
 import { examiner } from '../doctor/examiner.js';
+import { targetResolver } from '../open/open-target.js';
 import { replacedParts } from '../registry/registered.js';
 import { shortLoadText } from '../run/report.js';
 import { batchCommand } from '../run/plan/from-options.js';
@@ -89,52 +90,76 @@ function optionsOf(flags: Flags, context: CliContext): TestOptions {
  * Plans all requested runs. Invalid options are reported before the host is examined, and unsupported faults before the
  * first run starts.
  */
-async function batchOf(
+function batchOf(requested: TestOptions, flags: Flags, context: CliContext, firstCopy?: FirstCopy): Promise<Batch> {
+  const resolve = resolverFor(requested, flags, context, firstCopy);
+  if (requested.suite === undefined) return singleBatch(requested, flags, context, resolve);
+  return suiteBatch({ ...requested, suite: requested.suite }, flags, context, resolve);
+}
+
+type Resolve = ReturnType<typeof resolverFor>;
+
+async function singleBatch(
   requested: TestOptions,
   flags: Flags,
   context: CliContext,
-  firstCopy?: FirstCopy,
+  resolve: Resolve,
 ): Promise<Batch> {
-  const resolve = resolverFor(requested, flags, context, firstCopy);
-  if (requested.suite === undefined) refuseIdleParallel([requested], flags);
-  const options: TestOptions & TargetOptions = requested.suite === undefined ? await resolve(requested) : requested;
+  refuseIdleParallel([requested], flags);
+  const { target, options } = await resolve(requested);
+  const origin = originOf(options, flags, context);
+  const examine = examiner(context);
+  const plan = planRun(target, options, origin.seed, 0, target.deployment && (await examine(target, options)));
+  refuseSearchOptions(options);
+  const host = await examine(target, options);
+  const items = itemsOf({ name: plan.suite, target, options, seeds: [origin.seed], expected: 'valid', host });
+  for (const item of items.slice(0, 64)) item.planned(0);
+  const note =
+    leftOutNote(target, options, host) ??
+    uncheckedNote(target, host, (on) => planRun(target, options, origin.seed, 0, on));
+  if (note !== undefined) notice(context, note);
+  return withTurn({ ...origin, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
+}
+
+async function suiteBatch(
+  options: TestOptions & { readonly suite: string },
+  flags: Flags,
+  context: CliContext,
+  resolve: Resolve,
+): Promise<Batch> {
+  const origin = originOf(options, flags, context);
+  const examine = examiner(context);
+  const goesOn = (): boolean => options.dryRun !== true && !context.signal.aborted;
+  const sources = { ...sourcesOf(flags, context), seed: origin.seed };
+  const { name, items } = await planSuite(options.suite, sources, examine, resolve, goesOn);
+  const entries = items.map((item) => item.options);
+  refuseIdleParallel(entries, flags);
+  if (options.queue && entries.some((each) => parallelOf(each) > 1))
+    throw usageError(
+      '--queue cannot be combined with --parallel: workers share only simulated searches',
+      'Run the entries on real nodes as a suite of their own, without --queue.',
+    );
+  const notes = new Set<string | undefined>();
+  for (const item of items) {
+    if (item.outage !== undefined) continue;
+    notes.add(leftOutNote(item.target, item.options, await examine(item.target, item.options)));
+  }
+  for (const note of notes) if (note !== undefined) notice(context, note);
+  return withTurn({ ...origin, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) });
+}
+
+/** The seed of a batch, and how it was asked for. */
+function originOf(options: TestOptions, flags: Flags, context: CliContext) {
   const seed = options.seed ?? freshSeed();
-  const common = {
+  return {
     options,
     seed,
     // The URL of the queue may hold a password.
     argv: Object.entries(flags).flatMap(([name, value]) => (name === 'queue' ? [] : `${name}=${String(value)}`)),
     command: batchCommand(sourcesOf(flags, context), seed),
   };
-  const examine = examiner(context);
-  if (options.suite !== undefined) {
-    const goesOn = (): boolean => options.dryRun !== true && !context.signal.aborted;
-    const sources = { ...sourcesOf(flags, context), seed };
-    const { name, items } = await planSuite(options.suite, sources, examine, resolve, goesOn);
-    const entries = items.map((item) => item.options);
-    refuseIdleParallel(entries, flags);
-    if (options.queue && entries.some((each) => parallelOf(each) > 1))
-      throw usageError(
-        '--queue cannot be combined with --parallel: workers share only simulated searches',
-        'Run the entries on real nodes as a suite of their own, without --queue.',
-      );
-    const notes = new Set<string | undefined>();
-    for (const item of items)
-      if (item.outage === undefined) notes.add(leftOutNote(item.options, await examine(item.options)));
-    for (const note of notes) if (note !== undefined) notice(context, note);
-    return withTurn({ ...common, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) });
-  }
-  const plan = planRun(options, seed, 0, options.deployed && (await examine(options)));
-  refuseSearchOptions(options);
-  const host = await examine(options);
-  const items = itemsOf({ name: plan.suite, options, seeds: [seed], expected: 'valid', host });
-  for (const item of items.slice(0, 64)) item.planned(0);
-  const note = leftOutNote(options, host) ?? uncheckedNote(host, (on) => planRun(options, seed, 0, on));
-  if (note !== undefined) notice(context, note);
-  return withTurn({ ...common, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
 }
 
-/** Returns a function that prepares options for planning. It refuses what it can before it contacts any node. */
+/** Returns a function that opens the target of some options. It refuses what it can before it contacts any node. */
 function resolverFor({ suite, dryRun }: TestOptions, flags: Flags, context: CliContext, firstCopy?: FirstCopy) {
   const isSuite = suite !== undefined;
   const approve = (options: TargetOptions, layout: Layout): void => {
@@ -142,8 +167,8 @@ function resolverFor({ suite, dryRun }: TestOptions, flags: Flags, context: CliC
     refuseSharing(options, isSuite, layout);
     if (dryRun !== true) requireConsent(options, layout, flags);
   };
-  const resolve = targetResolver(context, approve, firstCopy);
-  return async (options: TestOptions): Promise<TestOptions & TargetOptions> => {
+  const resolve = targetResolver(context, { approve, firstCopy });
+  return async (options: TestOptions): Promise<Resolved<TestOptions>> => {
     refuseSharing(options, isSuite);
     useTimeoutFactor(options.timeoutFactor);
     return resolve(options);
@@ -207,8 +232,10 @@ async function showBatch(
     for (const line of replacedParts()) notice(context, `${line}\n`);
     for (const plan of plans) context.out(`${JSON.stringify(plan)}\n`);
   } else if (!isSuite) {
-    const host = await examiner(context)({ ...options, dryRun: true });
-    for (const plan of plans) context.out(`${planText(plan, host, messageWidth(context))}\n`);
+    const [first] = items;
+    if (first === undefined || first.outage !== undefined) return EXIT.valid;
+    const host = await examiner(context)(first.target, { ...options, dryRun: true });
+    for (const plan of plans) context.out(`${planText(first.target, plan, host, messageWidth(context))}\n`);
   } else {
     const rows = items.map((item) => [item.name, item.expected, runnableCommand(itemCommand(item))]);
     const mind = items.flatMap((item) => {

@@ -1,5 +1,6 @@
 /** A dry run builds nothing, so it may know less about its host than a real run would. */
 import type { HostReport, Support } from '../../src/control/host-report.js';
+import type { Target } from '../run/target/target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { planText } from './show-plan.js';
 
@@ -8,13 +9,17 @@ type Refusal = Extract<Support, { ok: false }>;
 const AT_BEST: Support = { ok: true, by: 'assumption', holds: true, hitsMessages: true };
 
 /** Warns if a plan would be different on a host that turns out to have the capabilities that were not checked. */
-export function uncheckedNote(host: HostReport, planOn: (host: HostReport) => StoredPlan): string | undefined {
+export function uncheckedNote(
+  target: Target,
+  host: HostReport,
+  planOn: (host: HostReport) => StoredPlan,
+): string | undefined {
   const unchecked = [...host.capabilities.values()].find(isUnchecked);
   if (unchecked === undefined) return undefined;
   const shown = planOn(host);
   const bestHost = atBest(host);
   const whole = planOn(bestHost);
-  if (planText(shown, host) === planText(whole, bestHost)) return undefined;
+  if (planText(target, shown, host) === planText(target, whole, bestHost)) return undefined;
   const missing = whole.nemeses.filter((name) => !shown.nemeses.includes(name));
   const faults = missing.length === 0 ? 'some kinds of fault' : missing.join(', ');
   const remedy = unchecked.remedy === undefined ? '' : `  For the whole plan, first run ${unchecked.remedy}.\n`;

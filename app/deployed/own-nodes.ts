@@ -7,8 +7,7 @@ import { systems } from '../registry/built-ins.js';
 import { clientFilesAmongPlugins, hasPluginOf } from '../registry/registered.js';
 import { lookUp } from '../shared/suggest.js';
 import { orList } from '../shared/text.js';
-import type { LoadedFile } from './client-file/load.js';
-import { useClient } from './clients.js';
+import { loadClient, type UserCode } from './user-code.js';
 
 type Options = Partial<Pick<TestOptions, 'system' | 'client' | 'app' | (typeof DEPLOYMENT_KEYS)[number]>>;
 
@@ -25,7 +24,7 @@ export async function ownNodesFor(options: Options): Promise<OwnChoice | undefin
   if (system === undefined && hasPluginOf('system')) return undefined;
   const choices: OwnChoice[] = [];
   for (const path of client === undefined ? clientFilesAmongPlugins() : [client]) {
-    const name = (await useClient(path))?.ownNodes?.name;
+    const name = (await loadClient(path))?.ownNodes?.name;
     if (name === undefined) continue;
     const choice = { client: path, system: unusedName(name) };
     // As a plug-in, the file replaces a built-in system of its name.
@@ -48,6 +47,6 @@ function unusedName(name: string): string {
 }
 
 /** Returns the system of this name if it stands for the nodes that the file starts. */
-export function ownSystemOf(name: string | undefined, file: LoadedFile | undefined): System | undefined {
+export function ownSystemOf(name: string | undefined, file: UserCode | undefined): System | undefined {
   return name === undefined || Object.hasOwn(systems, name) ? undefined : file?.ownNodes?.system(name);
 }

@@ -1,9 +1,9 @@
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
-import { canPromise, workloads } from '../registry/built-ins.js';
+import { workloads } from '../registry/built-ins.js';
 import { ownName } from '../registry/models.js';
-import { STRICT } from '../registry/promises.js';
+import { transactionsOrAll } from '../run/plan/advice.js';
 import { guess } from '../shared/suggest.js';
 import { andList, orList } from '../shared/text.js';
 
@@ -37,10 +37,4 @@ export function refuseOptions(
 function chosenWorkloads(named: readonly string[], usual: readonly string[]): readonly string[] {
   if (named.length === 0) return usual.slice(0, 1);
   return named.includes('all') ? usual : named;
-}
-
-/** Those of the workloads that have isolation levels, if any do. Advice and options are then about these. */
-export function transactionsOrAll(names: readonly string[]): readonly string[] {
-  const leveled = names.filter((name) => canPromise(name, STRICT));
-  return leveled.length > 0 ? leveled : names;
 }

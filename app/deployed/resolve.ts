@@ -1,12 +1,12 @@
 /**
- * The way from `--compose`, `--attach`, `--kube` or `--at` to a plan:
+ * The way from `--compose`, `--attach`, `--kube` or `--at` to a target:
  *
- * 1. clients.ts loads the client file, or applications.ts the test file of `--app`, if there is one.
+ * 1. The command's loader reads the client file or the test file of `--app`, if there is one.
  * 2. The cluster's `layout` chooses the nodes and starts nothing. For a compose file, see clusters/docker/compose/.
  * 3. Unless the client file has operations, recognize/ provisions the nodes without faults, and asks them for their
  *    database and its settings. If it has, and the tiers are in doubt, recognize/ tries the file at them instead. If
  *    the answers refute the choice, step 2 is repeated with them.
- * 4. The findings become the option `deployed`. app/run/plan/ stores it, and system.ts makes a `System` from it.
+ * 4. The findings become the option `deployed`. target.ts makes a `Target` from it, and the plan stores it.
  */
 import { parse } from 'node:path';
 import type { Answers, Deployment, Guess, Layout } from '../../src/control/deployment.js';
@@ -15,10 +15,10 @@ import { BORROWED_NODES, isAddressedByUser } from '../../src/control/ownership.j
 import { WrongGuess } from '../../src/control/wrong-guess.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
-import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { clusters, nemeses } from '../registry/built-ins.js';
 import { ownershipOn } from '../registry/cluster-facts.js';
 import { BUNDLED_SYSTEM, impliedSystem, refuseIdleDatabases } from '../registry/implied-system.js';
+import type { Target } from '../run/target/target.js';
 import { withCaveat } from '../shared/caveat.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -28,26 +28,34 @@ import { orList } from '../shared/text.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 import { asWebAddresses, speaksTls, withPorts } from './addresses.js';
-import type { Application } from './application/load.js';
-import { requireCopyIfAsked, TO_TEST_APPLICATION, useApplication } from './applications.js';
-import type { LoadedFile } from './client-file/load.js';
-import { forClientFile, hinted, knownDatabase, planned, useClient, warningsAbout } from './clients.js';
+import { forClientFile, hinted, knownDatabase, planned } from './clients.js';
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
 import { ownNodesFor } from './own-nodes.js';
 import type { Database } from './recognize/ask.js';
 import type { FirstCopy } from './recognize/first-copy.js';
-import { recognize, tryFileAtTiers, type Target } from './recognize/recognize.js';
+import { recognize, tryFileAtTiers, type Candidate } from './recognize/recognize.js';
 import { refuseOptions } from './refuse-options.js';
 import { sparedFaults, unsparedFaults } from './spared.js';
 import { deployedParts, describedSystem } from './system.js';
+import { targetOf } from './target.js';
+import { requireCopyIfAsked, TO_TEST_APPLICATION, type CodeLoader, type UserCode } from './user-code.js';
+import { warningsAbout } from './warnings.js';
 
 /** Options, with what `targetResolver` found out if they name a deployment. */
 export type TargetOptions = Partial<TestOptions> & { readonly deployed?: StoredDeployed | undefined };
 
-/** A client file, or the test file of an application. */
-type UserFile = Pick<LoadedFile, 'system' | 'status' | 'tryOut'> & {
-  readonly choice: LoadedFile['choice'] & Pick<Deployment, 'isApplication'>;
-};
+/** Options that are ready for planning, and their target. */
+export interface Resolved<Options = unknown> {
+  readonly options: Options & TargetOptions;
+  readonly target: Target;
+}
+
+/** What a command adds to the examination of a deployment. */
+export interface ResolverHooks {
+  readonly approve?: Approval;
+  /** Without it, a copy is removed as soon as its settings have been read. */
+  readonly firstCopy?: FirstCopy | undefined;
+}
 
 /** May throw to stop before anything connects to a node. */
 type Approval = (options: TargetOptions, layout: Layout) => void;
@@ -61,48 +69,48 @@ interface Findings {
 }
 
 /** Asks running nodes whether a layout is right. Throws WrongGuess if it is not. */
-type Check = (target: Target) => Promise<Database | undefined>;
+type Check = (target: Candidate) => Promise<Database | undefined>;
 
 const MAX_NAME_LENGTH = 40;
 /** The nemesis `race`, alone or with a kind. */
 const RACE_NEMESIS = /^race(?![\w-])/;
 
-/**
- * Returns a function that prepares options for planning, and prints what it found. Each deployment is examined once.
- * Without `firstCopy`, a copy is removed as soon as its settings have been read.
- */
-export function targetResolver(context: CliContext, approve?: Approval, firstCopy?: FirstCopy) {
-  const resolver = new TargetResolver(context, approve, firstCopy);
-  return <Options extends TargetOptions>(options: Options) => resolver.resolve(options);
-}
-
-class TargetResolver {
+/** Opens the targets that options name, and prints what it finds. It examines each deployment once. */
+export class TargetResolver {
+  readonly #files = new Map<string, UserCode | undefined>();
   readonly #warned = new Set<string>();
   readonly #layouts = new Map<string, Promise<Layout>>();
   readonly #findings = new Map<string, Promise<Findings>>();
 
   constructor(
     private readonly context: CliContext,
-    private readonly approve: Approval | undefined,
-    private readonly firstCopy: FirstCopy | undefined,
+    private readonly load: CodeLoader,
+    private readonly hooks: ResolverHooks,
   ) {}
 
-  async resolve<Options extends TargetOptions>(asked: Options): Promise<Options & TargetOptions> {
+  async resolve<Options extends TargetOptions>(asked: Options): Promise<Resolved<Options>> {
     const options: Options = { ...asked, ...(await ownNodesFor(asked)) };
     const cluster = deploymentKey(options);
-    const file: UserFile | undefined =
-      (await useApplication(options)) ?? (await this.#loadClientFile(options, cluster));
-    if (cluster === undefined) return withSystem(options);
+    const file = await this.#loadFile(options, cluster);
+    const settled = cluster === undefined ? withSystem(options) : await this.#withDeployment(options, cluster, file);
+    return { options: settled, target: targetOf(settled, file) };
+  }
+
+  async #withDeployment<Options extends TargetOptions>(
+    options: Options,
+    cluster: DeploymentKey,
+    file: UserCode | undefined,
+  ): Promise<Options & TargetOptions> {
     const deployment = deploymentOf(options, file);
     const ownership = ownershipOn(cluster, deployment);
-    requireCopyIfAsked(options, ownership);
+    requireCopyIfAsked(file, ownership);
     if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const { layout, database, ports } =
       file?.system === undefined
         ? await this.#findDatabase(cluster, deployment, options)
         : await this.#findTiers(cluster, forClientFile(deployment), file, options);
-    // With --app, the application has started, even if its pages or its proxy have not.
-    const unstartedUsers = options.app === undefined ? (layout.unstartedUsers ?? []) : [];
+    // An application has started, even if its pages or its proxy have not.
+    const unstartedUsers = deployment.isApplication === true ? [] : (layout.unstartedUsers ?? []);
     const found: StoredDeployed = {
       name: folderName(isAddressedByUser(ownership) ? (database?.name ?? nameOfFile(options)) : layout.name) || cluster,
       deployment: { ...storedDeployment(deployment, ports), ...defined({ server: layout.server }) },
@@ -112,7 +120,7 @@ class TargetResolver {
       spared: sparedFaults(cluster, options.nemesis),
       ...(asksForRaces(options) && file?.status === undefined && { steered: true }),
     };
-    const deployed = checkedAgainstDatabase(found, options);
+    const deployed = checkedAgainstDatabase(found, options, file);
     const nemesis = options.nemesis ?? (ownership.processes === 'out-of-reach' ? ['none'] : undefined);
     return {
       ...options,
@@ -123,9 +131,13 @@ class TargetResolver {
     };
   }
 
-  async #loadClientFile({ client, workload }: TargetOptions, cluster?: DeploymentKey): Promise<UserFile | undefined> {
-    const file = await useClient(client);
-    for (const warning of warningsAbout(client, workload, cluster)) this.#warn(warning);
+  async #loadFile(options: TargetOptions, cluster: DeploymentKey | undefined): Promise<UserCode | undefined> {
+    const { client, app, tests, workload } = options;
+    const key = JSON.stringify([client, app, tests]);
+    const file = this.#files.get(key) ?? (await this.load(options));
+    this.#files.set(key, file);
+    const isClientFile = file !== undefined && client !== undefined;
+    if (isClientFile) for (const warning of warningsAbout(file, workload, cluster)) this.#warn(warning);
     return file;
   }
 
@@ -140,7 +152,8 @@ class TargetResolver {
     const { unstartedUsers = [] } = proposed;
     if (options.client === undefined && unstartedUsers.length > 0)
       this.#warn(`Only the database is tested, and not ${orList(unstartedUsers)}. ${TO_TEST_APPLICATION}`);
-    const { context, firstCopy } = this;
+    const { context } = this;
+    const { firstCopy } = this.hooks;
     const check: Check = async (target) => {
       const database = await recognize(target, knownDatabase(preferred.database), { options, firstCopy }, context);
       notice(context, database.summary);
@@ -153,18 +166,19 @@ class TargetResolver {
   async #findTiers(
     cluster: DeploymentKey,
     deployment: Deployment,
-    { tryOut }: UserFile,
+    code: UserCode,
     options: TargetOptions,
   ): Promise<Findings> {
     const proposed = await this.#propose(cluster, deployment, options);
-    const { context, firstCopy } = this;
+    const { context } = this;
+    const { firstCopy } = this.hooks;
     const check: Check = async (target) => {
       const { name, instances, startMs, guess } = target.layout;
       if (guess === undefined || !hasDoubtfulTiers(guess)) return undefined;
       const draft = { name, deployment: {}, instances, spared: [], ...defined({ startMs }) };
       // The trial needs no control that could harm the data.
-      const { system } = deployedParts(draft, BORROWED_NODES, options);
-      const file = { tryOut, system, chosen: options.workload ?? [] };
+      const { system } = deployedParts(draft, BORROWED_NODES, code);
+      const file = { tryOut: code.tryOut, system, chosen: options.workload ?? [] };
       await tryFileAtTiers(target, guess, file, { options, firstCopy }, context);
       return undefined;
     };
@@ -176,7 +190,7 @@ class TargetResolver {
   async #propose(cluster: DeploymentKey, deployment: Deployment, options: TargetOptions): Promise<Layout> {
     const choose = (): Promise<Layout> => showLayout(cluster, deployment, this.context, options.verbose);
     const layout = await once(this.#layouts, deployment, choose);
-    this.approve?.(options, layout);
+    this.hooks.approve?.(options, layout);
     return layout;
   }
 
@@ -215,7 +229,7 @@ function hasDoubtfulTiers({ fronts, doubtful }: Guess): boolean {
 
 /** The instances of a plan have their tiers. The export `tiers` may also be private data of the client file. */
 function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: Answers['ports']) {
-  const stored: typeof deployment & Partial<Record<keyof Application['commands'], unknown>> = {
+  const stored: { -readonly [Key in keyof typeof deployment]: (typeof deployment)[Key] } = {
     ...deployment,
     ...(ports && deployment.port === undefined && { ports: { ...ports, ...deployment.ports } }),
   };
@@ -231,7 +245,7 @@ function storedDeployment(deployment: ReturnType<typeof deploymentOf>, ports: An
 }
 
 /** The options overrule the settings of the client file. */
-function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
+function deploymentOf(options: TargetOptions, file: UserCode | undefined) {
   const { attach, kube, helperImage, pull, service, start } = options;
   const at = options.at && addressesFor(options.at, options, file);
   const compose = options.compose?.map((path) => portablePath(path));
@@ -241,7 +255,7 @@ function deploymentOf(options: TargetOptions, file: UserFile | undefined) {
   return { ...defined(file?.choice ?? {}), ...named, ...(isStepped && { tapsStatements: true }) };
 }
 
-function addressesFor(at: readonly string[], { client }: TargetOptions, file: UserFile | undefined): readonly string[] {
+function addressesFor(at: readonly string[], { client }: TargetOptions, file: UserCode | undefined): readonly string[] {
   if (file?.choice.isApplication === true) return asWebAddresses(at);
   return withPorts(at, file?.system === undefined && speaksTls(client));
 }
@@ -300,22 +314,27 @@ function asksForRaces({ schedule = [], nemesis = [] }: TargetOptions): boolean {
 }
 
 /** Refuses the `-o` options that the database does not take, and adds the faults that it gets only by name. */
-function checkedAgainstDatabase(found: StoredDeployed, options: TargetOptions): StoredDeployed {
+function checkedAgainstDatabase(
+  found: StoredDeployed,
+  options: TargetOptions,
+  file: UserCode | undefined,
+): StoredDeployed {
   const { database } = found;
-  const known = database && describedSystem(found, options);
+  const known = database && describedSystem(found, file);
   if (database && known) refuseOptions(options, known, database.name);
   const unspared = unsparedFaults(options.nemesis, known);
   return { ...found, ...(unspared.length > 0 && { unspared }) };
 }
 
-/** Loads the client file of a stored run, and checks that its deployment still has the same nodes. */
-export async function reopenTarget(plan: StoredPlan, context: CliContext): Promise<Layout | undefined> {
-  useTimeoutFactor(plan.timeoutFactor);
-  await useClient(plan.client);
-  const application = await useApplication(plan);
+/** Checks that the deployment of a stored run, if it has one, still has the same nodes, and returns them. */
+export async function confirmNodes(
+  plan: StoredPlan,
+  file: UserCode | undefined,
+  context: CliContext,
+): Promise<Layout | undefined> {
   if (plan.deployed === undefined) return undefined;
-  requireCopyIfAsked(plan, ownershipOn(plan.cluster, plan.deployed.deployment));
-  const unstored = { ...application?.commands, ...(plan.stepping && { tapsStatements: true }) };
+  requireCopyIfAsked(file, ownershipOn(plan.cluster, plan.deployed.deployment));
+  const unstored = { ...file?.commands, ...(plan.stepping && { tapsStatements: true }) };
   const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...unstored }, context);
   const before = labelsOf(plan.deployed);
   const now = labelsOf(layout);

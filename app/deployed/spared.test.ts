@@ -1,17 +1,20 @@
 import { expect, it } from 'vitest';
 import type { Node } from '../../src/index.js';
 import { usageError } from '../../src/options/option-spec.js';
+import { partsOf, planRun } from '../../tests/implied-target.js';
 import { nemeses } from '../registry/built-ins.js';
-import { planRun } from '../run/plan/plan.js';
-import { partsOf } from '../run/plan/target.js';
 import { clusterNeeds } from '../run/record/provision.js';
-import { requireData, sparedFaults, unsparedFaults, withSmallDisk } from './spared.js';
+import { requireData, sparedFaults, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';
 import { describedSystem } from './system.js';
 
 const canFill = (spared: readonly string[]): boolean =>
-  clusterNeeds({ deployed: { name: 'shop', deployment: {}, instances: [], spared } }, Object.values(nemeses)).includes(
-    'full-disk',
-  );
+  clusterNeeds(
+    {},
+    {
+      nemeses: Object.values(nemeses),
+      spared: sparedKinds({ name: 'shop', deployment: {}, instances: [], spared }, {}),
+    },
+  ).includes('full-disk');
 
 it.each([
   [undefined, false],
@@ -70,7 +73,7 @@ it('kills a whole Galera cluster only if --nemesis names that kind', () => {
     spared: [],
   };
   const sparedKills = (...nemesis: string[]) => {
-    const deployed = { ...galera, unspared: unsparedFaults(nemesis, describedSystem(galera, {})) };
+    const deployed = { ...galera, unspared: unsparedFaults(nemesis, describedSystem(galera, undefined)) };
     const { system } = partsOf(planRun({ cluster: 'compose', nodes: 3, nemesis, deployed }, 1, 0));
     return Object.keys(system.unbearable ?? {}).filter((fault) => fault.startsWith('kill'));
   };

@@ -4,25 +4,17 @@ import { FaultlineError, hintOf, isUsageError, messageOf } from '../../src/error
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { ownershipOn } from '../registry/cluster-facts.js';
+import { FULL_DISK_SPARED, type SparedKind } from '../run/target/traits.js';
 import { andList } from '../shared/text.js';
 import { FULL_DISK, type StoredDeployed } from '../store/deployed.js';
 
 /** Few databases promise to survive these, so a violation under them would be a false alarm. */
 const DESTRUCTIVE = ['disk/bit-flip', 'disk/truncate', 'disk/lost-directory'];
-export const FULL_DISK_SPARED = `it puts the data on a small tmpfs, so it runs only with --nemesis ${FULL_DISK}`;
 const DESTRUCTIVE_SPARED = 'faults that destroy files run only if --nemesis names their kind';
 
 const ON_FILES = [...DESTRUCTIVE, FULL_DISK, 'disk/misdirected-write', 'disk/lost-write'];
 
 type Sparing = Pick<DeployedSystem, 'kindsIfNamed'>;
-
-/** A kind of fault that a deployment does not get in this run. */
-export interface SparedKind {
-  /** For example, `disk/bit-flip`. */
-  readonly fault: string;
-  readonly use: 'if named' | 'never';
-  readonly why: string;
-}
 
 /** The faults that a deployment does not get, because `--nemesis` does not name their kind. A plan stores them. */
 export function sparedFaults(cluster: string, nemesis: readonly string[] = []): string[] {

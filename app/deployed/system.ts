@@ -12,23 +12,14 @@ import { tearDownClient } from '../shared/client-hooks.js';
 import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { withAdminCalls, withPlainOutcomes } from './admin.js';
-import { applicationOf, type NamedTests } from './applications.js';
 import { clientPortOf } from './client-file/nodes.js';
-import {
-  hinted,
-  knownDatabase,
-  loadedAdminCalls,
-  loadedControls,
-  loadedSystem,
-  loadedTraits,
-  planned,
-  withLoadedStatus,
-} from './clients.js';
+import { knownDatabase } from './clients.js';
 import { notePorts, untilListening } from './listening.js';
 import { withMembers } from './membership/system.js';
 import { setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';
 import { resolveHosts } from './resolve-hosts.js';
-import { requireData, sparedKinds, unsparedFaults, withSmallDisk } from './spared.js';
+import { requireData, unsparedFaults, withSmallDisk } from './spared.js';
+import { systemIn, type UserCode } from './user-code.js';
 
 export const PORTS = { ports: ['client', 'peer'], peerPorts: ['peer'] } as const;
 /** A busy container or a distant server answers later than a local process. */
@@ -37,8 +28,8 @@ const STATUS_MS = 1000;
 const SLOW_START_MS = 90_000;
 
 /** Replaces the client of a system with a client file. */
-export function withClientFile(system: System, path: string): System {
-  const file = loadedSystem(path);
+export function withClientFile(system: System, code: UserCode): System {
+  const file = systemIn(code);
   const traits = defined({
     primaries: file.primaries?.bind(file),
     failover: file.failover,
@@ -65,8 +56,13 @@ export function withClientFile(system: System, path: string): System {
       file.promise?.(workload) ?? speakerFor(workload).promise?.(options, workload, nodes),
     advice: (options, workload, nodes) => speakerFor(workload).advice?.(options, workload, nodes),
   };
-  const controlled = withCommands(withLoadedStatus(combined, path), loadedControls(path));
-  return withAdminCalls(controlled, loadedAdminCalls(path, clientPortOf(system)));
+  const controlled = withCommands(withStatus(combined, code), code.controls ?? {});
+  return withAdminCalls(controlled, code.adminCalls?.(clientPortOf(system)) ?? {});
+}
+
+/** Gives a system the `status` of the user's file, if that has one. */
+function withStatus<T extends Pick<DeployedSystem, 'client'>>(system: T, code: UserCode | undefined): T {
+  return code?.status?.addTo(system) ?? system;
 }
 
 /** Adds the controls that leave the data of the nodes alone. */
@@ -88,47 +84,43 @@ function withControls(system: System, ownership: Ownership, own: ClusterControls
   return members === undefined ? commanded : withMembers(commanded, members);
 }
 
-/** The options, or the fields of a plan, that name the user's own code. */
-type UserCode = NamedTests & { readonly client?: string | undefined };
-
 /** The known database, the client file or the application of a deployment. */
-export function describedSystem({ database, steered }: StoredDeployed, code: UserCode): DeployedSystem {
-  const { client } = code;
-  if (database === undefined) return applicationOf(code)?.system ?? loadedSystem(client);
-  const known = knownDatabase(database.name);
-  if (known === undefined)
-    throw usageError(`this version has no client for ${database.name}`, 'Update faultline, or add --plugin.');
+export function describedSystem(
+  { name, database, steered }: StoredDeployed,
+  code: UserCode | undefined,
+): DeployedSystem {
+  if (database === undefined && code !== undefined) return systemIn(code);
+  const known = knownDatabase(database?.name);
+  if (database === undefined || known === undefined)
+    throw usageError(`this version has no client for ${database?.name ?? name}`, 'Update faultline, or add --plugin.');
   const system = known.system(database, canPromise, steered);
-  const traits = loadedTraits(client);
+  const traits = code?.traits ?? {};
   return { ...system, ...traits, ...joinedPatterns(known, system, traits) };
 }
 
-/** Builds the parts of a run whose nodes the provider has already started. */
+/** Builds the system of a run whose nodes the provider has already started, and the waits until it is complete. */
 export function deployedParts(
   deployed: StoredDeployed,
   ownership: Ownership,
-  code: UserCode,
+  code: UserCode | undefined,
   systemOptions: unknown = {},
 ) {
-  const { client } = code;
-  const described = withLoadedStatus(describedSystem(deployed, code), client);
-  const plain = systemOf(described, deployed, detectionWith(systemOptions, described, client));
-  const system = withControls(plain, ownership, loadedControls(client), described.clusterControls);
-  const adminCalls = { ...withPlainOutcomes(adminCallsOf(described)), ...loadedAdminCalls(client, 'client') };
+  const described = withStatus(describedSystem(deployed, code), code);
+  const plain = systemOf(described, deployed, detectionWith(systemOptions, described, code));
+  const system = withControls(plain, ownership, code?.controls ?? {}, described.clusterControls);
+  const adminCalls = { ...withPlainOutcomes(adminCallsOf(described)), ...code?.adminCalls?.('client') };
   return {
     system: withAdminCalls(system, adminCalls),
-    spared: sparedKinds(deployed, described),
-    deployment: hinted({ ...planned(deployed), ...applicationOf(code)?.commands }),
     complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
     rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),
   };
 }
 
 /** The `detectionMs` of a database with these `-o` options, if they change it. A client file has the last word. */
-function detectionWith(options: unknown, described: DeployedSystem, client: string | undefined): number | undefined {
+function detectionWith(options: unknown, described: DeployedSystem, code: UserCode | undefined): number | undefined {
   const parsed = described.options?.safeParse(options).data;
   if (parsed === undefined) return undefined;
-  return loadedTraits(client).detectionMs ?? described.detectionFor?.(parsed);
+  return code?.traits.detectionMs ?? described.detectionFor?.(parsed);
 }
 
 /** Completes a described system with what an adapter would say about starting its nodes. */

@@ -1,10 +1,10 @@
 import { messageOf, hintOf } from '../../src/errors.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
-import { partsOf } from '../run/plan/target.js';
+import { partsOf } from '../run/plan/parts.js';
 import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
-import { footprintOf } from '../run/report.js';
+import type { Target } from '../run/target/target.js';
 import { ownershipIn, type StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import { checkClosing, checkOperations } from './checks.js';
@@ -25,17 +25,18 @@ interface Listeners {
  * slow to start. No fault is injected, because the nodes may be in use.
  */
 export async function* examineDeployment(
+  target: Target,
   plans: readonly StoredPlan[],
   runDir: string,
   signal: AbortSignal,
   { waiting, announce }: Listeners,
 ): AsyncGenerator<DoctorFinding> {
   const { plan: first, runId } = examinationOf(plans[0] as StoredPlan, runDir);
-  if (ownershipIn(first).data === 'users') announce(footprintText(first, runId, plans.length));
-  const shared = await provision(first, partsOf(first), { runId, runDir, waiting }, signal);
+  if (ownershipIn(first).data === 'users') announce(footprintText(target, first, runId, plans.length));
+  const shared = await provision(first, partsOf(target, first), { runId, runDir, waiting }, signal);
   await using _cluster = shared.cluster;
   for (const [index, plan] of plans.entries()) {
-    const parts = partsOf(plan);
+    const parts = partsOf(target, plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
     const examine = plan.app === undefined ? examineRun : tryApplication;
     const findings = await unlessBreached(run.cluster, signal, (limit) => examine(run, limit, parts.workload));
@@ -45,10 +46,10 @@ export async function* examineDeployment(
   }
 }
 
-function footprintText(plan: StoredPlan, runId: string, workloads: number): string {
+function footprintText(target: Target, plan: StoredPlan, runId: string, workloads: number): string {
   if (plan.app !== undefined) return 'The trial writes data to the server, and that data stays behind.';
   const others = workloads > 1 ? ' Each further workload does the same, with the next number in place of the 0.' : '';
-  return `The check writes ${footprintOf(plan, `${runId}-0`)}.${others}`;
+  return `The check writes ${target.footprint(plan, `${runId}-0`)}.${others}`;
 }
 
 /** The setup of an application's client is the trial of its tests. */

@@ -6,9 +6,10 @@ import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
 import type { ControllerTask } from '../run/controller/protocol.js';
-import { partsOf } from '../run/plan/target.js';
+import { partsOf } from '../run/plan/parts.js';
 import { provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
+import type { Target } from '../run/target/target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import {
@@ -67,8 +68,8 @@ export function examinationOf(plan: StoredPlan, runDir: string): Examination {
 
 export const examineTask: ControllerTask<Examination, DoctorFinding, void> = {
   name: 'examine',
-  async run(examination, send, signal) {
-    for await (const finding of examineSystem(examination, signal)) send(finding);
+  async run(target, examination, send, signal) {
+    for await (const finding of examineSystem(target, examination, signal)) send(finding);
   },
 };
 
@@ -76,14 +77,18 @@ export const examineTask: ControllerTask<Examination, DoctorFinding, void> = {
  * Checks on real nodes that an adapter reports outcomes correctly and that its programs can be stopped and restarted.
  * Skipped checks are reported with a reason. Rejects only if the signal is aborted.
  */
-async function* examineSystem(examination: Examination, signal: AbortSignal): AsyncGenerator<DoctorFinding> {
+async function* examineSystem(
+  target: Target,
+  examination: Examination,
+  signal: AbortSignal,
+): AsyncGenerator<DoctorFinding> {
   const { plan } = examination;
   const { workload, nodes } = plan;
   const reported = new Set<string>(nodes === 1 ? ['links'] : []);
-  if (!hasLeader(partsOf(plan).system, nodes)) reported.add('leader');
+  if (!hasLeader(target.system, nodes)) reported.add('leader');
   let why = 'an earlier check must pass first';
   try {
-    for await (const finding of findings(examination, signal)) {
+    for await (const finding of findings(target, examination, signal)) {
       reported.add(finding.check);
       yield { workload, ...finding };
     }
@@ -103,8 +108,12 @@ export function hasLeader(system: System, nodeCount: number): boolean {
   return nodeCount > 1 && system.primaries !== undefined;
 }
 
-async function* findings({ plan, ...place }: Examination, signal: AbortSignal): AsyncGenerator<DoctorFinding> {
-  const parts = partsOf(plan);
+async function* findings(
+  target: Target,
+  { plan, ...place }: Examination,
+  signal: AbortSignal,
+): AsyncGenerator<DoctorFinding> {
+  const parts = partsOf(target, plan);
   const { workload } = parts;
   const run = await provision(plan, parts, place, signal);
   let disposed = false;

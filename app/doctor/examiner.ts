@@ -3,19 +3,18 @@ import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { chooseLinks } from '../run/plan/links.js';
-import { targetOf, type Target } from '../run/plan/target.js';
 import { keepsPower } from '../run/plan/power.js';
+import type { Target } from '../run/target/target.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { lookForLeftovers } from './leftovers.js';
 
 /** Returns a function that examines the host, once per combination of cluster, links, node count and packages. */
-export function examiner(context: CliContext): (options: TargetOptions) => Promise<HostReport> {
+export function examiner(context: CliContext): (target: Target, options: TargetOptions) => Promise<HostReport> {
   const known = new Map<string, Promise<HostReport>>();
   const searched = new Set<string>();
-  return async (options) => {
+  return async (target, options) => {
     useTimeoutFactor(options.timeoutFactor);
-    const target = targetOf(options);
     const { provider } = target;
     const request = requestFor(options, target);
     const prepare = options.dryRun === true ? undefined : (line: string) => notice(context, `${line}\n`);

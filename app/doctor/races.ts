@@ -1,6 +1,5 @@
 import type { HostReport } from '../../src/control/host-report.js';
-import type { System } from '../../src/plugin/system.js';
-import { FaultTable } from '../run/plan/fault-table.js';
+import { FaultTable, type Subject } from '../run/plan/fault-table.js';
 import { LEAST_STEERED_NODES } from '../run/plan/obstacles.js';
 import { defaultRaces } from '../run/plan/races.js';
 import type { StoredPlan } from '../store/schema.js';
@@ -8,13 +7,13 @@ import { notChecked, ok, type DoctorFinding } from './finding.js';
 
 /** Whether a default run would steer elections. Undefined for a system that has none. `findings` tell about terms. */
 export function racesFinding(
+  target: Subject,
   plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed' | 'tiers'>,
-  system: System,
   host: HostReport,
   findings: readonly DoctorFinding[],
 ): DoctorFinding | undefined {
   if (plan.nodes === 1) return undefined;
-  const table = new FaultTable({ system }, { ...plan, cluster: host.provider }, host);
+  const table = new FaultTable(target, { ...plan, cluster: host.provider }, host);
   const { addsRaces, racesNote } = defaultRaces(table);
   if (racesNote !== undefined) return notChecked('races', `Elections will not be steered: ${racesNote}`);
   if (!addsRaces) return undefined;

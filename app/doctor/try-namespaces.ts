@@ -5,10 +5,11 @@ import type { Workload } from '../../src/plugin/workload.js';
 import { stretched } from '../../src/time/timeout-factor.js';
 import { runTask } from '../run/controller/outside.js';
 import type { ControllerTask } from '../run/controller/protocol.js';
-import { partsOf } from '../run/plan/target.js';
+import { partsOf } from '../run/plan/parts.js';
 import { isolationCause } from '../run/record/isolation.js';
 import { provision, tearDown } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
+import type { Target } from '../run/target/target.js';
 import { checkAnswers, checkOperations } from './checks.js';
 import type { Examination } from './examine-system.js';
 import { isFailure, notChecked, ok, type DoctorFinding } from './finding.js';
@@ -32,11 +33,12 @@ export interface FirstTry {
  * or the obstacle, and is never a failure. Rejects only if the signal is aborted.
  */
 export async function tryNamespaces(
+  target: Target,
   examination: Examination,
   first: FirstTry,
   signal: AbortSignal,
 ): Promise<DoctorFinding> {
-  const { provider, system } = partsOf(examination.plan);
+  const { provider, system } = target;
   const support = provider.namespaces?.support();
   if (support?.ok === false)
     return notChecked(CHECK, `Checked only on relays: ${support.why}. ${support.remedy ?? ''}`.trim());
@@ -45,7 +47,7 @@ export async function tryNamespaces(
     ? 1000 * Math.ceil((2 * first.answeredMs + SPARE_MS) / 1000)
     : Math.max(startLimitMs(system), recoveryLimitMs(system));
   const input = { ...examination, limitMs };
-  const problem = await runTask(namespacesTask, input, () => undefined, signal).catch(messageOf);
+  const problem = await runTask(target, namespacesTask, input, () => undefined, signal).catch(messageOf);
   signal.throwIfAborted();
   return problem === null ? successFinding(workedOnRelays) : problemFinding(problem, workedOnRelays);
 }
@@ -74,8 +76,8 @@ function problemFinding(problem: string, workedOnRelays: boolean): DoctorFinding
 /** Returns the first problem, or null. It always runs in a controller, which exits afterward. */
 export const namespacesTask: ControllerTask<Examination & { readonly limitMs: number }, never, string | null> = {
   name: CHECK,
-  async run({ plan, limitMs, ...place }, _send, signal) {
-    const parts = partsOf(plan);
+  async run(target, { plan, limitMs, ...place }, _send, signal) {
+    const parts = partsOf(target, plan);
     const system = { ...parts.system, startMs: limitMs, recoveryMs: limitMs };
     const run = await provision(plan, { ...parts, system }, place, signal);
     // A download may retry forever, and a client may emit an error that nobody handles. Neither must end the command.

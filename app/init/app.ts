@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { FaultlineError } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import { DRAFT_TEST } from '../deployed/applications.js';
+import { DRAFT_TEST } from '../deployed/application/file.js';
 import { runCommand } from '../run/plan/from-options.js';
 import { composeFiles, databaseHints, defaultComposeFile, surveyCompose } from '../registry/built-ins.js';
 import type { CliContext } from '../shared/context.js';

@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { FaultlineError } from '../../src/errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
-import { knownDatabase, useClient } from '../deployed/clients.js';
+import { knownDatabase } from '../deployed/clients.js';
+import { loadClient, type UserCode } from '../deployed/user-code.js';
 import { composeInputs, databaseHints, envFileValues, surveyCompose } from '../registry/built-ins.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
@@ -23,7 +24,7 @@ interface Project {
   readonly compose: readonly string[];
   /** The client file or database that the suite names. */
   readonly client: string | undefined;
-  readonly clientFile: Awaited<ReturnType<typeof useClient>>;
+  readonly clientFile: UserCode | undefined;
   /** The known database whose client faultline will use. Undefined if the client file has operations. */
   readonly database: string | undefined;
   /** The choice of nodes, in words. */
@@ -49,7 +50,7 @@ export async function composeSuite(
 async function readProject(options: TestOptions, files: readonly string[], context: CliContext): Promise<Project> {
   const compose = files.map((path) => portablePath(path));
   const client = options.client === undefined ? nearbyClient(compose) : portablePath(options.client);
-  const clientFile = await useClient(client);
+  const clientFile = await loadClient(client);
   const namedDatabase = knownDatabase(client)?.names[0];
   const hasOperations = clientFile?.system !== undefined;
   const choice = {

@@ -7,10 +7,11 @@ import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { systemsIn } from '../batch/suite/plugins.js';
 import { ownNodesFor, type OwnChoice } from '../deployed/own-nodes.js';
+import { openTarget } from '../open/open-target.js';
 import { defaultComposeFile } from '../registry/built-ins.js';
 import { clientFilesAmongPlugins, usePlugins } from '../registry/registered.js';
 import { planRun } from '../run/plan/plan.js';
-import { targetOf } from '../run/plan/target.js';
+import type { Target } from '../run/target/target.js';
 import type { CliContext } from '../shared/context.js';
 import { loadOptions } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';
@@ -101,7 +102,8 @@ export async function starterSuite(flags: Readonly<Record<string, unknown>>, con
 
 /** A suite for an adapter or a bundled system. `nearby` is a compose file that the user may have meant instead. */
 async function adapterSuite(options: TestOptions, nearby: string | undefined, context: CliContext): Promise<NewFile> {
-  const { system, provider } = targetOf(options);
+  const target = await openTarget(options);
+  const { system, provider } = target;
   const files = [...(options.plugin ?? []), options.client ?? []].flat();
   const from = files.length === 0 ? '' : ` (${files.join(', ')})`;
   const other = nearby === undefined ? '' : ` To test ${nearby} instead, delete the suite and add --compose ${nearby}.`;
@@ -110,7 +112,10 @@ async function adapterSuite(options: TestOptions, nearby: string | undefined, co
   const file = { to: SUITE_FILE, about, next: NEXT };
   if (system.name === 'paxos' && options.plugin === undefined && provider.name === 'local')
     return { ...file, text: readFileSync(join(packageFolder(), 'examples/ci/faultline.suite.yaml'), 'utf8') };
-  return { ...file, text: await suiteText({ ...options, system: system.name, cluster: provider.name }, context) };
+  return {
+    ...file,
+    text: await suiteText(target, { ...options, system: system.name, cluster: provider.name }, context),
+  };
 }
 
 /** The options for a client file that starts its own nodes, if they name one, or if one is the adapter nearby. */
@@ -173,18 +178,20 @@ function nearbyAdapters(sign: RegExp): readonly string[] {
     });
 }
 
-async function suiteText(options: TestOptions, context: CliContext): Promise<string> {
+async function suiteText(target: Target, options: TestOptions, context: CliContext): Promise<string> {
   const open = { ...options, time: undefined, nemesis: undefined };
-  const workloads = runnableWorkloads(open);
-  const host = options.cluster === 'docker' ? DOCKER_HOST : await examiner(context)({ ...options, dryRun: true });
-  const usual = (schedule: string) => planRun({ ...open, workload: workloads, schedule: [schedule] }, 0, 0, host);
+  const workloads = runnableWorkloads(target, open);
+  const host =
+    options.cluster === 'docker' ? DOCKER_HOST : await examiner(context)(target, { ...options, dryRun: true });
+  const usual = (schedule: string) =>
+    planRun(target, { ...open, workload: workloads, schedule: [schedule] }, 0, 0, host);
   const { timing, timeMs: roundsMs } = usual('portfolio');
   const time =
     timing?.failover === true && timing.declared === undefined
       ? '# without `time`, each run lasts until the system has failed over'
       : `time: ${Math.ceil(Math.max(2 * usual('independent').timeMs, roundsMs) / 1000)}s`;
   const isPossible = (name: string): boolean =>
-    refusal(() => planRun({ ...open, workload: workloads, nemesis: [name] }, 0, 0, host)) === undefined;
+    refusal(() => planRun(target, { ...open, workload: workloads, nemesis: [name] }, 0, 0, host)) === undefined;
   const faults = BASIC_FAULTS.filter(isPossible);
   const keys = ['client', ...Object.keys(ADAPTER_OPTIONS)] as ('client' | keyof typeof ADAPTER_OPTIONS)[];
   const defaults = keys.map((key) => [key, options[key]] as const);
@@ -202,15 +209,16 @@ ${matrix}
       nemesis: ${inline(faults)}`);
   if (faults.length > 1) sections.push(`  - name: faults together\n    nemesis: ${inline(faults)}\n${matrix}`);
   const search = { ...open, workload: workloads, cluster: 'sim' };
-  if (refusal(() => planRun(search, 0, 0)) === undefined) sections.push(`${SEARCH}\n${matrix}`);
+  const simulated = await openTarget(search);
+  if (refusal(() => planRun(simulated, search, 0, 0)) === undefined) sections.push(`${SEARCH}\n${matrix}`);
   sections.push('  # Add the other faults that the system promises to tolerate. `faultline reference` lists them.');
   return `${sections.join('\n\n')}\n`;
 }
 
 /** The workloads that the client supports. If there are none, throws the reason. */
-function runnableWorkloads(options: TestOptions): readonly string[] {
-  const { workloads } = targetOf(options).system;
-  const refusals = workloads.map((name) => refusal(() => planRun({ ...options, workload: [name] }, 0, 0)));
+function runnableWorkloads(target: Target, options: TestOptions): readonly string[] {
+  const { workloads } = target.system;
+  const refusals = workloads.map((name) => refusal(() => planRun(target, { ...options, workload: [name] }, 0, 0)));
   if (refusals[0] !== undefined && !refusals.includes(undefined)) throw refusals[0];
   return workloads.filter((_, index) => refusals[index] === undefined);
 }

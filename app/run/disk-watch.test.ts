@@ -2,16 +2,18 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FaultlineError } from '../../src/errors.js';
+import { partsOf, planRun } from '../../tests/implied-target.js';
 import { failureText } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import type { StoredResults } from '../store/schema.js';
 import { DiskWatch } from './disk-watch.js';
-import { planRun } from './plan/plan.js';
 
 const DIR = join(import.meta.dirname, 'results');
 const FULL = 'ENOSPC: no space left on device, write';
-const watch = (cluster: string, nemesis: string) =>
-  new DiskWatch(planRun({ cluster, nemesis: [nemesis] }, 1, 0), DIR, new AbortController().signal);
+const watch = (cluster: string, nemesis: string) => {
+  const plan = planRun({ cluster, nemesis: [nemesis] }, 1, 0);
+  return new DiskWatch(plan, partsOf(plan), DIR, new AbortController().signal);
+};
 
 describe('an error of the disk', () => {
   const quota = Object.assign(new Error('UNKNOWN: unknown error, write'), { errno: -constants.errno.EDQUOT });

@@ -3,8 +3,7 @@ import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { diskError, isFull, noRoom, ranOut } from '../shared/full-disk.js';
 import type { LogFile } from '../store/node-logs.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
-import { partsOf } from './plan/target.js';
-import { clusterNeeds } from './record/provision.js';
+import { clusterNeeds, type RunParts } from './record/provision.js';
 
 const LOOK_MS = 100;
 
@@ -17,16 +16,20 @@ export class DiskWatch implements Disposable {
   readonly signal: AbortSignal;
   readonly #abort = new AbortController();
   readonly #plan: StoredPlan;
+  readonly #parts: RunParts;
   readonly #dir: string;
   readonly #outer: AbortSignal;
   readonly #timer: NodeJS.Timeout | undefined;
   #failure: Error | undefined;
 
-  constructor(plan: StoredPlan, dir: string, signal: AbortSignal) {
-    [this.#plan, this.#dir, this.#outer] = [plan, dir, signal];
+  constructor(plan: StoredPlan, parts: RunParts, dir: string, signal: AbortSignal) {
+    this.#plan = plan;
+    this.#parts = parts;
+    this.#dir = dir;
+    this.#outer = signal;
     this.signal = AbortSignal.any([signal, this.#abort.signal]);
     // Real nodes write on their own, and may free the space again when they fail.
-    if (partsOf(plan).provider.virtual === undefined) this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
+    if (parts.provider.virtual === undefined) this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
   }
 
   /** Wraps a write so that it never throws. It may be called from a timer, a node's program or the clean-up. */
@@ -75,10 +78,10 @@ export class DiskWatch implements Disposable {
 
   /** Whether a node's report of a full disk is certain not to come from an injected fault. */
   #trustsNodes(): boolean {
-    const { nemeses } = partsOf(this.#plan);
+    const { nemeses } = this.#parts;
     // A plug-in may fill a disk without the cluster's help.
     const mayFill = nemeses.some(({ name }) => name !== 'disk' && /disk|fill|full|space|quota/i.test(name));
-    return this.#timer !== undefined && !mayFill && !clusterNeeds(this.#plan, nemeses).includes('full-disk');
+    return this.#timer !== undefined && !mayFill && !clusterNeeds(this.#plan, this.#parts).includes('full-disk');
   }
 
   #look(): void {

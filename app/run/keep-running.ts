@@ -8,6 +8,7 @@ import { shellWord } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
 import { record } from './controller/record-task.js';
 import type { KeptNode, KeptRun, RecordSinks, RunOutcome } from './record/record.js';
+import type { Target } from './target/target.js';
 
 /** The cluster of a finished run, which stays up until `remove` is called or the run's signal aborts. */
 export interface KeptCluster {
@@ -24,7 +25,12 @@ export interface Recorded {
 }
 
 /** Like `record`, but resolves as soon as the history is complete, while the nodes are still up. */
-export function recordAndKeep(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<Recorded> {
+export function recordAndKeep(
+  target: Target,
+  plan: StoredPlan,
+  sinks: RecordSinks,
+  signal: AbortSignal,
+): Promise<Recorded> {
   const removal = new AbortController();
   return new Promise((resolve, reject) => {
     const kept = ({ outcome, nodes }: KeptRun): void => {
@@ -34,7 +40,7 @@ export function recordAndKeep(plan: StoredPlan, sinks: RecordSinks, signal: Abor
       );
       resolve({ outcome, kept: { nodes, gone, remove: () => removal.abort() } });
     };
-    const recorded = record(plan, { ...sinks, kept }, removal.signal);
+    const recorded = record(target, plan, { ...sinks, kept }, removal.signal);
     const interrupt = (): void => removal.abort(signal.reason);
     if (signal.aborted) interrupt();
     signal.addEventListener('abort', interrupt);

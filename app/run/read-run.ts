@@ -1,5 +1,4 @@
 import type { Workload } from '../../src/plugin/workload.js';
-import { applicationOf } from '../deployed/applications.js';
 import { readJournal, type JournalOptions, type ReadJournal } from '../formats/read-journal.js';
 import { workloads } from '../registry/built-ins.js';
 import { modelFor } from '../registry/models.js';
@@ -25,10 +24,9 @@ function stepsOf(workload: Workload | undefined): JournalOptions['steps'] {
 }
 
 /** Whether the checkers of a run may keep an object for each operation, as those of a plug-in are free to. */
-export function mayKeepObjects(plan: Pick<StoredPlan, 'workload' | 'promise' | 'app' | 'tests'>): boolean {
+export function mayKeepObjects(plan: Pick<StoredPlan, 'workload' | 'promise'>): boolean {
   const { workload, promise = '' } = plan;
   if (hasPluginOf('workload', 'checker')) return true;
-  if (applicationOf(plan)?.keepsRounds === true) return true;
   const rows = (workloads[workload]?.checkers ?? []).flatMap((ref) => modelFor(ref) ?? []);
   return rows.some((row) => (row.promises[promise] ?? row).keepsObjects === true);
 }

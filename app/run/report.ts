@@ -1,8 +1,5 @@
 import { messageOf } from '../../src/errors.js';
 import { leastLoadMs, LONGEST_FAULT } from '../../src/plugin/limits.js';
-import { holdsText } from '../analysis/hold-words.js';
-import { applicationOf } from '../deployed/applications.js';
-import { describedSystem } from '../deployed/system.js';
 import { isBuiltInNemesis } from '../registry/built-ins.js';
 import { replacedParts } from '../registry/registered.js';
 import { withMeaning } from '../report/console/plain-faults.js';
@@ -16,21 +13,20 @@ import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
 import { testedText } from '../report/tested.js';
-import { nodesText } from '../store/deployed.js';
 import { failedHolds } from '../store/failed-holds.js';
 import { faultNames } from '../store/fault-names.js';
 import { expectedLoadMs } from '../store/round-length.js';
 import { TOUR } from '../store/rounds.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
-import { ownershipIn, type StoredPlan, type StoredResults } from '../store/schema.js';
+import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { awaitsFailover, isOpenEnded, loadLimitMs } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 import { relativePath } from '../shared/paths.js';
-
-const PRIVATE_COPY = 'This is a private copy, with its own containers and volumes.';
+import type { Target } from './target/target.js';
+import type { TargetTraits } from './target/traits.js';
 
 /** A run that has been checked and stored. */
 export interface FinishedRun {
@@ -96,23 +92,28 @@ export function shortPath(path: string): string {
 }
 
 /** The lines that are printed before a run starts. */
-export function headerText(plan: StoredPlan, folder: RunFolder, runId: string): string {
-  const stored = `The run is stored in ${shortPath(folder.dir)}\n`;
-  if (plan.app !== undefined) return [...applicationLines(plan), ...replacedParts(), stored].join('\n');
+export function headerText(target: Target, plan: StoredPlan, folder: RunFolder, runId: string): string {
   const short = shortLoadText(plan);
+  return [
+    ...target.test.introduction(target, plan, runId),
+    ...replacedParts(),
+    ...(short === undefined ? [] : [`faultline: ${short}`]),
+    `The run is stored in ${shortPath(folder.dir)}\n`,
+  ].join('\n');
+}
+
+/** Introduces a run by its system, its workload and its faults. */
+export function workloadIntroduction(target: Target, plan: StoredPlan, runId: string): readonly string[] {
   return [
     ...subjectLines(plan),
     faultsLine(plan),
     ...linksLines(plan),
     ...(plan.tiersNote === undefined ? [] : [`tiers: none, because ${plan.tiersNote}`]),
-    ...deploymentLines(plan, runId),
+    ...target.describe(plan, runId),
     ...scheduleLines(plan),
-    ...fewerClientsLines(plan),
-    ...probeLines(plan),
-    ...replacedParts(),
-    ...(short === undefined ? [] : [`faultline: ${short}`]),
-    stored,
-  ].join('\n');
+    ...fewerClientsLines(plan, target.traits),
+    ...probeLines(plan, target.traits),
+  ];
 }
 
 function subjectLines({ system, nodes, cluster, workload, seed, bugs }: StoredPlan): readonly string[] {
@@ -136,43 +137,12 @@ function scheduleLines({ schedule, script }: StoredPlan): readonly string[] {
   return [`The faults follow the schedule "${schedule.join(',')}" (see faultline schedules).`];
 }
 
-/** What a run will do to an application. The warning about its data comes first. */
-function applicationLines(plan: StoredPlan): readonly string[] {
-  const { seed, app, deployed, rate, concurrency } = plan;
-  const tests = plural(applicationOf(plan)?.file.tests.length ?? 0, 'test');
-  const pace = `${plural(concurrency, 'client')}${rate === 0 ? '' : `, at most ${plural(rate, 'call')} per second`}`;
-  const where = andList(deployed?.instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])) ?? []);
-  const hasLoad = plan.stepping?.isAll !== true;
-  const isContained = deployed?.deployment.start === undefined;
-  const copy = isContained ? PRIVATE_COPY : 'The services are a private copy. The application is not.';
-  return [
-    ownershipIn(plan).data === 'users'
-      ? `The tests leave their data behind in ${where}${hasLoad ? ', for hundreds of ids' : ''}.`
-      : copy,
-    ...(hasLoad ? [`seed ${seed}: ${tests} of ${app}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`] : []),
-    ...steppingLines(plan),
-  ];
-}
-
-/** Only an application that faultline starts can be stepped. About any other, the run says so itself. */
-export function steppingLines(plan: StoredPlan): readonly string[] {
-  const { stepping, tests = [] } = plan;
-  if (stepping === undefined || ownershipIn(plan).processes !== 'ours') return [];
-  const { timeMs, hasFaults, holds = [], isAll } = stepping;
-  const cuts = holds.filter(({ kind }) => kind === 'cut').length;
-  const repeated = holdsText(holds.length - cuts, cuts);
-  if (isAll === true) return [`Replaying only what failed: ${repeated} in ${andList(tests, 8)}.`];
-  const kinds = hasFaults ? 'holds and lost replies' : 'holds';
-  const first = holds.length === 0 ? '' : `, starting with the ${repeated} that failed`;
-  return [`stepping: ${kinds} at database statements, for at most ${formatDuration(timeMs)} before the load${first}`];
-}
-
 /** Rounds need built-in faults, and have more clients. A user who swaps in a nemesis would not expect the change. */
-function fewerClientsLines(plan: StoredPlan): readonly string[] {
+function fewerClientsLines(plan: StoredPlan, traits: TargetTraits): readonly string[] {
   const { nemeses, rounds, schedule, world, nodes, concurrency } = plan;
   const mayHaveLostRounds = rounds === undefined && schedule === undefined && world === undefined && nodes > 1;
   if (!mayHaveLostRounds || nemeses.length === 0 || nemeses.some(isBuiltInNemesis)) return [];
-  const inRounds = contendedLoad(plan, clientNodesOf(plan).length, false).concurrency;
+  const inRounds = contendedLoad(plan, traits, clientNodesOf(plan).length, false).concurrency;
   if (inRounds === concurrency) return [];
   return [
     `schedule: independent, because rounds need built-in faults. It has ${plural(concurrency, 'client')}; ` +
@@ -181,8 +151,8 @@ function fewerClientsLines(plan: StoredPlan): readonly string[] {
 }
 
 /** Says why a run may take minutes. */
-export function probeLines(plan: StoredPlan): readonly string[] {
-  const { timing, client, deployed } = plan;
+export function probeLines(plan: StoredPlan, { remedies }: TargetTraits): readonly string[] {
+  const { timing } = plan;
   if (timing === undefined || !awaitsFailover(plan) || timing.declared?.by === 'electionTimeoutMs') return [];
   const { declared, namesLeader, quietMs } = timing;
   const load = formatDuration(expectedLoadMs(plan));
@@ -199,42 +169,12 @@ export function probeLines(plan: StoredPlan): readonly string[] {
     return [
       `length: two to four minutes of load, or more if failovers are slow. A failover may take ${most}.${extras}`,
     ];
-  const remedy = (client ?? deployed) === undefined ? 'status in the adapter' : 'a client file that exports status';
   const limit = formatDuration(loadLimitMs(plan));
   return [
     `length: three to six minutes of load, or up to ${limit} if failovers are slow.${members} ` +
       `No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
-      `or for up to ${most} if the writes stop. With ${remedy}, faults can aim at the leader instead.`,
+      `or for up to ${most} if the writes stop. With ${remedies.status}, faults can aim at the leader instead.`,
   ];
-}
-
-/** Says what the nodes stand for, and what the run will do to a system that is not faultline's own. */
-export function deploymentLines(plan: StoredPlan, runId: string): readonly string[] {
-  const { deployed, client, rate, timeMs, leastTimeMs, concurrency } = plan;
-  if (deployed === undefined) return client === undefined ? [] : [`client: ${client}`];
-  const conditions = conditionsOf(plan);
-  const nodes = [`nodes: ${nodesText(deployed)}`, ...(conditions === undefined ? [] : [conditions])];
-  if (ownershipIn(plan).data === 'disposable') return [...nodes, PRIVATE_COPY];
-  const pace = rate === 0 ? 'as many operations as possible' : `${plural(rate, 'operation')} per second`;
-  const length = leastTimeMs === undefined ? formatDuration(timeMs) : `${formatDuration(leastTimeMs)} or more`;
-  const data = footprintOf(plan, runId);
-  const load = `load: ${pace} from ${plural(concurrency, 'client')} for ${length}. It writes ${data}.`;
-  const hitsClients = plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
-  const abandons = hitsClients ? ' The clients abandon some writes midway, and reconnect.' : '';
-  return [...nodes, load + abandons];
-}
-
-/** Completes the sentence "It writes ..." for a run on a deployment. */
-export function footprintOf(plan: StoredPlan, runId: string): string {
-  const described = plan.deployed && describedSystem(plan.deployed, plan);
-  return described?.footprint?.(runId, plan) ?? `data that is named after the run, ${runId}`;
-}
-
-/** The settings of a known database from which the run's promise follows. */
-export function conditionsOf(plan: StoredPlan): string | undefined {
-  const { deployed, cluster } = plan;
-  const known = deployed?.database && describedSystem(deployed, plan);
-  return known?.conditions?.({ ...plan, systemOptions: known.options?.parse(plan.systemOptions) }, cluster);
 }
 
 /** Says what the network between local nodes cannot do, and why. */

@@ -47,9 +47,9 @@ export function hideLogs(folder: RunFolder, context: CliContext): boolean {
   return maskLogs(folder.dir, (trouble) => notice(context, `faultline: ${trouble}`));
 }
 
-/** An application's requests may show that a recorded variable, or a string in its test file, is a credential. */
+/** The calls of a run may show that a recorded variable, or a string in the user's file, is a credential. */
 export function hideLateSecrets(folder: RunFolder, run: StoredRun, plan: StoredPlan): void {
-  if (plan.app === undefined || run.sources === undefined) return;
+  if (run.sources === undefined) return;
   const hidden = hideInRecord({ ...run, sources: withSecretsLocated(run.sources, plan) });
   if (!isDeepStrictEqual(hidden, run)) replaceFile(folder.path(FILES.run), `${JSON.stringify(hidden, null, 2)}\n`);
 }

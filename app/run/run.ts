@@ -2,6 +2,8 @@ import { appendFileSync, statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import type { Capability } from '../../src/control/capability.js';
+import type { Instance } from '../../src/control/deployment.js';
 import { messageOf } from '../../src/errors.js';
 import { History } from '../../src/history/history.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
@@ -10,7 +12,6 @@ import { hide, hideInRecord } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
 import { tooLongText } from '../analysis/room-words.js';
-import type { FirstCopy } from '../deployed/recognize/first-copy.js';
 import { JournalWriter } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
 import { limitsFor } from '../registry/models.js';
@@ -28,18 +29,17 @@ import { learnSecretsOfPlan, publicPlan } from '../store/plan-secrets.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { addToIndex } from '../store/run-index.js';
 import { crashedRow, runRow, type RunRow } from '../store/run-row.js';
-import type { StoredPlan, StoredResults, StoredRun } from '../store/schema.js';
+import { instancesOf, type StoredPlan, type StoredResults, type StoredRun } from '../store/schema.js';
 import { record } from './controller/record-task.js';
 import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
-import { partsOf } from './plan/target.js';
+import { partsOf } from './plan/parts.js';
 import { withFactorOfEnvironment } from './plan/stretched.js';
-import { mayKeepObjects, readRunHistory } from './read-run.js';
+import { readRunHistory } from './read-run.js';
 import { LEFTOVER_MARK, requestedNeeds, type RunSinks } from './record/provision.js';
 import { roomWith, spareIn } from './record/room.js';
 import {
-  conditionsOf,
   headerText,
   progressOf,
   replayCommand,
@@ -49,7 +49,7 @@ import {
   type FinishedRun,
 } from './report.js';
 import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
-import { sourcesOf } from './sources/sources.js';
+import type { Target } from './target/target.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), checked (`judgeRun`) and reported (`reportRun`). The functions
@@ -76,9 +76,17 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   readonly onRow?: (row: RunRow) => void;
   /** Whether --keep-running applies to a run with these results. By default, it does not. */
   readonly keepIf?: (results: StoredResults) => boolean;
-  /** The copy of a compose project that may still be up. The run takes it over, or else removes it. */
-  readonly firstCopy?: FirstCopy | undefined;
+  readonly firstCopy?: StartedNodes | undefined;
 }
+
+/** Nodes that were started to examine the target, and may still be up. */
+export interface StartedNodes {
+  /** Returns them if a run with these instances and needs can take them over. Otherwise removes them. */
+  offer(instances: readonly Instance[] | undefined, needs: readonly Capability[]): Promise<OfferedNodes | undefined>;
+}
+
+/** `provision` takes the nodes over, and makes the run responsible for their removal. */
+export type OfferedNodes = NonNullable<RunSinks['started']> & { readonly runId: string };
 
 /** A finished run whose nodes may still be up. */
 export interface HeldRun extends FinishedRun {
@@ -97,24 +105,34 @@ export interface MemoryRun {
 }
 
 /** Records, checks and reports a run in a new folder. An error before the verdict is stored and then rethrown. */
-export async function runAndStore(draft: StoredPlan, options: StoreOptions, context: CliContext): Promise<HeldRun> {
+export async function runAndStore(
+  target: Target,
+  draft: StoredPlan,
+  options: StoreOptions,
+  context: CliContext,
+): Promise<HeldRun> {
   const { quietIf, silent = false, verbose, keepIf } = options;
   learnSecretsOfPlan(draft);
-  const parts = partsOf(draft);
+  const parts = partsOf(target, draft);
   // The run reports a broken project itself, and a bundle says that its files were not recorded.
-  const sources = await sourcesOf(draft, context.signal).catch(() => undefined);
-  const setup = defined({ sources, conditions: conditionsOf(draft) });
-  const started = await options.firstCopy?.offer(draft.deployed?.instances, requestedNeeds(draft, parts));
+  const sources = await target.sources(draft, context.signal).catch(() => undefined);
+  const setup = defined({ sources, conditions: target.conditions(draft) });
+  const started = await options.firstCopy?.offer(instancesOf(draft), requestedNeeds(draft, parts));
   const clock = started?.clock ?? realClock();
-  const { folder, plan, run, log, finish, crash } = createRun(draft, options, { id: started?.runId, ...setup });
+  const { revealsSecrets } = target.test;
+  const { folder, plan, run, log, finish, crash } = createRun(draft, options, {
+    id: started?.runId,
+    revealsSecrets,
+    ...setup,
+  });
   const runId = run.id;
-  if (!silent) notice(context, headerText(plan, folder, runId));
-  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0, mayKeepObjects(plan)));
+  if (!silent) notice(context, headerText(target, plan, folder, runId));
+  const tooLong = tooLongText(plan, roomWith(spareIn(folder.dir), 0, target.test.keepsObjects(plan)));
   if (tooLong !== undefined) warn(context, [tooLong]);
 
   const trace: TraceEvent[] = [];
   const leftovers: string[] = [];
-  using disk = new DiskWatch(plan, folder.dir, context.signal);
+  using disk = new DiskWatch(plan, parts, folder.dir, context.signal);
   const logLine = disk.guard((line: string): void => {
     if (line.startsWith(LEFTOVER_MARK)) leftovers.push(line.slice(LEFTOVER_MARK.length));
     log(line);
@@ -122,7 +140,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
   const isVirtual = parts.provider.virtual !== undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && !isVirtual;
   const filter = new EventFilter();
-  const recording = { plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep };
+  const recording = { target, plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep };
 
   let history: History;
   let results: StoredResults;
@@ -135,7 +153,7 @@ export async function runAndStore(draft: StoredPlan, options: StoreOptions, cont
     const durationMs = clock.now() / NS_PER_MS;
     const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
     const limits = limitsFor(statSync(folder.path(FILES.history)).size);
-    const judged = await judgeRun(plan, history, { ...recorded.outcome, runId, durationMs, ...logs }, limits);
+    const judged = await judgeRun(target, plan, history, { ...recorded.outcome, runId, durationMs, ...logs }, limits);
     const wereLogsMasked = hideLogs(folder, context);
     const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(judged), ...(sawSecrets && { sawSecrets }) };
@@ -182,6 +200,7 @@ async function originalHistory(folder: RunFolder, plan: StoredPlan, filter: Even
 
 /** A run that is being recorded into its folder. */
 interface FolderRecording {
+  readonly target: Target;
   readonly plan: StoredPlan;
   readonly folder: RunFolder;
   readonly filter: EventFilter;
@@ -196,7 +215,7 @@ interface FolderRecording {
 
 /** Records the history and the logs. If an interrupt breaks the recording, the operations so far are still checked. */
 function recordInFolder(
-  { plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
+  { target, plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
   otherSinks: Pick<RunSinks, 'runId' | 'trace' | 'started'>,
   context: CliContext,
 ): Promise<Recorded> {
@@ -210,8 +229,8 @@ function recordInFolder(
     };
     const sinks: RunSinks = { ...folderSinks, ...otherSinks, event };
     try {
-      if (mayKeep) return await recordAndKeep(plan, sinks, disk.signal);
-      return { outcome: await record(plan, sinks, disk.signal) };
+      if (mayKeep) return await recordAndKeep(target, plan, sinks, disk.signal);
+      return { outcome: await record(target, plan, sinks, disk.signal) };
     } catch (error) {
       // A logout signals every process, which also ends the namespaces and helpers. The history is still sound.
       if (!context.signal.aborted || !hasOperations) throw error;
@@ -243,10 +262,15 @@ export function storeCrash(draft: StoredPlan, message: string, options: StoreOpt
 interface RunSetup extends Pick<StoredRun, 'sources' | 'conditions'> {
   /** The ID that the run's nodes have, if they are up already. */
   readonly id?: string | undefined;
+  readonly revealsSecrets?: boolean;
 }
 
 /** Creates the folder of a run with its run.json and plan.json. `finish` or `crash` records how the run ended. */
-function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draft), ...setup }: RunSetup = {}) {
+function createRun(
+  draft: StoredPlan,
+  options: StoreOptions,
+  { id = runIdOf(draft), revealsSecrets, ...setup }: RunSetup = {},
+) {
   const { root = 'results', argv, batch, revision, entry, expected } = options;
   const started = wallClock();
   const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started, isLatest: options.isLatest });
@@ -269,7 +293,7 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
     options.onRow?.(row);
   };
   const finish = (results: StoredResults): void => {
-    hideLateSecrets(folder, run, plan);
+    if (revealsSecrets === true) hideLateSecrets(folder, run, plan);
     folder.writeJson(FILES.results, results);
     index(runRow(dir, plan, run, results));
   };
@@ -277,7 +301,7 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
     index(crashedRow(runRow(dir, plan, run, undefined), hide(message)));
     try {
       log(CRASH_MARK + message);
-      hideLateSecrets(folder, run, plan);
+      if (revealsSecrets === true) hideLateSecrets(folder, run, plan);
     } catch {
       // The disk may be full. The caller reports the original error.
     }
@@ -287,11 +311,12 @@ function createRun(draft: StoredPlan, options: StoreOptions, { id = runIdOf(draf
 
 /** Records and checks a run for a search or for shrinking. Throws if the run cannot be completed. */
 export async function runInMemory(
+  target: Target,
   plan: StoredPlan,
   signal: AbortSignal,
   options: { readonly trace?: boolean } = {},
 ): Promise<MemoryRun> {
-  const parts = partsOf(plan);
+  const parts = partsOf(target, plan);
   const clock = realClock();
   const ops: Op[] = [];
   const trace: TraceEvent[] = [];
@@ -310,12 +335,12 @@ export async function runInMemory(
     state: (fingerprint) => states.add(fingerprint),
     ...(options.trace === true ? { trace: (event: TraceEvent) => trace.push(event) } : {}),
   };
-  using disk = hasRealNodes ? new DiskWatch(plan, runDir, signal) : undefined;
+  using disk = hasRealNodes ? new DiskWatch(plan, parts, runDir, signal) : undefined;
   try {
-    const outcome = await record({ ...plan, failFast: false }, sinks, disk?.signal ?? signal);
+    const outcome = await record(target, { ...plan, failFast: false }, sinks, disk?.signal ?? signal);
     disk?.confirm();
     const durationMs = clock.now() / NS_PER_MS;
-    const results = await judgeRun(plan, History.from(ops), {
+    const results = await judgeRun(target, plan, History.from(ops), {
       ...outcome,
       runId: sinks.runId,
       durationMs,

@@ -1,5 +1,6 @@
 import type { BugInfo } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
+import { targetOf } from '../deployed/target.js';
 import { runInMemory } from '../run/run.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { Pool } from './pool.js';
@@ -158,10 +159,11 @@ async function smaller(
   failure: RunSummary,
   { pool, signal, shrinkMs, nowMs }: ScoreOptions,
 ): Promise<MutantScore['shrunk']> {
-  const { ops } = await runInMemory(failure.plan, signal);
+  const target = targetOf(failure.plan);
+  const { ops } = await runInMemory(target, failure.plan, signal);
   const startMs = nowMs();
   const enough = (): boolean => nowMs() - startMs > shrinkMs;
-  const shrunk = await shrinkRun({ plan: failure.plan, ops, failure, signal, enough }, pool);
+  const shrunk = await shrinkRun({ target, plan: failure.plan, ops, failure, signal, enough }, pool);
   return shrunk?.after ?? null;
 }
 
@@ -182,7 +184,8 @@ export async function liveScore(
     let number = 0;
     let hit: Attempt['hit'];
     while (number < runs && hit === undefined && !signal.aborted) {
-      const { results } = await runInMemory(mutant.planOf(seed, number++), signal);
+      const plan = mutant.planOf(seed, number++);
+      const { results } = await runInMemory(targetOf(plan), plan, signal);
       if (results.verdict === 'invalid') hit = failureOf(results);
     }
     attempts.push({ hit, runs: number, ms: nowMs() - startMs });

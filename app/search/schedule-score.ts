@@ -2,6 +2,7 @@ import type { HostReport } from '../../src/control/host-report.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import type { BugInfo } from '../../src/plugin/system.js';
 import { Random } from '../../src/random/random.js';
+import { targetOf } from '../deployed/target.js';
 import { planRun } from '../run/plan/plan.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { Pool } from './pool.js';
@@ -46,7 +47,7 @@ function comparablePlan(
   const capabilities = new Map(host.capabilities);
   for (const name of LEFT_OUT) capabilities.set(name, { ok: false, why: 'schedules are compared without it' });
   const planned = (more: Partial<TestOptions>): StoredPlan =>
-    planRun({ ...options, ...CONDITIONS, ...more }, seed, n, { ...host, capabilities });
+    planRun(targetOf(options), { ...options, ...CONDITIONS, ...more }, seed, n, { ...host, capabilities });
   const plan = planned({});
   const load = Random.fromSeed(plan.seed).fork('load');
   const common = { keys: load.pick([1, 2]), together: load.pick([1, 3]), command: '' };

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../src/random/random.js';
+import { partsOf, planRun } from '../../tests/implied-target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { descendant, search, type SearchedRun, type SearchOptions, type SearchProgress, mutate } from './search.js';
 import type { RunSummary } from './summary.js';
 import { basePlan, valid } from './testing/plans.js';
-import { planRun } from '../run/plan/plan.js';
-import { partsOf } from '../run/plan/target.js';
 import { swarm } from '../run/plan/swarm.js';
 
 const never = new AbortController().signal;

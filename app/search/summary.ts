@@ -1,6 +1,7 @@
 import { messageOf } from '../../src/errors.js';
 import type { Key } from '../../src/history/op.js';
 import { decisiveChecker, decisiveFindings } from '../analysis/results.js';
+import { targetOf } from '../deployed/target.js';
 import { runInMemory, type MemoryRun } from '../run/run.js';
 import { defined } from '../shared/defined.js';
 import { nameOf } from '../shared/finding-names.js';
@@ -50,7 +51,7 @@ export async function summarize(plan: StoredPlan, signal: AbortSignal): Promise<
     return (user + system) / 1000;
   };
   try {
-    const run = await runInMemory(plan, signal);
+    const run = await runInMemory(targetOf(plan), plan, signal);
     signal.throwIfAborted();
     return { ...summaryOf(plan, run), cpuMs: cpuMs() };
   } catch (error) {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Instance } from '../../src/control/deployment.js';
 import { ownershipOf, ownershipSchema, type Ownership } from '../../src/control/ownership.js';
 import { RESOURCES } from '../../src/history/notes.js';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
@@ -360,18 +361,23 @@ export const resultsSchema = z.object({
 });
 
 export type StoredPlan = z.infer<typeof planSchema>;
+/**
+ * A plan as planning, recording and judging see it: without the fields that say where its target comes from. It is the
+ * same object as the stored plan, so functions of the store such as `tiersOf` still answer for every target.
+ */
+export type Plan = Omit<StoredPlan, 'app' | 'tests' | 'client' | 'deployed'>;
 export type StoredRun = z.infer<typeof runSchema>;
 export type StoredResults = z.infer<typeof resultsSchema>;
 export type StoredChecker = z.infer<typeof checkerSchema>;
 export type StoredAnomaly = StoredChecker['anomalies'][number];
 export type StoredFault = StoredResults['faults'][number];
 
-/** Whether a plan tests a system that does not come with faultline. */
-export function isUsersSystem({ deployed, client, plugins = [] }: StoredPlan): boolean {
-  return deployed !== undefined || client !== undefined || plugins.length > 0;
-}
-
 /** Whose the nodes of a run are. */
 export function ownershipIn({ cluster, ownership, deployed }: StoredPlan): Ownership {
   return ownershipOf({ provider: cluster, ownership }, deployed?.deployment);
+}
+
+/** What n1, n2 and so on stand for. Undefined if they have no other names. */
+export function instancesOf({ deployed }: StoredPlan): readonly Instance[] | undefined {
+  return deployed?.instances;
 }

@@ -24,16 +24,31 @@ interface Tiered {
   readonly deployed?: { readonly instances: readonly Instance[] } | undefined;
 }
 
+interface Nodes {
+  readonly tiers?: readonly Tier[] | undefined;
+  readonly instances?: readonly Instance[] | undefined;
+}
+
 /** Returns the tiers of a plan, or undefined if all its nodes do the same job. */
 export function tiersOf({ tiers, deployed }: Tiered): readonly Tier[] | undefined {
-  const all = tiers ?? tiersAmong(deployed?.instances ?? []);
+  return tiersOfNodes({ tiers, instances: deployed?.instances });
+}
+
+/** The same before there is a plan. `tiers` are those that an adapter declares. */
+export function tiersOfNodes({ tiers, instances = [] }: Nodes): readonly Tier[] | undefined {
+  const all = tiers ?? tiersAmong(instances);
   return all.length > 1 ? all : undefined;
 }
 
 /** Returns the names of a plan's nodes that clients connect to, in order. `clientNodes` does so for a cluster. */
 export function clientNodesOf({ nodes, tiers, deployed }: Tiered & { readonly nodes: number }): readonly string[] {
-  const names = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
-  return names.filter((name, i) => getsClients({ instance: deployed?.instances[i], tier: tierOf(name, tiers) }));
+  return clientNodesAmong(nodes, { tiers, instances: deployed?.instances });
+}
+
+/** The same before there is a plan. */
+export function clientNodesAmong(count: number, { tiers, instances }: Nodes): readonly string[] {
+  const names = Array.from({ length: count }, (_, i) => `n${i + 1}`);
+  return names.filter((name, i) => getsClients({ instance: instances?.[i], tier: tierOf(name, tiers) }));
 }
 
 function tiersAmong(instances: readonly Instance[]): readonly Tier[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runInMemory } from '../../app/run/run.js';
 import { calmPlan } from '../../app/search/testing/calm-plan.js';
+import { runInMemory } from '../../tests/implied-target.js';
 
 const planOf = (seed: number): ReturnType<typeof calmPlan> =>
   calmPlan({ system: 'synod', workload: 'consensus', seed }, { core: true });

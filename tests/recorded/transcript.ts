@@ -2,10 +2,10 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runInMemory } from '../../app/run/run.js';
 import { defined } from '../../app/shared/defined.js';
 import type { StoredPlan } from '../../app/store/schema.js';
 import { run } from '../command.js';
+import { runInMemory } from '../implied-target.js';
 import { digest, fieldLines, shortText } from './summary.js';
 
 /** Nothing is wrapped at this width, so a longer path cannot move a line break. */

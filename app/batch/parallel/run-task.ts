@@ -39,7 +39,7 @@ export const storedRunTask: ControllerTask<RunInput, RunMessage, RunResult> = {
   name: 'run',
   // Nothing else would remove the containers of the Docker cluster, or the nodes of a plug-in's.
   cleanUpMs: 120_000,
-  async run({ plan, store, layout, invocation }, send, signal) {
+  async run(target, { plan, store, layout, invocation }, send, signal) {
     // Loaded on demand, so that the controller's other tasks do not wait for it.
     const { runAndStore } = await import('../../run/run.js');
     setInvocation(invocation);
@@ -53,7 +53,7 @@ export const storedRunTask: ControllerTask<RunInput, RunMessage, RunResult> = {
       stdin: Readable.from([]),
     };
     const options: StoreOptions = { ...store, onFolder: (dir) => send({ dir }), onRow: (row) => send({ row }) };
-    const run = await blamingOverload(plan.parallel ?? 1, signal, () => runAndStore(plan, options, context));
+    const run = await blamingOverload(plan.parallel ?? 1, signal, () => runAndStore(target, plan, options, context));
     return { dir: run.folder.dir, plan: run.plan, results: run.results, lacksDisk: lacksDisk(context) };
   },
 };

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { targetOf } from '../../../tests/implied-target.js';
 import { chunksOf, type Chunk, type ChunkResult } from '../../search/chunks.js';
 import { NO_FIGURES } from '../../search/summary.js';
 import { isSearchItem, itemsOf } from '../batch-item.js';
@@ -45,7 +46,9 @@ function collect(
 ) {
   const stored = new Map(answers.map(([chunk, answer]) => [jobId(chunk), answer]));
   const options = { cluster: 'sim', runs: 600 } as TestOptions;
-  const item = itemsOf({ name: 'a', options, seeds: [0], expected: 'valid' }).find(isSearchItem)!;
+  const item = itemsOf({ name: 'a', target: targetOf(options), options, seeds: [0], expected: 'valid' }).find(
+    isSearchItem,
+  )!;
   const counted: number[] = [];
   const ignore = (): void => undefined;
   const onResult = ({ chunk }: ChunkResult): void => void counted.push(chunk);

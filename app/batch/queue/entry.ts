@@ -1,9 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { relative, sep } from 'node:path';
+import { DEPLOYMENT_KEYS } from '../../../src/options/deployment-options.js';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { targetOf } from '../../run/plan/target.js';
+import { targetOf } from '../../deployed/target.js';
 import { defined } from '../../shared/defined.js';
 import { isSearch, isSearchItem, itemsOf } from '../batch-item.js';
 import { earlierNames } from '../suite/combinations.js';
@@ -39,16 +40,17 @@ export async function loadEntries(file: string, configFile: string | undefined) 
     // The campaign may know a combination of a matrix by the name that it had in earlier runs.
     const draft = drafts[names.indexOf(entry)] ?? drafts[names.map(earlierNames(names, [entry])).indexOf(entry)];
     if (draft === undefined) return undefined;
-    const promise = usesPromise(draft) ? draft.options.promise : undefined;
-    return { ...draft.options, promise, runs, keepGoing, failFast };
+    return { ...draft.options, runs, keepGoing, failFast };
   };
 }
 
 /** Plans a search. Returns undefined for an entry that is not simulated, whose hosts are never looked at. */
-export async function planSearch(name: string, options: TestOptions, signal: AbortSignal) {
-  if (!isSearch(options) || (options.compose ?? options.attach ?? options.kube ?? options.at) !== undefined)
-    return undefined;
-  const { provider, system } = targetOf(options);
+export async function planSearch(name: string, written: TestOptions, signal: AbortSignal) {
+  const namesDeployment = DEPLOYMENT_KEYS.some((key) => written[key] !== undefined);
+  if (!isSearch(written) || namesDeployment) return undefined;
+  const target = targetOf(written);
+  const { provider, system } = target;
+  const options = usesPromise(target, written) ? written : { ...written, promise: undefined };
   const host = await provider.examine({ nodeCount: nodeCountOf(options, system.nodes), signal });
-  return itemsOf({ name, entry: name, options, seeds: [0], expected: 'valid', host }).find(isSearchItem);
+  return itemsOf({ name, entry: name, target, options, seeds: [0], expected: 'valid', host }).find(isSearchItem);
 }

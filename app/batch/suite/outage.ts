@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { DEPLOYMENT_KEYS } from '../../../src/options/deployment-options.js';
-import { useApplication } from '../../deployed/applications.js';
-import { useClient } from '../../deployed/clients.js';
 import { requireConsent } from '../../deployed/consent.js';
+import { loadUserCode } from '../../open/open-target.js';
 import { planFields, runCommand, withDefaults } from '../../run/plan/from-options.js';
 import { refuseUnknownNames } from '../../run/plan/plan.js';
+import type { Target } from '../../run/target/target.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { runName, type BatchItem } from '../batch-item.js';
 import type { Draft } from './draft.js';
@@ -18,8 +18,7 @@ import type { Draft } from './draft.js';
 export async function isSoundDeployment({ options }: Draft, flags: Readonly<Record<string, unknown>> = {}) {
   if (DEPLOYMENT_KEYS.every((key) => options[key] === undefined)) return false;
   try {
-    await useClient(options.client);
-    await useApplication(options);
+    await loadUserCode(options);
     refuseUnknownNames(options);
     requireConsent(options, { name: '', instances: [], lines: [] }, flags);
   } catch {
@@ -29,7 +28,11 @@ export async function isSoundDeployment({ options }: Draft, flags: Readonly<Reco
 }
 
 /** The items of an entry whose deployment failed with this error. Shards that could start it have the same list. */
-export function outageItems({ name, entry, options, seeds }: Draft, error: unknown): readonly BatchItem[] {
+export function outageItems(
+  { name, entry, options, seeds }: Draft,
+  error: unknown,
+  target?: Target,
+): readonly BatchItem[] {
   const all = seeds.flatMap((seed) => Array.from({ length: options.runs ?? 1 }, (_, run) => (seed + run) % 2 ** 32));
   return all.map((seed, index) => ({
     name: runName(name, index, all.length),
@@ -38,12 +41,12 @@ export function outageItems({ name, entry, options, seeds }: Draft, error: unkno
     expected: entry.expect ?? 'valid',
     continues: false,
     outage: { error },
-    planned: () => unstartedPlan({ ...options, seed }),
+    planned: () => unstartedPlan({ ...options, seed }, target),
   }));
 }
 
 /** Fills in the fields that every reader of plan.json requires. */
-function unstartedPlan(options: Draft['options']): StoredPlan {
+function unstartedPlan(options: Draft['options'], target: Target | undefined): StoredPlan {
   const cluster = DEPLOYMENT_KEYS.find((key) => options[key] !== undefined);
   const system = options.deployed?.database?.name ?? [cluster && options[cluster]].flat().join();
   return {
@@ -54,6 +57,6 @@ function unstartedPlan(options: Draft['options']): StoredPlan {
     workload: '',
     nemeses: [],
     concurrency: 1,
-    command: runCommand(options),
+    command: runCommand(options, target?.impliedOptions),
   };
 }

@@ -1,6 +1,9 @@
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { EXIT, FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
+import type { Resolved } from '../../deployed/resolve.js';
+import type { Target } from '../../run/target/target.js';
+import { defined } from '../../shared/defined.js';
 import { isNamed } from '../../shared/finding-names.js';
 import { indexRows } from '../../store/run-index.js';
 import { earlierNames } from './combinations.js';
@@ -10,14 +13,10 @@ import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
 import { isSimulated } from '../parallel/isolation.js';
 import { isSoundDeployment, outageItems } from './outage.js';
 import { planRun } from '../../run/plan/plan.js';
-import { targetOf } from '../../run/plan/target.js';
 import { workloadsOf } from '../../run/plan/workloads.js';
 import { askedPromise } from '../../registry/promised.js';
 import { draftsOf, mistakeOf, type Draft, type SuiteSources } from './draft.js';
-import { applicationOf } from '../../deployed/applications.js';
 import { andList } from '../../shared/text.js';
-import { systems } from '../../registry/built-ins.js';
-import { impliedSystem } from '../../registry/implied-system.js';
 
 /** A suite whose runs have all been planned. */
 export interface PlannedSuite {
@@ -25,27 +24,41 @@ export interface PlannedSuite {
   readonly items: readonly BatchItem[];
 }
 
-/** An entry on its way to a plan. In the end it has either a host or an outage. */
-interface Entry {
+/** An entry on its way to a plan. */
+type Entry = OpenEntry | FailedEntry;
+
+interface OpenEntry {
   readonly draft: Draft;
+  readonly target: Target;
+  /** Set once it has been examined. */
   readonly host?: HostReport;
-  /** Its deployment failed to start or to answer. */
-  readonly outage?: { readonly error: unknown };
 }
+
+/** An entry whose deployment failed to start or to answer. */
+interface FailedEntry {
+  readonly draft: Draft;
+  readonly target?: Target;
+  readonly outage: { readonly error: unknown };
+}
+
+const isOpen = (entry: Entry): entry is OpenEntry => !('outage' in entry);
+
+type Examine = (target: Target, options: TestOptions) => Promise<HostReport>;
+type Resolve = (options: TestOptions) => Promise<Resolved<TestOptions>>;
 
 /** Whether an error is the fault of the entry's deployment, so that the other entries should still run. */
 type OutageTest = (draft: Draft, error: unknown) => Promise<boolean>;
 
 /**
  * Reads a suite file and plans all its runs. `examine` returns the capabilities of the nodes' host, and
- * `resolve` looks at deployments and client files. Throws a FaultlineError (usage) that lists all mistakes. While
+ * `resolve` opens the target of an entry. Throws a FaultlineError (usage) that lists all mistakes. While
  * `goesOn` is true, a deployment that fails is no error: its runs become items that record the failure.
  */
 export async function planSuite(
   file: string,
   sources: SuiteSources,
-  examine: (options: TestOptions) => Promise<HostReport>,
-  resolve = async (options: TestOptions) => options,
+  examine: Examine,
+  resolve: Resolve,
   goesOn = () => false,
 ): Promise<PlannedSuite> {
   // Its YAML parser would slow the start of every run.
@@ -61,18 +74,18 @@ export async function planSuite(
 
   const { entries, mistakes } = await resolveTargets(withEarlierNames(written), resolve, isOutage);
   const resolved = withPromisesWhereKnown(entries);
-  const reachable = resolved.filter(({ outage }) => outage === undefined).map(({ draft }) => draft);
-  const unreachable = resolved.filter(({ outage }) => outage !== undefined).map(({ draft }) => draft);
+  const reachable = resolved.filter(isOpen);
+  const unreachable = resolved.filter((entry) => !isOpen(entry)).map(({ draft }) => draft);
   refuse(file, [
     ...read.flatMap((entry) => entry.mistakes),
     ...mistakes,
     ...twins(resolved.map(({ draft }) => draft)),
-    ...reachable.flatMap((draft) => [...planMistakes(draft), ...senseless(draft)]),
+    ...reachable.flatMap((entry) => [...planMistakes(entry), ...senseless(entry)]),
     ...unreachable.flatMap((draft) => [...badSeeds(draft), ...searchOptions(draft)]),
   ]);
 
   const examined = await examineHosts(resolved, examine, isOutage);
-  const hostMistakes = examined.flatMap(({ draft, host }) => (host === undefined ? [] : planMistakes(draft, host)));
+  const hostMistakes = examined.filter(isOpen).flatMap(planMistakes);
   refuse(file, hostMistakes);
   return { name: suite.name, items: examined.flatMap(itemsOfEntry) };
 }
@@ -88,14 +101,15 @@ function refuseTooManyRuns(drafts: readonly Draft[]): void {
 /** Looks at each entry's deployment and client file. An entry with a mistake is left out. */
 async function resolveTargets(
   drafts: readonly Draft[],
-  resolve: (options: TestOptions) => Promise<TestOptions>,
+  resolve: Resolve,
   isOutage: OutageTest,
 ): Promise<{ readonly entries: readonly Entry[]; readonly mistakes: readonly Mistake[] }> {
   const entries: Entry[] = [];
   const mistakes: Mistake[] = [];
   for (const draft of drafts) {
     try {
-      entries.push({ draft: { ...draft, options: await resolve(draft.options) } });
+      const { target, options } = await resolve(draft.options);
+      entries.push({ draft: { ...draft, options }, target });
     } catch (error) {
       if (await isOutage(draft, error)) {
         entries.push({ draft, outage: { error } });
@@ -112,52 +126,56 @@ async function resolveTargets(
 
 /** A promise that is set once for several entries applies to those that know it, and is dropped from the others. */
 function withPromisesWhereKnown(entries: readonly Entry[]): readonly Entry[] {
-  const users = new Set(entries.filter(({ draft, outage }) => outage === undefined && usesPromise(draft)));
+  const users = new Set(entries.filter((entry) => isOpen(entry) && usesPromise(entry.target, entry.draft.options)));
   const usedOrigins = new Set([...users].map(({ draft }) => promiseOrigin(draft)));
   return entries.map((entry) => {
-    const { draft, outage } = entry;
-    const isForOthers = outage === undefined && !users.has(entry) && usedOrigins.has(promiseOrigin(draft));
-    return isForOthers ? { draft: { ...draft, options: { ...draft.options, promise: undefined } } } : entry;
+    const { draft } = entry;
+    const isForOthers = isOpen(entry) && !users.has(entry) && usedOrigins.has(promiseOrigin(draft));
+    return isForOthers ? { ...entry, draft: { ...draft, options: { ...draft.options, promise: undefined } } } : entry;
   });
 }
 
 async function examineHosts(
   entries: readonly Entry[],
-  examine: (options: TestOptions) => Promise<HostReport>,
+  examine: Examine,
   isOutage: OutageTest,
 ): Promise<readonly Entry[]> {
   const examined: Entry[] = [];
   for (const entry of entries) {
-    const { draft, outage } = entry;
+    const { draft } = entry;
     try {
-      examined.push(outage === undefined ? { draft, host: await examine(draft.options) } : entry);
+      examined.push(isOpen(entry) ? { ...entry, host: await examine(entry.target, draft.options) } : entry);
     } catch (error) {
       if (!(await isOutage(draft, error))) refuseHost(draft, error);
-      examined.push({ draft, outage: { error } });
+      examined.push({ ...entry, outage: { error } });
     }
   }
   return examined;
 }
 
-function itemsOfEntry({ draft, host, outage }: Entry): readonly BatchItem[] {
-  if (host === undefined) return outageItems(draft, outage?.error);
+function itemsOfEntry(examined: Entry): readonly BatchItem[] {
+  if (!isOpen(examined)) return outageItems(examined.draft, examined.outage.error, examined.target);
+  const { draft, target, host } = examined;
   const { name, options, seeds, entry } = draft;
   return itemsOf({
     name,
     entry: name,
+    target,
     options,
     seeds,
     expected: entry.expect ?? 'valid',
     finding: entry.finding,
-    host,
+    ...defined({ host }),
     hasFixedSeeds: Array.isArray(entry.seeds) || options.seed !== undefined,
   });
 }
 
 /** Whether a workload of the entry knows its promise. An entry with other mistakes is reported later. */
-export function usesPromise({ options }: Draft): boolean {
+export function usesPromise(target: Target, options: TestOptions): boolean {
   try {
-    return options.promise !== undefined && workloadsOf(options).some((name) => askedPromise(options.promise, name));
+    return (
+      options.promise !== undefined && workloadsOf(target, options).some((name) => askedPromise(options.promise, name))
+    );
   } catch {
     return false;
   }
@@ -200,11 +218,12 @@ function refuseHost({ whence, at }: Draft, error: unknown): never {
 }
 
 /** Reports each unknown name, then checks the rest of the entry without it. */
-function planMistakes({ options, seeds, whence, at }: Draft, host?: HostReport): readonly Mistake[] {
+function planMistakes({ draft, target, host }: OpenEntry): readonly Mistake[] {
+  const { options, seeds, whence, at } = draft;
   const found: Mistake[] = [];
   for (let rest = options; ;) {
     try {
-      planRun(rest, seeds[0] ?? 0, 0, host);
+      planRun(target, rest, seeds[0] ?? 0, 0, host);
       return found;
     } catch (error) {
       const { message, hint } = mistakeOf(error);
@@ -237,9 +256,9 @@ function twins(drafts: readonly Draft[]): readonly Mistake[] {
 const SEARCH_OPTIONS = ['jobs', 'keepGoing', 'shrinkLimit', 'budget'] as const;
 
 /** Finds settings that are well-formed but cannot be intended. */
-function senseless(draft: Draft): readonly Mistake[] {
-  const outsideSearch = isSearch(draft.options) ? [] : [...searchOptions(draft), ...neverTheirTurn(draft)];
-  return [...badSeeds(draft), ...badFinding(draft), ...badParallel(draft), ...outsideSearch];
+function senseless({ draft, target }: OpenEntry): readonly Mistake[] {
+  const outsideSearch = isSearch(draft.options) ? [] : [...searchOptions(draft), ...neverTheirTurn(draft, target)];
+  return [...badSeeds(draft), ...badFinding(draft, target), ...badParallel(draft), ...outsideSearch];
 }
 
 function badParallel({ entry, options, overridden, at }: Draft): readonly Mistake[] {
@@ -248,18 +267,15 @@ function badParallel({ entry, options, overridden, at }: Draft): readonly Mistak
   return [{ message: `${at('parallel')}: applies only to real nodes`, hint }];
 }
 
-function badFinding({ entry, options, at }: Draft): readonly Mistake[] {
+function badFinding({ entry, options, at }: Draft, { test }: Target): readonly Mistake[] {
   const mistake = (what: string, hint: string): readonly Mistake[] => [{ message: `${at('finding')}: ${what}`, hint }];
   if (entry.finding === undefined) return [];
   if (entry.expect !== 'invalid') return mistake('needs expect: invalid', 'Add that, or remove this key.');
-  const tests = applicationOf(options)?.file.tests;
-  if (tests?.some(({ name }) => isNamed({ kind: name }, entry.finding ?? '')) === false)
+  const { findings } = test;
+  if (findings?.some((kind) => isNamed({ kind }, entry.finding ?? '')) === false)
     return mistake(
       `the entry has no test "${entry.finding}"`,
-      `Name the test that must fail. Its tests are ${andList(
-        tests.map(({ name }) => name),
-        10,
-      )}.`,
+      `Name the test that must fail. Its tests are ${andList(findings, 10)}.`,
     );
   if (isSearch(options)) return mistake('does not apply to a search', 'List seeds that find it, or remove this key.');
   const takeTurns = [options.workload, options.schedule].some(
@@ -289,11 +305,9 @@ function searchOptions({ entry, overridden, at }: Draft): readonly Mistake[] {
 }
 
 /** Workloads rotate across the runs, so too few runs would silently skip some of them. */
-function neverTheirTurn({ options, seeds, at, whence }: Draft): readonly Mistake[] {
+function neverTheirTurn({ options, seeds, at, whence }: Draft, { system }: Target): readonly Mistake[] {
   const names = options.workload ?? [];
-  const isRegistered = (options.deployed ?? options.client) === undefined;
-  const system = isRegistered ? systems[options.system ?? impliedSystem()] : targetOf(options).system;
-  const workloads = names.join() === 'all' ? (system?.workloads.length ?? 1) : names.length;
+  const workloads = names.join() === 'all' ? system.workloads.length : names.length;
   const runs = seeds.length * (options.runs ?? 1);
   if (workloads <= runs) return [];
   return [

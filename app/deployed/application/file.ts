@@ -10,6 +10,9 @@ import { membersOf, type Exports } from '../client-file/members.js';
 import { mistake, show } from '../client-file/mistake.js';
 import { COMMAND_EXAMPLES, commandsOf, type Commands } from './commands.js';
 
+/** The test that `faultline init app` drafts. Its paths are made up, so no run starts while it has this name. */
+export const DRAFT_TEST = 'RENAME_ME';
+
 /** The operations of a round beside its actions. */
 export const SETUP = 'setup';
 export const READ = 'read';

@@ -1,38 +1,33 @@
-/** Makes a system and a workload of the test file for `--app`. */
+/** Makes a system and a test of the test file for `--app`. */
 import { readFile } from 'node:fs/promises';
-import type { Deployment } from '../../../src/control/deployment.js';
 import { isUsageError } from '../../../src/errors.js';
+import { usageError } from '../../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../../src/plugin/known-database.js';
 import type { Run } from '../../../src/plugin/system.js';
-import type { Workload } from '../../../src/plugin/workload.js';
 import { knownSecrets } from '../../../src/secrets/known.js';
+import type { TargetTest } from '../../run/target/target.js';
 import { defined } from '../../shared/defined.js';
 import { APP_WORKLOAD } from '../../store/app-tests.js';
 import { importUserFile } from '../client-file/import-file.js';
 import { membersOf } from '../client-file/members.js';
 import { mistake } from '../client-file/mistake.js';
+import type { UserCode } from '../user-code.js';
 import { addressedIn } from './addressed.js';
 import { Session } from './client.js';
-import { refuseUnusedFunctions, type Commands } from './commands.js';
-import { isCompared, readAppFile, type AppFile } from './file.js';
+import { refuseUnusedFunctions } from './commands.js';
+import { DRAFT_TEST, readAppFile, type AppFile } from './file.js';
+import { applicationTest } from './test.js';
 import { aroundTrial } from './trial/started.js';
 import { tryTests } from './trial/trial.js';
 import { workloadOf } from './play/workload.js';
 
 const NOT_FOR_APPLICATIONS = 'an application does not get it unless --nemesis names it';
 
-export interface Application {
+/** A loaded test file. */
+export interface Application extends UserCode {
   readonly file: AppFile;
-  /** What the file says about the services. */
-  readonly choice: Deployment;
-  /** The part of `choice` that a plan does not store. A replay takes it from the file. */
-  readonly commands: Commands & Pick<Deployment, 'startEnv' | 'startMs' | 'mayReach' | 'needsPrivileges'>;
-  /** Whether a test is compared with its serial orders, which keeps many of its rounds as objects. */
-  readonly keepsRounds: boolean;
   readonly system: DeployedSystem;
-  readonly workload: Workload;
-  /** Resolves if the tests pass their trial at the nodes with clients. */
-  readonly tryOut: (run: Run, copyId: string, signal: AbortSignal) => Promise<void>;
+  readonly test: TargetTest;
 }
 
 /** Throws a usage error that says what to change. `chosen` are the names in `--tests`. */
@@ -40,6 +35,7 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
   const module = await inFile(path, () => importUserFile(path, 'test file'));
   const file = await inFile(path, async () => readAppFile(path, module, chosen));
   await inFile(path, async () => refuseUnusedFunctions(membersOf(module), await readFile(path, 'utf8')));
+  refuseDraft(file);
   const { prepare, command, startEnv, startMs, mayReach, needsPrivileges } = file;
   const commands = defined({ prepare, command, startEnv, startMs, mayReach, needsPrivileges });
   knownSecrets().addNames(file.tests.flatMap(({ name, actions }) => [name, ...Object.keys(actions)]));
@@ -47,18 +43,33 @@ export async function loadApplication(path: string, chosen: readonly string[] | 
   const addressed = addressedIn(file);
   const sessionOf = sessionsOf(file);
   return {
+    path,
     file,
     commands,
+    onlyInCopy: file.onlyInCopy === true,
+    traits: {},
+    warnings: [],
+    impliedOptions: ['workload'],
     choice: {
       isApplication: true,
       ...commands,
       ...defined({ service, port, neverKill, alsoKill, leaveOut, alsoStart, internet, outside, addressed }),
     },
-    keepsRounds: file.tests.some(isCompared),
     system: systemOf(file, sessionOf),
-    workload: workloadOf(file, (run) => sessionOf(run).survey),
+    test: applicationTest(
+      file,
+      workloadOf(file, (run) => sessionOf(run).survey),
+    ),
     tryOut: (run, _copyId, signal) => inFile(path, () => tryTests(new Session(file, run), signal)),
   };
+}
+
+function refuseDraft({ path, tests }: AppFile): void {
+  if (!tests.some(({ name }) => name === DRAFT_TEST)) return;
+  throw usageError(
+    `${path} still has the example test ${DRAFT_TEST}`,
+    'Put the paths of your application and a rule into that test, and name it after what it checks.',
+  );
 }
 
 /** Returns a function that gives each run its own session. */

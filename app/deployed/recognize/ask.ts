@@ -15,7 +15,7 @@ import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { andList, orList } from '../../shared/text.js';
 import type { StoredDeployed } from '../../store/deployed.js';
 import { speaksTls } from '../addresses.js';
-import { TO_TEST_APPLICATION } from '../applications.js';
+import { TO_TEST_APPLICATION } from '../user-code.js';
 import { keepTrying, refuseExited, waitFor, whileForming } from './complete.js';
 import { confirmFront } from './fronts.js';
 import { identify, isServing, speaksHttp } from './handshakes.js';

@@ -1,24 +1,17 @@
 import type { Capability } from '../../../src/control/capability.js';
 import type { Instance } from '../../../src/control/deployment.js';
-import type { ClusterProvider } from '../../../src/control/provider.js';
 import { messageOf } from '../../../src/errors.js';
-import type { Clock } from '../../../src/time/clock.js';
+import type { OfferedNodes, StartedNodes } from '../../run/run.js';
 import { notice, type CliContext } from '../../shared/context.js';
 import { showWaits } from '../../shared/waiting.js';
 import type { EarlyStart } from './early-start.js';
-
-/** A copy that a run may take. `provision` does that, and makes the run responsible for its removal. */
-export interface OfferedCopy extends Pick<ClusterProvider, 'provision'> {
-  readonly runId: string;
-  readonly clock: Clock;
-}
 
 /**
  * Keeps the copy of a compose project that has shown its settings or its tiers, so that the command's first run need
  * not start another. It never runs beside another copy or run: whichever comes next takes it or removes it, as does
  * disposal.
  */
-export class FirstCopy implements AsyncDisposable {
+export class FirstCopy implements StartedNodes, AsyncDisposable {
   readonly #context: CliContext;
   #kept: { readonly start: EarlyStart; readonly instances: readonly Instance[] } | undefined;
   #hasKept = false;
@@ -42,7 +35,7 @@ export class FirstCopy implements AsyncDisposable {
   async offer(
     instances: readonly Instance[] | undefined,
     needs: readonly Capability[],
-  ): Promise<OfferedCopy | undefined> {
+  ): Promise<OfferedNodes | undefined> {
     if (this.#kept !== undefined && this.#kept.instances === instances) {
       const { start } = this.#kept;
       const obstacle = start.obstacleTo(needs);
@@ -70,7 +63,7 @@ export class FirstCopy implements AsyncDisposable {
     return this.remove();
   }
 
-  #offered(start: EarlyStart): OfferedCopy {
+  #offered(start: EarlyStart): OfferedNodes {
     return {
       runId: start.runId,
       clock: start.clock,

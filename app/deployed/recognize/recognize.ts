@@ -21,7 +21,7 @@ import { fileAttempt, type FileOnTrial } from './try-file.js';
 import { resolveHosts } from '../resolve-hosts.js';
 import { unlessBreached } from '../../shared/breach.js';
 
-export interface Target {
+export interface Candidate {
   readonly provider: ClusterProvider;
   readonly deployment: Deployment;
   readonly layout: Layout;
@@ -43,7 +43,7 @@ interface Question<T> {
 
 /** Finds out which known database the nodes run, and reads its settings. `named` is the one that `--client` names. */
 export function recognize(
-  target: Target,
+  target: Candidate,
   named: KnownDatabase | undefined,
   purpose: Purpose,
   context: CliContext,
@@ -57,7 +57,7 @@ export function recognize(
 
 /** Tries a client file at the tiers of a copy. Throws WrongGuess unless the guessed tiers are right. */
 export function tryFileAtTiers(
-  target: Target,
+  target: Candidate,
   guess: Guess,
   file: FileOnTrial,
   purpose: Purpose,
@@ -75,7 +75,7 @@ export function tryFileAtTiers(
 
 /** Provisions the nodes without faults for a question. A copy is then kept for the first run, or removed. */
 export async function startAndAsk<T>(
-  target: Target,
+  target: Candidate,
   question: Question<T>,
   purpose: Purpose,
   context: CliContext,
@@ -116,7 +116,7 @@ export async function startAndAsk<T>(
 
 /** Makes room for a new copy. Returns what it must be prepared for, if it `isKept` for the first run. */
 async function prepareCopy(
-  target: Target,
+  target: Candidate,
   { goal, expected }: Question<unknown>,
   { options, firstCopy }: Purpose,
   isKept: boolean,
@@ -130,7 +130,7 @@ async function prepareCopy(
 }
 
 /** Builds the helper image if it is missing. The provider remembers its probes for the planning. */
-function examine({ provider, deployment, layout }: Target, options: FaultOptions, context: CliContext) {
+function examine({ provider, deployment, layout }: Candidate, options: FaultOptions, context: CliContext) {
   const nodeCount = layout.instances.length;
   return provider.examine({
     nodeCount,

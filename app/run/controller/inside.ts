@@ -1,20 +1,21 @@
 import { EXIT } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
-import { useClient } from '../../deployed/clients.js';
 import { usePlugins } from '../../registry/registered.js';
 import { filterWrites } from '../../shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../../shared/listeners.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
 import { outliveTerminal } from '../../shared/terminal.js';
 import { learnSecretsOfPlan } from '../../store/plan-secrets.js';
+import type { StoredPlan } from '../../store/schema.js';
+import type { Target } from '../target/target.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
 
 /** The longest time that a message is buffered. Waking the command for every event would slow the clients down. */
 const BATCH_MS = 10;
 
 /** Runs the task that the command outside asks for, sends back its messages and its result, and exits. */
-export function serveTasks(tasks: readonly ControllerTask[]): void {
+export function serveTasks(tasks: readonly ControllerTask[], openTarget: (plan: StoredPlan) => Promise<Target>): void {
   allowListenersForAllNodes();
   for (const stream of [process.stdout, process.stderr]) filterWrites(stream);
   const abort = new AbortController();
@@ -29,11 +30,11 @@ export function serveTasks(tasks: readonly ControllerTask[]): void {
     try {
       learnSecretsOfPlan(order.input.plan);
       await usePlugins(order.plugins);
-      await useClient(order.input.plan.client);
+      const target = await openTarget(order.input.plan);
       const task = tasks.find(({ name }) => name === order.task);
       if (task === undefined) throw new Error(`the controller has no task "${order.task}"`);
       cleanUpMs = task.cleanUpMs;
-      const result = await task.run(order.input, (value) => send({ type: 'message', value }), abort.signal);
+      const result = await task.run(target, order.input, (value) => send({ type: 'message', value }), abort.signal);
       send({ type: 'result', value: result });
     } catch (error) {
       send({ type: 'error', value: packError(error) });

@@ -7,7 +7,7 @@ import { FaultlineError } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
-import { targetOf } from '../plan/target.js';
+import type { Target } from '../target/target.js';
 import {
   packError,
   unpackError,
@@ -28,13 +28,14 @@ const EXIT_MS = 3000;
  * Settles once the controller and all its nodes are gone. An exception in `receive` ends the task and is rethrown.
  */
 export async function runTask<Input extends TaskInput, Message, Result>(
+  target: Target,
   task: ControllerTask<Input, Message, Result>,
   input: Input,
   receive: (message: Message) => void,
   signal: AbortSignal,
 ): Promise<Result> {
-  const launch = launchOf(input);
-  if (launch === undefined) return task.run(input, receive, signal);
+  const launch = launchOf(target, input);
+  if (launch === undefined) return task.run(target, input, receive, signal);
   return runInController(launch, task, input, receive, signal);
 }
 
@@ -103,8 +104,8 @@ export function controllerCommand(): Launch['argv'] {
   return [process.execPath, ...process.execArgv, join(packageFolder(), 'dist/bundle/controller.js')];
 }
 
-function launchOf({ plan }: TaskInput): Launch | undefined {
-  const { namespaces } = targetOf(plan).provider;
+function launchOf({ provider }: Target, { plan }: TaskInput): Launch | undefined {
+  const { namespaces } = provider;
   if (plan.links !== 'packets' || namespaces === undefined) return undefined;
   return namespaces.enclose(controllerCommand());
 }

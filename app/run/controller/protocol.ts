@@ -1,6 +1,7 @@
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { hideInRecord } from '../../../src/secrets/hide.js';
 import type { StoredPlan } from '../../store/schema.js';
+import type { Target } from '../target/target.js';
 
 /*
  * Clients must share a network with the nodes, and a running process cannot move into new namespaces. So for a plan
@@ -13,13 +14,16 @@ export interface TaskInput {
   readonly plan: StoredPlan;
 }
 
-/** Work that needs the nodes. Its input, messages and result must be JSON data. */
+/**
+ * Work that needs the nodes. Its input, messages and result must be JSON data. Functions cannot cross
+ * processes, so a controller opens the target again from the plan.
+ */
 export interface ControllerTask<Input extends TaskInput = TaskInput, Message = unknown, Result = unknown> {
   /** The name under which app/cli/controller-program.ts finds the task. */
   readonly name: string;
   /** If the command is killed, the task is interrupted and gets this long to end. By default, it ends at once. */
   readonly cleanUpMs?: number;
-  run(input: Input, send: (message: Message) => void, signal: AbortSignal): Promise<Result>;
+  run(target: Target, input: Input, send: (message: Message) => void, signal: AbortSignal): Promise<Result>;
 }
 
 export type ToController =

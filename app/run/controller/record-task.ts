@@ -9,14 +9,14 @@ import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { lagCheckers } from '../judge/lag-advice.js';
 import { termCheckers } from '../judge/term-findings.js';
-import { partsOf } from '../plan/target.js';
+import { partsOf } from '../plan/parts.js';
 import { isBuiltInWorkload } from '../../registry/built-ins.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import type { EventLog } from '../record/event-log.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
-import { mayKeepObjects } from '../read-run.js';
 import { RoomWatch } from '../record/room-watch.js';
+import type { Target } from '../target/target.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
 
@@ -34,7 +34,7 @@ type Message =
 
 export const recordTask: ControllerTask<Input, Message, RunOutcome> = {
   name: 'record',
-  run({ plan, keeps, ...place }, send, signal) {
+  run(target, { plan, keeps, ...place }, send, signal) {
     const sinks: RecordSinks = {
       ...place,
       event: (event) => send({ event }),
@@ -44,13 +44,13 @@ export const recordTask: ControllerTask<Input, Message, RunOutcome> = {
       state: (state) => send({ state }),
       ...(keeps ? { kept: (kept) => send({ kept }) } : {}),
     };
-    return recordHere(plan, sinks, signal);
+    return recordHere(target, plan, sinks, signal);
   },
 };
 
 /** Records a run, inside its own namespaces if the plan asks for them. See `recordRun`. */
-export function record(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
-  if (plan.links !== 'packets') return recordHere(plan, sinks, signal);
+export function record(target: Target, plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
+  if (plan.links !== 'packets') return recordHere(target, plan, sinks, signal);
   const receive = (message: Message): void => {
     if ('event' in message) sinks.event?.(message.event);
     else if ('phase' in message) sinks.phase?.(message.phase, message.limitMs);
@@ -60,22 +60,31 @@ export function record(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal
     else sinks.state?.(message.state);
   };
   const { runId, runDir, kept } = sinks;
-  return runTask(recordTask, { plan, runId, runDir, keeps: kept !== undefined }, receive, signal);
+  return runTask(target, recordTask, { plan, runId, runDir, keeps: kept !== undefined }, receive, signal);
 }
 
-async function recordHere(plan: StoredPlan, sinks: RecordSinks, signal: AbortSignal): Promise<RunOutcome> {
-  const parts = checkedParts(plan);
-  const isChecked = plan.stopsEarly === true && safetyCheckers(plan).some(takesPartialHistories);
+async function recordHere(
+  target: Target,
+  plan: StoredPlan,
+  sinks: RecordSinks,
+  signal: AbortSignal,
+): Promise<RunOutcome> {
+  const parts = checkedParts(target, plan);
+  const isChecked = plan.stopsEarly === true && safetyCheckers(target, plan).some(takesPartialHistories);
   await using interim = isChecked ? new InterimThread(plan) : undefined;
-  const suspectedLag = suspectedLagOf(plan, interim);
+  const suspectedLag = suspectedLagOf(target, plan, interim);
   const isStored = existsSync(join(sinks.runDir, FILES.history));
-  const room = isStored ? new RoomWatch(sinks.runDir, mayKeepObjects(plan)) : undefined;
+  const room = isStored ? new RoomWatch(sinks.runDir, target.test.keepsObjects(plan)) : undefined;
   return await recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal);
 }
 
 /** A simulation keeps the history of its seed, and --fail-fast does not wait. */
-function suspectedLagOf(plan: StoredPlan, interim: InterimThread | undefined): SuspectedLag | undefined {
-  const checkers = lagCheckers(plan);
+function suspectedLagOf(
+  { traits }: Target,
+  plan: StoredPlan,
+  interim: InterimThread | undefined,
+): SuspectedLag | undefined {
+  const checkers = lagCheckers(plan, traits);
   if (checkers.length === 0 || plan.world !== undefined || plan.failFast === true) return undefined;
   const check = (log: EventLog) => interim?.check(true) ?? checkOnThread(plan, log);
   // The final check reports whatever keeps this one from working.
@@ -91,9 +100,9 @@ async function checkOnThread(plan: StoredPlan, log: EventLog): Promise<InterimVi
 }
 
 /** The parts of a plan, with what its checkers do while it runs. */
-export function checkedParts(plan: StoredPlan): RunParts {
-  const parts = partsOf(plan);
-  const checkers = [...promisedCheckers(parts.workload, plan.promise), ...termCheckers(plan)];
+export function checkedParts(target: Target, plan: StoredPlan): RunParts {
+  const parts = partsOf(target, plan);
+  const checkers = [...promisedCheckers(parts.workload, plan.promise), ...termCheckers(plan, target.traits)];
   // A monitor would stop at any violation, also at a known one or at one that a suite does not expect.
   const isMonitored = plan.failFast === true && plan.finding === undefined && (plan.known ?? []).length === 0;
   const awaiting = checkers.filter((checker) => 'awaits' in checker);

@@ -3,10 +3,10 @@ import { groupBy } from '../../../src/history/group-by.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { plural } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { isCalm } from './calm.js';
 
-type PlannedAdmin = NonNullable<StoredPlan['admin']>;
+type PlannedAdmin = NonNullable<Plan['admin']>;
 
 /** The kind of finding for a call that `--nemesis` names, and that never or hardly ever succeeded. */
 export const ADMIN_UNTESTED = 'admin-untested';

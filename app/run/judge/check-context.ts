@@ -2,13 +2,13 @@ import type { LimitsNote } from '../../../src/history/notes.js';
 import type { RoundEnd } from '../../../src/history/rounds.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
 import { askedKinds, scopedFaults } from '../../store/fault-names.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { clientNodesOf, tiersOf } from '../../store/tiers.js';
 import { livenessBoundOf } from '../../store/timing.js';
 
 /** What the checkers of a run are told about it. `round` is the latest that has ended. */
 export function planContext(
-  plan: StoredPlan,
+  plan: Plan,
   round: RoundEnd | undefined,
   limits?: LimitsNote,
 ): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {

@@ -10,7 +10,7 @@ import { nameOf } from '../../shared/finding-names.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
 import { andList, clip, plural } from '../../shared/text.js';
 import { NodeNames } from '../../store/node-names.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { BEFORE_FAULTS, faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
 import { EXCUSES, LogExcuses, type Excuse } from './log-excuses.js';
@@ -32,12 +32,12 @@ interface Exit extends ExitNote {
 
 /** A run with all its unexpected exits. */
 interface Scene {
-  readonly plan: StoredPlan;
+  readonly plan: Plan;
   readonly history: AnalyzedHistory;
   readonly exits: readonly Exit[];
 }
 
-export function crashCheckers(plan: StoredPlan): readonly Checker[] {
+export function crashCheckers(plan: Plan): readonly Checker[] {
   if (plan.checksCrashes !== true) return [];
   const description = 'No node ends with an assertion, a stack trace or a fatal signal that faultline did not cause.';
   const check: Checker['check'] = (history) => {
@@ -86,11 +86,11 @@ function firstOpenFault({ recorded }: AnalyzedHistory): number {
   return open.find((call) => isFaultEvent(call) && !restoresMembers(call))?.index ?? Infinity;
 }
 
-function signatureOf({ line, how }: Exit, plan: StoredPlan): string {
+function signatureOf({ line, how }: Exit, plan: Plan): string {
   return nameOf({ kind: CRASH, quote: line ?? how }, NodeNames.ofPlan(plan).all);
 }
 
-function byLine(crashes: readonly Exit[], plan: StoredPlan) {
+function byLine(crashes: readonly Exit[], plan: Plan) {
   return [...groupBy(crashes, (crash) => signatureOf(crash, plan)).values()].slice(0, MAX_FINDINGS);
 }
 

@@ -4,13 +4,13 @@ import { groupsNote } from '../../../src/history/notes.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { countBegun, lastBegun } from '../../analysis/in-order.js';
 import type { LeaderSpan } from '../../analysis/spans.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 
 type Nodes = readonly string[];
 
 /** The nodes that may have saved a write: all but the stateless ones. */
-export function nodesWithData(plan: StoredPlan): Nodes {
+export function nodesWithData(plan: Plan): Nodes {
   const ofTiers = (tiersOf(plan) ?? []).filter(({ keepsData }) => keepsData).flatMap(({ nodes }) => nodes);
   return ofTiers.length > 0 ? ofTiers : Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
 }
@@ -25,7 +25,7 @@ export class DataHolders {
   /** The same by node. */
   readonly #offices: readonly ReadonlyMap<string, readonly LeaderSpan[]>[];
 
-  constructor(plan: StoredPlan, { notes, spans }: AnalyzedHistory) {
+  constructor(plan: Plan, { notes, spans }: AnalyzedHistory) {
     const stores = storingTiers(tiersOf(plan) ?? []).map(({ nodes }) => nodes);
     this.#stores = stores.length > 0 ? stores : [nodesWithData(plan)];
     this.#groups = Object.values(notes.map(groupsNote).findLast((note) => note !== undefined) ?? {});

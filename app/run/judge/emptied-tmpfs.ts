@@ -1,16 +1,16 @@
 import { isDown } from '../../analysis/spans.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { andList } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
+import { instancesOf, type Plan } from '../../store/schema.js';
 import type { Evidence, Headline } from './evidence.js';
 
 /**
  * Adds a tmpfs to the causes of a violation, if it may hold data and a fault emptied it before the violation. The run
  * does not show what was in it, so the other causes stay.
  */
-export function withEmptiedTmpfs(headline: Headline, plan: StoredPlan, evidence: Evidence): Headline {
+export function withEmptiedTmpfs(headline: Headline, plan: Plan, evidence: Evidence): Headline {
   const stopped = stoppedBeforeFinding(evidence);
-  const nodes = plan.deployed?.instances.map((instance, i) => ({ ...instance, name: `n${i + 1}` }));
+  const nodes = instancesOf(plan)?.map((instance, i) => ({ ...instance, name: `n${i + 1}` }));
   const node = nodes?.find(({ name, tmpfs, isStateless }) => tmpfs !== undefined && !isStateless && stopped(name));
   if (node?.tmpfs === undefined) return headline;
   const cause = `${node.name} was stopped before that, which emptied its tmpfs at ${andList(node.tmpfs)}.`;

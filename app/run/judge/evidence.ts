@@ -2,10 +2,12 @@ import type { Anomaly } from '../../../src/plugin/checker.js';
 import type { Abandonment } from '../../analysis/abandoned-writes.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { LogFile } from '../../store/node-logs.js';
-import type { StoredAnomaly, StoredPlan, StoredResults } from '../../store/schema.js';
+import type { Plan, StoredAnomaly, StoredResults } from '../../store/schema.js';
+import type { TargetTraits } from '../target/traits.js';
 
 /** The results, history and logs of a checked run. */
 export interface Evidence {
+  readonly traits: TargetTraits;
   readonly results: Omit<StoredResults, 'headline'>;
   readonly history: AnalyzedHistory;
   /** Absent if the run keeps no logs. */
@@ -20,7 +22,7 @@ export interface Evidence {
 
 /** The evidence of a run that broke safety. */
 export interface Violation extends Evidence {
-  readonly plan: StoredPlan;
+  readonly plan: Plan;
   /** The findings that decided the verdict, and the first of them, which the headline is about. */
   readonly findings: readonly StoredAnomaly[];
   readonly lead: StoredAnomaly;

@@ -2,10 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { nemesis, phase, type Event } from '../../../checkers/testing/run-events.js';
+import { judgeRun } from '../../../tests/implied-target.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { judgeRun } from './judge.js';
 
 const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 2, nemeses: ['partition'], progress: false };
 const FACTS = { runId: 'r', nodes: [], troubles: [], interrupted: false, durationMs: 1, zeroWallMs: 0 };

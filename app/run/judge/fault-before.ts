@@ -4,7 +4,7 @@ import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { groupIn } from '../../analysis/cut-words.js';
 import { leadersOf } from '../../analysis/spans.js';
 import { showMs } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Sighting } from './log-sightings.js';
@@ -14,7 +14,7 @@ export const BEFORE_FAULTS = 'This needs no fault: it happened before any was in
 type Moment = Pick<Sighting, 'node' | 'event' | 'time'>;
 
 /** Names the last fault before a line or a crash, one that overlapped with it, and the node's own last fault. */
-export function faultBefore({ node, event, time }: Moment, plan: StoredPlan, history: AnalyzedHistory): string {
+export function faultBefore({ node, event, time }: Moment, plan: Plan, history: AnalyzedHistory): string {
   const { faults } = history;
   if (faults.length === 0) return 'No fault was injected.';
   if (time === undefined) return 'The line has no timestamp, so the fault before it is unknown.';
@@ -32,7 +32,7 @@ export function faultBefore({ node, event, time }: Moment, plan: StoredPlan, his
 }
 
 /** "began about 4.00 s earlier: n1 killed and down for 1.00 s." */
-function beganWords(fault: RecordedFault, time: number, plan: StoredPlan, history: AnalyzedHistory): string {
+function beganWords(fault: RecordedFault, time: number, plan: Plan, history: AnalyzedHistory): string {
   const start = history.onsetOf(fault);
   const leader = leadersOf(history.spans, groupIn(fault.details)).findLast(({ from }) => from <= start)?.node;
   // A single node is called by its name, not "all nodes".

@@ -2,7 +2,7 @@
 import { ABANDON } from '../../../src/history/abandoned.js';
 import { isAdminEvent } from '../../../src/history/admin.js';
 import { plural } from '../../shared/text.js';
-import { isUsersSystem } from '../../store/schema.js';
+import { isUsersSystem } from '../target/traits.js';
 import type { CleanStart, Violation } from './evidence.js';
 
 const TRY_WITHOUT = 'To see whether it also happens without faults, run it again with --nemesis none.';
@@ -13,7 +13,7 @@ const TRY_WITHOUT_ABANDON = 'To confirm that this needs abandoned writes, run it
 
 /** The bugs that can be switched on in the bundled systems are known already, so those mostly get no advice. */
 export function faultAdvice(violation: Violation): string | undefined {
-  const { plan, faultFree, cleanStart, abandonment, results, history } = violation;
+  const { plan, traits, faultFree, cleanStart, abandonment, results, history } = violation;
   const hasAdminCalls = history.notes.some(isAdminEvent);
   if (abandonment?.isOnlyFault === true) {
     const hasOnlyAbandoned = results.faults.every(({ nemesis }) => nemesis === ABANDON) && !hasAdminCalls;
@@ -24,7 +24,7 @@ export function faultAdvice(violation: Violation): string | undefined {
   const nextRun = hasAdminCalls ? TRY_ADMIN_ALONE : TRY_WITHOUT;
   // The cause has said what the run shows.
   if (faultFree !== undefined) return nextRun;
-  if (!hasAdminCalls && !isUsersSystem(plan)) return undefined;
+  if (!hasAdminCalls && !isUsersSystem(plan, traits)) return undefined;
   return cleanStart === undefined ? nextRun : `${cleanStartText(cleanStart)} ${nextRun}`;
 }
 

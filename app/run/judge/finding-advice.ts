@@ -1,7 +1,7 @@
 /** The next step after a violation, as far as its findings and the promise of the run suggest one. */
 import { LOST } from '../../analysis/lost-write.js';
 import { titleOf } from '../../shared/findings.js';
-import type { StoredAnomaly, StoredChecker, StoredPlan } from '../../store/schema.js';
+import type { StoredAnomaly, StoredChecker } from '../../store/schema.js';
 import type { Violation } from './evidence.js';
 import { lagAdvice } from './lag-advice.js';
 import { isFromLogs } from './log-findings.js';
@@ -13,10 +13,10 @@ const CHECK_THE_CLIENT =
   'and throw instead of returning false if COMMIT loses its connection?';
 
 /** Suspects a client file first, then asks the checker, then the system about each finding in turn. */
-export function findingAdvice({ plan, results, findings, lead }: Violation): string | undefined {
+export function findingAdvice({ plan, traits, results, findings, lead }: Violation): string | undefined {
   const { advice = {} } = plan;
   const isTornTransaction = lead.cast !== undefined && NOT_ATOMIC.includes(lead.kind);
-  if (hasClientFile(plan) && isTornTransaction) return CHECK_THE_CLIENT;
+  if (traits.hasUsersTransactions && isTornTransaction) return CHECK_THE_CLIENT;
   if (lead.advice !== undefined) return lead.advice;
   // A system's cure for a loss is about failovers and crashes.
   const isCurable = ({ kind }: StoredAnomaly): boolean => kind !== LOST || results.faults.length > 0;
@@ -35,21 +35,16 @@ export function promiseAdvice(violation: Violation): string | undefined {
   const isAboutConsensus = plan.oneLeaderPerTerm !== undefined && results.faults.length > 0 && faultFree === undefined;
   const ofLag = isAboutConsensus ? undefined : lagAdvice(violation);
   const checker = results.checkers.find(({ anomalies }) => anomalies.includes(lead));
-  return ofLag ?? levelAdvice(plan, checker);
+  return ofLag ?? levelAdvice(violation, checker);
 }
 
 /** A system may be judged at an isolation level that it never promised, or that its client does not ask for. */
-function levelAdvice(plan: StoredPlan, checker: StoredChecker | undefined): string | undefined {
+function levelAdvice({ plan, traits }: Violation, checker: StoredChecker | undefined): string | undefined {
   const strongest: unknown = checker?.details?.['strongest'];
   if (!Array.isArray(strongest) || strongest.length === 0) return undefined;
-  const option = hasClientFile(plan) ? '--promise, or export it as `promise` in the client file' : '--promise';
+  const option = traits.hasUsersTransactions ? '--promise, or export it as `promise` in the client file' : '--promise';
   if (plan.promise === undefined)
     return `Strict serializability is the default. If the system promises less, name its level with ${option}.`;
-  if (!hasClientFile(plan)) return undefined;
+  if (!traits.hasUsersTransactions) return undefined;
   return `Check that the client file begins its transactions at a level that promises ${plan.promise}.`;
-}
-
-/** Whether the user wrote the client, instead of naming that of a known database. */
-function hasClientFile({ client, deployed }: StoredPlan): boolean {
-  return client !== undefined && deployed?.database === undefined;
 }

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
+import { judgeRun, OWN_TRAITS } from '../../../tests/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { answerOf } from '../../report/answer.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { headlineOf } from './headline.js';
-import { judgeRun, type RunFacts } from './judge.js';
+import type { RunFacts } from './judge.js';
 
 type Event = Omit<Op, 'index'>;
 
@@ -243,7 +244,7 @@ it("does not take a plug-in's checker named logs for the search of the nodes' lo
   const anomalies = [{ kind: 'gap', message: 'The audit log has a gap.', advice: 'Look at it.', ops: [] }];
   const checkers = [{ name: 'logs', judges: 'safety', valid: false, summary: '', anomalies } as const];
   const results = { ...(await judged(STUCK)), kind: 'safety', checkers } as const;
-  expect(await headlineOf(PLAN, { results, history: AnalyzedHistory.from([]) })).toEqual({
+  expect(await headlineOf(PLAN, { traits: OWN_TRAITS, results, history: AnalyzedHistory.from([]) })).toEqual({
     headline: 'The audit log has a gap.',
     advice: 'Look at it.',
   });

@@ -11,8 +11,9 @@ import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
-import { isUsersSystem, ownershipIn, type StoredAnomaly, type StoredPlan } from '../../store/schema.js';
+import { ownershipIn, type Plan, type StoredAnomaly } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
+import { isUsersSystem } from '../target/traits.js';
 import { alsoStuck } from './also-stuck.js';
 import { violationDiagnosis } from './causes.js';
 import { diskErrorAdvice } from './disk-errors.js';
@@ -40,7 +41,7 @@ const DECLARE_SHARDS =
 const NO_SIMULATED_ADMIN = 'A simulation makes no administrative calls. To test them, use real nodes.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
-export async function headlineOf(plan: StoredPlan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
+export async function headlineOf(plan: Plan, evidence: Evidence, deadline?: Deadline): Promise<Headline> {
   const { results, history } = evidence;
   if (results.verdict === 'valid') return validHeadline(plan, evidence);
   const gone = goneIn(history.notes);
@@ -60,7 +61,7 @@ function leadingAbandonment({ results, history, faultFree }: Evidence): Abandonm
   return lead !== undefined && mayNeedFault ? abandonmentOf(lead, history) : undefined;
 }
 
-function validHeadline(plan: StoredPlan, evidence: Evidence): Headline {
+function validHeadline(plan: Plan, evidence: Evidence): Headline {
   const headline = validSentence(plan, evidence);
   const ofSystem = plan.advice?.valid;
   // A report adds this itself, but only to a verdict that has no advice.
@@ -70,7 +71,7 @@ function validHeadline(plan: StoredPlan, evidence: Evidence): Headline {
   return advice === '' ? { headline } : { headline, advice };
 }
 
-function validSentence({ promise, workload }: StoredPlan, { results }: Evidence): string {
+function validSentence({ promise, workload }: Plan, { results }: Evidence): string {
   // A weaker promise allows stale reads, and a lock or a user's own checker may not be about data at all.
   const [ofModel = 'violation'] = workloads[workload]?.checkers.flatMap((ref) => modelFor(ref)?.violation ?? []) ?? [];
   const violation = promise === undefined ? ofModel : `violation of ${promiseInWords(promise)}`;
@@ -80,20 +81,19 @@ function validSentence({ promise, workload }: StoredPlan, { results }: Evidence)
 }
 
 /** Says what this way of testing has left out. */
-function validAdvice(plan: StoredPlan, { results }: Evidence): string | undefined {
-  const { system, world, deployed, client } = plan;
+function validAdvice(plan: Plan, { results }: Evidence): string | undefined {
+  const { system, world } = plan;
   if (ownershipIn(plan).processes === 'out-of-reach') {
     const lack = results.faults.length === 0 ? 'No faults were injected' : 'No fault hit the nodes';
     return `${lack}. To test under faults, use --compose or --attach.`;
   }
-  if (deployed !== undefined || client !== undefined) return undefined;
   const offersAdmin = Object.keys(adminCallsOf(systems[system] ?? {})).length > 0;
   return world !== undefined && offersAdmin ? NO_SIMULATED_ADMIN : undefined;
 }
 
 /** `gone` names the servers of --at that went away, if any. */
 async function invalidHeadline(
-  plan: StoredPlan,
+  plan: Plan,
   evidence: Evidence,
   gone: string | undefined,
   deadline: Deadline | undefined,
@@ -123,14 +123,14 @@ function callsAround(finding: StoredAnomaly, { history, abandonment }: Evidence)
 
 /** Undefined if there is no time left for it. */
 async function stuckDiagnosis(
-  plan: StoredPlan,
+  plan: Plan,
   evidence: Evidence,
   deadline: Deadline | undefined,
 ): Promise<Diagnosis | undefined> {
   const usual = await until(deadline, () => stuckCause(evidence));
   if (usual === undefined) return undefined;
   const diagnosis = until(deadline, () => outageStory(plan, evidence, usual)) ?? usual;
-  const isQuorumAssumed = isUsersSystem(plan) && systems[plan.system]?.quorum === undefined;
+  const isQuorumAssumed = isUsersSystem(plan, evidence.traits) && systems[plan.system]?.quorum === undefined;
   if (!isQuorumAssumed || !mayHaveLostShard(evidence)) return diagnosis;
   return { ...diagnosis, advice: `${diagnosis.advice} ${DECLARE_SHARDS}` };
 }

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import type { Op } from '../../../src/history/op.js';
-import { planRun } from '../plan/plan.js';
+import { planRun, targetOf } from '../../../tests/implied-target.js';
 import { RunningJudge } from './interim.js';
 
 /** A judge of registers, with ways to give it an event or a whole call. */
 function judged(promise?: string) {
   const plan = planRun({ cluster: 'sim', workload: ['register'] }, 1, 0);
-  const judge = new RunningJudge(promise === undefined ? plan : { ...plan, promise });
+  const judge = new RunningJudge(targetOf(plan), promise === undefined ? plan : { ...plan, promise });
   let index = 0;
   const record = (event: Omit<Op, 'index' | 'time'>): void => judge.observe({ ...event, index, time: index++ });
   const call = (f: string, key: string, value: number | null): void => {

@@ -1,17 +1,18 @@
 import { History } from '../../../src/history/history.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import type { Workload } from '../../../src/plugin/workload.js';
 import { deadlineIn } from '../../../src/time/deadline.js';
 import { LOST } from '../../analysis/lost-write.js';
-import { workloadIn } from '../../deployed/applications.js';
 import { judge, LOSS_SYMPTOMS } from '../../registry/built-ins.js';
 import { isNamed } from '../../shared/finding-names.js';
 import { titleOf } from '../../shared/findings.js';
 import { NodeNames } from '../../store/node-names.js';
-import type { StoredPlan } from '../../store/schema.js';
 import { promisedCheckers } from '../../registry/promised.js';
+import type { Plan } from '../../store/schema.js';
 import { EventLog } from '../record/event-log.js';
 import type { InterimJudge, InterimViolation } from '../record/provision.js';
+import type { TargetOutline } from '../target/target.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { isKnownIn } from './known.js';
@@ -24,9 +25,9 @@ const LIMITS = { timeLimitMs: 10_000, memoryLimitBytes: 512 * 1024 ** 2 };
 const LOST_WRITE = { kind: LOST, title: 'lost write' };
 
 /** The checkers that can make a run INVALID by its history alone. */
-export function safetyCheckers(plan: StoredPlan): readonly Checker[] {
-  const workload = workloadIn(plan);
-  const all = [...promisedCheckers(workload, plan.promise), ...termCheckers(plan), ...crashCheckers(plan)];
+export function safetyCheckers({ traits, test }: TargetOutline, plan: Plan): readonly Checker[] {
+  const workload = test.workload(plan.workload);
+  const all = [...promisedCheckers(workload, plan.promise), ...termCheckers(plan, traits), ...crashCheckers(plan)];
   return all.filter(({ judges }) => judges === 'safety');
 }
 
@@ -41,13 +42,18 @@ export function takesPartialHistories(checker: Checker): boolean {
 export class RunningJudge implements InterimJudge {
   readonly #checkers: readonly Checker[];
   readonly #needsAllKeys: boolean;
+  readonly #parts: Workload['parts'];
   readonly #log: EventLog;
   readonly #changed = new Set<Key | undefined>();
 
-  constructor(private readonly plan: StoredPlan) {
-    this.#checkers = safetyCheckers(plan).filter(takesPartialHistories);
+  constructor(
+    target: TargetOutline,
+    private readonly plan: Plan,
+  ) {
+    this.#checkers = safetyCheckers(target, plan).filter(takesPartialHistories);
+    this.#parts = target.test.workload(plan.workload).parts;
     // Whether every part of a workload is broken shows only in the whole history.
-    const hasParts = workloadIn(plan).parts !== undefined;
+    const hasParts = this.#parts !== undefined;
     this.#needsAllKeys = hasParts || this.#checkers.some(({ independentKeys }) => independentKeys !== true);
     // It would save nothing to pack events that every check unpacks again.
     this.#log = this.#needsAllKeys ? new EventLog(Infinity) : new EventLog();
@@ -84,7 +90,7 @@ export class RunningJudge implements InterimJudge {
       if (outcome.status !== 'judged' || outcome.result.valid !== false) return [];
       const { summary, anomalies } = outcome.result;
       const findings = isAudited ? anomalies : standing(checkers[i] as Checker, outcome.result, history);
-      return findings.length === 0 ? [] : { summary, ...consequencesOf(findings, plan) };
+      return findings.length === 0 ? [] : { summary, ...consequencesOf(findings, plan, this.#parts) };
     });
   }
 }
@@ -99,18 +105,21 @@ export function standing(checker: Checker, { anomalies }: CheckResult, history: 
 }
 
 /** Until the final reads, a lost write looks like a stale read or the like. The final check tells them apart. */
-function mayBeKnown(finding: Anomaly, plan: StoredPlan): boolean {
+function mayBeKnown(finding: Anomaly, plan: Plan): boolean {
   return isKnownIn(plan, finding) || (LOSS_SYMPTOMS.includes(finding.kind) && isKnownIn(plan, LOST_WRITE));
 }
 
 /** A suite may wait for a certain finding, and a workload with parts waits for one in each. */
-function consequencesOf(all: readonly Anomaly[], plan: StoredPlan): Omit<InterimViolation, 'summary'> {
+function consequencesOf(
+  all: readonly Anomaly[],
+  plan: Plan,
+  parts: Workload['parts'],
+): Omit<InterimViolation, 'summary'> {
   const findings = all.filter((finding) => !mayBeKnown(finding, plan));
   if (findings.length === 0) return { isWanted: false, isKnown: true };
   const { finding: expected } = plan;
   const nodes = NodeNames.ofPlan(plan).all;
   if (expected !== undefined) return { isWanted: findings.some((finding) => isNamed(finding, expected, nodes)) };
-  const { parts } = workloadIn(plan);
   if (parts === undefined || findings.some(({ part }) => part === undefined)) return { isWanted: true };
   const brokenParts = Object.fromEntries(findings.map((finding) => [finding.part ?? '', titleOf(finding)]));
   return { isWanted: parts.every((part) => Object.hasOwn(brokenParts, part)), brokenParts };

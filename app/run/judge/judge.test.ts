@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { EXIT } from '../../../src/errors.js';
 import type { Op } from '../../../src/history/op.js';
+import { judgeRun } from '../../../tests/implied-target.js';
 import { answerOf } from '../../report/answer.js';
 import { earlyEndNote } from '../record/fail-fast.js';
 import type { StoredPlan, StoredResults } from '../../store/schema.js';
-import { exitCodeOf, judgeRun } from './judge.js';
+import { exitCodeOf } from './judge.js';
 
 const PLAN: StoredPlan = {
   format: 1,

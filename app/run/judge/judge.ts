@@ -7,19 +7,19 @@ import { NS_PER_MS, realClock } from '../../../src/time/clock.js';
 import { leavingTime, until, type Deadline } from '../../../src/time/deadline.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { shortageWarnings } from '../../analysis/room-words.js';
-import { workloadIn } from '../../deployed/applications.js';
 import { checkerOf, judge, standardCheckers, type CheckerOutcome, type Judgement } from '../../registry/built-ins.js';
 import { DEFAULT_LIMITS, outOfTime, type JudgeLimits } from '../../registry/models.js';
 import { defined } from '../../shared/defined.js';
 import { resultAnswer } from '../../shared/result-answer.js';
-import { isUsersSystem, type StoredChecker, type StoredPlan, type StoredResults } from '../../store/schema.js';
+import { instancesOf, type Plan, type StoredChecker, type StoredResults } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import { earlyEndOf, type EarlyEnd } from '../record/fail-fast.js';
 import { goneIn } from '../record/gone-servers.js';
 import type { RunOutcome } from '../record/record.js';
+import type { TargetOutline } from '../target/target.js';
+import { isUsersSystem, type TargetTraits } from '../target/traits.js';
 import { adminChecker } from './admin-calls.js';
-import { applicationAnswer } from './application.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { preferFaultFree } from './fault-free.js';
@@ -29,7 +29,6 @@ import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
-import { withReplayWords } from './replayed-holds.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, stuckOverloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
@@ -62,19 +61,31 @@ interface Checked extends Pick<Evidence, 'faultFree' | 'cleanStart' | 'onlyLags'
  * The other commands have no option that raises the limit, so there each checker has a limit of its own.
  */
 export async function judgeRun(
-  plan: StoredPlan,
+  target: TargetOutline,
+  plan: Plan,
   recorded: History,
   facts: RunFacts,
   limits: JudgeLimits = DEFAULT_LIMITS,
 ): Promise<StoredResults> {
   const clock = realClock();
-  const checked = await runCheckers(plan, recorded, facts, limits);
+  const checked = await runCheckers(target, plan, recorded, facts, limits);
   if (checked === undefined) return unjudgedRun(facts, outOfTime(limits.timeLimitMs));
-  const results = { ...resultsOf(plan, facts, checked, limits.deadline), checkMs: Math.round(clock.now() / NS_PER_MS) };
+  const results = {
+    ...resultsOf(target, plan, facts, checked, limits.deadline),
+    checkMs: Math.round(clock.now() / NS_PER_MS),
+  };
   const { history, faultFree, cleanStart, onlyLags } = checked;
-  const evidence = { results, history, readLogs: facts.readLogs, faultFree, cleanStart, onlyLags };
+  const evidence = {
+    traits: target.traits,
+    results,
+    history,
+    readLogs: facts.readLogs,
+    faultFree,
+    cleanStart,
+    onlyLags,
+  };
   const usual = await headlineOf(plan, evidence, limits.deadline);
-  const headline = withReplayWords(applicationAnswer(plan, evidence, usual), plan, results);
+  const headline = target.test.answer(plan, evidence, usual);
   const known = besidesKnown({ ...results, ...headline }, goneIn(recorded.notes));
   // The answer comes first in results.json.
   const { format, runId, verdict, ...details } = results;
@@ -83,7 +94,8 @@ export async function judgeRun(
 
 /** Undefined if the deadline passes before the checkers can begin. */
 async function runCheckers(
-  plan: StoredPlan,
+  { traits, test }: TargetOutline,
+  plan: Plan,
   paired: History,
   facts: RunFacts,
   limits: JudgeLimits,
@@ -96,9 +108,9 @@ async function runCheckers(
   });
   if (prepared === undefined) return undefined;
   const { history, round, optional } = prepared;
-  const workload = workloadIn(plan);
+  const workload = test.workload(plan.workload);
   const promised = promisedCheckers(workload, plan.promise);
-  const checkers = [...promised, ...checkersOfRun(plan, workload, paired, facts)];
+  const checkers = [...promised, ...checkersOfRun(plan, traits, workload, paired, facts)];
   const setting = {
     ...limits,
     ...planContext(plan, round, limitsIn(notes)),
@@ -110,16 +122,22 @@ async function runCheckers(
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
-  const onlyLags = isViolated && (await isExplainedByLag(plan, paired, context));
+  const onlyLags = isViolated && (await isExplainedByLag(plan, traits, paired, context));
   // If a stored run is judged by a weaker promise, what its monitor found need not be a violation.
   const endedEarly = promised.some((checker) => checker.monitor !== undefined) ? earlyEndOf(notes) : undefined;
   return { ...led, history, onlyLags, livenessBoundMs: context.livenessBoundMs, endedEarly };
 }
 
 /** The checkers that follow the workload's own: of terms, crashes, logs, liveness and coverage. */
-function checkersOfRun(plan: StoredPlan, workload: Workload, history: History, facts: LogFacts): readonly Checker[] {
+function checkersOfRun(
+  plan: Plan,
+  traits: TargetTraits,
+  workload: Workload,
+  history: History,
+  facts: LogFacts,
+): readonly Checker[] {
   const { notes } = history;
-  const terms = termCheckers(plan, notes);
+  const terms = termCheckers(plan, traits, notes);
   const hasMadeEveryCall = limitsIn(notes) !== undefined;
   // Looked up by name, because a plug-in may have replaced them.
   const standard = standardCheckers
@@ -128,15 +146,15 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, history: History, f
       if (checker.judges !== 'liveness') return checker;
       if (plan.progress === false) return [];
       // A simulation may start its first fault before any client has been served.
-      const mayBeSetUpWrong = isUsersSystem(plan) && plan.world === undefined && !hasMadeEveryCall;
-      const ofMembers = plan.deployed === undefined ? checker : unlessMembersMissing(checker);
+      const mayBeSetUpWrong = isUsersSystem(plan, traits) && plan.world === undefined && !hasMadeEveryCall;
+      const ofMembers = traits.confirmsRemovals ? unlessMembersMissing(checker) : checker;
       return unlessNeverServed(ofMembers, workload, mayBeSetUpWrong);
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),
     ...trustedClientCheckers(history),
     ...crashCheckers(plan),
-    ...logCheckers(plan, facts),
+    ...logCheckers(plan, traits, facts),
     ...standard,
     ...(plan.admin === undefined ? [] : [adminChecker(plan.admin)]),
     ...unreadCheckers(history),
@@ -147,7 +165,8 @@ function checkersOfRun(plan: StoredPlan, workload: Workload, history: History, f
 
 /** After the deadline, the results lack their figures and rounds. */
 function resultsOf(
-  plan: StoredPlan,
+  { traits, test }: TargetOutline,
+  plan: Plan,
   facts: RunFacts,
   { history, judgement, livenessBoundMs, endedEarly }: Checked,
   deadline: Deadline | undefined,
@@ -160,7 +179,7 @@ function resultsOf(
   const { figures, rounds } =
     until(deadline, () => ({
       figures: figuresOf(history, judgement),
-      rounds: playedRounds(plan, history, coverage),
+      rounds: playedRounds(plan, test, history, coverage),
     })) ?? {};
   return {
     format: 1,
@@ -176,9 +195,9 @@ function resultsOf(
     faults: [...faultsIn(history, coverage)],
     leaderChanges: coverage.leaderChanges,
     ...defined({ failoverEvidence, reach, reachEvidence }),
-    nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: plan.deployed?.instances[i]?.label }) })),
+    nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: instancesOf(plan)?.[i]?.label }) })),
     ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
-    ...defined({ exercised: facts.exercised, rounds, unstartedUsers: plan.deployed?.unstartedUsers }),
+    ...defined({ exercised: facts.exercised, rounds, unstartedUsers: traits.unstartedUsers }),
     troubles: [
       ...facts.troubles,
       ...shortageWarnings(history.notes, plan),

@@ -6,7 +6,7 @@ import { isKnown, type Finding } from '../../shared/findings.js';
 import { plural } from '../../shared/text.js';
 import { NodeNames } from '../../store/node-names.js';
 import { hasEndedEarly } from '../../store/run-row.js';
-import type { StoredChecker, StoredPlan, StoredResults } from '../../store/schema.js';
+import type { Plan, StoredChecker, StoredResults } from '../../store/schema.js';
 import type { Evidence } from './evidence.js';
 
 type Nameable = Parameters<typeof isNamed>[0];
@@ -14,16 +14,16 @@ type Nameable = Parameters<typeof isNamed>[0];
 const ALL_KNOWN = 'All findings of this run are set aside with --known';
 
 /** The values of --known that name a finding. */
-function knownNames(finding: Nameable, plan: StoredPlan): readonly string[] {
+function knownNames(finding: Nameable, plan: Plan): readonly string[] {
   return (plan.known ?? []).filter((name) => isNamed(finding, name, NodeNames.ofPlan(plan).all));
 }
 
-export function isKnownIn(plan: StoredPlan, finding: Nameable): boolean {
+export function isKnownIn(plan: Plan, finding: Nameable): boolean {
   return knownNames(finding, plan).length > 0;
 }
 
 /** Marks the known findings. A run whose only new finding is that it got stuck counts as stuck. */
-export function markKnown(judgement: Judgement, plan: StoredPlan): Judgement {
+export function markKnown(judgement: Judgement, plan: Plan): Judgement {
   if (plan.known === undefined || judgement.valid !== false) return judgement;
   const marked = (finding: Anomaly): Finding => {
     const knownAs = knownNames(finding, plan);

@@ -6,7 +6,8 @@ import { judge, workloads } from '../../registry/built-ins.js';
 import { promisesOf } from '../../registry/models.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import { EVENTUAL, keptByRegisters, promiseInWords } from '../../registry/promises.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
+import type { TargetTraits } from '../target/traits.js';
 import type { Violation } from './evidence.js';
 
 const STALE: readonly string[] = ['stale-read', 'stale-cas'];
@@ -23,11 +24,11 @@ function offer(promise: string, evidence: string): string {
   return `faultline checks for linearizability by default. ${evidence}, so ${step}.`;
 }
 
-function keptDespiteStaleReads({ plan, results, history, findings, lead }: Violation): string | undefined {
+function keptDespiteStaleReads({ plan, traits, results, history, findings, lead }: Violation): string | undefined {
   if (!findings.every(({ kind }) => STALE.includes(kind))) return undefined;
   const checker = results.checkers.find(({ anomalies }) => anomalies.includes(lead));
   const kept = keptByRegisters(checker?.details);
-  if (kept === undefined || checkersIfPromised(plan, kept).length === 0) return undefined;
+  if (kept === undefined || checkersIfPromised(plan, traits, kept).length === 0) return undefined;
   const incident = leadingIncident(results, history);
   return incident !== undefined && mayBeLasting(incident) ? undefined : kept;
 }
@@ -39,22 +40,27 @@ function mayBeLasting({ lost, miss }: Incident): boolean {
 }
 
 /** The checkers of eventual consistency, if that may be what the system of a plan really promises. */
-export function lagCheckers(plan: StoredPlan): readonly Checker[] {
-  return checkersIfPromised(plan, EVENTUAL);
+export function lagCheckers(plan: Plan, traits: TargetTraits): readonly Checker[] {
+  return checkersIfPromised(plan, traits, EVENTUAL);
 }
 
 /** None if the plan already says what its system promises, or if its workload cannot be checked for `weaker`. */
-function checkersIfPromised(plan: StoredPlan, weaker: string): readonly Checker[] {
-  const { promise, client, plugins = [] } = plan;
+function checkersIfPromised(plan: Plan, traits: TargetTraits, weaker: string): readonly Checker[] {
+  const { promise, plugins = [] } = plan;
   const workload = workloads[plan.workload];
-  const isOwnStore = client !== undefined || plugins.length > 0;
+  const isOwnStore = traits.mayPromiseLess || plugins.length > 0;
   if (workload === undefined || !isOwnStore || promise !== undefined) return [];
   return weaker in promisesOf(workload) ? promisedCheckers(workload, weaker) : [];
 }
 
 /** Whether lag explains all that is wrong with a history. It never explains a lost or doubled write, or a fork. */
-export async function isExplainedByLag(plan: StoredPlan, history: History, context: CheckContext): Promise<boolean> {
-  const checkers = lagCheckers(plan);
+export async function isExplainedByLag(
+  plan: Plan,
+  traits: TargetTraits,
+  history: History,
+  context: CheckContext,
+): Promise<boolean> {
+  const checkers = lagCheckers(plan, traits);
   if (checkers.length === 0) return false;
   const judgement = await judge(checkers, history, context).catch(() => undefined);
   return judgement?.valid === true;

@@ -7,7 +7,7 @@ import { isLine } from '../../../src/line-kinds.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { remembered } from '../../shared/remembered.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 
 /** Why a line does not count. Each completes "The line was written …". */
 export const EXCUSES = {
@@ -55,7 +55,7 @@ interface Ordeal {
 /** Knows the faults of a run that can excuse a line. */
 export class LogExcuses {
   readonly #history: AnalyzedHistory;
-  readonly #traits: StoredPlan['nemesisTraits'];
+  readonly #traits: Plan['nemesisTraits'];
   /** The starts and stops of faults of disks and memory that threw. They do not say which nodes they had reached. */
   readonly #failedStrains: SpanIndex<Operation>;
   /** When any node first ran on damaged files, and when a clock was first set wrong. */
@@ -63,7 +63,7 @@ export class LogExcuses {
   readonly #skewedAt: number | undefined;
   readonly #ordeals = new Map<string, Ordeal>();
 
-  constructor({ nemesisTraits }: StoredPlan, history: AnalyzedHistory) {
+  constructor({ nemesisTraits }: Plan, history: AnalyzedHistory) {
     this.#history = history;
     this.#traits = nemesisTraits;
     const failed = history.recorded.noteOperations.filter(({ completion }) => completion?.error !== undefined);

@@ -6,6 +6,8 @@ import type { CheckContext, CheckResult } from '../../../src/plugin/checker.js';
 import type { LogPatterns } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
 import { knownSecrets } from '../../../src/secrets/known.js';
+import { OWN_TRAITS } from '../../../tests/implied-target.js';
+import { outlineOf } from '../../deployed/outline.js';
 import { systems } from '../../registry/built-ins.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { LogSize } from '../../store/log-growth.js';
@@ -67,7 +69,7 @@ async function search(written: readonly Written[], setting: Setting = {}): Promi
   const chunks = Array.from({ length: all.length / 1000 + 1 }, (_, i) => all.subarray(i * 1000, (i + 1) * 1000));
   const log = { node: 'n1', path: 'nodes/n1/log/db.log', sizes, content: () => chunks };
   const plan = { ...PLAN, ...setting.plan, logPatterns: plannedPatterns(patterns as System) } as StoredPlan;
-  const [checker] = logCheckers(plan, { nodeLogs: () => [log], zeroWallMs: 0 });
+  const [checker] = logCheckers(plan, outlineOf(plan).traits, { nodeLogs: () => [log], zeroWallMs: 0 });
   return checker?.check(History.from(ops), {} as CheckContext) as Promise<CheckResult>;
 }
 
@@ -189,7 +191,7 @@ describe('patterns', () => {
   });
 
   it('are not searched for in a run whose plan has none', () => {
-    expect(logCheckers(PLAN as StoredPlan, {})).toEqual([]);
+    expect(logCheckers(PLAN as StoredPlan, OWN_TRAITS, {})).toEqual([]);
   });
 });
 

@@ -8,7 +8,8 @@ import { MAX_SENTENCE } from '../../shared/findings.js';
 import { clip, plural, printable } from '../../shared/text.js';
 import type { NodeLog } from '../../store/log-growth.js';
 import { NodeNames } from '../../store/node-names.js';
-import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
+import type { Plan, StoredLogPatterns } from '../../store/schema.js';
+import type { TargetTraits } from '../target/traits.js';
 import { CRASH } from './crashes.js';
 import { faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
@@ -47,24 +48,25 @@ export function isFromLogs({ kind }: Pick<Anomaly, 'kind'>): boolean {
 }
 
 /** Returns the checker for the patterns of a plan, if it has any. Unlike other checkers, it reads files. */
-export function logCheckers(plan: StoredPlan, facts: LogFacts): readonly Checker[] {
+export function logCheckers(plan: Plan, traits: TargetTraits, facts: LogFacts): readonly Checker[] {
   const { logPatterns } = plan;
   if (logPatterns === undefined) return [];
   const description = "No line in the nodes' logs shows a crash or matches the system's logPatterns.";
   const check: Checker['check'] = (history) =>
-    checkLogs(plan, logPatterns, new AnalyzedHistory(history, plan.nemesisTraits), facts);
+    checkLogs(plan, traits, logPatterns, new AnalyzedHistory(history, plan.nemesisTraits), facts);
   return [{ name: 'logs', description, judges: 'safety', check }];
 }
 
 async function checkLogs(
-  plan: StoredPlan,
+  plan: Plan,
+  traits: TargetTraits,
   patterns: StoredLogPatterns,
   history: AnalyzedHistory,
   { nodeLogs, zeroWallMs }: LogFacts,
 ): Promise<CheckResult> {
   const logs = (nodeLogs?.() ?? []).toSorted((a, b) => a.path.localeCompare(b.path));
   if (logs.length === 0) return { valid: true, summary: 'nothing was searched: the run has no logs', anomalies: [] };
-  const search = logSearchOf(plan, patterns, history, zeroWallMs);
+  const search = logSearchOf(plan, traits, patterns, history, zeroWallMs);
   const { counted, excusedExamples, excusedCount } = await searchLogs(logs, search, plan);
   const aside = excusedCount === 0 ? '' : `; ${plural(excusedCount, 'matching line')} set aside`;
   const sought = patterns.found.length === 0 ? 'crashes' : plural(patterns.found.length, 'pattern');
@@ -82,7 +84,7 @@ async function checkLogs(
   };
 }
 
-async function searchLogs(logs: readonly NodeLog[], search: LogSearch, plan: StoredPlan): Promise<Matches> {
+async function searchLogs(logs: readonly NodeLog[], search: LogSearch, plan: Plan): Promise<Matches> {
   const counted: Sighting[] = [];
   const known = new Map<string, Sighting>();
   const examples = new Map<string, Sighting>();
@@ -113,11 +115,11 @@ function quoted(sighting: Sighting): Pick<Anomaly, 'kind' | 'quote'> {
 }
 
 /** Lines of a node that have the same name are the same finding. */
-function signatureOf(sighting: Sighting, plan: StoredPlan): string {
+function signatureOf(sighting: Sighting, plan: Plan): string {
   return `${sighting.node} ${nameOf(quoted(sighting), NodeNames.ofPlan(plan).all)}`;
 }
 
-function withoutRepeats(sightings: readonly Sighting[], plan: StoredPlan): readonly Sighting[] {
+function withoutRepeats(sightings: readonly Sighting[], plan: Plan): readonly Sighting[] {
   const groups = groupBy(sightings, (sighting) => signatureOf(sighting, plan));
   return [...groups.values()].map(([first]) => first);
 }

@@ -7,7 +7,8 @@ import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { LogTimes } from '../../analysis/log-lines.js';
 import { logMessage } from '../../shared/log-text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
-import type { StoredLogPatterns, StoredPlan } from '../../store/schema.js';
+import type { Plan, StoredLogPatterns } from '../../store/schema.js';
+import type { TargetTraits } from '../target/traits.js';
 import { deathReader, type Death, type DeathReader } from './log-deaths.js';
 import { LogExcuses, type Excuse } from './log-excuses.js';
 import { matchesIn, type LogMatch } from './log-matches.js';
@@ -39,7 +40,7 @@ export interface LogSearch {
   readonly patterns: StoredLogPatterns;
   readonly readDeath: DeathReader;
   readonly excuses: LogExcuses;
-  readonly isDeployed: boolean;
+  readonly hasOldLogs: boolean;
   /** The events at which the load began and the run was done. */
   readonly loadEvent: number;
   readonly doneEvent: number;
@@ -58,7 +59,8 @@ interface Exits {
 }
 
 export function logSearchOf(
-  plan: StoredPlan,
+  plan: Plan,
+  { hasOldLogs }: TargetTraits,
   patterns: StoredLogPatterns,
   history: AnalyzedHistory,
   zeroWallMs: number | undefined,
@@ -68,7 +70,7 @@ export function logSearchOf(
     patterns,
     readDeath: deathReader(patterns),
     excuses: new LogExcuses(plan, history),
-    isDeployed: plan.deployed !== undefined,
+    hasOldLogs,
     loadEvent: phaseStart(notes, 'load')?.index ?? 0,
     doneEvent: phaseStart(notes, 'done')?.index ?? Infinity,
     times: zeroWallMs === undefined ? undefined : new LogTimes(history.recorded, zeroWallMs),
@@ -152,11 +154,11 @@ class LogReader {
 
   #excuseFor(text: string, { event, time }: Place): Excuse | undefined {
     const { node, sizes } = this.#log;
-    const { isDeployed, loadEvent, excuses } = this.#search;
+    const { hasOldLogs, loadEvent, excuses } = this.#search;
     const isAfterLastSize = sizes.length > 0 && this.#nextSize === sizes.length;
     if (isAfterLastSize) return 'late';
     const isBeforeLoad = event !== undefined && event <= loadEvent;
-    if (isDeployed && isBeforeLoad) this.#oldLines.add(text);
+    if (hasOldLogs && isBeforeLoad) this.#oldLines.add(text);
     if (this.#oldLines.has(text)) return 'early';
     const excuse = excuses.excuseFor(node, text, time);
     if (time === undefined) return excuse;

@@ -4,7 +4,7 @@ import type { OpTable } from '../../../src/history/table/index.js';
 import { hasLazyColumns } from '../../../src/history/table/lazy-values.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { NodeNames } from '../../store/node-names.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 
 const LIKE_A_NODE = /\bn\d+\b/g;
 
@@ -12,7 +12,7 @@ const LIKE_A_NODE = /\bn\d+\b/g;
  * The names of nodes that the clients also used as keys, values or operations. In the text of a finding, such a word
  * may mean either, so reports leave it as it is. Undefined if there are none.
  */
-export function namesInData(plan: StoredPlan, { recorded }: AnalyzedHistory): readonly string[] | undefined {
+export function namesInData(plan: Plan, { recorded }: AnalyzedHistory): readonly string[] | undefined {
   const { nodes, hasLabels } = NodeNames.ofPlan(plan);
   if (!hasLabels) return undefined;
   const words = new Set<string>();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { nemesis, phase, seen, unseen, type Event } from '../../../checkers/testing/run-events.js';
+import { judgeRun } from '../../../tests/implied-target.js';
 import { summaryText } from '../../report/console/summary.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { judgeRun } from './judge.js';
 
 const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 3, nemeses: ['partition'], progress: false };
 const NODES = ['n1', 'n2', 'n3'];

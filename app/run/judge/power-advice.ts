@@ -1,7 +1,7 @@
 /** What to do about a power failure: the cures for its damage, and the kinds of cut that a valid run left out. */
 import { holdsData, isJournal } from '../../../src/history/data-files.js';
 import { showPath, type NodeCut } from '../../analysis/power-cuts.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { Evidence } from './evidence.js';
 import type { Damage } from './power-damage.js';
 
@@ -42,7 +42,7 @@ export function kindToCure(damage: readonly Damage[], doesSync: boolean): Damage
 }
 
 /** What the system itself says about power failures, if it does not promise to survive them. */
-export function knownRisk({ survivesPower }: StoredPlan): string | undefined {
+export function knownRisk({ survivesPower }: Plan): string | undefined {
   return typeof survivesPower === 'string' ? `This is a known risk: ${survivesPower.replace(/\.$/, '')}.` : undefined;
 }
 

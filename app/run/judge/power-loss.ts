@@ -22,7 +22,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { shownBy } from '../../analysis/shown-writes.js';
 import { operationAt } from '../../shared/findings.js';
 import { remembered } from '../../shared/remembered.js';
-import type { StoredAnomaly, StoredPlan } from '../../store/schema.js';
+import type { Plan, StoredAnomaly } from '../../store/schema.js';
 import { acknowledgedAt, hasSucceeded, successfulInOrder } from './acknowledgments.js';
 import { DataHolders, nodesWithData } from './data-holders.js';
 import type { Evidence } from './evidence.js';
@@ -83,7 +83,7 @@ export class PowerLosses {
   readonly #keys = new Map<Key | undefined, KeyCalls>();
   #openNumbers: ReadonlyMap<PowerFailure, readonly number[]> | undefined;
 
-  constructor(plan: StoredPlan, { history, results }: Evidence) {
+  constructor(plan: Plan, { history, results }: Evidence) {
     this.#history = history;
     this.#holders = new DataHolders(plan, history);
     this.#canFailOver = nodesWithData(plan).length > 1;

@@ -5,7 +5,7 @@ import { OUTCOME } from '../../../src/history/table/index.js';
 import { stepWords, type NodeCut } from '../../analysis/power-cuts.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { CURES, kindToCure, knownRisk, mayHaveReordered, withOrderAdvice, ZERO_TAIL_KIND } from './power-advice.js';
 import { damageOf, damageText, fileWords, mainDamage, zerosWords, type Damage } from './power-damage.js';
@@ -17,7 +17,7 @@ const COPE = 'Sync a file before relying on it, and let recovery cope with an up
 const WORDING = { namesNodes: false, decimals: 1 };
 
 /** Explains by a power failure why a node never served again. Undefined if none fits. */
-export function outageStory(plan: StoredPlan, evidence: Evidence, usual: Diagnosis): Diagnosis | undefined {
+export function outageStory(plan: Plan, evidence: Evidence, usual: Diagnosis): Diagnosis | undefined {
   const { history, results } = evidence;
   // A damaged file may fail only one key.
   const key = decisiveFindings(results)[0]?.key;
@@ -34,7 +34,7 @@ export function outageStory(plan: StoredPlan, evidence: Evidence, usual: Diagnos
 
 /** Explains a failure that a node logged at some time, if a power failure before it kept that node from starting. */
 export function failedStartStory(
-  plan: StoredPlan,
+  plan: Plan,
   evidence: Evidence,
   { node, time }: Readonly<Record<string, unknown>> = {},
 ): Diagnosis | undefined {
@@ -49,7 +49,7 @@ function didHarm(cut: NodeCut): boolean {
   return hasZeros || cut.after !== undefined || mayHaveReordered(cut) || damageOf(cut).some(({ isMinor }) => !isMinor);
 }
 
-function storyOf(plan: StoredPlan, cut: NodeCut, outcome: string): Diagnosis {
+function storyOf(plan: Plan, cut: NodeCut, outcome: string): Diagnosis {
   const zeros = zerosWords(cut, WORDING);
   const damage = mainDamage(damageOf(cut)).filter((one) => one.kind !== 'unsynced' || (one.file.zeros ?? 0) === 0);
   const sentences = [
@@ -65,7 +65,7 @@ function momentWords({ after, heldSync }: NodeCut): string {
   return after === undefined ? '' : `, right after ${stepWords(after)}`;
 }
 
-function adviceFor(plan: StoredPlan, cut: NodeCut, damage: readonly Damage[]): string {
+function adviceFor(plan: Plan, cut: NodeCut, damage: readonly Damage[]): string {
   const { files, after } = cut;
   const kind = kindToCure(damage, true);
   const zeroed = files.filter(({ zeros = 0 }) => zeros > 0);
@@ -105,7 +105,7 @@ function lastServedByNode(history: Evidence['history'], key: Key | undefined): R
 function endedService(
   { node, fault }: NodeCut,
   lastServed: ReadonlyMap<string | undefined, number>,
-  plan: StoredPlan,
+  plan: Plan,
   evidence: Evidence,
 ): boolean {
   const served = lastServed.get(node) ?? lastServed.get(undefined) ?? Infinity;

@@ -3,11 +3,12 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { DurableFile, LostFile, PowerRecord } from '../../../src/history/power.js';
 import { BANK } from '../../../src/plugin/bank.js';
+import { judgeRun, OWN_TRAITS } from '../../../tests/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { renderHtml } from '../../report/testing/render-html.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { judgeRun, type RunFacts } from './judge.js';
+import type { RunFacts } from './judge.js';
 import { failedStartStory } from './power-outage.js';
 
 type Event = Omit<Op, 'index'>;
@@ -477,7 +478,7 @@ describe('a node that never serves again', () => {
         results: await judged(events, plan, facts),
         history: new AnalyzedHistory(History.from(opsOf(events)), undefined),
       };
-      expect(failedStartStory(PLAN, evidence, { node, time })?.cause).toBe(cause);
+      expect(failedStartStory(PLAN, { ...evidence, traits: OWN_TRAITS }, { node, time })?.cause).toBe(cause);
     });
   });
 

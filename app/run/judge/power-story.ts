@@ -6,7 +6,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { remembered } from '../../shared/remembered.js';
 import { andList, capitalized, clip, plural, showTime } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { nodesWithData } from './data-holders.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { CURES, kindToCure, knownRisk, mayHaveReordered, withOrderAdvice } from './power-advice.js';
@@ -42,7 +42,7 @@ const ADVICE = {
  * Explains a wrong answer by a power failure. Undefined if none fits. If the first finding leaves the cause open,
  * another one may show it.
  */
-export function lossStory(plan: StoredPlan, evidence: Evidence): Diagnosis | undefined {
+export function lossStory(plan: Plan, evidence: Evidence): Diagnosis | undefined {
   const cuts = evidence.history.powerCuts;
   if (cuts.length === 0) return undefined;
   const [lead, ...others] = decisiveFindings(evidence.results).slice(0, MAX_FINDINGS);
@@ -66,7 +66,7 @@ export function lossStory(plan: StoredPlan, evidence: Evidence): Diagnosis | und
 }
 
 /** Takes the first power failure that can explain the loss. The program is blamed only if none can. */
-function bestOf(blames: readonly Blame[], plan: StoredPlan, cuts: readonly NodeCut[]): Blame | undefined {
+function bestOf(blames: readonly Blame[], plan: Plan, cuts: readonly NodeCut[]): Blame | undefined {
   const ofDamage = blames.filter(({ culprit }) => culprit !== 'program');
   if (ofDamage.length > 0) return earliestOf(ofDamage, ({ culprit }) => culprit === 'cut');
   const isKnownToLose = knownRisk(plan) !== undefined;
@@ -104,7 +104,7 @@ function isConclusive({ culprit, keptIn }: Blame): boolean {
   return culprit === 'cut' || (culprit === 'program' && keptIn.length > 0);
 }
 
-function diagnosisOf(plan: StoredPlan, blame: Blame, allCuts: readonly NodeCut[]): Diagnosis {
+function diagnosisOf(plan: Plan, blame: Blame, allCuts: readonly NodeCut[]): Diagnosis {
   const { suspicion, culprit } = blame;
   const wording = wordingOf(plan, blame);
   const zeros = culprit === 'cut' ? undefined : zerosText(suspicion, allCuts, wording);
@@ -139,7 +139,7 @@ function heldSyncText([cut]: readonly NodeCut[], wording: Wording): Sentence {
   return `${moment}. The last write, to ${kept}, survived, but earlier ones to ${lost} did not.`;
 }
 
-function wordingOf({ nodes }: StoredPlan, { suspicion, damage }: Blame): Wording {
+function wordingOf({ nodes }: Plan, { suspicion, damage }: Blame): Wording {
   const syncs = damage.flatMap((one) => (one.kind === 'unsynced' ? (one.file.synced ?? []) : []));
   const times = [acknowledgedBeforeCut(suspicion), suspicion.time, ...syncs.slice(0, 1)];
   const suffices = (decimals: number): boolean =>
@@ -212,7 +212,7 @@ function keptText({ suspicion, keptIn }: Blame, wording: Wording): Sentence {
   return `After the cut, ${files} still contained the number ${number}, so the write probably reached the disk.`;
 }
 
-function programSentences(blame: Blame, plan: StoredPlan, wording: Wording): readonly Sentence[] {
+function programSentences(blame: Blame, plan: Plan, wording: Wording): readonly Sentence[] {
   const { suspicion, damage, saved, keptIn } = blame;
   const nothingLost =
     damage.length === 0
@@ -263,7 +263,7 @@ function zerosText({ cuts, time }: Suspicion, allCuts: readonly NodeCut[], wordi
   return cut && `The cut at ${showTime(cut.time, wording.decimals)} left ${zerosWords(cut, wording)}.`;
 }
 
-function lossAdvice(plan: StoredPlan, blame: Blame, hadZeros: boolean): string {
+function lossAdvice(plan: Plan, blame: Blame, hadZeros: boolean): string {
   if (blame.culprit === 'cut' && blame.suspicion.wasOnlyRead) return ADVICE.unseen;
   return knownRisk(plan) ?? withOrderAdvice(cureFor(blame, hadZeros), reorderingCuts(blame));
 }

@@ -19,9 +19,10 @@ import { failoversText, racesText, showSpan } from '../../analysis/round-words.j
 import { defined } from '../../shared/defined.js';
 import { capitalized, plural } from '../../shared/text.js';
 import { isRace as steers, TOUR, type PlayedRounds } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
 import { groupIn, groupWords, isAimedAtPart } from '../../analysis/cut-words.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import type { TargetTest } from '../target/target.js';
 import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
 import { sidesText, splitsCluster, writesMissedIn, writesText } from './round-writes.js';
@@ -50,7 +51,7 @@ const NO_FAILOVER = 'No failover was expected, so the faults had fixed lengths.'
  * The nemeses that the verdict does not require, because one run has too few rounds for all. Those that --nemesis names
  * are required. All are if no fault after the first cut of the probe affected a node: such a run has tested too little.
  */
-export function optionalNemeses(plan: StoredPlan, history: AnalyzedHistory): readonly string[] {
+export function optionalNemeses(plan: Plan, history: AnalyzedHistory): readonly string[] {
   const { rounds, nemeses, nemesisTraits, namesNemeses, script } = plan;
   if (namesNemeses === true) return [];
   // A single node gets abandoned writes unasked, and its client may be impossible to interrupt.
@@ -71,7 +72,12 @@ export function latestRound(notes: readonly Op[]): RoundEnd | undefined {
 }
 
 /** Reads the rounds of a history. Undefined if none has ended. */
-export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverage: Coverage): PlayedRounds | undefined {
+export function playedRounds(
+  plan: Plan,
+  { hasFixedFaults }: Pick<TargetTest, 'hasFixedFaults'>,
+  history: AnalyzedHistory,
+  coverage: Coverage,
+): PlayedRounds | undefined {
   if (plan.rounds === undefined) return undefined;
   const { notes, faults } = history;
   const ends = notes.filter((op) => isRunnerNote(op, 'round-end'));
@@ -89,7 +95,7 @@ export function playedRounds(plan: StoredPlan, history: AnalyzedHistory, coverag
   const { unitMs, unitFrom } = last.value as RoundEnd;
   const shortened = notes.some((op) => isRunnerNote(op, VIOLATED));
   // A user who names the sequences knows that the others are left out.
-  const isGeneral = (plan.sequences ?? plan.app) !== undefined;
+  const isGeneral = plan.sequences !== undefined || hasFixedFaults;
   const figures: RoundFigures = {
     unitMs,
     loadMs: Math.round((startOf('heal') - startOf('load')) / NS_PER_MS),
@@ -159,7 +165,7 @@ function withLateElections(round: Played): Played {
 }
 
 /** A sentence per fault: "Leader n3 cut off for 3.2 s; n5 led after 0.9 s; clients kept writing on both sides." */
-function roundText(round: Played, plan: StoredPlan, history: AnalyzedHistory): string {
+function roundText(round: Played, plan: Plan, history: AnalyzedHistory): string {
   const tiers = tiersOf(plan);
   const group = groupIn(round);
   const { faults, elections, cutShort = false } = round;

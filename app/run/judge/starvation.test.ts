@@ -3,10 +3,8 @@ import { History } from '../../../src/history/history.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { judgeRun, planRun, runInMemory } from '../../../tests/implied-target.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
-import { planRun } from '../plan/plan.js';
-import { runInMemory } from '../run.js';
-import { judgeRun } from './judge.js';
 
 const FACTS = { runId: 'r', durationMs: 0, nodes: [], troubles: [], interrupted: false };
 

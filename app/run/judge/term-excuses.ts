@@ -4,7 +4,8 @@ import { harmByName } from '../../../src/history/harm.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { groupsNote, restartNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
+import type { TargetTraits } from '../target/traits.js';
 import { ranOnDamage } from './log-excuses.js';
 
 const NOT_DURABLE = 'a node was restarted, and the system is not durable';
@@ -16,6 +17,9 @@ interface Excuse {
   /** The nodes that may have forgotten something. Empty if any may have. */
   readonly nodes: readonly string[];
 }
+
+/** What the check of terms needs to know about a run. */
+export type TermSetting = Pick<Plan, 'oneLeaderPerTerm' | 'nemesisTraits'> & Pick<TargetTraits, 'confirmsRemovals'>;
 
 /** Follows a history. It looks only at the past, so that --fail-fast and the final check agree. */
 export class TermExcuses {
@@ -30,16 +34,16 @@ export class TermExcuses {
   /** The event at which the members were last restored. */
   #restoredIndex = -1;
 
-  constructor(private readonly plan: Pick<StoredPlan, 'oneLeaderPerTerm' | 'nemesisTraits' | 'deployed'>) {}
+  constructor(private readonly setting: TermSetting) {}
 
   /**
    * Why a voter of a group, or of the whole system, may have forgotten a term or a vote by now. It completes "It does
    * not count, because …". `claimIndex` is the event at which the term had its first leader.
    */
   current(group: string | undefined, claimIndex: number): string | undefined {
-    // A deployment's node loses its votes only after a confirmed removal, so they cannot elect a later leader.
+    // Votes that were lost only after a confirmed removal cannot elect a later leader.
     const isAfterChanges =
-      this.plan.deployed !== undefined && this.#outside.size === 0 && claimIndex > this.#restoredIndex;
+      this.setting.confirmsRemovals && this.#outside.size === 0 && claimIndex > this.#restoredIndex;
     const lasting = this.#lasting.filter(({ why }) => why !== REPLACED || !isAfterChanges);
     const applies = ({ nodes }: Excuse): boolean =>
       nodes.length === 0 || nodes.some((node) => this.#mayVote(node, group));
@@ -55,11 +59,11 @@ export class TermExcuses {
     for (const [group, nodes] of Object.entries(groupsNote(op) ?? {}))
       this.#members.set(group, new Set([...(this.#members.get(group) ?? []), ...nodes]));
     const restarted = restartNote(op);
-    if (restarted !== undefined && this.plan.oneLeaderPerTerm?.durable === false)
+    if (restarted !== undefined && this.setting.oneLeaderPerTerm?.durable === false)
       this.#keep({ why: NOT_DURABLE, nodes: [restarted] });
     const nemesis = nemesisIn(op);
     if (nemesis === undefined) return;
-    const needs = this.plan.nemesisTraits?.[nemesis]?.needs ?? [];
+    const needs = this.setting.nemesisTraits?.[nemesis]?.needs ?? [];
     if (needs.includes('membership')) this.#followMembers(nemesis, op);
     const excuse = op.f === 'start' ? this.#excuseFor(nemesis, needs) : undefined;
     if (excuse === undefined) return;
@@ -93,11 +97,11 @@ export class TermExcuses {
   }
 
   #excuseFor(nemesis: string, needs: readonly string[]): string | undefined {
-    const { durable, survivesPower, detectsDataLoss } = this.plan.oneLeaderPerTerm ?? {};
+    const { durable, survivesPower, detectsDataLoss } = this.setting.oneLeaderPerTerm ?? {};
     if (needs.includes('disk-damage')) return 'a node may have run on damaged files';
     if (needs.includes('membership') && !detectsDataLoss) return REPLACED;
     if (needs.includes('power-loss') && !survivesPower) return 'the system does not promise to survive a power failure';
-    return !durable && harmByName(nemesis, this.plan.nemesisTraits).losesData ? NOT_DURABLE : undefined;
+    return !durable && harmByName(nemesis, this.setting.nemesisTraits).losesData ? NOT_DURABLE : undefined;
   }
 
   #followMembers(nemesis: string, { f, type, value, index }: Op): void {

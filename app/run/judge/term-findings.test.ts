@@ -4,6 +4,8 @@ import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { CheckContext, Checker } from '../../../src/plugin/checker.js';
 import type { System } from '../../../src/plugin/system.js';
+import { OWN_TRAITS } from '../../../tests/implied-target.js';
+import { outlineOf } from '../../deployed/outline.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { plannedTerms } from '../plan/node-checks.js';
 import { termCheckers } from './term-findings.js';
@@ -30,9 +32,10 @@ async function check(events: readonly Event[], promises: Promises = {}, more = {
   const ops = events.map((event, index) => ({ ...event, index, time: (index + 1) * 1e9 }));
   const oneLeaderPerTerm = { durable: true, survivesPower: true, detectsDataLoss: true, ...promises };
   const plan = { oneLeaderPerTerm, nemesisTraits: TRAITS_OF_OLD_RUNS, ...more } as Pick<StoredPlan, 'oneLeaderPerTerm'>;
-  const checker = termCheckers(plan, ops)[0] as Checker;
+  const { traits } = outlineOf(more);
+  const checker = termCheckers(plan, traits, ops)[0] as Checker;
   const result = await checker.check(History.from(ops), {} as CheckContext);
-  const monitor = termCheckers(plan)[0]?.monitor?.({});
+  const monitor = termCheckers(plan, traits)[0]?.monitor?.({});
   const early = ops.map((op) => monitor?.observe(op)).find((anomaly) => anomaly !== undefined);
   expect(early).toEqual(result.valid === false ? result.anomalies[0] : undefined);
   return { ...result, judges: checker.judges };
@@ -70,7 +73,7 @@ it('does not pass a history without a claim, and leaves a plan without the decla
     valid: 'unknown',
     judges: 'coverage',
   });
-  expect(termCheckers({}, [])).toEqual([]);
+  expect(termCheckers({}, OWN_TRAITS, [])).toEqual([]);
 });
 
 describe('a fault that lets a correct node forget its vote', () => {

@@ -3,8 +3,8 @@ import { claimNote, type ClaimNote } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { clip, plural, showTime } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
-import { TermExcuses } from './term-excuses.js';
+import type { TargetTraits } from '../target/traits.js';
+import { TermExcuses, type TermSetting } from './term-excuses.js';
 
 const NAME = 'terms';
 const TWO_LEADERS = 'two-leaders';
@@ -15,7 +15,6 @@ const MAX_FINDINGS = 100;
 /** The most characters shown of a term or of a group's name. */
 const MAX_NAME = 40;
 
-type Plan = Pick<StoredPlan, 'oneLeaderPerTerm' | 'nemesisTraits' | 'deployed'>;
 type Claim = ClaimNote & Pick<Op, 'index' | 'time'>;
 
 /** Two claims to the same term that cannot both be right, unless there is an excuse. */
@@ -31,18 +30,23 @@ export function isAboutTerms({ kind, rank }: Pick<Anomaly, 'kind' | 'rank'>): bo
 }
 
 /** Returns the checker for a plan whose system declares `oneLeaderPerTerm`. Pass the notes once they are complete. */
-export function termCheckers(plan: Plan, notes?: readonly Op[]): readonly Checker[] {
+export function termCheckers(
+  plan: Omit<TermSetting, 'confirmsRemovals'>,
+  { confirmsRemovals }: TargetTraits,
+  notes?: readonly Op[],
+): readonly Checker[] {
   if (plan.oneLeaderPerTerm === undefined) return [];
-  if (notes !== undefined && !hasClaims(plan, notes)) return [UNTESTED];
+  const setting = { ...plan, confirmsRemovals };
+  if (notes !== undefined && !hasClaims(setting, notes)) return [UNTESTED];
   const checker: Checker = {
     name: NAME,
     description: 'No term has two leaders, and no node leads a term both before and after a restart.',
     judges: 'safety',
-    check: async ({ notes }) => checkTerms(plan, notes),
+    check: async ({ notes }) => checkTerms(setting, notes),
     stands: () => true,
     independentKeys: true,
     monitor: () => {
-      const terms = new Terms(plan);
+      const terms = new Terms(setting);
       return {
         observe(op) {
           const conflict = terms.observe(op);
@@ -78,8 +82,8 @@ class Terms {
   readonly claims = new Map<string, Claim[]>();
   readonly #excuses: TermExcuses;
 
-  constructor(plan: Plan) {
-    this.#excuses = new TermExcuses(plan);
+  constructor(setting: TermSetting) {
+    this.#excuses = new TermExcuses(setting);
   }
 
   /** Returns the conflict that an event reveals, if any. */
@@ -102,8 +106,8 @@ function keyOf({ group, term }: ClaimNote): string {
   return JSON.stringify([group, term]);
 }
 
-function hasClaims(plan: Plan, notes: readonly Op[]): boolean {
-  const terms = new Terms(plan);
+function hasClaims(setting: TermSetting, notes: readonly Op[]): boolean {
+  const terms = new Terms(setting);
   for (const op of notes) {
     terms.observe(op);
     if (terms.claims.size > 0) return true;
@@ -115,8 +119,8 @@ function isAnotherLife(a: Claim, b: Claim): boolean {
   return (['life', 'restarts'] as const).some((by) => a[by] !== undefined && b[by] !== undefined && a[by] !== b[by]);
 }
 
-function checkTerms(plan: Plan, notes: readonly Op[]): CheckResult {
-  const terms = new Terms(plan);
+function checkTerms(setting: TermSetting, notes: readonly Op[]): CheckResult {
+  const terms = new Terms(setting);
   const byTerm = new Map<string, Conflict>();
   for (const op of notes) {
     const conflict = terms.observe(op);

@@ -1,18 +1,17 @@
 /** Says why a run has no verdict, and how to get one. */
 import { namesNodes } from '../../../src/history/node-groups.js';
-import { TEST_OPTIONS } from '../../../src/options/test-options.js';
 import { reportsTimeout, timeoutHint } from '../../../src/time/timeout-factor.js';
 import { decisiveChecker } from '../../analysis/results.js';
 import { isBuiltInNemesis, nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
-import { pluginFlags } from '../../shared/plugin-files.js';
 import { resultAnswer } from '../../shared/result-answer.js';
-import { andList, capitalized, formatDuration, shellWord } from '../../shared/text.js';
+import { andList, capitalized, formatDuration } from '../../shared/text.js';
 import { faultNames } from '../../store/fault-names.js';
 import { expectedLoadMs } from '../../store/round-length.js';
-import { ownershipIn, type StoredAnomaly, type StoredChecker, type StoredPlan } from '../../store/schema.js';
+import { ownershipIn, type Plan, type StoredAnomaly, type StoredChecker } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
+import type { Remedies } from '../target/traits.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';
@@ -34,10 +33,6 @@ const SPREAD_THE_KEYS =
   'Let the client spread its keys over the shards, or raise --time if the run used only a few. ' +
   'If a group is not meant to get data, let status return no gauges for it.';
 
-const USE_THE_SERVICES =
-  'Check that the calls need more than one service, and that the services reach each other by their names. ' +
-  'To test without faults, add --nemesis none.';
-
 const RETURN_A_GRUDGE =
   'Return grudge beside stop: for each node, the nodes that it cannot hear, as in { n1: ["n2"], n2: ["n1"] }.';
 
@@ -45,13 +40,14 @@ const RETURN_A_GRUDGE =
 const ORDINARY_FIRST_WORD = /^(no|none|nothing|the|too) /;
 const UNPUNCTUATED_END = /[^.?]$/;
 
-export function unknownHeadline(plan: StoredPlan, { results }: Evidence): Headline {
+export function unknownHeadline(plan: Plan, evidence: Evidence): Headline {
+  const { results } = evidence;
   const checker = decisiveChecker(results);
   const crashed = results.checkers.find(({ valid }) => valid === 'crash');
   if (crashed !== undefined || checker === undefined) return crashedHeadline(crashed?.name ?? '');
   const lacksEvidence = checker.judges !== 'safety' || checker.reason?.kind === 'too-little-evidence';
   if (results.interrupted && lacksEvidence) return INTERRUPTED;
-  return checker.judges === 'coverage' ? untestedHeadline(checker, plan, results) : undecidedHeadline(checker);
+  return checker.judges === 'coverage' ? untestedHeadline(checker, plan, evidence) : undecidedHeadline(checker);
 }
 
 function crashedHeadline(checker: string): Headline {
@@ -62,12 +58,16 @@ function crashedHeadline(checker: string): Headline {
 }
 
 /** For a run that tested too little. The first finding of a coverage checker is what the run did not test. */
-function untestedHeadline(checker: StoredChecker, plan: StoredPlan, results: Evidence['results']): Headline {
+function untestedHeadline(checker: StoredChecker, plan: Plan, { results, traits }: Evidence): Headline {
   const [gap] = checker.anomalies;
   const { headline, cause, advice } = headlineOfChecker(checker, gap?.brief);
   const crash = crashCause(results.nodes);
   if (crash !== undefined) return { headline, cause: `${cause ?? ''} ${crash.cause}`.trim(), advice: crash.advice };
-  return { headline, ...defined({ cause }), advice: advice ?? remedyFor(gap, plan, results.faults.length) };
+  return {
+    headline,
+    ...defined({ cause }),
+    advice: advice ?? remedyFor(gap, plan, traits.remedies, results.faults.length),
+  };
 }
 
 function undecidedHeadline(checker: StoredChecker): Headline {
@@ -88,17 +88,15 @@ function asSentence(text: string): string {
 }
 
 /** How to close a gap in what a run tested. That depends on the plan, which checkers do not know. */
-function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCount: number): string {
+function remedyFor(finding: StoredAnomaly | undefined, plan: Plan, remedies: Remedies, faultCount: number): string {
   const gap = finding?.kind;
   if (gap === 'one-shard') return SPREAD_THE_KEYS;
   if (gap === ADMIN_UNTESTED) return finding?.advice ?? runLonger(plan);
   if (gap === 'writes-refused') return CHECK_THE_REFUSALS;
-  if (gap === 'past-links' && finding?.advice !== undefined)
-    return plan.deployed ? USE_THE_SERVICES : `${finding.advice} Check the adapter: ${doctorCommand(plan)}`;
+  if (gap === 'past-links' && finding?.advice !== undefined) return remedies.useLinks(plan, finding.advice);
   const isWithoutFaults = faultCount === 0 && plan.nemeses.length === 0;
   const pointsToAdapter = isWithoutFaults || ADAPTER_FINDINGS.includes(gap ?? '');
-  if (pointsToAdapter && ownershipIn(plan).processes !== 'borrowed')
-    return `Check the ${plan.deployed ? 'client' : 'adapter'}: ${doctorCommand(plan)}`;
+  if (pointsToAdapter && ownershipIn(plan).processes !== 'borrowed') return remedies.checkClient(plan);
   if (gap === 'fault-impossible') return remedyForObstacle(finding?.message ?? '', plan);
   if (gap === 'no-effect' && finding?.advice !== undefined)
     return `${finding.advice} If that may be chance, repeat the run with ${longerTime(plan)}.`;
@@ -110,40 +108,26 @@ function remedyFor(finding: StoredAnomaly | undefined, plan: StoredPlan, faultCo
   if (gap === 'empty-shards') return `Run longer, so that more shards get their turn: ${longerTime(plan)}.`;
   if (gap === 'few-writes') return remedyForFewWrites(plan);
   if (gap === 'writes-failed') return `${runLonger(plan)} ${CHECK_THE_WRITES}`;
-  if (gap === 'failover-missing') return remedyForNoFailover(plan);
-  if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan);
+  if (gap === 'failover-missing') return remedyForNoFailover(remedies);
+  if (gap === 'failover-untested' || gap === 'nothing-counts') return remedyForShortFaults(gap, plan, remedies);
   return runLonger(plan);
 }
 
-function doctorCommand({ plugins = [], system, cluster, client, deployed, systemOptions }: StoredPlan): string {
-  const { bugs: _, ...options } = systemOptions;
-  const { compose, at } = deployed?.deployment ?? {};
-  const where = (compose ?? at)?.join(',');
-  return [
-    `faultline doctor${pluginFlags(plugins)}`,
-    where === undefined ? `--system ${system}` : `--${cluster} ${shellWord(where)}`,
-    ...(client === undefined ? [] : [`--client ${shellWord(client)}`]),
-    ...(cluster === 'docker' ? ['--cluster docker'] : []),
-    ...TEST_OPTIONS.option.format(options).map((setting) => `-o ${shellWord(setting)}`),
-  ].join(' ');
-}
-
-function remedyForObstacle(obstacle: string, { timeoutFactor = 1 }: StoredPlan): string {
+function remedyForObstacle(obstacle: string, { timeoutFactor = 1 }: Plan): string {
   if (reportsTimeout(obstacle)) return timeoutHint(timeoutFactor);
   return 'Remove that cause, or leave this fault out of --nemesis.';
 }
 
-function remedyForNoFailover({ client, deployed }: StoredPlan): string {
-  const where = (client ?? deployed) === undefined ? 'the adapter' : 'a client file';
+function remedyForNoFailover({ settingsFile }: Remedies): string {
   return (
     'Take the leader away for longer, with --nemesis partition/leader or pause/leader and a higher --fault-length. ' +
-    `If no node can replace the primary, set failover: false in ${where}.`
+    `If no node can replace the primary, set failover: false in ${settingsFile}.`
   );
 }
 
 /** For faults that ended before the system could react. */
-function remedyForShortFaults(gap: string, plan: StoredPlan): string {
-  const { timing, rounds, client, deployed, leastTimeMs } = plan;
+function remedyForShortFaults(gap: string, plan: Plan, { settingsFile }: Remedies): string {
+  const { timing, rounds, leastTimeMs } = plan;
   if (timing?.failover !== true) return runLonger(plan);
   const { declared, needsLeaderCut } = timing;
   const selfPaced = plan.nemeses.filter((name) => !isBuiltInNemesis(name) && nemeses[name]?.drawFault === undefined);
@@ -160,26 +144,26 @@ function remedyForShortFaults(gap: string, plan: StoredPlan): string {
   if (declared !== undefined || leastTimeMs !== undefined) return runLonger(plan);
   const openEnded =
     rounds === undefined ? 'without --time, --schedule and single kinds of fault' : 'without --time (or with 3m)';
-  const where = (client ?? deployed) === undefined ? 'the adapter' : 'a client file';
   return (
     `Repeat it ${openEnded}, so that it lasts until the system fails over. Or say what is long enough: ` +
-    `with --fault-length, or with detectionMs in ${where}. If no node can replace the primary, set failover: false.`
+    `with --fault-length, or with detectionMs in ${settingsFile}. ` +
+    'If no node can replace the primary, set failover: false.'
   );
 }
 
-function remedyForFewWrites(plan: StoredPlan): string {
+function remedyForFewWrites(plan: Plan): string {
   const clients = `--concurrency (now ${plan.concurrency})`;
   const more = plan.rate === 0 ? clients : `--rate (now ${plan.rate}), or ${clients} if the system is slow`;
   return `Raise ${more}. Or run longer, with ${longerTime(plan)}.`;
 }
 
-function longerTime(plan: StoredPlan): string {
+function longerTime(plan: Plan): string {
   // A load without --time has lasted at least as long as its owed rounds.
   const timeMs = isOpenEnded(plan) ? Math.max(plan.timeMs, expectedLoadMs(plan)) : plan.timeMs;
   return `--time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s`;
 }
 
-function runLonger(plan: StoredPlan): string {
+function runLonger(plan: Plan): string {
   const longer = `Run longer: repeat it with ${longerTime(plan)}.`;
   return plan.nemeses.length > 1 ? `${longer} Fewer kinds of fault at once (--nemesis) also help.` : longer;
 }

@@ -8,7 +8,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { lastBegun } from '../../analysis/in-order.js';
 import { defined } from '../../shared/defined.js';
 import type { Untested } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import type { Coverage } from './figures.js';
 
@@ -22,7 +22,7 @@ interface PlayedRound extends Pick<RoundStart, 'sequence' | 'scope'> {
 /** `writesMissedIn` counts the writes that were acknowledged while a fault kept its targets away. */
 export function untestedIn(
   rounds: readonly PlayedRound[],
-  plan: StoredPlan,
+  plan: Plan,
   { uncounted }: Pick<Coverage, 'uncounted'>,
   writesMissedIn: (fault: RecordedFault) => number,
 ): Untested {
@@ -66,7 +66,7 @@ function failureOfAll(compactions: readonly Op[]): string | undefined {
 }
 
 /** The faults that hit a node which should get every write. In a system with shards, no node does. */
-function faultsAtReplicas(rounds: readonly PlayedRound[], plan: StoredPlan): readonly RecordedFault[] {
+function faultsAtReplicas(rounds: readonly PlayedRound[], plan: Plan): readonly RecordedFault[] {
   const groups = new Set(rounds.flatMap(({ scope }) => (scope?.sort === 'group' ? scope.name : [])));
   if (groups.size > 1) return [];
   const faults = rounds.flatMap((round) => round.faults).filter(tookEffect);

@@ -2,12 +2,12 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { defineAdmin } from '../../../src/plugin/admin.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
+import { partsOf, planRun } from '../../../tests/implied-target.js';
 import { clusters, nemeses } from '../../registry/built-ins.js';
 import { lookUp } from '../../shared/suggest.js';
 import { planSchema } from '../../store/schema.js';
 import { chooseAdmin } from './admin.js';
-import { planRun, refuseUnknownNames } from './plan.js';
-import { partsOf } from './target.js';
+import { refuseUnknownNames } from './plan.js';
 import { adapter } from './testing/adapter.js';
 
 const admin = defineAdmin({ reshard: () => 'moved', compact: () => 'compacted' });

@@ -8,7 +8,7 @@ import type { System } from '../../../src/plugin/system.js';
 import { hasBuiltInAdmin, namesAdmin } from '../../registry/built-ins.js';
 import { ownershipOn } from '../../registry/cluster-facts.js';
 import { lookUp } from '../../shared/suggest.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { meansAll } from './names.js';
 
 /** Returns the calls of a run, if it makes any. Throws a usage error if `words` name one that it cannot make. */
@@ -17,7 +17,7 @@ export function chooseAdmin(
   system: System,
   provider: ClusterProvider,
   deployment?: Deployment,
-): StoredPlan['admin'] {
+): Plan['admin'] {
   const offered = adminCallsOf(system);
   const all = Object.keys(offered);
   const isSimulated = provider.virtual !== undefined;

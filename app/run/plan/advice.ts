@@ -3,15 +3,15 @@ import type { Support } from '../../../src/control/host-report.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { TRANSACTION } from '../../../src/history/changes.js';
 import type { System } from '../../../src/plugin/system.js';
-import { transactionsOrAll } from '../../deployed/refuse-options.js';
-import { nemeses, workloads } from '../../registry/built-ins.js';
+import { canPromise, nemeses, workloads } from '../../registry/built-ins.js';
+import { STRICT } from '../../registry/promises.js';
 import { orList } from '../../shared/text.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
 import { cutsPower, usesLayer } from './power.js';
 
 /** Suggests the workloads that only `--workload` selects, unless the system has its own advice for a valid run. */
-export function withSuggestion(advice: StoredPlan['advice'], system: System, workload: string): StoredPlan['advice'] {
+export function withSuggestion(advice: Plan['advice'], system: System, workload: string): Plan['advice'] {
   const { workloadsIfNamed: others = [] } = system;
   // A client in another language is offered these in case it knows them.
   const isKnown = others.some((name) => workloads[name]?.onlyIfGrouped !== true);
@@ -21,7 +21,7 @@ export function withSuggestion(advice: StoredPlan['advice'], system: System, wor
 }
 
 /** Adds what a run leaves open by not cutting the power, if that can be tested. */
-export function withPowerAdvice(plan: StoredPlan, table: FaultTable, provider: ClusterProvider): StoredPlan {
+export function withPowerAdvice(plan: Plan, table: FaultTable, provider: ClusterProvider): Plan {
   const support = table.host?.capabilities.get('power-loss');
   if (support === undefined || !usesLayer(table.system, provider)) return plan;
   const isDiscouraged = table.rule('power', 'system') !== undefined;
@@ -35,7 +35,7 @@ export function withPowerAdvice(plan: StoredPlan, table: FaultTable, provider: C
 }
 
 /** Says what a power failure would add to this run, if anything is known about that. */
-function untestedText({ survivesPower, nemeses: names }: StoredPlan): string | undefined {
+function untestedText({ survivesPower, nemeses: names }: Plan): string | undefined {
   if (typeof survivesPower === 'string')
     return `To test power failures, use --nemesis power. They are a known risk: ${survivesPower}.`;
   if (names.includes('kill'))
@@ -44,10 +44,16 @@ function untestedText({ survivesPower, nemeses: names }: StoredPlan): string | u
 }
 
 /** Says how to get power failures here. It is empty if they are available, and undefined if nothing would help. */
-function availabilityText(support: Support, plan: StoredPlan, provider: ClusterProvider): string | undefined {
+function availabilityText(support: Support, plan: Plan, provider: ClusterProvider): string | undefined {
   if (support.ok) return '';
   // Naming the fault switches the links, unless the user has chosen them.
   const hasRelaysByDefault = plan.links === 'relays' && plan.linksNote !== undefined;
   if (hasRelaysByDefault && provider.namespaces?.support().ok === true) return '';
   return support.remedy && ` It is unavailable here: ${support.why}. ${support.remedy}`;
+}
+
+/** Those of the workloads that have isolation levels, if any do. Advice and options are then about these. */
+export function transactionsOrAll(names: readonly string[]): readonly string[] {
+  const leveled = names.filter((name) => canPromise(name, STRICT));
+  return leveled.length > 0 ? leveled : names;
 }

@@ -1,7 +1,7 @@
 import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { diceOf, type Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { INDEPENDENT, isDefaultSchedule, SUBJECTS } from './portfolio.js';
@@ -22,7 +22,7 @@ export class Available {
   readonly #sparesNodes: boolean;
 
   /** The `added` nemeses join those of the plan. `random` is only forked, to try sequences out. */
-  constructor(plan: StoredPlan, added: readonly string[], table: FaultTable, random: Random) {
+  constructor(plan: Plan, added: readonly string[], table: FaultTable, random: Random) {
     const names = [...plan.nemeses, ...added];
     this.faults = allowedFaults(names, table, plan.paces);
     this.#isSingleNode = plan.nodes === 1;
@@ -71,7 +71,7 @@ export function isPossible(sequence: string, faults: Faults, random: Random): bo
 }
 
 /** Lists the kinds of these nemeses from which rounds may be drawn. `paces` has the kinds that `--nemesis` names. */
-export function allowedFaults(names: readonly string[], table: FaultTable, paces?: StoredPlan['paces']): Faults {
+export function allowedFaults(names: readonly string[], table: FaultTable, paces?: Plan['paces']): Faults {
   return names.flatMap((name) => {
     const nemesis = nemeses[name];
     if (nemesis?.drawFault === undefined) return [];

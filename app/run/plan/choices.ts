@@ -5,32 +5,35 @@ import type { Ownership } from '../../../src/control/ownership.js';
 import type { ClusterProvider } from '../../../src/control/provider.js';
 import { accessOf, nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import type { TargetOptions } from '../../deployed/resolve.js';
 import { ownershipOn } from '../../registry/cluster-facts.js';
 import { cycleForPromise } from '../../registry/promised.js';
 import { defined } from '../../shared/defined.js';
 import { faultNames } from '../../store/fault-names.js';
-import type { StoredPlan } from '../../store/schema.js';
-import { tiersOf } from '../../store/tiers.js';
+import type { Plan } from '../../store/schema.js';
+import { tiersOfNodes } from '../../store/tiers.js';
+import type { Target } from '../target/target.js';
 import { chooseAdmin, withoutAdmin } from './admin.js';
 import { configure, type Configuration } from './configure.js';
 import { FaultTable } from './fault-table.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
 import { withNumberedNodes } from './named-nodes.js';
 import { chooseNemeses, settledNodes, type ChosenFaults } from './nemeses.js';
-import { targetOf } from './target.js';
 import { checkedWorkload, workloadCycle } from './workloads.js';
+
+type Options = Partial<TestOptions>;
 
 /** What a run tests, where, and under which faults. */
 export interface Choices {
+  readonly target: Target;
   readonly system: System;
   readonly provider: ClusterProvider;
   readonly ownership: Ownership;
-  readonly access: StoredPlan['access'];
+  readonly access: Plan['access'];
   readonly nodes: number;
-  readonly links: Pick<StoredPlan, 'links' | 'linksNote'>;
+  readonly links: Pick<Plan, 'links' | 'linksNote'>;
   readonly configuration: Configuration;
   readonly workload: Workload;
   /** The number of runs after which the workloads repeat. */
@@ -43,14 +46,14 @@ export interface Choices {
 }
 
 /** Makes the choices for the run with this 0-based number. Throws a usage error that names the option. */
-export function makeChoices(options: TargetOptions, number: number, host: HostReport | undefined): Choices {
-  const target = targetOf(options);
-  const { system, provider } = target;
+export function makeChoices(target: Target, options: Options, number: number, host: HostReport | undefined): Choices {
+  const { system, provider, deployment, instances } = target;
+  const ownership = ownershipOn(provider.name, deployment);
   const access = checkedAccess(options, provider);
   const nodes = nodeCountOf(options, system.nodes);
   const links = chooseLinks(options, system, provider, host);
   const configuration = configure(system, options);
-  const cycle = cycleForPromise(workloadCycle(options, target, configuration.promiseFor), options, system);
+  const cycle = cycleForPromise(workloadCycle(target, options, configuration.promiseFor), options, system);
   const workloadName = cycle[number % cycle.length] ?? '';
   const promise = configuration.promiseFor(workloadName);
 
@@ -58,24 +61,25 @@ export function makeChoices(options: TargetOptions, number: number, host: HostRe
   const run = {
     cluster: provider.name,
     nodes: tiers === undefined ? settledNodes(options, provider, system) : nodes,
-    tiers,
+    tiers: tiersOfNodes({ tiers, instances }),
     damage: options.damage,
     links: links.links,
     promise,
     survivesPower: configuration.survivesPower,
-    deployed: options.deployed,
+    ownership,
   };
   const table = new FaultTable(target, run, host);
-  const { faults, nemesisWords } = chooseFaults(options, nodes, table, provider);
+  const { faults, nemesisWords } = chooseFaults(target, options, nodes, table);
 
-  const workload = checkedWorkload(workloadName, options, system, promise);
+  const workload = checkedWorkload(target, workloadName, options, promise);
   refuseUnsimulated(options, provider, system);
   if (host !== undefined) refuseUnmetNeeds(system, host);
   const period = cycle.length;
   return {
+    target,
     system,
     provider,
-    ownership: ownershipOn(provider.name, options.deployed?.deployment),
+    ownership,
     access,
     nodes,
     links,
@@ -90,7 +94,7 @@ export function makeChoices(options: TargetOptions, number: number, host: HostRe
 }
 
 /** Returns the SSH access settings. Rejects options that do not apply to this cluster. */
-function checkedAccess(options: TargetOptions, provider: ClusterProvider): StoredPlan['access'] {
+function checkedAccess(options: Options, provider: ClusterProvider): Plan['access'] {
   if (options.image !== undefined && provider.containers !== true)
     throw usageError(`--image: the cluster ${provider.name} does not run images`, 'Use --cluster docker.');
   const access = accessOf(options);
@@ -107,14 +111,14 @@ function checkedAccess(options: TargetOptions, provider: ClusterProvider): Store
 
 /** A plan calls the nodes n1, n2 and so on, but its command keeps the names that the user wrote. */
 function chooseFaults(
-  { nemesis, hosts, deployed }: TargetOptions,
+  { provider, deployment, instances, unspared }: Target,
+  { nemesis, hosts }: Options,
   nodes: number,
   table: FaultTable,
-  provider: ClusterProvider,
 ): Pick<Choices, 'faults' | 'nemesisWords'> {
-  const sources = { count: nodes, hosts, instances: deployed?.instances, tiers: tiersOf(table.run) };
+  const sources = { count: nodes, hosts, instances, tiers: table.run.tiers };
   const asWritten = new Map(nemesis?.map((word) => [withNumberedNodes(word, sources), word]));
-  const admin = chooseAdmin(nemesis, table.system, provider, deployed?.deployment);
+  const admin = chooseAdmin(nemesis, table.system, provider, deployment);
   const faults = {
     ...chooseNemeses(nemesis && withoutAdmin([...asWritten.keys()]), table, sources),
     ...defined({ admin }),
@@ -123,12 +127,12 @@ function chooseFaults(
   const words = faultNames(faults).map((name) => asWritten.get(name) ?? name);
   // A kind that was named only in a scope must not come back without it.
   const isOnlyScoped = (fault: string): boolean => nemesis?.includes(fault) === false;
-  const unspared = deployed?.unspared?.filter((fault) => !isOnlyScoped(fault)) ?? [];
-  return { faults, nemesisWords: [...new Set([...words, ...unspared])] };
+  const named = unspared.filter((fault) => !isOnlyScoped(fault));
+  return { faults, nemesisWords: [...new Set([...words, ...named])] };
 }
 
 /** Rejects a simulation or theme that the cluster or system does not support. */
-function refuseUnsimulated({ about }: TargetOptions, provider: ClusterProvider, { name, simulate }: System): void {
+function refuseUnsimulated({ about }: Options, provider: ClusterProvider, { name, simulate }: System): void {
   if (provider.virtual === undefined) {
     if (about === undefined) return;
     const hint = 'Add --cluster sim, or choose the faults with --nemesis.';

@@ -5,6 +5,7 @@ import { capabilitiesOf } from '../../../clusters/ssh/examine.js';
 import { hostFactsSchema } from '../../../clusters/ssh/host/keeper-requests.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { System } from '../../../src/plugin/system.js';
+import { subjectOf } from '../../../tests/implied-target.js';
 import { systems } from '../../registry/built-ins.js';
 import { FaultTable } from './fault-table.js';
 import { leftOutText } from './left-out.js';
@@ -27,7 +28,8 @@ function hostsOn(...architectures: string[]): HostReport {
 
 const { readsClock: _, ...silent } = systems['redis'] as System;
 const systemOf = (name: string): System => systems[name] ?? silent;
-const tableOf = (system: System, host: HostReport) => new FaultTable({ system }, { cluster: 'ssh', nodes: 3 }, host);
+const tableOf = (system: System, host: HostReport) =>
+  new FaultTable(subjectOf(system), { cluster: 'ssh', nodes: 3 }, host);
 const hasClock = (words: string[] | undefined, name: string, host: HostReport): boolean =>
   chooseNemeses(words, tableOf(systemOf(name), host)).nemeses.includes('clock');
 

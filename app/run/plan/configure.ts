@@ -3,16 +3,18 @@ import type { z } from 'zod';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { nodeCountOf } from '../../../src/options/host-options.js';
 import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import { isPowerAnswer, POWER_HINT } from '../../../src/plugin/define.js';
 import type { System } from '../../../src/plugin/system.js';
-import type { TargetOptions } from '../../deployed/resolve.js';
 import { askedPromise, judgedPromise } from '../../registry/promised.js';
 import { pluginFlags } from '../../shared/plugin-files.js';
 import { guess, lookUp } from '../../shared/suggest.js';
 import { learnSecretsOfOptions } from '../../store/plan-secrets.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { declaredTiers, type DeclaredTiers } from './declared-tiers.js';
+
+type Options = Partial<TestOptions>;
 
 /** A system's options, and what follows from them. */
 export interface Configuration {
@@ -20,16 +22,16 @@ export interface Configuration {
   readonly option: Record<string, unknown>;
   /** The same with the list of bugs, as the system gets them. */
   readonly systemOptions: Record<string, unknown>;
-  readonly survivesPower: StoredPlan['survivesPower'];
+  readonly survivesPower: Plan['survivesPower'];
   readonly declaredTiers: DeclaredTiers;
   /** Returns the promise by which a workload is judged, or undefined for its own guarantee. */
   readonly promiseFor: (workload: string) => string | undefined;
-  readonly adviceFor: (workload: string) => StoredPlan['advice'];
+  readonly adviceFor: (workload: string) => Plan['advice'];
   readonly sqlBeginFor: (workload: string) => string | undefined;
 }
 
 /** Merges the settings that the bugs need with the `-o` options. Throws a usage error for a wrong option or bug. */
-export function configure(system: System, options: TargetOptions): Configuration {
+export function configure(system: System, options: Options): Configuration {
   const bugs = options.bug ?? [];
   const known = Object.fromEntries((system.bugs ?? []).map((bug) => [bug.name, bug]));
   const settings = bugs.map((bug) => lookUp(`bug of ${system.name}`, bug, known).setting);
@@ -74,7 +76,7 @@ function choiceError(name: string, allowed: readonly string[], option: Record<st
 }
 
 /** Asks the system whether it survives a power failure. Throws FaultlineError `bad-plugin` for a wrong answer. */
-function powerAnswer(system: System, options: unknown, nodes: number): StoredPlan['survivesPower'] {
+function powerAnswer(system: System, options: unknown, nodes: number): Plan['survivesPower'] {
   if (system.survivesPower === undefined) return undefined;
   const bad = (problem: string, cause?: unknown): FaultlineError =>
     new FaultlineError('bad-plugin', `system "${system.name}": survivesPower${problem}`, {

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { clientNodes, type Cluster } from '../../../src/control/cluster.js';
 import { realClock } from '../../../src/time/clock.js';
+import { partsOf, planRun } from '../../../tests/implied-target.js';
 import { planSchema } from '../../store/schema.js';
 import { buildRun } from '../record/provision.js';
 import { nodeOfThread } from '../record/recording.js';
-import { planRun } from './plan.js';
-import { partsOf } from './target.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
 
 describe("an adapter's tiers", () => {

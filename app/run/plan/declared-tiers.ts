@@ -5,9 +5,9 @@ import { FaultlineError } from '../../../src/errors.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { messageWithPlace } from '../../../src/plugin/client-errors.js';
 import type { System } from '../../../src/plugin/system.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 
-export type DeclaredTiers = Pick<StoredPlan, 'tiers' | 'tiersNote'>;
+export type DeclaredTiers = Pick<Plan, 'tiers' | 'tiersNote'>;
 
 /** A name must fit into a word of `--nemesis`. */
 const NAME = z.string().regex(/^[\p{L}\d_][\p{L}\d_.-]*$/u);

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { useClient } from '../../deployed/clients.js';
-import { planRun } from './plan.js';
+import { planRun, useCode } from '../../../tests/implied-target.js';
 import { dryRun } from '../record/testing/dry-run.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-plan-'));
@@ -40,7 +39,7 @@ it.each<[string, { workload?: string[]; promise?: string }, number]>([
 ])('with --at, a client file with "%s" and %j gets a rate of %i', async (more, asked, rate) => {
   const client = join(mkdtempSync(join(folder, 'client-')), 'client.mjs');
   writeFileSync(client, `export const txn = (db, steps) => steps;\n${more}`);
-  await useClient(client);
+  await useCode({ client });
   expect(planRun({ ...options, client, ...asked }, 1, 0).rate).toBe(rate);
 });
 

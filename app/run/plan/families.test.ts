@@ -2,14 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { paceFor } from '../../../src/plugin/fault-schedule.js';
+import { planRun, targetOf } from '../../../tests/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { isInsideGroup } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { optionalNemeses } from '../judge/rounds.js';
 import { FaultTable } from './fault-table.js';
 import { chooseNemeses, windowNemeses } from './nemeses.js';
-import { planRun } from './plan.js';
-import { targetOf } from './target.js';
 import { adapter, OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
 import { WINDOWS } from './window-sequences.js';
 

@@ -7,15 +7,15 @@ import { harmOf } from '../../../src/history/harm.js';
 import { whySpared } from '../../../src/plugin/fault-limits.js';
 import { leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import type { SparedKind } from '../../deployed/spared.js';
 import { clusters, isBuiltInNemesis } from '../../registry/built-ins.js';
 import { ownershipOn, traitsOfCluster } from '../../registry/cluster-facts.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { FULL_DISK } from '../../store/deployed.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
+import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target/traits.js';
 import { nemesisOfFault, REQUEST } from './names.js';
 import {
   bringsCapability,
@@ -73,18 +73,20 @@ export interface RunFacts {
   readonly cluster: string;
   /** Undefined while the number is open, as in a simulation that draws it. */
   readonly nodes?: number | undefined;
-  readonly tiers?: StoredPlan['tiers'] | undefined;
-  readonly damage?: StoredPlan['damage'] | undefined;
-  readonly links?: StoredPlan['links'] | undefined;
+  readonly tiers?: Plan['tiers'] | undefined;
+  readonly damage?: Plan['damage'] | undefined;
+  readonly links?: Plan['links'] | undefined;
   readonly promise?: string | undefined;
-  readonly survivesPower?: StoredPlan['survivesPower'] | undefined;
-  readonly deployed?: StoredPlan['deployed'] | undefined;
+  readonly survivesPower?: Plan['survivesPower'] | undefined;
+  readonly ownership?: Plan['ownership'] | undefined;
 }
 
 /** Everything from which the rules follow. */
 export interface Circumstances {
   readonly system: System;
+  readonly traits: TargetTraits;
   readonly spared: readonly SparedKind[];
+  readonly unspared: readonly string[];
   readonly run: RunFacts;
   /** Undefined until the host has been examined. All capabilities then count as available. */
   readonly host: HostReport | undefined;
@@ -186,8 +188,8 @@ export function whyAllSpared(
   return reasons.length === 0 || reasons.includes(undefined) ? undefined : [...new Set(reasons)].join(', and ');
 }
 
-function steeringRule({ name, steers }: Nemesis, { system, run, host }: Circumstances): Rule | undefined {
-  const reason = steers === true ? whyNotSteered(run, system, host) : undefined;
+function steeringRule({ name, steers }: Nemesis, { system, traits, run, host }: Circumstances): Rule | undefined {
+  const reason = steers === true ? whyNotSteered(run, { system, traits }, host) : undefined;
   return reason && never(name, 'steering', reason);
 }
 
@@ -209,7 +211,8 @@ function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | u
 function sharedServersRule({ name }: Nemesis, { run }: Circumstances): Rule | undefined {
   if (name !== ABANDON || !isBuiltInNemesis(name)) return undefined;
   // A server that faultline has started has no other clients.
-  if (ownershipOn(run.cluster, run.deployed?.deployment).processes === 'ours') return undefined;
+  const { processes } = run.ownership ?? ownershipOn(run.cluster);
+  if (processes === 'ours') return undefined;
   return ifNamed(name, 'deployment', `with --${run.cluster}, it runs only if --nemesis names it`);
 }
 
@@ -291,13 +294,13 @@ function smallDiskRule(
   fault: string,
   needs: readonly Capability[],
   nemesis: Nemesis,
-  { run }: Circumstances,
+  { run, spared }: Circumstances,
 ): Rule | undefined {
   if (!needs.includes('full-disk')) return undefined;
-  const prepared = clusterNeeds(defined({ links: run.links, deployed: run.deployed }), [nemesis]);
+  const prepared = clusterNeeds(defined({ links: run.links }), { nemeses: [nemesis], spared });
   if (needs.every((need) => prepared.includes(need))) return undefined;
-  // Naming a plug-in's kind does not give a deployment a small disk.
-  if (run.deployed !== undefined && fault !== FULL_DISK)
+  // Naming a plug-in's kind does not give a copy a small disk.
+  if (sparesFullDisk(spared) && fault !== FULL_DISK)
     return never(fault, 'small-disk', { why: `the copy has a small disk only with --nemesis ${FULL_DISK}` });
   return ifNamed(fault, 'small-disk', 'it puts the data on a small disk in memory, where missing fsyncs rarely show');
 }

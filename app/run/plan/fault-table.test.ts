@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { CAPABILITIES, type Capability } from '../../../src/control/capability.js';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import { defineSystem } from '../../../src/plugin/define-system.js';
+import { subjectOf } from '../../../tests/implied-target.js';
 import { sparedFaults, sparedKinds, unsparedFaults } from '../../deployed/spared.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { RunFacts } from './fault-rules.js';
@@ -34,7 +35,7 @@ function hostWith(changes: Changes['host'] = {}): HostReport {
 
 function tableWith({ system, run, host }: Changes = {}): FaultTable {
   const facts = { cluster: 'docker', nodes: 5, survivesPower: true as const, ...run };
-  return new FaultTable({ system: { ...STURDY, ...system } }, facts, hostWith(host));
+  return new FaultTable(subjectOf({ ...STURDY, ...system }), facts, hostWith(host));
 }
 
 /** A row as `use (cause): why`. */
@@ -106,7 +107,7 @@ it('gives the strictest rule as the row, and keeps the others', () => {
 });
 
 it('assumes every capability until the host has been examined', () => {
-  expect(new FaultTable({ system: STURDY }, { cluster: 'docker', nodes: 3 }).row('members').use).toBe('default');
+  expect(new FaultTable(subjectOf(STURDY), { cluster: 'docker', nodes: 3 }).row('members').use).toBe('default');
 });
 
 it('applies the number of nodes once it is known', () => {
@@ -126,8 +127,8 @@ describe('a deployment', () => {
       spared,
       unspared: unsparedFaults(nemesis, database),
     };
-    const subject = { system: { ...STURDY, unbearable }, spared: sparedKinds(deployed, database) };
-    return new FaultTable(subject, { cluster: 'compose', nodes: 3, deployed });
+    const subject = { ...subjectOf({ ...STURDY, unbearable }), spared: sparedKinds(deployed, database) };
+    return new FaultTable(subject, { cluster: 'compose', nodes: 3 });
   }
 
   it.each(['disk/bit-flip', 'disk/full-disk', 'kill/all'])('gets %s only if the kind is named', (fault) => {

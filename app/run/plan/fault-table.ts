@@ -1,7 +1,7 @@
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { System } from '../../../src/plugin/system.js';
-import type { SparedKind } from '../../deployed/spared.js';
 import { nemeses } from '../../registry/built-ins.js';
+import type { TargetTraits } from '../target/traits.js';
 import { kindRules, nemesisRules, type Cause, type Circumstances, type Rule, type RunFacts } from './fault-rules.js';
 import { nemesisOfFault } from './names.js';
 import type { Obstacle } from './obstacles.js';
@@ -9,11 +9,8 @@ import type { Obstacle } from './obstacles.js';
 /** A row of the table: a fault is used by default, unless a rule says otherwise and gives the reason. */
 export type Row = Rule | { readonly use: 'default' };
 
-/** The system under test, and the kinds that it is spared if it is a deployment. */
-export interface Subject {
-  readonly system: System;
-  readonly spared?: readonly SparedKind[];
-}
+/** As much of a target as decides which faults it gets. */
+export type Subject = Pick<Circumstances, 'system' | 'traits' | 'spared'> & Partial<Pick<Circumstances, 'unspared'>>;
 
 /**
  * Says which faults a run may use. The planner, `doctor` and the note about left-out faults all ask this table.
@@ -34,12 +31,21 @@ export class FaultTable {
   readonly #kindRules = new Map<string, readonly Rule[]>();
 
   /** Without `host`, no fault is left out for lack of a capability. */
-  constructor({ system, spared = [] }: Subject, run: RunFacts, host?: HostReport) {
-    this.#circumstances = { system, spared, run, host };
+  constructor({ system, traits, spared, unspared = [] }: Subject, run: RunFacts, host?: HostReport) {
+    this.#circumstances = { system, traits, spared, unspared, run, host };
   }
 
   get system(): System {
     return this.#circumstances.system;
+  }
+
+  get traits(): TargetTraits {
+    return this.#circumstances.traits;
+  }
+
+  /** The kinds that the run gets only because `--nemesis` names them. */
+  get unspared(): readonly string[] {
+    return this.#circumstances.unspared;
   }
 
   get run(): RunFacts {

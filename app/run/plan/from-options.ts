@@ -2,10 +2,11 @@ import type { z } from 'zod';
 import { longFlag } from '../../../src/options/option-spec.js';
 import type { TestOptionRow } from '../../../src/options/test-option-row.js';
 import { TEST_OPTION_ROWS, type PLAN_FIELDS, type TestOptions } from '../../../src/options/test-options.js';
-import type { TargetOptions } from '../../deployed/resolve.js';
 import { commandLineLayers, optionText, type OptionSources } from '../../shared/load-options.js';
 import { portablePath } from '../../shared/paths.js';
 import { shellWord } from '../../shared/text.js';
+
+type Options = Partial<TestOptions>;
 
 type PlanFields = z.infer<z.ZodObject<typeof PLAN_FIELDS>>;
 
@@ -19,7 +20,7 @@ const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose
 const AFTER_FIRST_NAME = /[, ].*/;
 
 /** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
-export function withDefaults(options: TargetOptions): TargetOptions {
+export function withDefaults(options: Options): Options {
   const entries = TEST_OPTION_ROWS.map(([key, { plan }]) => {
     const value = options[key] ?? plan?.defaultValue;
     const isImplied = plan?.schema.type === 'optional' && value === plan.defaultValue;
@@ -36,15 +37,9 @@ export function planFields(options: Partial<TestOptions>): PlanFields {
   return Object.fromEntries(entries) as PlanFields;
 }
 
-/** The command that repeats a single run with these options. */
-export function runCommand(requested: TargetOptions): string {
-  // A deployment determines these options.
-  const options = {
-    ...requested,
-    ...(requested.deployed && { system: undefined, cluster: undefined, nodes: undefined }),
-    ...(requested.app !== undefined && { workload: undefined }),
-  };
-  const words = TEST_OPTION_ROWS.filter(([, { repeatIn }]) => repeatIn === undefined)
+/** The command that repeats a single run with these options. It leaves out those that are `implied` by the others. */
+export function runCommand(options: Options, implied: readonly (keyof TestOptions)[] = []): string {
+  const words = TEST_OPTION_ROWS.filter(([key, { repeatIn }]) => repeatIn === undefined && !implied.includes(key))
     .sort(([a], [b]) => (RANKS[a] ?? 0) - (RANKS[b] ?? 0))
     .flatMap(([key, row]) => wordsOf(row, options[key]));
   return ['faultline test', ...words].join(' ');

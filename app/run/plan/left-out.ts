@@ -1,18 +1,20 @@
 /** The note about the faults that `--nemesis all` skips. */
 import type { HostReport } from '../../../src/control/host-report.js';
 import { groupBy } from '../../../src/history/group-by.js';
-import type { TargetOptions } from '../../deployed/resolve.js';
-import { FULL_DISK_SPARED } from '../../deployed/spared.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import { ownershipOn, traitsOfCluster } from '../../registry/cluster-facts.js';
-import { tiersOf } from '../../store/tiers.js';
+import { tiersOfNodes } from '../../store/tiers.js';
+import type { Target } from '../target/target.js';
+import { FULL_DISK_SPARED } from '../target/traits.js';
 import { configure } from './configure.js';
 import type { Cause, Rule } from './fault-rules.js';
 import { FaultTable } from './fault-table.js';
 import { meansAll, withSpace } from './names.js';
 import { countedNemeses, settledNodes } from './nemeses.js';
 import { isDeployment } from './obstacles.js';
-import { targetOf } from './target.js';
 import { workloadsOf } from './workloads.js';
+
+type Options = Partial<TestOptions>;
 
 type LeftOut = Pick<Rule, 'fault' | 'why'>;
 
@@ -20,21 +22,20 @@ type LeftOut = Pick<Rule, 'fault' | 'why'>;
 const NOTEWORTHY: readonly Cause[] = ['system', 'deployment', 'tiers', 'capability'];
 
 /** Returns the note for these options, if they leave the choice of faults open. A dry run lists the faults instead. */
-export function leftOutNote(options: TargetOptions, host: HostReport): string | undefined {
+export function leftOutNote(target: Target, options: Options, host: HostReport): string | undefined {
   if (options.dryRun === true || !meansAll(options.nemesis)) return undefined;
-  // An application gets few kinds of fault on purpose.
-  if (options.app !== undefined && options.verbose !== true) return undefined;
-  return leftOutText(firstTable(options, host), host, options.verbose === true);
+  // Such a test gets few kinds of fault on purpose.
+  if (target.test.hasFixedFaults && options.verbose !== true) return undefined;
+  return leftOutText(firstTable(target, options, host), host, options.verbose === true);
 }
 
 /** The fault table for the first workload of these options. */
-function firstTable(options: TargetOptions, host: HostReport): FaultTable {
-  const target = targetOf(options);
-  const { system, provider } = target;
+function firstTable(target: Target, options: Options, host: HostReport): FaultTable {
+  const { system, provider, instances } = target;
   const { promiseFor, survivesPower, declaredTiers } = configure(system, options);
-  const promise = promiseFor(workloadsOf(options)[0] ?? '');
+  const promise = promiseFor(workloadsOf(target, options)[0] ?? '');
   const nodes = settledNodes(options, provider, system);
-  const tiers = tiersOf({ ...declaredTiers, deployed: options.deployed });
+  const tiers = tiersOfNodes({ ...declaredTiers, instances });
   const { damage } = options;
   return new FaultTable(target, { cluster: provider.name, nodes, tiers, damage, promise, survivesPower }, host);
 }

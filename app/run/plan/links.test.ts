@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Support, System } from '../../../src/index.js';
+import { planRun, targetOf, withStoredLinks } from '../../../tests/implied-target.js';
 import { chooseLinks, refuseUnmetNeeds } from './links.js';
-import { planRun } from './plan.js';
-import { targetOf, withStoredLinks } from './target.js';
 
 const ALLOWED: Support = { ok: true, by: 'namespaces' };
 const FORBIDDEN: Support = { ok: false, why: 'they are forbidden', remedy: 'Allow them.' };

@@ -7,7 +7,7 @@ import { nemeses } from '../../registry/built-ins.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
 import type { Reason } from './obstacles.js';
 import { cutsPower, losesPowerItself } from './power.js';
@@ -24,7 +24,7 @@ export function chooseLinks(
   system: System,
   { namespaces }: ClusterProvider,
   host?: HostReport,
-): Pick<StoredPlan, 'links' | 'linksNote'> {
+): Pick<Plan, 'links' | 'linksNote'> {
   if (namespaces === undefined) return {};
   const reason = whyRelays(options, system, namespaces);
   if (reason === undefined) return { links: 'packets', ...defined({ linksNote: packetsNote(host) }) };

@@ -1,28 +1,31 @@
 /** The load of a run whose faults are independent: its clients, its rate and its length. Rounds change some of it. */
 import type { Ownership } from '../../../src/control/ownership.js';
 import type { Tier } from '../../../src/control/tiers.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { noticedFaultMs } from '../../../src/plugin/limits.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import type { TargetOptions } from '../../deployed/resolve.js';
 import { defined } from '../../shared/defined.js';
-import type { StoredPlan } from '../../store/schema.js';
-import { clientNodesOf } from '../../store/tiers.js';
+import type { Plan } from '../../store/schema.js';
+import { clientNodesAmong } from '../../store/tiers.js';
 import { BURST_RATE, CALM_MS } from '../../store/timing.js';
-import { asksForLoad, rateOf } from './workloads.js';
+import type { Target } from '../target/target.js';
+import { rateOf } from './workloads.js';
+
+type Options = Partial<TestOptions>;
 
 /** Without --time, the load phase is this many times as long as a fault: enough for two faults and pauses. */
 const FAULTS_IN_LOAD = 4;
 const LEAST_LOAD_MS = 30_000;
 /** A container takes seconds to restart, so its nemeses need longer to get a turn each. */
-const LEAST_DEPLOYED_LOAD_MS = 60_000;
+const LEAST_SLOW_LOAD_MS = 60_000;
 /** At most this share of a short load is free of faults. */
 const CALM_SHARE = 0.1;
 const LEAST_CLIENTS_PER_NODE = 2;
 
 /** What the load depends on, apart from the options. */
 interface LoadSetting {
-  readonly system: System;
+  readonly target: Target;
   readonly isSimulated: boolean;
   readonly ownership: Ownership;
   readonly nodes: number;
@@ -43,12 +46,12 @@ export interface Load {
   /** Returns the rate for a load of this length, or undefined for the default of --rate. */
   readonly rateFor: (timeMs: number) => number | undefined;
   /** The fields of the plan that say how the load begins and ends. */
-  readonly startAndEnd: Pick<StoredPlan, 'stopsEarly' | 'calmMs' | 'burst'>;
+  readonly startAndEnd: Pick<Plan, 'stopsEarly' | 'calmMs' | 'burst'>;
 }
 
 /** Settles what the options leave open about the load. */
-export function planLoad(options: TargetOptions, setting: LoadSetting): Load {
-  const served = clientNodesOf({ ...setting, deployed: options.deployed }).length;
+export function planLoad(options: Options, setting: LoadSetting): Load {
+  const served = clientNodesAmong(setting.nodes, { tiers: setting.tiers, instances: setting.target.instances }).length;
   const preferred = preferredLoad(options, setting);
   return {
     served,
@@ -60,33 +63,33 @@ export function planLoad(options: TargetOptions, setting: LoadSetting): Load {
 }
 
 /** The workload's own rate and concurrency, if the run may have them. */
-function preferredLoad(options: TargetOptions, setting: LoadSetting): Pick<Workload, 'rate' | 'concurrency'> {
-  const { isSimulated, ownership, workload, promise } = setting;
+function preferredLoad(options: Options, setting: LoadSetting): Pick<Workload, 'rate' | 'concurrency'> {
+  const { target, isSimulated, ownership, workload, promise } = setting;
   // A simulation draws its load.
   if (isSimulated) return {};
   // Addresses that others may use get a high load only if the user has asked for it.
-  const isAsked = options.app !== undefined || asksForLoad(options, workload, promise);
+  const isAsked = target.test.asksForLoad(options, workload, promise);
   const needsItsClients = workload.together !== undefined;
   if (ownership.processes === 'out-of-reach' && !isAsked)
     return needsItsClients ? defined({ concurrency: workload.concurrency }) : {};
   return workload;
 }
 
-function concurrencyOf({ concurrency: asked }: TargetOptions, served: number, preferred = 0): number {
+function concurrencyOf({ concurrency: asked }: Options, served: number, preferred = 0): number {
   if (asked === undefined) return served * Math.max(LEAST_CLIENTS_PER_NODE, Math.ceil(preferred / served));
   return asked.perNode ? asked.count * served : asked.count;
 }
 
-function lengthsOf(options: TargetOptions, setting: LoadSetting): Pick<Load, 'timeMs' | 'faultLengthMs'> {
-  const { system, isSimulated, nodes, nemesisCount, workload } = setting;
+function lengthsOf(options: Options, setting: LoadSetting): Pick<Load, 'timeMs' | 'faultLengthMs'> {
+  const { target, isSimulated, nodes, nemesisCount, workload } = setting;
   const calmMs = Math.max(LEAST_LOAD_MS, workload.timeMs ?? 0);
   if (nemesisCount === 0) return { timeMs: options.time ?? calmMs, faultLengthMs: undefined };
-  const leastMs = options.deployed === undefined ? LEAST_LOAD_MS : LEAST_DEPLOYED_LOAD_MS;
+  const leastMs = target.traits.restartsSlowly ? LEAST_SLOW_LOAD_MS : LEAST_LOAD_MS;
   const timeFor = (faultsMs: number): number => options.time ?? Math.max(leastMs, faultsMs);
   if (options.faultLength !== undefined)
     return { timeMs: timeFor(FAULTS_IN_LOAD * options.faultLength), faultLengthMs: options.faultLength };
 
-  const noticedMs = isSimulated ? undefined : noticedFaultMs(system);
+  const noticedMs = isSimulated ? undefined : noticedFaultMs(target.system);
   // The nemeses of a slow system start one after the other, and each must get its turn.
   const faultsMs = Math.max(FAULTS_IN_LOAD, nemesisCount) * (noticedMs ?? 0);
   // A single node has no peers that must notice its loss, but each fault waits for the slow restart after the last.
@@ -95,7 +98,7 @@ function lengthsOf(options: TargetOptions, setting: LoadSetting): Pick<Load, 'ti
 }
 
 /** A load on real nodes begins without faults. Without --time, that is a burst, and a violation ends the load. */
-function startAndEndOf(options: TargetOptions, setting: LoadSetting): Load['startAndEnd'] {
+function startAndEndOf(options: Options, setting: LoadSetting): Load['startAndEnd'] {
   if (setting.isSimulated) return {};
   const calm = defined({ calmMs: calmMsOf(options, setting) });
   if (options.time !== undefined) return calm;
@@ -106,7 +109,7 @@ function startAndEndOf(options: TargetOptions, setting: LoadSetting): Load['star
   return { stopsEarly: true, ...calm, ...defined({ burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined }) };
 }
 
-function calmMsOf(options: TargetOptions, setting: LoadSetting): number | undefined {
+function calmMsOf(options: Options, setting: LoadSetting): number | undefined {
   if (setting.nemesisCount === 0) return undefined;
   const { timeMs, faultLengthMs = 0 } = lengthsOf(options, setting);
   // A load that has little room for its long faults must begin them at once.
@@ -115,13 +118,12 @@ function calmMsOf(options: TargetOptions, setting: LoadSetting): number | undefi
 }
 
 /** Raises the number of keys in use to the system's `minKeys`. */
-export function withEnoughKeys(plan: StoredPlan, { minKeys }: System): StoredPlan {
+export function withEnoughKeys(plan: Plan, { minKeys }: System): Plan {
   return typeof minKeys === 'number' ? { ...plan, keys: Math.max(minKeys, plan.keys ?? 1) } : plan;
 }
 
 /** A generous estimate of the final phase at the plan's rate. Waiting for its turn must not make a client stuck. */
-export function finalReadsMs({ rate, timeMs, concurrency, nodes, app }: StoredPlan): number {
-  // An application has only one read for each round.
-  if (rate === 0 || app !== undefined) return 0;
+export function finalReadsMs({ rate, timeMs, concurrency, nodes }: Plan): number {
+  if (rate === 0) return 0;
   return timeMs * Math.ceil(nodes / 10) + 1000 * Math.ceil((4 * concurrency + 10 * nodes) / rate);
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { CAPABILITIES } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
-import { useClient, warningsAbout } from '../../deployed/clients.js';
+import { planRun, useCode } from '../../../tests/implied-target.js';
+import { warningsAbout } from '../../deployed/warnings.js';
 import { dryRun } from '../record/testing/dry-run.js';
-import { planRun } from './plan.js';
 import { MAINTENANCE } from './sequences.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-maintenance-'));
@@ -19,7 +19,7 @@ const CONTROLS =
 async function clientWith(source: string): Promise<string> {
   const client = join(mkdtempSync(join(folder, 'client-')), 'client.mjs');
   writeFileSync(client, BASICS + source);
-  await useClient(client);
+  await useCode({ client });
   return client;
 }
 
@@ -68,6 +68,6 @@ it.each([
   [undefined, ['members']],
   ['at', ['members', 'compact', 'transfer']],
 ] as const)('with %s, warns that it ignores %j', async (cluster, names) => {
-  const warnings = warningsAbout(await clientWith(CONTROLS), undefined, cluster);
+  const warnings = warningsAbout(await useCode({ client: await clientWith(CONTROLS) }), undefined, cluster);
   expect(warnings.map((text) => /ignoring (\w+)/.exec(text)?.[1])).toEqual(names);
 });

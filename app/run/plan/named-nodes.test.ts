@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { planRun } from '../../../tests/implied-target.js';
 import { withNumberedNodes } from './named-nodes.js';
-import { planRun, refuseUnknownNames } from './plan.js';
+import { refuseUnknownNames } from './plan.js';
 
 const services = (...labels: string[]) => ({
   count: labels.length,

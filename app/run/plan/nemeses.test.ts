@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { planRun, subjectOf } from '../../../tests/implied-target.js';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import type { System } from '../../../src/plugin/system.js';
 import { FaultTable } from './fault-table.js';
 import { askedFaults, chooseNemeses, refuseKinds } from './nemeses.js';
-import { planRun } from './plan.js';
 
 describe('requested fault kinds', () => {
   it('restrict their nemesis, in the given order, unless the whole nemesis is also requested', () => {
@@ -44,7 +44,7 @@ describe('requested fault kinds', () => {
         ['full-disk' as const, { ok: false as const, why: 'it is not root', remedy: 'Be root.' }],
       ]),
     };
-    const table = new FaultTable({ system: systems['paxos'] as System }, { cluster: 'local', nodes: 3 }, host as never);
+    const table = new FaultTable(subjectOf(systems['paxos'] as System), { cluster: 'local', nodes: 3 }, host as never);
     expect(() => refuseKinds({ disk: ['full-disk'] }, table)).toThrow(
       /--nemesis disk\/full-disk: it needs to .*, but it is not root/,
     );
@@ -91,7 +91,7 @@ describe('a nemesis that needs more nodes', () => {
 
 it('leaves a nemesis that runs only if named out of all, but accepts its name', () => {
   const system = { ...systems['etcd'], onlyIfNamed: { kill: 'it needs an operator' } } as System;
-  const table = new FaultTable({ system }, { cluster: 'local', nodes: 3 });
+  const table = new FaultTable(subjectOf(system), { cluster: 'local', nodes: 3 });
   expect(chooseNemeses(undefined, table).nemeses).not.toContain('kill');
   expect(chooseNemeses(['kill/one'], table).nemeses).toEqual(['kill']);
 });

@@ -14,7 +14,7 @@ import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInNemesis, nemeses } from '../../registry/built-ins.js';
 import { traitsOfCluster } from '../../registry/cluster-facts.js';
 import { guess, lookUp } from '../../shared/suggest.js';
-import type { StoredPace, StoredPlan } from '../../store/schema.js';
+import type { Plan, StoredPace } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
 import { GROUPS_HINT, kindIn } from './named-nodes.js';
 import { chooseNames, nemesisOfFault } from './names.js';
@@ -23,7 +23,7 @@ import type { NodeSources } from './roster.js';
 import { parseScoped, SCOPE_HINT, scopedFault } from './scoped-faults.js';
 
 /** The part of a plan that `--nemesis` controls. */
-export type ChosenFaults = Pick<StoredPlan, 'nemeses' | 'nemesisTraits' | 'paces' | 'admin'>;
+export type ChosenFaults = Pick<Plan, 'nemeses' | 'nemesisTraits' | 'paces' | 'admin'>;
 
 /** The fault kinds that each nemesis is restricted to. An unlisted nemesis uses all its usual kinds. */
 export type AskedKinds = Readonly<Record<string, readonly string[]>>;
@@ -252,8 +252,8 @@ function usualKinds(name: string, words: readonly string[], table: FaultTable): 
     const fault = `${name}/${kind}`;
     // A kind in the list of a plan counts as named, which for this one would move the data into memory.
     const fillsDisk = kindNeeds?.[kind]?.includes('full-disk') === true;
-    // A deployment gets some kinds only where they are named, which may be in a scope.
-    const isUnspared = table.run.deployed?.unspared?.includes(fault) === true;
+    // A target may get some kinds only where they are named, which may be in a scope.
+    const isUnspared = table.unspared.includes(fault);
     if ((fillsDisk || isUnspared) && !words.includes(fault)) return false;
     return table.rule(fault, 'nemesis') === undefined && refusalOf(fault, table) === undefined;
   });

@@ -3,8 +3,9 @@ import { patternsOf } from '../../../src/line-kinds.js';
 import { hasOneLeaderPerTerm } from '../../../src/plugin/leaders.js';
 import type { LogPattern } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
-import { ownershipIn, type StoredLogPatterns, type StoredPlan } from '../../store/schema.js';
-import { isBundled, isWellKnown } from './known-systems.js';
+import { ownershipIn, type Plan, type StoredLogPatterns } from '../../store/schema.js';
+import type { Target } from '../target/target.js';
+import { isWellKnown } from '../target/traits.js';
 import { losesPowerItself } from './power.js';
 
 /** Matches the characters that have a meaning in a regular expression. */
@@ -18,12 +19,12 @@ export function plannedPatterns(system: System, bugs: readonly string[] = []): S
 }
 
 /** Makes crashes findings, unless they are to be expected. */
-export function withCrashCheck(plan: StoredPlan, system: System): StoredPlan {
+export function withCrashCheck(plan: Plan, { system, traits }: Target): Plan {
   if (ownershipIn(plan).processes === 'out-of-reach') return plan;
   if (system.countsOnRestarts === true || expectsCrashes(system, plan.bugs)) return plan;
   // The patterns of the bundled systems cover all that can end a simulated program.
-  if (isBundled(plan) && plan.world !== undefined) return plan;
-  if (isWellKnown(plan, system)) return { ...plan, checksCrashes: true };
+  if (traits.isBundled && plan.world !== undefined) return plan;
+  if (isWellKnown(traits, system)) return { ...plan, checksCrashes: true };
   const logPatterns = {
     found: plan.logPatterns?.found ?? [],
     ignored: system.ignoredLogPatterns?.map(storedPattern) ?? [],
@@ -46,9 +47,9 @@ function storedPattern(pattern: LogPattern): StoredLogPatterns['found'][number] 
 /** What a plan records about a system that declares `oneLeaderPerTerm`. `power` is the system's `survivesPower`. */
 export function plannedTerms(
   system: System,
-  power: StoredPlan['survivesPower'],
+  power: Plan['survivesPower'],
   options?: unknown,
-): StoredPlan['oneLeaderPerTerm'] {
+): Plan['oneLeaderPerTerm'] {
   if (!hasOneLeaderPerTerm(system, options)) return undefined;
   return {
     durable: system.durable !== false,

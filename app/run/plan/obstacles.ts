@@ -3,15 +3,15 @@ import type { Capability } from '../../../src/control/capability.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { isAddressedByUser } from '../../../src/control/ownership.js';
 import type { System } from '../../../src/plugin/system.js';
-import { ONLY_COPIES } from '../../deployed/clients.js';
 import { clusters } from '../../registry/built-ins.js';
 import { ownershipOn } from '../../registry/cluster-facts.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
-import { mayFailOver } from './timing.js';
+import type { TargetTraits } from '../target/traits.js';
+import { mayFailOver } from './elections.js';
 
 /** Why something is unavailable, and what would help. */
 export interface Reason {
@@ -94,6 +94,9 @@ function whyUnsupported(capability: Capability, host: HostReport, system: System
   return undefined;
 }
 
+/** Why the members of the user's own nodes never change. */
+export const ONLY_COPIES = "faultline deletes a node's data only in a private copy (--compose)";
+
 /** Explains why the members of a deployment cannot change, if they cannot. */
 function whyMembersStay(host: HostReport, system: System): Reason | undefined {
   if (ownershipOn(host.provider).data !== 'disposable') return { why: ONLY_COPIES };
@@ -126,20 +129,23 @@ export const LEAST_STEERED_NODES = 3;
 /** What steering depends on. `nodes` is undefined if the number is still open. */
 interface SteeredRun {
   readonly nodes?: number | undefined;
-  readonly tiers?: StoredPlan['tiers'] | undefined;
+  readonly tiers?: Plan['tiers'] | undefined;
   readonly promise?: string | undefined;
-  readonly deployed?: StoredPlan['deployed'] | undefined;
 }
 
 /** Explains why the elections of a run cannot be steered, if they cannot. */
-export function whyNotSteered(run: SteeredRun, system: System, host: HostReport | undefined): Reason | undefined {
+export function whyNotSteered(
+  run: SteeredRun,
+  { system, traits }: { readonly system: System; readonly traits: TargetTraits },
+  host: HostReport | undefined,
+): Reason | undefined {
   if (!mayFailOver(system, run.promise)) return { why: `${system.name} has no elections` };
   if (run.nodes !== undefined && run.nodes < LEAST_STEERED_NODES)
     return { why: 'steering needs three nodes', remedy: 'Test five nodes to get all sequences.' };
   if (!hasEnoughVoters(run)) return { why: 'steering needs three nodes that keep data' };
   if (system.status === undefined) {
-    const where = run.deployed === undefined ? 'Add status to the adapter' : 'Export status from a client file';
-    return { why: `${system.name} does not report the roles of its nodes`, remedy: `${where}, with role and term.` };
+    const remedy = `${traits.remedies.addStatus}, with role and term.`;
+    return { why: `${system.name} does not report the roles of its nodes`, remedy };
   }
   return host && whyLinksCannotHold(host, system);
 }

@@ -4,7 +4,7 @@ import { namesNodes } from '../../../src/history/node-groups.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { defined } from '../../shared/defined.js';
 import { faultNames, scopedFaults } from '../../store/fault-names.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { meansAll } from './names.js';
 
 /** The settings that the user specified, which must not be drawn. */
@@ -20,7 +20,7 @@ export interface Pinned {
   readonly about?: RunMatter;
 }
 
-export function pinnedBy(options: Partial<TestOptions>, plan: StoredPlan): Pinned {
+export function pinnedBy(options: Partial<TestOptions>, plan: Plan): Pinned {
   const hasScope = Object.keys(scopedFaults(plan)).length > 0;
   return {
     // Tiers and named targets depend on the number of nodes.
@@ -36,17 +36,13 @@ export function pinnedBy(options: Partial<TestOptions>, plan: StoredPlan): Pinne
 }
 
 /** Adds drawn options of the system to those of a plan, without changing any that are set. */
-export function withDrawnOptions(
-  plan: StoredPlan,
-  drawn: object | undefined,
-  pinned: Pinned,
-): StoredPlan['systemOptions'] {
+export function withDrawnOptions(plan: Plan, drawn: object | undefined, pinned: Pinned): Plan['systemOptions'] {
   const free = Object.entries(drawn ?? {}).filter(([name]) => !pinned.options.includes(name));
   return { ...Object.fromEntries(free), ...plan.systemOptions };
 }
 
 /** The concurrency of a plan on a drawn number of nodes. It keeps the clients per node, if each has equally many. */
-export function concurrencyOn(nodes: number, plan: StoredPlan): number {
+export function concurrencyOn(nodes: number, plan: Plan): number {
   const perNode = plan.concurrency / plan.nodes;
   return Number.isInteger(perNode) ? perNode * nodes : plan.concurrency;
 }

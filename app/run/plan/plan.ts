@@ -1,8 +1,8 @@
 import type { Instance } from '../../../src/control/deployment.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { usageError } from '../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../src/options/test-options.js';
 import { recoveryLimitMs } from '../../../src/plugin/limits.js';
-import type { TargetOptions as Options } from '../../deployed/resolve.js';
 import { nemeses, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { askedPromise } from '../../registry/promised.js';
@@ -11,30 +11,31 @@ import { pluginsInUse } from '../../registry/registered.js';
 import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { COMPLETE } from '../../store/families.js';
-import type { StoredPlan } from '../../store/schema.js';
-import { tiersOf } from '../../store/tiers.js';
+import type { Plan, StoredPlan } from '../../store/schema.js';
+import { tiersOfNodes } from '../../store/tiers.js';
 import { LONG_LOAD_MS } from '../../store/timing.js';
+import type { PlannedSchedule, Target } from '../target/target.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
-import { applicationSchedule, settleMsOf } from './application.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
-import { finalReadsMs, planLoad, withEnoughKeys, type Load } from './load.js';
+import { planLoad, withEnoughKeys, type Load } from './load.js';
 import { withNumberedNodes } from './named-nodes.js';
 import { chooseNames, meansAll } from './names.js';
 import { askedFaults, nemesisNames } from './nemeses.js';
 import { plannedPatterns, plannedTerms, withCrashCheck } from './node-checks.js';
 import { pinnedBy } from './pinned.js';
 import { contendedLoad } from './portfolio.js';
-import { planSchedule, SCHEDULES, type PlannedSchedule } from './schedule.js';
+import { SCHEDULES } from './schedule.js';
 import { parseScoped, scopeOf } from './scoped-faults.js';
 import { withSpareClients } from './spare-clients.js';
 import { chosenStatements } from './statements.js';
-import { steppingOf } from './stepping.js';
 import { withStretchedLimits } from './stretched.js';
 import { swarm } from './swarm.js';
-import { partsOf } from './target.js';
+import { partsOf } from './parts.js';
 import { timingOf } from './timing.js';
+
+type Options = Partial<TestOptions>;
 
 /** A run before its schedule is chosen. */
 interface Draft {
@@ -47,7 +48,7 @@ interface Draft {
   /** The fields of the plan that are computed, and not just copied from an option. */
   readonly derived: ReturnType<typeof derivedFields>;
   /** The plan of the run if its faults stay independent. */
-  readonly plan: StoredPlan;
+  readonly plan: Plan;
 }
 
 /**
@@ -55,16 +56,22 @@ interface Draft {
  * `host` is set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names
  * the option.
  */
-export function planRun(options: Options, firstSeed: number, number: number, host?: HostReport): StoredPlan {
-  const choices = makeChoices(options, number, host);
+export function planRun(
+  target: Target,
+  options: Options,
+  firstSeed: number,
+  number: number,
+  host?: HostReport,
+): StoredPlan {
+  const choices = makeChoices(target, options, number, host);
   const { system, table, provider } = choices;
   const draft = draftPlan(options, choices, (firstSeed + number) % 2 ** 32);
   const scheduled = withStretchedLimits(withEnoughKeys(withSchedule(draft, number), system));
-  const plan = withCrashCheck(withPowerAdvice(scheduled, table, provider), system);
+  const plan = withCrashCheck(withPowerAdvice(scheduled, table, provider), target);
   if (plan.nemeses.length === 0) return plan;
   const isSwarm = provider.virtual !== undefined && plan.rounds === undefined;
   // This comes last, because a simulation draws the nodes and the options on which the timing depends.
-  return { ...plan, ...(!isSwarm && { keepsLastWrites: true }), timing: timingOf(plan, options, system) };
+  return { ...plan, ...(!isSwarm && { keepsLastWrites: true }), timing: timingOf(target, plan, options) };
 }
 
 /** Catches misspelled names before a deployment is started to find out what it supports. */
@@ -73,7 +80,7 @@ export function refuseUnknownNames(
   instances?: readonly Instance[],
 ): void {
   if (instances !== undefined) {
-    const sources = { count: instances.length, instances, tiers: tiersOf({ deployed: { instances } }) };
+    const sources = { count: instances.length, instances, tiers: tiersOfNodes({ instances }) };
     for (const word of nemesis) withNumberedNodes(word, sources);
     for (const word of nemesis.flatMap((each) => parseScoped(each) ?? [])) scopeOf(word, sources);
   }
@@ -87,10 +94,10 @@ export function refuseUnknownNames(
 }
 
 function draftPlan(options: Options, choices: Choices, seed: number): Draft {
-  const { system, provider, ownership, nodes, workload, promise, faults } = choices;
+  const { target, provider, ownership, nodes, workload, promise, faults } = choices;
   const isSimulated = provider.virtual !== undefined;
   const load = planLoad(options, {
-    system,
+    target,
     isSimulated,
     ownership,
     nodes,
@@ -101,23 +108,19 @@ function draftPlan(options: Options, choices: Choices, seed: number): Draft {
   });
   const settled = settleOptions(options, choices, load, seed);
   const derived = derivedFields(options, choices, load);
-  const command = runCommand(repeatOptions({ options, settled, load }));
-  const plan: StoredPlan = { format: 1, ...planFields(settled), ...derived, command };
+  const command = runCommand(repeatOptions({ options, settled, load }), target.impliedOptions);
+  const plan: Plan = { format: 1, ...planFields(settled), ...derived, command };
   return { options, settled, choices, load, derived, plan };
 }
 
 function settleOptions(options: Options, choices: Choices, load: Load, seed: number): Options {
-  const { system, provider, workload } = choices;
-  const { deployed } = options;
+  const { target, system, provider, workload } = choices;
   const plugins = pluginsInUse();
-  // A deployment refuses -o for a workload on which it has no effect.
-  const optionWorkloads = system.optionWorkloads ?? system.workloadsIfNamed ?? [];
-  const takesOption = deployed === undefined || optionWorkloads.includes(workload.name);
   const settled = withDefaults({
     ...options,
     plugin: plugins.length === 0 ? undefined : plugins,
     seed,
-    name: options.name ?? `${deployed?.name ?? system.name}-${workload.name}`,
+    name: options.name ?? `${target.name}-${workload.name}`,
     system: system.name,
     cluster: provider.name,
     links: choices.links.links,
@@ -132,19 +135,20 @@ function settleOptions(options: Options, choices: Choices, load: Load, seed: num
     faultLength: load.faultLengthMs,
     rate: load.rateFor(load.timeMs),
     concurrency: { count: load.concurrency, perNode: false },
-    option: takesOption ? choices.configuration.option : undefined,
+    option: target.takesOptions(workload.name) ? choices.configuration.option : undefined,
   });
   // A timeout in the repeat command would not grow with a slow system.
   return workload.callTimeoutMs === undefined ? settled : { ...settled, callTimeout: options.callTimeout };
 }
 
 function derivedFields(options: Options, choices: Choices, load: Load) {
-  const { livenessBound, bug, deployed } = options;
-  const { system, ownership, workload, access, promise } = choices;
+  const { livenessBound, bug } = options;
+  const { target, system, ownership, workload, access, promise } = choices;
   const { systemOptions, survivesPower, adviceFor, sqlBeginFor, declaredTiers } = choices.configuration;
   // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
   // before its term is on disk.
   const checksTerms = ownership.processes !== 'out-of-reach' && choices.nodes !== 1;
+  const { livenessBoundMs: boundOfTest, ...ofTest } = target.test.planFields(options, choices.faults.nemeses);
   return {
     ...choices.links,
     ...declaredTiers,
@@ -153,7 +157,7 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
     workload: workload.name,
     concurrency: load.concurrency,
     // The default is not settled as an option: a bound in the repeat command would not grow with slow elections.
-    livenessBoundMs: livenessBound ?? settleMsOf(options, choices.faults) ?? recoveryLimitMs(system),
+    livenessBoundMs: livenessBound ?? boundOfTest ?? recoveryLimitMs(system),
     ...(livenessBound !== undefined && { isBoundFixed: true as const }),
     ...timeoutOf(options, workload),
     ...choices.faults,
@@ -165,12 +169,12 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
       oneLeaderPerTerm: checksTerms ? plannedTerms(system, survivesPower, systemOptions) : undefined,
       access,
       promise,
-      deployed,
+      ...target.storedFields,
       advice: withSuggestion(adviceFor(workload.name), system, workload.name),
       sqlBegin: sqlBeginFor(workload.name),
       leaseMs: system.leaseMs,
-      stepping: steppingOf(options),
     }),
+    ...ofTest,
   };
 }
 
@@ -194,22 +198,22 @@ function keepingBurst(options: Options, { startAndEnd }: Load): Options {
 }
 
 /** Completes a draft with its schedule: none, independent faults, those that a simulation draws, or rounds. */
-function withSchedule(draft: Draft, number: number): StoredPlan {
+function withSchedule(draft: Draft, number: number): Plan {
   const { options, plan } = draft;
-  const { provider, ownership, period } = draft.choices;
+  const { target, provider, ownership, period } = draft.choices;
   if (ownership.processes === 'out-of-reach')
-    return { ...plan, livenessBoundMs: plan.livenessBoundMs + finalReadsMs(plan) };
+    return { ...plan, livenessBoundMs: plan.livenessBoundMs + target.test.finalReadsMs(plan) };
   const table = draft.choices.table.onNodes(plan.nodes);
-  const scheduled =
-    applicationSchedule(plan, options, table) ?? planSchedule(plan, options, { table, provider, number, period });
+  const scheduled = target.test.schedule(plan, options, { target, table, number, period });
   if (scheduled.rounds !== undefined) return roundsPlan(draft, scheduled);
   return provider.virtual === undefined ? independentPlan(draft, scheduled) : swarmPlan(draft, scheduled);
 }
 
-function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, scheduled: PlannedSchedule): StoredPlan {
+function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, scheduled: PlannedSchedule): Plan {
   if (options.about !== undefined)
     throw usageError('--about cannot be combined with a schedule of sequences', 'Remove one of the two options.');
-  const { rate, ...contended } = contendedLoad(plan, load.served, options.concurrency !== undefined);
+  const { traits, impliedOptions } = choices.target;
+  const { rate, ...contended } = contendedLoad(plan, traits, load.served, options.concurrency !== undefined);
   // The rate bounds the size of the history, and a complete run lasts much longer than its quickest case.
   const isLong = options.time === undefined && scheduled.schedule?.includes(COMPLETE) === true;
   const loadMs = isLong ? Math.max(LONG_LOAD_MS, scheduled.timeMs) : scheduled.timeMs;
@@ -224,37 +228,38 @@ function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, s
     rate: load.rateFor(loadMs) ?? rate,
   };
   const calmWorld = choices.provider.virtual?.setting.parse({});
-  const regular: StoredPlan = {
+  const regular: Plan = {
     format: 1,
     ...planFields(reopened),
     ...derived,
     ...scheduled,
     ...contended,
     ...defined({ world: calmWorld }),
-    command: runCommand(keepingBurst(reopened, load)),
+    command: runCommand(keepingBurst(reopened, load), impliedOptions),
   };
   const full = options.concurrency === undefined ? withSpareClients(regular, choices, load.served) : regular;
   if (full === regular) return regular;
   // With --concurrency in its command, a repeat would have no spare clients.
-  return { ...full, command: runCommand(keepingBurst({ ...reopened, concurrency: undefined }, load)) };
+  return { ...full, command: runCommand(keepingBurst({ ...reopened, concurrency: undefined }, load), impliedOptions) };
 }
 
-function independentPlan(draft: Draft, scheduled: PlannedSchedule): StoredPlan {
+function independentPlan(draft: Draft, scheduled: PlannedSchedule): Plan {
   const { options, plan } = draft;
+  const { traits, impliedOptions } = draft.choices.target;
   const repeated = repeatOptions(draft);
   // A length in the command would count as the user's word, and any cut that long would then earn VALID.
-  const faultLength = options.deployed?.database === undefined ? repeated.faultLength : options.faultLength;
+  const faultLength = traits.hasReadSettings ? options.faultLength : repeated.faultLength;
   // The verdict requires an effect of each nemesis that the command names.
   const hasOptional = plan.nodes === 1 && plan.nemeses.some((name) => plan.nemesisTraits?.[name]?.hitsClients);
   // With a list of nemeses in its command, a repeat would lose no replies while it steps.
   const isListUnfit = hasOptional || plan.stepping !== undefined;
   const nemesis = isListUnfit && meansAll(options.nemesis) ? undefined : repeated.nemesis;
-  const command = runCommand({ ...repeated, schedule: scheduled.schedule, faultLength, nemesis });
+  const command = runCommand({ ...repeated, schedule: scheduled.schedule, faultLength, nemesis }, impliedOptions);
   return { ...plan, ...scheduled, command };
 }
 
 /** Draws the unspecified options of a simulated run from its seed. The repeat command must omit the same options. */
-function swarmPlan(draft: Draft, scheduled: PlannedSchedule): StoredPlan {
+function swarmPlan(draft: Draft, scheduled: PlannedSchedule): Plan {
   const { options, settled } = draft;
   const plan = { ...draft.plan, ...scheduled };
   const pinned = pinnedBy(options, plan);
@@ -272,5 +277,5 @@ function swarmPlan(draft: Draft, scheduled: PlannedSchedule): StoredPlan {
     nemesis: pinned.nemeses ? settled.nemesis : undefined,
     time: pinned.time ? settled.time : undefined,
   });
-  return { ...swarm(plan, partsOf(plan), pinned), command };
+  return { ...swarm(plan, partsOf(draft.choices.target, plan), pinned), command };
 }

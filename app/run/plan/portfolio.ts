@@ -2,7 +2,8 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
 import { COMPLETE } from '../../store/families.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
+import type { TargetTraits } from '../target/traits.js';
 
 /** A schedule that concentrates on one subject. */
 interface Subject {
@@ -88,9 +89,9 @@ export function loadOf(random: Random) {
 }
 
 /** The load of a run with rounds in which `served` nodes have clients. `isAsked` means that --concurrency is set. */
-export function contendedLoad(plan: StoredPlan, served: number, isAsked: boolean) {
+export function contendedLoad(plan: Plan, { crowdsTransactions }: TargetTraits, served: number, isAsked: boolean) {
   const { perNode, keys, ...load } = loadOf(Random.fromSeed(plan.seed).fork('load'));
-  const perGroup = plan.deployed && workloads[plan.workload]?.clientsPerGroup;
+  const perGroup = crowdsTransactions ? workloads[plan.workload]?.clientsPerGroup : undefined;
   const usualConcurrency = served * Math.max(perNode, Math.ceil((perGroup ?? 0) / served));
   return {
     ...(perGroup === undefined ? { keys } : {}),

@@ -1,7 +1,7 @@
 /** The rounds of a single node that promises durability: write briefly, cut the power, restart at once, and read. */
 import { faultNames } from '../../store/fault-names.js';
 import { POWER_CYCLE, type Round, type Step } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { Dice } from './dice.js';
 import { MID_UPDATE, SECTOR_TAIL, UNSYNCED_RENAME, ZERO_TAIL } from './power.js';
 
@@ -10,7 +10,7 @@ const ONE = 'power/one';
 const CYCLING = [ONE, MID_UPDATE, UNSYNCED_RENAME, ZERO_TAIL, SECTOR_TAIL];
 
 /** Whether a run has a single node, and as its only fault a kind of power failure that suits power cycles. */
-export function cyclesOneKind(plan: StoredPlan): boolean {
+export function cyclesOneKind(plan: Plan): boolean {
   const [fault = '', ...others] = faultNames(plan);
   return plan.nodes === 1 && others.length === 0 && CYCLING.includes(fault);
 }

@@ -6,12 +6,9 @@ import { CAPABILITIES, type Capability } from '../../../src/control/capability.j
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { useClient } from '../../deployed/clients.js';
+import { leftOutNote, partsOf, planRun, useCode } from '../../../tests/implied-target.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { clusters, nemeses, systems } from '../../registry/built-ins.js';
-import { leftOutNote } from './left-out.js';
-import { planRun } from './plan.js';
-import { partsOf } from './target.js';
 import { keepsPower } from './power.js';
 import { adapter } from './testing/adapter.js';
 import { WINDOWS } from './window-sequences.js';
@@ -91,7 +88,7 @@ describe('a client file', () => {
   const load = async (name: string, line: string): Promise<string> => {
     const path = join(folder, `${name}.mjs`);
     writeFileSync(path, `export const read = (db, key) => 1, write = (db, key, value) => 1;\n${line}`);
-    await useClient(path);
+    await useCode({ client: path });
     return path;
   };
 

@@ -4,7 +4,7 @@ import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { listedKinds } from '../../store/fault-names.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
 
 export const MID_UPDATE = 'power/mid-update';
@@ -33,7 +33,7 @@ export function usesLayer(system: System, provider: ClusterProvider | undefined)
 }
 
 /** Whether a run that could get the layer must not. */
-export function skipsLayer({ nemeses: names, paces }: StoredPlan, system: System, provider: ClusterProvider): boolean {
+export function skipsLayer({ nemeses: names, paces }: Plan, system: System, provider: ClusterProvider): boolean {
   if (!hasLayer(provider)) return false;
   return losesPowerItself(system) || !names.some((name) => needsLayer(nemeses[name], listedKinds(paces?.[name])));
 }

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { HostReport, Support } from '../../../src/control/host-report.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
+import { planRun, subjectOf, targetOf } from '../../../tests/implied-target.js';
 import { isRace } from '../../store/rounds.js';
 import { FaultTable } from './fault-table.js';
 import { whyNotSteered } from './obstacles.js';
-import { planRun } from './plan.js';
-import { targetOf } from './target.js';
 import { SUBJECTS } from './portfolio.js';
 import { planSchedule } from './schedule.js';
 import { RACES } from './sequences.js';
@@ -22,8 +21,13 @@ function scheduleOf(adapter: object, links: Support = { ok: true, by: 'relays', 
   const capabilities = new Map([['links', links] as const, ['kill', { ok: true, by: 'a signal' }] as const]);
   const host: HostReport = { provider: 'local', facts: [], capabilities };
   const plan = planOf({ nemesis: ['partition', 'kill'] });
-  const table = new FaultTable({ system: { ...system, ...adapter } }, plan, host);
-  return planSchedule(plan, options, { table, provider, number: 0, period: 1 });
+  const table = new FaultTable(subjectOf({ ...system, ...adapter }), plan, host);
+  return planSchedule(plan, options, {
+    target: { ...targetOf({}), provider, system: table.system },
+    table,
+    number: 0,
+    period: 1,
+  });
 }
 
 describe('steered rounds on real nodes', () => {
@@ -76,7 +80,8 @@ describe('steered rounds on real nodes', () => {
   it('kill a system that is killed only on request if --nemesis says so', () => {
     const { system, provider } = targetOf({});
     const spared = { ...system, onlyIfNamed: { kill: 'it forgets' } };
-    const setting = { table: new FaultTable({ system: spared }, planOf({})), provider, number: 0, period: 1 };
+    const table = new FaultTable(subjectOf(spared), planOf({}));
+    const setting = { target: { ...targetOf({}), provider, system: spared }, table, number: 0, period: 1 };
     const racesWith = (nemesis: string[], name: string) =>
       racesOf(planSchedule(planOf({ nemesis }), { nemesis, schedule: [name] }, setting));
     expect(() => racesWith(['partition'], 'comeback')).toThrow('--schedule comeback needs faults that');
@@ -108,7 +113,7 @@ describe('steered rounds on real nodes', () => {
       { name: 'store', nodes: nodes.slice(0, count), hasClients: false, keepsData: true },
       { name: 'gateway', nodes: nodes.slice(count), hasClients: true, keepsData: false },
     ];
-    expect(whyNotSteered({ nodes: 5, tiers }, targetOf({}).system, undefined)?.why).toBe(why);
+    expect(whyNotSteered({ nodes: 5, tiers }, targetOf({}), undefined)?.why).toBe(why);
   });
 
   it('are refused if they are named in vain', () => {

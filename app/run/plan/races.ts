@@ -1,10 +1,10 @@
 /** Decides whether the rounds of a run steer elections. */
 import { usageError } from '../../../src/options/option-spec.js';
 import { nemeses } from '../../registry/built-ins.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
+import { mayFailOver } from './elections.js';
 import type { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
-import { mayFailOver } from './timing.js';
 
 export interface RaceChoice {
   /** Whether the nemesis that steers elections joins those of `--nemesis`. */
@@ -24,13 +24,13 @@ interface RaceRequest {
 const NO_RACES: RaceChoice = { addsRaces: false };
 
 /** Whether `--nemesis` names the nemesis that steers elections. `all` leaves it to the schedule. */
-export function namesRaces(plan: Pick<StoredPlan, 'nemeses'>): boolean {
+export function namesRaces(plan: Pick<Plan, 'nemeses'>): boolean {
   return plan.nemeses.some((name) => nemeses[name]?.steers === true);
 }
 
 /** Decides whether a run adds races to its nemeses. Throws a usage error if the options ask for them in vain. */
 export function planRaces(
-  plan: Pick<StoredPlan, 'nemeses'>,
+  plan: Pick<Plan, 'nemeses'>,
   table: FaultTable,
   { isAll, schedule }: RaceRequest,
 ): RaceChoice {

@@ -4,10 +4,11 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInNemesis, nemeses, workloads } from '../../registry/built-ins.js';
 import { COMPLETE } from '../../store/families.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import { isWellKnown } from '../target/traits.js';
 import type { Faults } from './dice.js';
-import { isBundled, isWellKnown } from './known-systems.js';
+import { hasElections, mayFailOver } from './elections.js';
 import { namesTargets } from './named-nodes.js';
 import { meansAll, nemesisOfFault, RACE } from './names.js';
 import { isDefaultSchedule, SUBJECTS } from './portfolio.js';
@@ -15,7 +16,6 @@ import { namesRaces } from './races.js';
 import type { Available } from './available.js';
 import { RACES } from './sequences.js';
 import { tieredOf, type Tiered } from './tier-rounds.js';
-import { hasElections, mayFailOver } from './timing.js';
 
 export interface RunShape {
   /** Whether the schedule is `mixed` or `complete`. */
@@ -59,13 +59,13 @@ export interface RunShape {
 }
 
 export function shapeOf(
-  plan: StoredPlan,
+  plan: Plan,
   schedule: readonly string[],
   options: Partial<Pick<TestOptions, 'time' | 'nemesis'>>,
   available: Available,
 ): RunShape {
   const { faults, table } = available;
-  const { system } = table;
+  const { system, traits } = table;
   const isDefault = schedule.some(isDefaultSchedule);
   const subjects = schedule.filter((name) => name in SUBJECTS && name !== 'races');
   const named = schedule.filter((name) => !isDefaultSchedule(name) && !subjects.includes(name));
@@ -94,25 +94,25 @@ export function shapeOf(
     system,
     nodes: plan.nodes,
     leaseMs: plan.leaseMs,
-    isBundled: isBundled(plan),
-    isKnown: isWellKnown(plan, system),
+    isBundled: traits.isBundled,
+    isKnown: isWellKnown(traits, system),
     hasElections: elects,
     needsProbe: elects || !isGeneral,
-    mayHaveShards: isGeneral && elects && !isBundled(plan) && mayFailOver(system, plan.promise),
+    mayHaveShards: isGeneral && elects && !traits.isBundled && mayFailOver(system, plan.promise),
     tiered: isGeneral && tiers !== undefined ? tieredOf(tiers, table, options.time) : undefined,
     hasGateways: tiers?.some((tier) => tier.hasClients && !tier.keepsData && tier.nodes.length > 1) === true,
     hasArbiters: hasArbiters(tiers ?? []),
-    hasReplicatedTransactions: hasTransactions && plan.deployed !== undefined && plan.nodes > 1,
+    hasReplicatedTransactions: hasTransactions && traits.crowdsTransactions && plan.nodes > 1,
   };
 }
 
-function nemesesWithSingleFaults(plan: StoredPlan, faults: Faults): readonly string[] {
+function nemesesWithSingleFaults(plan: Plan, faults: Faults): readonly string[] {
   const names = [...new Set(faults.map(nemesisOfFault))];
   return names.filter((name) => plan.nemeses.includes(name) && nemeses[name]?.steers !== true);
 }
 
 /** The races that --nemesis names must be played, whatever the schedule. If it names no kind, any race will do. */
-function racesNamedIn(plan: StoredPlan, sequences: readonly string[], isGeneral: boolean): readonly string[] {
+function racesNamedIn(plan: Plan, sequences: readonly string[], isGeneral: boolean): readonly string[] {
   if (!namesRaces(plan)) return [];
   const kinds = plan.paces?.[RACE]?.kinds;
   if (kinds !== undefined) return kinds;

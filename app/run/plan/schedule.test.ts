@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
+import { planRun, targetOf } from '../../../tests/implied-target.js';
 import { FaultTable } from './fault-table.js';
-import { planRun } from './plan.js';
-import { targetOf } from './target.js';
 import { PORTFOLIO } from './portfolio.js';
 import { allowedFaults } from './available.js';
 import { workloadCycle } from './workloads.js';
@@ -71,7 +70,9 @@ describe('the workloads of several runs', () => {
   it('leave out what the client lacks', () => {
     const { system, provider } = targetOf({});
     const client = { ...system.client, operations: ['read', 'write', 'cas'] };
-    expect(workloadCycle({}, { system: { ...system, client }, provider }, () => undefined)).toEqual(['register']);
+    expect(workloadCycle({ ...targetOf({}), system: { ...system, client }, provider }, {}, () => undefined)).toEqual([
+      'register',
+    ]);
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 1000])('meet every schedule with %i runs a night', (runs) => {

@@ -5,7 +5,6 @@
  * is a sequence that steers an election: it holds back messages to decide who wins. The schedule selects *families* of
  * rounds from the table in `families.ts`. Without rounds, the faults are *independent*: each nemesis has its own pace.
  */
-import type { ClusterProvider } from '../../../src/control/provider.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -15,11 +14,12 @@ import { lookUp } from '../../shared/suggest.js';
 import { COMPLETE } from '../../store/families.js';
 import { owedMsOf } from '../../store/round-length.js';
 import { nemesesIn, type Round } from '../../store/rounds.js';
-import { ownershipIn, type StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
+import type { PlannedSchedule, ScheduleSetting } from '../target/target.js';
+import { expectsFailover } from './elections.js';
 import { FAMILIES, LEAST_TIME_MS } from './families.js';
 import { drawFamilies, type DrawnFamilies } from './family.js';
-import type { FaultTable } from './fault-table.js';
 import { meansAll, RACE } from './names.js';
 import { traitsOfNamed, windowNemeses } from './nemeses.js';
 import { INDEPENDENT, isDefaultSchedule, MIXED, PORTFOLIO, portfolioIndex, SUBJECTS } from './portfolio.js';
@@ -54,15 +54,6 @@ const QUICK_ELECTION_MS = 300;
 
 type Options = Partial<TestOptions>;
 
-interface Setting {
-  readonly table: FaultTable;
-  readonly provider: ClusterProvider;
-  /** The number of the run among those of its command or suite entry, from 0. */
-  readonly number: number;
-  /** The number of runs after which the workloads repeat. */
-  readonly period: number;
-}
-
 /** The schedule of a run, and what it can play. */
 interface Choice {
   readonly schedule: string[];
@@ -70,17 +61,13 @@ interface Choice {
   readonly racesNote: string | undefined;
 }
 
-type Length = Pick<StoredPlan, 'timeMs' | 'leastTimeMs'>;
-
-export type PlannedSchedule = Length &
-  Pick<StoredPlan, 'schedule' | 'rounds' | 'families' | 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'racesNote'> &
-  Pick<StoredPlan, 'sequences' | 'compactsAfter' | 'missingExports' | 'calmMs' | 'playsOnce'>;
+type Length = Pick<Plan, 'timeMs' | 'leastTimeMs'>;
 
 /**
  * Chooses the schedule of a plan and the length of its load, and draws its rounds. Throws a usage error if the run does
  * not allow a schedule that was requested by name.
  */
-export function planSchedule(plan: StoredPlan, options: Options, setting: Setting): PlannedSchedule {
+export function planSchedule(plan: Plan, options: Options, setting: ScheduleSetting): PlannedSchedule {
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const named = meansAll(options.nemesis) ? {} : { namesNemeses: true };
   // Without rounds, only a single node has a nemesis that the verdict does not require.
@@ -94,36 +81,27 @@ export function planSchedule(plan: StoredPlan, options: Options, setting: Settin
   const run = shapeOf(plan, schedule, options, available);
   const drawn = drawRounds(run, available, random, options.time ?? USUAL_LOAD_MS);
   const sequences = run.isGeneral ? allSequences(plan, options, available, random) : undefined;
+  const missingExports = setting.target.missingExports(plan);
   return {
     schedule,
     ...drawn,
     ...nemesesOf(drawn.rounds, plan, run.isDefault || run.namesNemeses),
     ...named,
     ...defined({ sequences, racesNote: run.isGeneral && plan.nodes > 1 ? racesNote : undefined }),
-    ...defined({ compactsAfter: run.system.compactsAfter, missingExports: missingExports(plan, run.system) }),
+    ...defined({ compactsAfter: run.system.compactsAfter }),
+    ...(missingExports.length > 0 && { missingExports: [...missingExports] }),
     ...chooseLength(plan, options, drawn, run.system),
   };
 }
 
-/** Undefined if none is missing, or if no client file describes the system. */
-function missingExports(plan: StoredPlan, system: System): string[] | undefined {
-  const { deployed, nodes } = plan;
-  if (deployed === undefined || deployed.database !== undefined) return undefined;
-  const mayChangeMembers = ownershipIn(plan).data === 'disposable' && nodes >= 3;
-  const missing = (['members', 'compact', 'transfer'] as const)
-    .filter((name) => name !== 'members' || mayChangeMembers)
-    .filter((name) => system[name] === undefined);
-  return missing.length === 0 ? undefined : missing;
-}
-
 /** Returns undefined if the run has no faults, or if it did not ask for a schedule and rounds do not suit it. */
-function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, random: Random): Choice | undefined {
-  const { table, provider } = setting;
+function chooseSchedule(plan: Plan, options: Options, setting: ScheduleSetting, random: Random): Choice | undefined {
+  const { table, target } = setting;
   const asked = askedSchedule(plan, options);
   if (plan.nemeses.length === 0) return undefined;
   const isUnnamed = options.schedule === undefined && !namesRaces(plan);
   // A simulation draws its own schedule later.
-  if (isUnnamed && provider.virtual !== undefined) return undefined;
+  if (isUnnamed && target.provider.virtual !== undefined) return undefined;
   if (isUnnamed && !suitsRounds(plan, options, table.system)) return undefined;
 
   const askedRace = asked.find((name) => name === 'races' || name in RACES);
@@ -140,7 +118,7 @@ function chooseSchedule(plan: StoredPlan, options: Options, setting: Setting, ra
 }
 
 /** Returns the names in `--schedule`, or its default. Throws a usage error for a wrong name or combination. */
-function askedSchedule(plan: StoredPlan, { schedule: names }: Options): readonly string[] {
+function askedSchedule(plan: Plan, { schedule: names }: Options): readonly string[] {
   if (names === undefined) {
     const hasOnlyRaces = namesRaces(plan) && plan.nemeses.length === 1;
     return [hasOnlyRaces ? 'races' : 'portfolio'];
@@ -154,7 +132,7 @@ function askedSchedule(plan: StoredPlan, { schedule: names }: Options): readonly
 }
 
 /** Whether a run that names no schedule should get rounds. */
-function suitsRounds(plan: StoredPlan, options: Options, { detectionMs = 0 }: System): boolean {
+function suitsRounds(plan: Plan, options: Options, { detectionMs = 0 }: System): boolean {
   // A fault length describes independent faults. So do single kinds, unless they make power cycles.
   if (options.faultLength !== undefined) return false;
   if (plan.paces !== undefined && !cyclesOneKind(plan)) return false;
@@ -166,14 +144,14 @@ function suitsRounds(plan: StoredPlan, options: Options, { detectionMs = 0 }: Sy
 }
 
 /** Returns the schedule whose turn it is. Independent faults get a turn only if they can earn a verdict. */
-function portfolioEntry(withRounds: readonly string[], plan: StoredPlan, options: Options, setting: Setting): string {
+function portfolioEntry(withRounds: readonly string[], plan: Plan, options: Options, setting: ScheduleSetting): string {
   if (withRounds.length === 0) return INDEPENDENT;
-  const hasIndependent = !namesRaces(plan) && suitsIndependent(timingOf(plan, options, setting.table.system));
+  const hasIndependent = !namesRaces(plan) && suitsIndependent(timingOf(setting.target, plan, options));
   const entries = hasIndependent ? [...withRounds, INDEPENDENT] : withRounds;
   return entries[portfolioIndex(entries.length, setting, options)] ?? INDEPENDENT;
 }
 
-function refuseImpossible(schedule: readonly string[], available: Available, { nodes }: StoredPlan): void {
+function refuseImpossible(schedule: readonly string[], available: Available, { nodes }: Plan): void {
   const refused = schedule.find((name) => !available.allows(name));
   if (refused === undefined) return;
   if (refused === INDEPENDENT)
@@ -190,20 +168,20 @@ function drawRounds(run: RunShape, available: Available, random: Random, loadMs:
 }
 
 /** The sequences that the run would play if it had the time. The verdict says how many of them it has left out. */
-function allSequences(plan: StoredPlan, { nemesis }: Options, available: Available, random: Random): string[] {
+function allSequences(plan: Plan, { nemesis }: Options, available: Available, random: Random): string[] {
   const run = shapeOf(plan, [COMPLETE], { nemesis }, available);
   const { rounds } = drawRounds(run, available, random.fork('complete'), 0);
   return [...new Set(rounds.map(({ sequence }) => sequence))].filter((name) => name in SEQUENCES);
 }
 
 /** Without --time, this sets only the bounds of the usual length. See `usualLoadMs`. */
-function chooseLength(plan: StoredPlan, options: Options, drawn: DrawnFamilies, system: System): Length {
+function chooseLength(plan: Plan, options: Options, drawn: DrawnFamilies, system: System): Length {
   if (options.time !== undefined) return { timeMs: plan.timeMs };
   // With rounds, --fault-length is the length of an election.
   const detectionMs = options.faultLength ?? system.detectionMs ?? 0;
   const slowMs = Math.min(MAX_SLOW_LOAD_MS, DETECTIONS * detectionMs);
   // Without a failover, nothing is measured, so the length of the rounds is known now.
-  const electionMs = timingOf(plan, options, system).failover ? QUICK_ELECTION_MS : detectionMs || GUESSED_ELECTION_MS;
+  const electionMs = expectsFailover(plan, system) ? QUICK_ELECTION_MS : detectionMs || GUESSED_ELECTION_MS;
   const owedMs = 1000 * Math.round(owedMsOf(drawn, electionMs) / 1000);
   return { timeMs: Math.max(USUAL_LOAD_MS, slowMs, owedMs, plan.timeMs), leastTimeMs: LEAST_LOAD_MS };
 }
@@ -211,9 +189,9 @@ function chooseLength(plan: StoredPlan, options: Options, drawn: DrawnFamilies, 
 /** Adds the nemeses that only the rounds have, and drops those that they do not use, unless `keepsAll` is set. */
 export function nemesesOf(
   rounds: readonly Round[],
-  plan: StoredPlan,
+  plan: Plan,
   keepsAll: boolean,
-): Pick<StoredPlan, 'nemeses' | 'nemesisTraits'> {
+): Pick<Plan, 'nemeses' | 'nemesisTraits'> {
   const used = nemesesIn(rounds);
   const kept = plan.nemeses.filter((name) => keepsAll || used.has(name));
   const added = [...used].filter((name) => !plan.nemeses.includes(name));

@@ -1,11 +1,12 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defineNemesis } from '../../../src/plugin/define-nemesis.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
+import { planRun } from '../../../tests/implied-target.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { faultNames } from '../../store/fault-names.js';
 import { planSchema } from '../../store/schema.js';
-import { planRun, refuseUnknownNames } from './plan.js';
+import { refuseUnknownNames } from './plan.js';
 import { OBJECT_STORE, tieredAdapter } from './testing/adapter.js';
 
 const planOf = (words: string, more: TargetOptions = {}) =>

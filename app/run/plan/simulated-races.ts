@@ -1,7 +1,7 @@
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { nemesesIn } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import type { Faults } from './dice.js';
 import { FaultTable } from './fault-table.js';
@@ -30,14 +30,15 @@ const LEAST_MS = 6000;
 const OPTION_DRAWS = 10;
 
 /** Returns the plan of a simulated run that steers elections, or undefined if this seed or system has none. */
-export function drawRaces(plan: StoredPlan, { system, provider }: RunParts, pinned: Pinned): StoredPlan | undefined {
+export function drawRaces(plan: Plan, parts: RunParts, pinned: Pinned): Plan | undefined {
+  const { system, provider } = parts;
   const isItsTurn = plan.seed % EVERY === EVERY - 1;
   const isTooShort = pinned.time && plan.timeMs < LEAST_MS;
   if (!isItsTurn || isTooShort) return undefined;
 
   const random = Random.fromSeed(plan.seed).fork('races');
   const nodes = pinned.nodes ? plan.nodes : LOAD.nodes;
-  const table = new FaultTable({ system }, { ...plan, nodes });
+  const table = new FaultTable(parts, { ...plan, nodes });
   const usable = defaultRaces(table).addsRaces ? [...plan.nemeses, RACE] : plan.nemeses;
   const faults = allowedFaults(usable, table, plan.paces);
   const sequences = drawSequences(plan.seed, faults, table, random);
@@ -75,7 +76,7 @@ function drawSequences(seed: number, faults: Faults, table: FaultTable, random: 
 }
 
 /** Draws options of the system under which a bare majority can elect a leader. Returns undefined if it finds none. */
-function drawOptions(plan: StoredPlan, nodes: number, system: System, pinned: Pinned, random: Random) {
+function drawOptions(plan: Plan, nodes: number, system: System, pinned: Pinned, random: Random) {
   const theme = system.simulate?.matters?.includes('leaders') === false ? {} : ({ matter: 'leaders' } as const);
   for (let i = 0; i < OPTION_DRAWS; i++) {
     const drawn = system.simulate?.draw?.(random.fork(`options ${i}`), { nodes, ...theme });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { partsOf } from '../../../tests/implied-target.js';
 import { nemeses, systems } from '../../registry/built-ins.js';
 import { kindsOn, leastNodes, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { StoredPlan } from '../../store/schema.js';
 import type { Pinned } from './pinned.js';
 import { ordinaryNemeses } from './nemeses.js';
-import { partsOf } from './target.js';
 import { swarm } from './swarm.js';
 import { basePlan } from '../../search/testing/plans.js';
 

@@ -4,7 +4,7 @@ import { nemeses } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { askedKinds, scopedFaults } from '../../store/fault-names.js';
 import { nemesesIn } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
 import { FaultTable } from './fault-table.js';
 import { drawStyle, matterOf, MATTERS, type Style } from './matters.js';
@@ -43,7 +43,7 @@ interface Draw {
  * world, the nemeses with their pace and fault kinds, the node count, the duration and the system's options. Pinned
  * settings are kept. Each draw has its own random stream, so pinning one does not change the others.
  */
-export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): StoredPlan {
+export function swarm(plan: Plan, parts: RunParts, pinned: Pinned): Plan {
   const mayHaveRounds = leavesFaultsOpen(plan, pinned);
   const steered = mayHaveRounds ? drawRaces(plan, parts, pinned) : undefined;
   if (steered !== undefined) return steered;
@@ -55,12 +55,12 @@ export function swarm(plan: StoredPlan, parts: RunParts, pinned: Pinned): Stored
 }
 
 /** Whether the user has said nothing about the faults. */
-function leavesFaultsOpen({ schedule, faultLengthMs }: StoredPlan, { nemeses, about }: Pinned): boolean {
+function leavesFaultsOpen({ schedule, faultLengthMs }: Plan, { nemeses, about }: Pinned): boolean {
   return !nemeses && about === undefined && schedule === undefined && faultLengthMs === undefined;
 }
 
 /** Draws the style and the number of nodes, on which the other draws depend. */
-function beginDraw(plan: StoredPlan, parts: RunParts, pinned: Pinned): Draw {
+function beginDraw(plan: Plan, parts: RunParts, pinned: Pinned): Draw {
   const random = Random.fromSeed(plan.seed).fork('swarm');
   const style = pinned.about ?? drawStyle(random.fork('style'), parts.system.simulate?.matters);
   const matter = matterOf(style);
@@ -76,7 +76,7 @@ function nodeCountsFor(matter: RunMatter | undefined): readonly number[] {
 }
 
 /** The least number of nodes on which every requested kind of fault works. */
-function nodesForAskedKinds(plan: StoredPlan): number {
+function nodesForAskedKinds(plan: Plan): number {
   const needed = Object.entries(askedKinds(plan)).flatMap(([name, kinds]) =>
     kinds.map((kind) => nemeses[name]?.kindNodes?.[kind] ?? 1),
   );
@@ -84,7 +84,7 @@ function nodesForAskedKinds(plan: StoredPlan): number {
 }
 
 /** Draws a run in which each nemesis keeps its own pace. */
-function drawIndependent(plan: StoredPlan, draw: Draw): StoredPlan {
+function drawIndependent(plan: Plan, draw: Draw): Plan {
   const { parts, pinned, random, style, matter, nodes, table } = draw;
   const names = pinned.nemeses ? plan.nemeses : drawNemeses(plan.nemeses, random.fork('nemeses'), style);
   const options = parts.system.simulate?.draw?.(random.fork('options'), { nodes, ...defined({ matter }) });
@@ -104,10 +104,7 @@ function drawIndependent(plan: StoredPlan, draw: Draw): StoredPlan {
   };
 }
 
-function drawLoad(
-  plan: StoredPlan,
-  { pinned, random, matter }: Draw,
-): Pick<StoredPlan, 'timeMs' | 'rate' | 'together' | 'keys'> {
+function drawLoad(plan: Plan, { pinned, random, matter }: Draw): Pick<Plan, 'timeMs' | 'rate' | 'together' | 'keys'> {
   const traits = matter && MATTERS[matter];
   const together = random.fork('together').pick(traits?.together ?? [1]);
   const keys = random.fork('keys').pick(traits?.keys ?? [undefined]);
@@ -127,7 +124,7 @@ interface Menu {
 }
 
 /** Returns undefined if the run plays no rounds, which need a leader to aim at and enough time. */
-function drawMenu(plan: StoredPlan, { parts, random, matter, nodes, table }: Draw): Menu | undefined {
+function drawMenu(plan: Plan, { parts, random, matter, nodes, table }: Draw): Menu | undefined {
   const hasLeader = nodes > 1 && parts.system.primaries !== undefined && matter !== 'duels';
   if (!hasLeader || plan.timeMs < ROUNDS.timeMs) return undefined;
   if (plan.seed % WINDOW_SEEDS.every === WINDOW_SEEDS.remainder) {
@@ -143,7 +140,7 @@ function drawMenu(plan: StoredPlan, { parts, random, matter, nodes, table }: Dra
  * Replaces the independent faults of a drawn plan with rounds. The world and the system's options stay. Returns
  * undefined if no sequence is possible.
  */
-function withRounds(drawn: StoredPlan, menu: Menu, { pinned, table }: Draw): StoredPlan | undefined {
+function withRounds(drawn: Plan, menu: Menu, { pinned, table }: Draw): Plan | undefined {
   const { sequences } = menu;
   const random = Random.fromSeed(drawn.seed).fork('schedule');
   const faults = allowedFaults(menu.nemeses, table);

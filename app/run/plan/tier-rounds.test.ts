@@ -3,15 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
-import { useClient } from '../../deployed/clients.js';
-import { planRun } from './plan.js';
+import { planRun, useCode } from '../../../tests/implied-target.js';
 import { WINDOWS } from './window-sequences.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-tours-'));
 const client = join(folder, 'client.mjs');
 beforeAll(async () => {
   writeFileSync(client, 'export const read = () => null; export const write = () => null;');
-  await useClient(client);
+  await useCode({ client });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { planRun, subjectOf } from '../../../tests/implied-target.js';
 import { systems } from '../../registry/built-ins.js';
 import type { System } from '../../../src/plugin/system.js';
 import { FaultTable } from './fault-table.js';
 import { chooseNemeses } from './nemeses.js';
-import { planRun } from './plan.js';
 
 const deployed = {
   name: 'shop',
@@ -36,7 +36,9 @@ it('damages the disks of a leaderless store under eventual only on request', () 
   const leaderless = { ...(systems['paxos'] as System) };
   delete leaderless.primaries;
   const hasDisk = (system: System, promise?: string, words?: string[]): boolean =>
-    chooseNemeses(words, new FaultTable({ system }, { cluster: 'local', nodes: 3, promise })).nemeses.includes('disk');
+    chooseNemeses(words, new FaultTable(subjectOf(system), { cluster: 'local', nodes: 3, promise })).nemeses.includes(
+      'disk',
+    );
   expect(hasDisk(leaderless, 'eventual')).toBe(false);
   expect(hasDisk(leaderless, 'eventual', ['disk'])).toBe(true);
   expect(hasDisk(leaderless)).toBe(true);

@@ -1,48 +1,27 @@
-import { isReplicated } from '../../../src/control/tiers.js';
 import type { Timing } from '../../../src/history/rounds.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
-import { hasFixedPrimary, loadedTraits } from '../../deployed/clients.js';
-import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
-import type { StoredPlan } from '../../store/schema.js';
-import { tiersOf } from '../../store/tiers.js';
+import type { Plan } from '../../store/schema.js';
 import { QUIET_MS } from '../../store/timing.js';
-
-/**
- * Whether a system may replace its leader. An eventually consistent store that says nothing about a leader has none, so
- * no failover is waited for.
- */
-export function mayFailOver(system: System, promise: string | undefined): boolean {
-  if (system.failover !== undefined) return system.failover;
-  const signsOfLeader = ['primaries', 'detectionMs', 'electionTimeoutMs'] as const;
-  return promise !== EVENTUAL || signsOfLeader.some((sign) => system[sign] !== undefined);
-}
-
-/** Whether some nodes of a system may elect a leader. Gateways in front of single servers do not. */
-export function hasElections(plan: StoredPlan, system: System): boolean {
-  const tiers = tiersOf(plan);
-  if (tiers === undefined) return plan.nodes > 1;
-  return system.primaries !== undefined || tiers.some(isReplicated);
-}
+import type { Target } from '../target/target.js';
+import { expectsFailover } from './elections.js';
 
 /** Collects what the user and the system say about its failover. */
-export function timingOf(plan: StoredPlan, options: Partial<TestOptions>, system: System): Timing {
+export function timingOf(target: Target, plan: Plan, options: Partial<TestOptions>): Timing {
+  const { system } = target;
   const declared = declaredTime(plan, options, system);
   const hasPeers = plan.nodes > 1;
   const namesLeader = system.primaries !== undefined;
   const hidesFailover = system.mayHaveLeases === true && system.failover === false;
-  const isFromSettings =
-    declared?.by === 'detectionMs' &&
-    plan.deployed?.database !== undefined &&
-    loadedTraits(plan.client).detectionMs === undefined;
-  const failover = hasElections(plan, system) && mayFailOver(system, plan.promise);
-  const hasOperator = plan.deployed?.instances.some(({ operator }) => operator !== undefined) === true;
+  const isFromSettings = declared?.by === 'detectionMs' && target.hasReadDetection;
+  const failover = expectsFailover(plan, system);
+  const hasOperator = target.instances?.some(({ operator }) => operator !== undefined) === true;
   const isPromised = system.failover === true || (hasOperator && namesLeader);
   return {
     failover,
     ...(failover && isPromised ? { needsFailover: true } : {}),
-    ...(hasPeers && hasFixedPrimary(plan.client) ? { isPrimaryFixed: true } : {}),
+    ...(hasPeers && target.hasFixedPrimary ? { isPrimaryFixed: true } : {}),
     ...(hasPeers && hidesFailover ? { isFailoverHidden: true } : {}),
     namesLeader,
     quietMs: QUIET_MS,
@@ -53,7 +32,7 @@ export function timingOf(plan: StoredPlan, options: Partial<TestOptions>, system
 }
 
 /** The first statement about how long a failover takes. The user's word comes before the system's. */
-function declaredTime(plan: StoredPlan, options: Partial<TestOptions>, system: System): Timing['declared'] {
+function declaredTime(plan: Plan, options: Partial<TestOptions>, system: System): Timing['declared'] {
   const statements = [
     { ms: options.faultLength, by: '--fault-length' },
     { ms: system.detectionMs, by: 'detectionMs' },

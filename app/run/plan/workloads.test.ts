@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
+import { planRun } from '../../../tests/implied-target.js';
 import { parseFlags } from '../../shared/load-options.js';
-import { planRun } from './plan.js';
 
 const plan = (flags: Record<string, unknown>, number = 0) =>
   planRun(parseFlags(TEST_OPTIONS, { system: 'postgres', ...flags }), 1, number);

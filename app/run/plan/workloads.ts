@@ -4,28 +4,24 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import { workloadIn } from '../../deployed/applications.js';
-import type { TargetOptions } from '../../deployed/resolve.js';
 import { canPromise, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { EVENTUAL } from '../../registry/promises.js';
-import type { RunParts } from '../record/provision.js';
+import type { Target } from '../target/target.js';
 import { configure, type Configuration } from './configure.js';
 import { chooseNames } from './names.js';
-import { targetOf } from './target.js';
 import { promisedCheckers, promiseWords } from '../../registry/promised.js';
 
 type Options = Partial<TestOptions>;
 
 /** The number of runs after which the workloads repeat. */
-export function workloadPeriod(options: TargetOptions): number {
-  return workloadsOf(options).length;
+export function workloadPeriod(target: Target, options: Options): number {
+  return workloadsOf(target, options).length;
 }
 
 /** The workloads of consecutive runs, in any order. */
-export function workloadsOf(options: TargetOptions): readonly string[] {
-  const target = targetOf(options);
-  return workloadCycle(options, target, configure(target.system, options).promiseFor);
+export function workloadsOf(target: Target, options: Options): readonly string[] {
+  return workloadCycle(target, options, configure(target.system, options).promiseFor);
 }
 
 /**
@@ -33,15 +29,16 @@ export function workloadsOf(options: TargetOptions): readonly string[] {
  * that work with these options and can reveal the requested bugs.
  */
 export function workloadCycle(
+  target: Target,
   options: Options,
-  { system, provider }: Pick<RunParts, 'system' | 'provider'>,
   promiseFor: Configuration['promiseFor'],
 ): readonly string[] {
+  const { system, provider } = target;
   if (options.workload !== undefined) return namedWorkloads(options.workload, system);
   const offered = offeredWorkloads(system, promiseFor);
   if (provider.virtual !== undefined) return offered.slice(0, 1);
   const isUseful = (name: string): boolean =>
-    isUsable(name, options, system, promiseFor) && revealsBugs(name, options, system);
+    isUsable(target, name, options, promiseFor) && revealsBugs(name, options, system);
   return withPreferredBetween(offered.filter((name, index) => index === 0 || isUseful(name)));
 }
 
@@ -65,9 +62,9 @@ function offeredWorkloads(system: System, promiseFor: Configuration['promiseFor'
   return fitting.length > 0 ? fitting : system.workloads;
 }
 
-function isUsable(name: string, options: Options, system: System, promiseFor: Configuration['promiseFor']): boolean {
+function isUsable(target: Target, name: string, options: Options, promiseFor: Configuration['promiseFor']): boolean {
   try {
-    checkedWorkload(name, options, system, promiseFor(name));
+    checkedWorkload(target, name, options, promiseFor(name));
     return true;
   } catch (error) {
     if (error instanceof FaultlineError) return false;
@@ -114,12 +111,12 @@ export function asksForLoad(
 
 /** Looks up a workload. Throws a usage error if the client does not support it or its history cannot be checked. */
 export function checkedWorkload(
+  { system: { name, client }, test }: Target,
   asked: string,
   options: Options,
-  { name, client }: System,
   promise: string | undefined,
 ): Workload {
-  const workload = workloadIn({ ...options, workload: asked });
+  const workload = test.workload(asked);
   const required = Object.keys(workload.operations).filter((f) => workload.optional?.includes(f) !== true);
   const missing = required.filter((f) => client.operations?.includes(f) === false);
   if (missing.length > 0) {

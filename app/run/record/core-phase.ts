@@ -8,7 +8,7 @@ import { onThreads, timeLimit, type ThreadId } from '../../../src/generator/inde
 import { bearable } from '../../../src/plugin/fault-limits.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import type { Monitor } from './monitor/monitor.js';
 import { nodeOfThread, type Recording } from './recording.js';
 import { reviveNodes } from './run-nodes.js';
@@ -32,7 +32,7 @@ const OWNER = 'core';
 const SETTLED_MS = 5000;
 
 /** Whether a plan includes the core phase. Its script, if it has one, decides. */
-export function hasCorePhase({ script, core }: StoredPlan): boolean {
+export function hasCorePhase({ script, core }: Plan): boolean {
   return script?.core === undefined ? core === true : script.core !== null;
 }
 

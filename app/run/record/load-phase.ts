@@ -7,7 +7,7 @@ import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { giveNotice, whenLoadIsReady } from './fault-notices.js';
 import { inTurn, stopsPrograms, withBreathers } from './fault-spacing.js';
@@ -116,7 +116,7 @@ export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): 
 }
 
 /** The operations of the workload, at the planned rate. */
-export function clientSchedule(plan: StoredPlan, { workload }: RunParts, run: Run, startNs = 0): Generator {
+export function clientSchedule(plan: Plan, { workload }: RunParts, run: Run, startNs = 0): Generator {
   const { rate, burst, together } = plan;
   const work = workload.generator(withKeysForShards(regularRun(plan, run), workload));
   if (rate === 0 || workload.steersItself === true) return work;

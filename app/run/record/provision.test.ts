@@ -3,7 +3,7 @@ import { nemeses } from '../../registry/built-ins.js';
 import { clusterNeeds } from './provision.js';
 
 it('prepares a disk that can be filled only if the plan names that fault', () => {
-  const all = Object.values(nemeses);
+  const all = { nemeses: Object.values(nemeses), spared: [] };
   const needs = clusterNeeds(
     { links: 'packets', paces: { disk: { quiet: 1, length: 1, kinds: ['slow-fsync'] } } },
     all,

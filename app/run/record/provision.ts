@@ -19,10 +19,10 @@ import { HOOK_TIMEOUT, tearDownClient } from '../../shared/client-hooks.js';
 import { defined } from '../../shared/defined.js';
 import { mentioningJobs } from '../../shared/jobs.js';
 import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
-import { FULL_DISK } from '../../store/deployed.js';
 import { listedKinds } from '../../store/fault-names.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
+import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target/traits.js';
 import type { EventLog } from './event-log.js';
 import type { RoomWatch } from './room-watch.js';
 import { reviveNodes } from './run-nodes.js';
@@ -35,6 +35,8 @@ export interface RunParts {
   readonly provider: ClusterProvider;
   readonly workload: Workload;
   readonly nemeses: readonly Nemesis[];
+  readonly traits: TargetTraits;
+  readonly spared: readonly SparedKind[];
   readonly deployment?: Deployment;
   /** Whether the cluster must not mount its layer for power failures, as when the system has its own `powerLoss`. */
   readonly skipsLayer?: boolean;
@@ -105,7 +107,7 @@ export interface RunSinks {
 }
 
 /** Creates the cluster of a plan, with nothing started on it yet. The caller must remove it: see `tearDown`. */
-export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSinks, signal: AbortSignal): Promise<Run> {
+export async function provision(plan: Plan, parts: RunParts, sinks: RunSinks, signal: AbortSignal): Promise<Run> {
   const { provider, system } = parts;
   const { runId, runDir, log = () => undefined, waiting = () => undefined } = sinks;
   const { basePort, access, links, tcpBackoff, pull, image = system.image } = plan;
@@ -137,17 +139,17 @@ export async function provision(plan: StoredPlan, parts: RunParts, sinks: RunSin
 }
 
 /** What a run asks its provider to prepare. */
-export function requestedNeeds(plan: StoredPlan, { nemeses, skipsLayer }: RunParts): readonly Capability[] {
-  return clusterNeeds(plan, nemeses).filter((need) => need !== 'power-loss' || skipsLayer !== true);
+export function requestedNeeds(plan: Plan, parts: RunParts): readonly Capability[] {
+  return clusterNeeds(plan, parts).filter((need) => need !== 'power-loss' || parts.skipsLayer !== true);
 }
 
 /**
  * The capabilities to prepare. A local disk that can be filled lives in memory, where missing fsyncs rarely show, so a
- * run gets one only if it names such a kind of fault. The plan of a deployment says whether it does.
+ * run gets one only if it names such a kind of fault. A copy gets none if it is spared that fault.
  */
 export function clusterNeeds(
-  { links, paces, deployed }: Pick<StoredPlan, 'links' | 'paces' | 'deployed'>,
-  nemeses: readonly Nemesis[],
+  { links, paces }: Pick<Plan, 'links' | 'paces'>,
+  { nemeses, spared }: Pick<RunParts, 'nemeses' | 'spared'>,
 ): readonly Capability[] {
   const narrowed = (nemesis: Nemesis): Nemesis => {
     const used = Object.entries(nemesis.kindNeeds ?? {}).filter(
@@ -156,11 +158,11 @@ export function clusterNeeds(
     return { ...nemesis, kindNeeds: Object.fromEntries(used) };
   };
   const needs = needsOf(links === 'packets' ? nemeses.map(narrowed) : nemeses);
-  return needs.filter((need) => need !== 'full-disk' || deployed?.spared.includes(FULL_DISK) !== true);
+  return needs.filter((need) => need !== 'full-disk' || !sparesFullDisk(spared));
 }
 
 /** Returns the programs and the world of a simulated run. */
-function simulationOf(plan: StoredPlan, parts: RunParts, sinks: RunSinks): SimulationRequest | undefined {
+function simulationOf(plan: Plan, parts: RunParts, sinks: RunSinks): SimulationRequest | undefined {
   const programs = parts.system.simulate;
   if (parts.provider.virtual === undefined || programs === undefined) return undefined;
   const clockErrorRate = programs.clockErrorRate(parts.systemOptions);
@@ -177,7 +179,7 @@ function simulationOf(plan: StoredPlan, parts: RunParts, sinks: RunSinks): Simul
 
 /** Builds the `Run` that plug-ins receive: in a test, in a dry run and in `faultline doctor`. */
 export function buildRun(
-  plan: StoredPlan,
+  plan: Plan,
   parts: RunParts,
   place: Pick<Run, 'id' | 'clock' | 'cluster' | 'log' | 'waiting'>,
 ): Run {

@@ -10,7 +10,7 @@ import { defined } from '../../shared/defined.js';
 import { shellWord } from '../../shared/text.js';
 import { familiesOf } from '../../store/families.js';
 import { SHARDS, type Round } from '../../store/rounds.js';
-import { ownershipIn, type StoredPlan, type StoredResults } from '../../store/schema.js';
+import { ownershipIn, type Plan, type StoredResults } from '../../store/schema.js';
 import { ClaimWatch } from './claims.js';
 import { corePhase, hasCorePhase } from './core-phase.js';
 import { direct } from './directed.js';
@@ -57,14 +57,14 @@ export interface RecordSinks extends RunSinks {
  * full. Aborting the signal ends the run early but cleanly.
  */
 export async function recordRun(
-  plan: StoredPlan,
+  plan: Plan,
   parts: RunParts,
   sinks: RecordSinks,
   signal: AbortSignal,
 ): Promise<RunOutcome> {
   const claims = plan.oneLeaderPerTerm && new ClaimWatch(parts.system);
   const run = await provision(plan, { ...parts, system: claims?.system ?? parts.system }, sinks, signal).catch(
-    failedStart(plan),
+    failedStart(parts),
   );
   let recording: Recording;
   let outcome: RunOutcome;
@@ -105,9 +105,9 @@ async function fetchLogs(run: Run): Promise<void> {
     if (node.fetchLogs !== undefined) await node.fetchLogs().catch((error: unknown) => run.log(messageOf(error)));
 }
 
-function failedStart({ deployed }: StoredPlan) {
+function failedStart({ traits }: RunParts) {
   return (error: unknown): never => {
-    throw withCaveat(error, deployed?.caveat);
+    throw withCaveat(error, traits.caveat);
   };
 }
 
@@ -140,7 +140,7 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   const { plan, run, signal } = recording;
   await using gone = ownershipIn(plan).processes === 'out-of-reach' ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
-  await unlessBreached(run.cluster, starting, (limit) => startNodes(run, limit).catch(failedStart(plan)));
+  await unlessBreached(run.cluster, starting, (limit) => startNodes(run, limit).catch(failedStart(recording.parts)));
   using exits = plan.checksCrashes === true ? new ExitWatch(recording) : undefined;
   if (!(await unlessBreached(run.cluster, starting, (limit) => survivesSetUp(recording, exits, limit)))) {
     await fetchLogs(run);
@@ -187,7 +187,7 @@ function noteWrongAnswer(recording: Recording): void {
 
 /** Sets up the client, which includes its trial. A crash of a node that was ready is a finding, and no mistake. */
 async function survivesSetUp(
-  { plan, run }: Recording,
+  { parts, run }: Recording,
   exits: ExitWatch | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -199,7 +199,7 @@ async function survivesSetUp(
     await setUp(run, AbortSignal.any([signal, setup.signal]));
   } catch (error) {
     await exits?.awaitReports();
-    if (!setup.signal.aborted) failedStart(plan)(error);
+    if (!setup.signal.aborted) failedStart(parts)(error);
   } finally {
     exits?.crashed.removeEventListener('abort', abort);
   }

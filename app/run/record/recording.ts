@@ -13,7 +13,7 @@ import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import { defined } from '../../shared/defined.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Plan } from '../../store/schema.js';
 import { livenessBoundOf } from '../../store/timing.js';
 import { Activity } from './activity.js';
 import { started } from './deadlines.js';
@@ -79,7 +79,7 @@ export class Recording {
   readonly #calls = new Map<string, number>();
 
   constructor(
-    readonly plan: StoredPlan,
+    readonly plan: Plan,
     readonly parts: RunParts,
     readonly sinks: RunSinks,
     readonly run: Run,
@@ -95,7 +95,7 @@ export class Recording {
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
     // An adapter may have a member of its own that is called `shardOf`.
-    this.#shardNotes = new ShardNotes(plan.deployed?.database === undefined ? {} : run.system, this.recorder);
+    this.#shardNotes = new ShardNotes(parts.traits.hasReadSettings ? run.system : {}, this.recorder);
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
   }
 
@@ -165,7 +165,7 @@ export class Recording {
 
   /** Whether a nemesis changes the members of a private copy, which may take a minute to undo. */
   changesMembersOfCopy(nemesis: string): boolean {
-    return nemesis === 'members' && this.plan.deployed !== undefined;
+    return nemesis === 'members' && this.parts.traits.confirmsRemovals;
   }
 
   begin(phase: Phase, limitMs?: number): void {

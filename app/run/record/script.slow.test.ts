@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../../../src/history/notes.js';
-import { planRun } from '../plan/plan.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import { RUN_MATTERS } from '../../../src/control/machine.js';
-import { runInMemory } from '../run.js';
+import { planRun, runInMemory } from '../../../tests/implied-target.js';
 import { scriptOf } from './script.js';
 
 const never = new AbortController().signal;

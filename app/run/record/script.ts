@@ -2,7 +2,7 @@ import { any, concat, onNemesis, onThreads, op, synchronize, type Generator } fr
 import { ADMIN, isAdminValue, recordedCalls } from '../../../src/history/admin.js';
 import { corePhaseOf, phaseStart } from '../../../src/history/notes.js';
 import { defined } from '../../shared/defined.js';
-import type { StoredTimedFault, StoredTimedOp, StoredPlan, StoredScript } from '../../store/schema.js';
+import type { Plan, StoredScript, StoredTimedFault, StoredTimedOp } from '../../store/schema.js';
 import { nemesisOf, pairFaults } from '../../../src/history/faults.js';
 import { History } from '../../../src/history/history.js';
 import { isRecord } from '../../../src/history/is-record.js';
@@ -45,7 +45,7 @@ export function timedFaults(nemesis: string, faults: readonly StoredTimedFault[]
  * Extracts the timed operations and faults of a recorded run. A plan with this script repeats them instead of using the
  * generators of the workload and nemeses.
  */
-export function scriptOf({ concurrency }: Pick<StoredPlan, 'concurrency'>, ops: readonly Op[]): StoredScript {
+export function scriptOf({ concurrency }: Pick<Plan, 'concurrency'>, ops: readonly Op[]): StoredScript {
   const history = History.from(ops);
   const [load, heal, core, final, done] = (['load', 'heal', 'core', 'final', 'done'] as const).map((phase) =>
     phaseStart(ops, phase),

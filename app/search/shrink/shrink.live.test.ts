@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { planRun } from '../../run/plan/plan.js';
 import { Random } from '../../../src/random/random.js';
-import { runInMemory } from '../../run/run.js';
+import { planRun, runInMemory } from '../../../tests/implied-target.js';
 import { scriptOf } from '../../run/record/script.js';
 import { summarize } from '../summary.js';
 import { fitted } from './script-edit.js';

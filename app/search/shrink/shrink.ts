@@ -3,6 +3,7 @@ import type { Op } from '../../../src/history/op.js';
 import { Random } from '../../../src/random/random.js';
 import { scriptOf } from '../../run/record/script.js';
 import { runInMemory } from '../../run/run.js';
+import type { Target } from '../../run/target/target.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan, StoredScript } from '../../store/schema.js';
 import type { Pool } from '../pool.js';
@@ -50,6 +51,7 @@ export async function shrink(plan: ScriptedPlan, { onPass, ...tools }: ShrinkOpt
 
 /** A failing run to shrink. */
 export interface ShrinkTask extends Pick<TrialOptions, 'enough' | 'signal' | 'onTrial'>, Pick<ShrinkTools, 'pinned'> {
+  readonly target: Target;
   readonly plan: StoredPlan;
   readonly ops: readonly Op[];
   readonly failure: Failure;
@@ -99,7 +101,7 @@ export async function shrinkRun(task: ShrinkTask, pool: Pool): Promise<Shrunk | 
 }
 
 /** Finds a simulated run with fewer rounds or steps that fails in the same way. */
-async function withFewerRounds({ plan, ops, signal }: ShrinkTask, trials: Trials) {
+async function withFewerRounds({ target, plan, ops, signal }: ShrinkTask, trials: Trials) {
   let leftMs = RUNS_FOR_ROUNDS * Math.max(plan.leastTimeMs ?? plan.timeMs, 20_000);
   const first: Trials['first'] = async (plans) => {
     const costOf = (count: number): number => plans.slice(0, count).reduce((sum, { timeMs }) => sum + timeMs, 0);
@@ -110,7 +112,7 @@ async function withFewerRounds({ plan, ops, signal }: ShrinkTask, trials: Trials
   };
   const fewer = await fewerRounds(plan, History.from(ops), first, true);
   if (fewer === undefined || signal.aborted) return undefined;
-  const run = await runInMemory(fewer, signal);
+  const run = await runInMemory(target, fewer, signal);
   return { plan: fewer, ops: run.ops, failure: failureOf(run.results) };
 }
 

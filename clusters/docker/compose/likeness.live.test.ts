@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sparedFaults } from '../../../app/deployed/spared.js';
+import { sparedFaults, sparedKinds } from '../../../app/deployed/spared.js';
 import { nemeses } from '../../../app/registry/built-ins.js';
 import { clusterNeeds } from '../../../app/run/record/provision.js';
 import { Random, realClock, type Node } from '../../../src/index.js';
@@ -42,7 +42,11 @@ async function start({ services, nodeCount, files = {} }: Project, nemesis?: str
   const runId = basename(runDir).toLowerCase();
   const cluster = await composeProvider.provision({
     ...{ runId, runDir, nodeCount, deployment, signal, log, ports: ['client'], peerPorts: [] },
-    ...{ needs: clusterNeeds({ deployed }, faults), clock: realClock(), random: Random.fromSeed(runId) },
+    ...{
+      needs: clusterNeeds({}, { nemeses: faults, spared: sparedKinds(deployed, {}) }),
+      clock: realClock(),
+      random: Random.fromSeed(runId),
+    },
   });
   const sh = async (service: string, script: string): Promise<string> => {
     const container = engine.docker.getContainer(containerName(runId, service));

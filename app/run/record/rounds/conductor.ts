@@ -217,8 +217,8 @@ export class Conductor {
 
   /** Further faults would keep a deployment incomplete. The healing tries again, and starts crashed nodes for that. */
   #stopIfMembersMissing(): void {
-    const { plan, activity } = this.recording;
-    if (this.isOver || plan.deployed === undefined || !activity.hasFault('members')) return;
+    const { parts, activity } = this.recording;
+    if (this.isOver || !parts.traits.confirmsRemovals || !activity.hasFault('members')) return;
     this.recording.recorder.note('runner', MEMBERS_MISSING, null);
     this.recording.trouble('the load ended early, because a membership change could not be completed in time');
     this.stop();

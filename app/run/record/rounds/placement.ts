@@ -90,10 +90,10 @@ export class Placement {
   }
 
   get #mayHideShards(): boolean {
-    const { deployed, oneLeaderPerTerm } = this.recording.plan;
+    const { plan, parts } = this.recording;
     const { groups, whole } = this.places;
-    if (groups.length > 0 || deployed?.database !== undefined) return false;
-    const hasOneLeader = oneLeaderPerTerm !== undefined && whole.leaders.hasSeen;
+    if (groups.length > 0 || parts.traits.hasReadSettings) return false;
+    const hasOneLeader = plan.oneLeaderPerTerm !== undefined && whole.leaders.hasSeen;
     return !hasOneLeader;
   }
 }

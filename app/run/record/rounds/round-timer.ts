@@ -4,7 +4,7 @@ import type { Run } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { defined } from '../../../shared/defined.js';
 import type { When } from '../../../store/rounds.js';
-import type { StoredPlan } from '../../../store/schema.js';
+import type { Plan } from '../../../store/schema.js';
 import { awaitsFailover, GUESSED_ELECTION_MS, QUIET_MS } from '../../../store/timing.js';
 
 /** In a shorter election, clients would get hardly any operations in. */
@@ -31,7 +31,7 @@ export class RoundTimer {
   /** Every wait rejects once `signal` aborts. */
   constructor(
     private readonly run: Run,
-    private readonly plan: StoredPlan,
+    private readonly plan: Plan,
     readonly signal: AbortSignal,
   ) {
     this.#startNs = run.clock.now();

@@ -1,6 +1,6 @@
 import { familiesOf, type Family } from '../../../store/families.js';
 import { expectedRounds, roundMs, roundsMs } from '../../../store/round-length.js';
-import type { StoredPlan } from '../../../store/schema.js';
+import type { Plan } from '../../../store/schema.js';
 import { isOpenEnded, loadLimitMs, usualLoadMs } from '../../../store/timing.js';
 import type { Effects } from './effects.js';
 import { nextRound, type Candidate } from './next-round.js';
@@ -26,7 +26,7 @@ interface Offer extends Candidate {
 
 /** What the scheduler learns about the run from others. */
 export interface SchedulerContext {
-  readonly plan: StoredPlan;
+  readonly plan: Plan;
   readonly timer: Pick<RoundTimer, 'unitMs' | 'elapsedMs'>;
   readonly placement: Placement;
   readonly prober: Pick<Prober, 'queueFor'>;

@@ -27,7 +27,8 @@ export async function dryRun(plan: StoredPlan, system: DrySystem = {}) {
   const { electionMs = 500, groups = {}, leader = 'n1', hasEffect = () => true, recovers = true } = system;
   const cluster = { nodes: Array.from({ length: plan.nodes }, (_, i) => ({ name: `n${i + 1}` })) };
   const run = { cluster, tiers: tiersOf(plan), system: {}, random: Random.fromSeed(1) };
-  const parts = { nemeses: plan.nemeses.map((name) => ({ name, drawFault: () => ({}) })) };
+  const traits = { hasReadSettings: plan.deployed?.database !== undefined };
+  const parts = { traits, nemeses: plan.nemeses.map((name) => ({ name, drawFault: () => ({}) })) };
   const recording = { plan, run, parts } as unknown as Recording;
   rememberGroups(recording.run, groups);
   const places = new Places(recording.run);

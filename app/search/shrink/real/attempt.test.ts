@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { History } from '../../../../src/history/history.js';
-import { planRun } from '../../../run/plan/plan.js';
-import { runInMemory } from '../../../run/run.js';
+import { planRun, runInMemory } from '../../../../tests/implied-target.js';
 import type { Round } from '../../../store/rounds.js';
 import type { StoredResults } from '../../../store/schema.js';
 import { endingAt, firstProof, headlineName, shows } from './finding.js';

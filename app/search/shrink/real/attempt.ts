@@ -3,6 +3,7 @@ import type { History } from '../../../../src/history/history.js';
 import { readRunHistory } from '../../../run/read-run.js';
 import type { FinishedRun } from '../../../run/report.js';
 import { runAndStore } from '../../../run/run.js';
+import type { Target } from '../../../run/target/target.js';
 import type { CliContext } from '../../../shared/context.js';
 import { FILES } from '../../../store/run-folder.js';
 import { addToIndex } from '../../../store/run-index.js';
@@ -14,25 +15,27 @@ import { scheduleOf } from './schedule.js';
 import type { Witness } from './search.js';
 
 export interface RecordedRun extends FinishedRun {
+  readonly target: Target;
   readonly history: History;
 }
 
 /** Runs a smaller plan. An invalid run stays in the folder `root`, because a second one might not fail. */
 export async function runAttempt(
   plan: StoredPlan,
-  original: FinishedRun,
+  original: Omit<RecordedRun, 'history'>,
   root: string,
   context: CliContext,
 ): Promise<RecordedRun> {
+  const { target } = original;
   const { dir } = original.folder;
   const onRow = (row: RunRow): void => {
     if (row.verdict === 'invalid' || row.crashed === true) addToIndex(root, row);
   };
   const options = { root, argv: ['shrink', dir], silent: true, isLatest: false, isIndexed: false, onRow };
-  const run = await runAndStore(shrunkFrom(dir, endingAt(original.results, plan)), options, context);
+  const run = await runAndStore(target, shrunkFrom(dir, endingAt(original.results, plan)), options, context);
   const { history } = await readRunHistory(run.folder.path(FILES.history), plan);
   if (run.results.verdict !== 'invalid') await rm(run.folder.dir, { recursive: true });
-  return { ...run, history };
+  return { ...run, target, history };
 }
 
 export function witnessOf({ plan, history, results }: RecordedRun, name: string): Witness {

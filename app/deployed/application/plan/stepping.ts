@@ -1,9 +1,8 @@
 /** Plans the stepping of a run with `--app`. */
-import type { SteppingPlan } from '../../../src/history/holds.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
-import type { Test } from '../../deployed/application/file.js';
-import { applicationOf } from '../../deployed/applications.js';
-import { meansAll, nemesisOfFault, REQUEST } from './names.js';
+import type { SteppingPlan } from '../../../../src/history/holds.js';
+import type { TestOptions } from '../../../../src/options/test-options.js';
+import type { AppFile, Test } from '../file.js';
+import { meansAll, nemesisOfFault, REQUEST } from '../../../run/plan/names.js';
 
 /** The time without --time. The likely holds may take up to three times as long. */
 const USUAL = { perActionMs: 4000, leastMs: 30_000, mostMs: 120_000 };
@@ -11,11 +10,10 @@ const STRETCH = 3;
 /** The limit with --time. */
 const WITH_TIME = { share: 1 / 3, leastMs: 5000 };
 
-/** Returns undefined without `--app`, and with `--stepping off`. */
-export function steppingOf(options: Partial<TestOptions>): SteppingPlan | undefined {
+/** Returns undefined with `--stepping off`. */
+export function steppingOf({ tests }: Pick<AppFile, 'tests'>, options: Partial<TestOptions>): SteppingPlan | undefined {
   const { stepping, time, nemesis = ['all'] } = options;
-  const tests = applicationOf(options)?.file.tests;
-  if (tests === undefined || stepping === 'off') return undefined;
+  if (stepping === 'off') return undefined;
   return {
     ...(time === undefined ? usualSteppingTime(tests) : { timeMs: steppingMsBeside(time) }),
     hasFaults: meansAll(nemesis) || nemesis.some((fault) => nemesisOfFault(fault) === REQUEST),

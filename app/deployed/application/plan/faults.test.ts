@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { TestOptions } from '../../../src/options/test-options.js';
-import { scratchFolder } from '../../../tests/command.js';
-import { useApplication } from '../../deployed/applications.js';
-import { dryRun } from '../record/testing/dry-run.js';
-import { instance, planOfShop, SHOP, type Instances } from './testing/shop.js';
+import type { TestOptions } from '../../../../src/options/test-options.js';
+import { scratchFolder } from '../../../../tests/command.js';
+import { useCode } from '../../../../tests/implied-target.js';
+import { dryRun } from '../../../run/record/testing/dry-run.js';
+import { instance, planOfShop, SHOP, type Instances } from '../../../../tests/shop-plans.js';
 
 const { file } = scratchFolder();
 const TESTS = 'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };';
 const app = file('app.mjs', TESTS);
-await useApplication({ app });
+await useCode({ app });
 
 const planOf = (instances: Instances, options: Partial<TestOptions> = {}) => planOfShop({ app, ...options }, instances);
 const stepsOf = (instances: Instances) => planOf(instances).rounds?.flatMap(({ steps }) => steps) ?? [];
@@ -80,7 +80,7 @@ describe('the longest pause of an application', () => {
 
   async function withLease(leaseMs: number): Promise<Partial<TestOptions>> {
     const options = { app: file(`lease-${leaseMs}.mjs`, `${TESTS} export const leaseMs = ${leaseMs};`) };
-    await useApplication(options);
+    await useCode(options);
     return options;
   }
 

@@ -1,17 +1,18 @@
 /** The program of an `InterimThread`. It collects the history, and checks it on request. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { parseJson } from '../../../src/history/json.js';
-import type { Op } from '../../../src/history/op.js';
-import { usePlugins } from '../../registry/registered.js';
-import type { InterimRequest, InterimSetup } from './interim-thread.js';
-import { RunningJudge } from './interim.js';
+import { parseJson } from '../../src/history/json.js';
+import type { Op } from '../../src/history/op.js';
+import { outlineOf } from '../deployed/outline.js';
+import { usePlugins } from '../registry/registered.js';
+import type { InterimRequest, InterimSetup } from '../run/judge/interim-thread.js';
+import { RunningJudge } from '../run/judge/interim.js';
 
 const { plan, plugins } = workerData as InterimSetup;
 
 /** The port holds the messages back until it has a listener. */
 async function serve(): Promise<void> {
   await usePlugins(plugins);
-  const judge = new RunningJudge(plan);
+  const judge = new RunningJudge(outlineOf(plan), plan);
   parentPort?.on('message', ({ events, isAudited }: InterimRequest) => {
     for (const text of events) judge.observe(parseJson(text) as Op);
     if (isAudited !== undefined) void judge.check(isAudited).then((violation) => parentPort?.postMessage(violation));

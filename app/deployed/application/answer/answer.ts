@@ -1,19 +1,19 @@
 /** Says for each failed test of an application what was special about its round, and words the verdict of the run. */
-import type { RecordedFault } from '../../../src/history/faults.js';
-import { groupBy } from '../../../src/history/group-by.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
-import { showSpan } from '../../analysis/round-words.js';
-import { counts, decisiveFindings, operationCount } from '../../analysis/results.js';
-import { fateWords, hitSpans, messageWords, type HitSpan } from '../../analysis/hits.js';
-import { READ, SETUP } from '../../deployed/application/file.js';
-import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
-import { defined } from '../../shared/defined.js';
-import { andList, capitalized, formatDuration, plural, shellWord, showCount } from '../../shared/text.js';
-import { APP_WORKLOAD, hasEarlierRead, type TestResult, type TestStep } from '../../store/app-tests.js';
-import { NodeNames } from '../../store/node-names.js';
-import { ownershipIn, type StoredPlan, type StoredResults } from '../../store/schema.js';
-import type { Evidence, Headline } from './evidence.js';
-import { faultClause, type Subject } from './fault-phrase.js';
+import type { RecordedFault } from '../../../../src/history/faults.js';
+import { groupBy } from '../../../../src/history/group-by.js';
+import { NS_PER_MS } from '../../../../src/time/clock.js';
+import { showSpan } from '../../../analysis/round-words.js';
+import { counts, decisiveFindings, operationCount } from '../../../analysis/results.js';
+import { fateWords, hitSpans, messageWords, type HitSpan } from '../../../analysis/hits.js';
+import { READ, SETUP } from '../file.js';
+import { AFTER_LEASE_MS } from '../play/pause-watch.js';
+import { defined } from '../../../shared/defined.js';
+import { andList, capitalized, formatDuration, plural, shellWord, showCount } from '../../../shared/text.js';
+import { APP_WORKLOAD, hasEarlierRead, type TestResult, type TestStep } from '../../../store/app-tests.js';
+import { NodeNames } from '../../../store/node-names.js';
+import { ownershipIn, type Plan, type StoredResults } from '../../../store/schema.js';
+import type { Evidence, Headline } from '../../../run/judge/evidence.js';
+import { faultClause, type Subject } from '../../../run/judge/fault-phrase.js';
 
 const AFTER_PASS = 'A pass is a sample. To try other timings and faults, add --runs 3.';
 const AFTER_PASS_AT = 'A pass is a sample: a longer --time finds rarer races.';
@@ -30,7 +30,7 @@ const TELLING_FAILURES = 3;
 
 /** `usual` is the headline that any run would get. It stays if the application was stuck or too little was tested. */
 export function applicationAnswer(
-  plan: StoredPlan,
+  plan: Plan,
   { results, history }: Evidence,
   usual: Headline,
 ): Headline & Pick<StoredResults, 'tests'> {
@@ -79,11 +79,7 @@ function withoutTrace({ trace: _, ...test }: TestResult): TestResult {
   return test;
 }
 
-function steppingAdvice(
-  plan: StoredPlan,
-  obstacles: readonly string[],
-  tests: readonly TestResult[],
-): string | undefined {
+function steppingAdvice(plan: Plan, obstacles: readonly string[], tests: readonly TestResult[]): string | undefined {
   const isCutShort = tests.some(({ stepped }) => stepped?.isCutShort);
   if (obstacles.length === 0) return isCutShort ? forMoreStepping(plan) : undefined;
   const what = tests.some(({ stepped }) => stepped !== undefined) ? 'Some statements were not' : 'No statement was';
@@ -91,7 +87,7 @@ function steppingAdvice(
 }
 
 /** It names a length, because a modest --time leaves stepping less than it has without one. */
-function forMoreStepping({ stepping }: StoredPlan): string | undefined {
+function forMoreStepping({ stepping }: Plan): string | undefined {
   if (stepping === undefined) return undefined;
   const minutes = Math.ceil((2 * 3 * stepping.timeMs) / 60_000);
   return (

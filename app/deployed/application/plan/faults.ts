@@ -1,35 +1,26 @@
 /** Plans the faults of a run with `--app`, which has its own table of families. */
-import { isAddressedByUser } from '../../../src/control/ownership.js';
-import { usageError } from '../../../src/options/option-spec.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
-import { Random } from '../../../src/random/random.js';
-import { isLasting, SETTLE_MS } from '../../deployed/application/file.js';
-import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
-import { scenariosMs } from '../../deployed/application/play/scenario-time.js';
-import { applicationOf, type NamedTests } from '../../deployed/applications.js';
-import { formatDuration } from '../../shared/text.js';
-import { PRIORITY } from '../../store/families.js';
-import type { Round, Step } from '../../store/rounds.js';
-import { ownershipIn, type StoredPlan } from '../../store/schema.js';
-import { tiersOf } from '../../store/tiers.js';
-import {
-  each,
-  firstRounds,
-  laterRounds,
-  LONGEST_PAUSE,
-  longestPauses,
-  rolesOf,
-  type Roles,
-} from './application-rounds.js';
-import { drawFamilies, type Extent, type FamilyRule } from './family.js';
-import type { FaultTable } from './fault-table.js';
-import { meansAll, nemesisOfFault } from './names.js';
-import { windowNemeses, type ChosenFaults } from './nemeses.js';
-import { isDefaultSchedule } from './portfolio.js';
-import { allowedFaults } from './available.js';
-import { RoundDrawer } from './round-drawer.js';
-import { nemesesOf, type PlannedSchedule } from './schedule.js';
-import { suitsTier } from './scoped-faults.js';
+import { isAddressedByUser } from '../../../../src/control/ownership.js';
+import { usageError } from '../../../../src/options/option-spec.js';
+import type { TestOptions } from '../../../../src/options/test-options.js';
+import { Random } from '../../../../src/random/random.js';
+import type { PlannedSchedule, ScheduleSetting } from '../../../run/target/target.js';
+import { isLasting, SETTLE_MS, type AppFile } from '../file.js';
+import { AFTER_LEASE_MS } from '../play/pause-watch.js';
+import { scenariosMs } from '../play/scenario-time.js';
+import { formatDuration } from '../../../shared/text.js';
+import { PRIORITY } from '../../../store/families.js';
+import type { Round, Step } from '../../../store/rounds.js';
+import { ownershipIn, type Plan } from '../../../store/schema.js';
+import { tiersOf } from '../../../store/tiers.js';
+import { each, firstRounds, laterRounds, LONGEST_PAUSE, longestPauses, rolesOf, type Roles } from './fault-rounds.js';
+import { drawFamilies, type Extent, type FamilyRule } from '../../../run/plan/family.js';
+import { meansAll, nemesisOfFault } from '../../../run/plan/names.js';
+import { windowNemeses } from '../../../run/plan/nemeses.js';
+import { isDefaultSchedule } from '../../../run/plan/portfolio.js';
+import { allowedFaults } from '../../../run/plan/available.js';
+import { RoundDrawer } from '../../../run/plan/round-drawer.js';
+import { nemesesOf } from '../../../run/plan/schedule.js';
+import { suitsTier } from '../../../run/plan/scoped-faults.js';
 
 /** Without --time, each round of faults is played once. That takes this long only if the services restart slowly. */
 const MOST_LOAD_MS = 300_000;
@@ -90,36 +81,36 @@ export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
   },
 ];
 
-/** How long an application gets to recover and to finish its jobs. Undefined without `--app`. */
-export function settleMsOf(named: NamedTests, { nemeses }: Pick<ChosenFaults, 'nemeses'>): number | undefined {
-  const file = applicationOf(named)?.file;
+/** How long an application gets to recover and to finish its jobs. */
+export function settleMsOf(file: AppFile, nemeses: readonly string[]): number {
   const mayAbandonJobs = nemeses.some((nemesis) => BREAKING.includes(nemesis));
-  return file && (file.settleMs ?? (mayAbandonJobs ? SETTLE_MS.afterBreaks : SETTLE_MS.otherwise));
+  return file.settleMs ?? (mayAbandonJobs ? SETTLE_MS.afterBreaks : SETTLE_MS.otherwise);
 }
 
-/** Returns undefined without `--app`, and if the options name other faults or another schedule. */
+/** Returns undefined if the options name other faults or another schedule. */
 export function applicationSchedule(
-  plan: StoredPlan,
+  file: AppFile,
+  plan: Plan,
   options: Partial<TestOptions>,
-  table: FaultTable,
+  { target: { instances = [] }, table }: ScheduleSetting,
 ): PlannedSchedule | undefined {
-  const { app, nemesis, schedule = ['mixed'], time } = options;
+  const { nemesis, schedule = ['mixed'], time } = options;
   const isDefault = isDefaultSchedule(schedule.join());
-  if (app === undefined || !meansAll(nemesis)) return undefined;
+  if (!meansAll(nemesis)) return undefined;
   if (!isDefault && schedule.join() !== LONGEST_PAUSE) return undefined;
   const tiers = tiersOf(plan) ?? [];
   const faults = allowedFaults([...plan.nemeses, ...windowNemeses(table)], table);
   const isAllowed = ({ fault, tier }: Step): boolean => {
     if (fault.includes(':')) return faults.some((one) => nemesisOfFault(one) === nemesisOfFault(fault));
     const target = tiers.find(({ name }) => name === tier);
-    const isSpared = plan.deployed?.instances.some((one) => one.tier === tier && one.whyNotStopped !== undefined);
-    if (fault.startsWith('kill/') && isSpared === true) return false;
+    const isSpared = instances.some((one) => one.tier === tier && one.whyNotStopped !== undefined);
+    if (fault.startsWith('kill/') && isSpared) return false;
     return faults.includes(fault) && (target === undefined || suitsTier(fault, target, table));
   };
   const random = Random.fromSeed(plan.seed).fork('schedule');
-  const roles = rolesOf(tiers, plan, random);
+  const roles = rolesOf(tiers, instances, random);
   const isPlayable = ({ steps }: Round): boolean => steps.every(isAllowed);
-  const leaseMs = leaseMsOf(options);
+  const leaseMs = leaseMsOf(file);
   const pauses = longestPauses(roles, plan, leaseMs).filter(isPlayable);
   const pausesMs = pauses.length * (leaseMs + AFTER_LEASE_MS + AROUND_PAUSE_MS);
   if (!isDefault && time !== undefined) requireTime(time, pausesMs);
@@ -127,7 +118,7 @@ export function applicationSchedule(
   const run = { isDefault, isComplete: false, fixedTimeMs: time ?? Infinity, roles, pauses, pausesMs, isPlayable };
   const { rounds, families } = drawFamilies(APPLICATION_FAMILIES, run, new RoundDrawer({ faults }, random), 0);
   if (rounds.length === 0) return undefined;
-  const comparingMs = comparingMsOf(options);
+  const comparingMs = comparingMsOf(file, options);
   const timeMs = time ?? MOST_LOAD_MS + pausesMs + comparingMs;
   const fullCalmMs = isAddressedByUser(ownershipIn(plan)) ? CALM.atMs : CALM.ms;
   const usualCalmMs = Math.min(fullCalmMs, Math.round(CALM.share * timeMs));
@@ -137,8 +128,8 @@ export function applicationSchedule(
 }
 
 /** Only the time before the first fault can begin new scenarios, because their serial orders must be undisturbed. */
-function comparingMsOf(options: Partial<TestOptions>): number {
-  const likeliestMs = scenariosMs(applicationOf(options)?.file.tests ?? []);
+function comparingMsOf({ tests }: AppFile, options: Partial<TestOptions>): number {
+  const likeliestMs = scenariosMs(tests);
   if (likeliestMs === 0) return 0;
   return options.time === undefined
     ? Math.max(COMPARING.leastMs, likeliestMs)
@@ -146,8 +137,7 @@ function comparingMsOf(options: Partial<TestOptions>): number {
 }
 
 /** The lease that a pause must outlast. It is 0 if there is none, or if no test could show its loss. */
-function leaseMsOf(options: Partial<TestOptions>): number {
-  const { tests = [], leaseMs = COMMON_LEASE_MS } = applicationOf(options)?.file ?? {};
+function leaseMsOf({ tests, leaseMs = COMMON_LEASE_MS }: AppFile): number {
   return tests.some(isLasting) ? leaseMs : 0;
 }
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { failedAppRun, PASSED } from '../../report/testing/app-run.js';
-import type { TestResult, TestStep } from '../../store/app-tests.js';
-import { applicationAnswer } from './application.js';
-import type { Evidence } from './evidence.js';
+import { failedAppRun, PASSED } from '../../../report/testing/app-run.js';
+import type { TestResult, TestStep } from '../../../store/app-tests.js';
+import { applicationAnswer } from './answer.js';
+import type { Evidence } from '../../../run/judge/evidence.js';
 
 function causeOfTest(test: Partial<TestResult>, faults: readonly object[]): string | undefined {
   const { plan, results } = failedAppRun();

@@ -1,11 +1,11 @@
 /** The rounds of faults that a correct application must survive. */
-import type { Instance } from '../../../src/control/deployment.js';
-import type { Tier } from '../../../src/control/tiers.js';
-import { joinKind } from '../../../src/history/node-groups.js';
-import type { Random } from '../../../src/random/random.js';
-import { AFTER_LEASE_MS } from '../../deployed/application/play/pause-watch.js';
-import type { Round, Step, When } from '../../store/rounds.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { Instance } from '../../../../src/control/deployment.js';
+import type { Tier } from '../../../../src/control/tiers.js';
+import { joinKind } from '../../../../src/history/node-groups.js';
+import type { Random } from '../../../../src/random/random.js';
+import { AFTER_LEASE_MS } from '../play/pause-watch.js';
+import type { Round, Step, When } from '../../../store/rounds.js';
+import type { Plan } from '../../../store/schema.js';
 
 export const LONGEST_PAUSE = 'longest-pause';
 /** The jam before that pause. The load sets up its rounds in the lead time, and a call can then take 20 slow steps. */
@@ -24,10 +24,10 @@ export interface Roles {
 }
 
 /** A proxy in front of the servers gets no faults of its own, which would only keep the calls from the application. */
-export function rolesOf(tiers: readonly Tier[], { deployed }: StoredPlan, random: Random): Roles {
+export function rolesOf(tiers: readonly Tier[], instances: readonly Instance[], random: Random): Roles {
   const front = tiers.find(({ hasClients }) => hasClients);
   const tiersWith = (test: (instance: Instance) => boolean | undefined): readonly Tier[] =>
-    tiers.filter(({ name }) => deployed?.instances.some((one) => one.tier === name && test(one)));
+    tiers.filter(({ name }) => instances.some((one) => one.tier === name && test(one)));
   const proxied = tiersWith(({ isBehindProxy }) => isBehindProxy);
   const addressed = tiersWith(({ isAddressed, hasHttpPort, hasClients }) => isAddressed && hasHttpPort && !hasClients);
   const servers = [...new Set([...(proxied.length > 0 ? proxied : [front]), ...addressed])];
@@ -126,7 +126,7 @@ function longPause(tier: Tier | undefined): Round {
 }
 
 /** One for each service in which another replica could take over a lease. */
-export function longestPauses({ servers, workers }: Roles, { nodes }: StoredPlan, leaseMs: number): readonly Round[] {
+export function longestPauses({ servers, workers }: Roles, { nodes }: Plan, leaseMs: number): readonly Round[] {
   const replicated = [...servers, ...workers].filter((tier) => (tier?.nodes.length ?? nodes) > 1);
   return leaseMs === 0 ? [] : replicated.map((tier) => longestPause(tier, leaseMs));
 }

@@ -1,8 +1,8 @@
 /** The plans of an application in a compose project, for tests. */
-import type { TestOptions } from '../../../../src/options/test-options.js';
-import type { StoredDeployed } from '../../../store/deployed.js';
-import type { StoredPlan } from '../../../store/schema.js';
-import { planRun } from '../plan.js';
+import type { TestOptions } from '../src/options/test-options.js';
+import type { StoredDeployed } from '../app/store/deployed.js';
+import type { StoredPlan } from '../app/store/schema.js';
+import { planRun } from './implied-target.js';
 
 export type Instances = StoredDeployed['instances'];
 
@@ -17,7 +17,7 @@ export const SHOP: Instances = [
   instance('worker', { isStateless: true }),
 ];
 
-/** The file of `options.app` must have been loaded. */
+/** The file of `options.app` must have been loaded with `useCode`. */
 export function planOfShop(options: Partial<TestOptions>, instances = SHOP): StoredPlan {
   const compose = ['compose.yaml'];
   const deployed = { name: 'shop', deployment: { compose, isApplication: true }, instances, spared: [] };

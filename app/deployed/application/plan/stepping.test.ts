@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { scratchFolder } from '../../../tests/command.js';
-import { planText } from '../../cli/show-plan.js';
-import { useApplication } from '../../deployed/applications.js';
-import { deploymentKey } from '../../deployed/deployment-key.js';
-import { planRun } from './plan.js';
-import { planOfShop, SHOP } from './testing/shop.js';
+import { scratchFolder } from '../../../../tests/command.js';
+import { planRun, planText, useCode } from '../../../../tests/implied-target.js';
+import { deploymentKey } from '../../deployment-key.js';
+import { planOfShop, SHOP } from '../../../../tests/shop-plans.js';
 
 const { file } = scratchFolder();
 
@@ -13,7 +11,7 @@ async function appWith(...counts: number[]): Promise<string> {
   const actions = (length: number): string => Array.from({ length }, (_, i) => `a${i}() {}`).join();
   const tests = counts.map((count, i) => `t${i}: { actions: { ${actions(count)} }, read() {}, always: () => true }`);
   const app = file(`app-${counts.join('-')}.mjs`, `export const tests = { ${tests.join()} };`);
-  await useApplication({ app });
+  await useCode({ app });
   return app;
 }
 
@@ -30,7 +28,7 @@ describe('the time for stepping', () => {
 
   it('counts only the chosen tests', async () => {
     const chosen = { app: await appWith(9, 11), tests: ['t1'] };
-    await useApplication(chosen);
+    await useCode(chosen);
     expect(planOfShop(chosen).stepping?.usualMs).toBe(44_000);
   });
 

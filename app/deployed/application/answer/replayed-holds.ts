@@ -1,10 +1,10 @@
 /** What the answer of a run says about replaying its holds. */
-import { holdsText } from '../../analysis/hold-words.js';
-import { plural, showCount } from '../../shared/text.js';
-import type { TestResult } from '../../store/app-tests.js';
-import { hasFailedOnlyAtHolds } from '../../store/failed-holds.js';
-import type { StoredPlan, StoredResults } from '../../store/schema.js';
-import type { Headline } from './evidence.js';
+import { holdsText } from '../../../analysis/hold-words.js';
+import { plural, showCount } from '../../../shared/text.js';
+import type { TestResult } from '../../../store/app-tests.js';
+import { hasFailedOnlyAtHolds } from '../../../store/failed-holds.js';
+import type { Plan, StoredResults } from '../../../store/schema.js';
+import type { Headline } from '../../../run/judge/evidence.js';
 
 type Answer = Headline & Pick<StoredResults, 'tests'>;
 
@@ -14,7 +14,7 @@ const AFTER_PASS = 'Nothing else was tested, so other races may remain. A full r
 /** A failure at a hold gets a pointer to `replay`. A replay of only the holds claims no more than it has played. */
 export function withReplayWords(
   answer: Answer,
-  { stepping }: Pick<StoredPlan, 'stepping'>,
+  { stepping }: Pick<Plan, 'stepping'>,
   results: Pick<StoredResults, 'verdict' | 'checkers'>,
 ): Answer {
   const { advice, tests = [], ...rest } = answer;

@@ -1,0 +1,73 @@
+/** Turns a target and the names in a plan into the objects that a run works with. */
+import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { usageError } from '../../../src/options/option-spec.js';
+import type { Nemesis } from '../../../src/plugin/nemesis.js';
+import type { System } from '../../../src/plugin/system.js';
+import { adminNemesis, nemeses } from '../../registry/built-ins.js';
+import { defined } from '../../shared/defined.js';
+import { lookUp } from '../../shared/suggest.js';
+import { systemNeeds } from '../../shared/system-needs.js';
+import type { Plan } from '../../store/schema.js';
+import type { RunParts } from '../record/provision.js';
+import type { Target } from '../target/target.js';
+import { mayFailOver } from './elections.js';
+import { withSpace } from './names.js';
+import { skipsLayer } from './power.js';
+
+/** Returns the parts for one run. Throws a usage error for an unknown name or option. */
+export function partsOf(target: Target, plan: Plan): RunParts {
+  const { provider, deployment, spared, traits } = target;
+  const { system, ...waits } = target.forRun(plan);
+  const parsed = system.options.safeParse(plan.systemOptions);
+  if (!parsed.success) {
+    throw new FaultlineError(
+      'stored-plan',
+      `the stored plan has invalid options for ${plan.system}: ${messageOf(parsed.error)}`,
+      { kind: 'usage', hint: 'It may have been written by another version of faultline or of the adapter.' },
+    );
+  }
+  return {
+    ...waits,
+    ...defined({ deployment }),
+    provider,
+    spared,
+    traits,
+    system: runningSystem(system, spared, plan.promise),
+    systemOptions: parsed.data,
+    skipsLayer: skipsLayer(plan, system, provider),
+    workload: target.test.workload(plan.workload),
+    nemeses: [
+      ...plan.nemeses.map((name) => lookUp<Nemesis>('nemesis', name, nemeses)),
+      ...(plan.admin === undefined ? [] : [adminNemesis(plan.admin.calls, plan.adminTimeoutMs)]),
+    ],
+  };
+}
+
+/**
+ * The system as a run sees it. Nemeses and rounds learn only from its released fields which kinds they must skip, and
+ * whether there is a failover to wait for.
+ */
+function runningSystem(system: System, spared: Target['spared'], promise: string | undefined): System {
+  const isLeaderless = system.failover === undefined && !mayFailOver(system, promise);
+  const running = isLeaderless ? { ...system, failover: false } : system;
+  if (spared.length === 0) return running;
+  const reasons = Object.fromEntries(spared.map(({ fault, why }) => [withSpace(fault), why]));
+  return { ...running, unbearable: { ...reasons, ...system.unbearable } };
+}
+
+/** Returns a stored plan with its links checked on this machine. A local run that does not name them used relays. */
+export function withStoredLinks(target: Target, plan: Plan): Plan {
+  const { system, provider } = partsOf(target, plan);
+  if (provider.namespaces === undefined) return plan;
+  const { links = 'relays' } = plan;
+  const support = links === 'packets' ? provider.namespaces.support() : undefined;
+  if (support?.ok === false)
+    throw usageError(`this run used --links packets, but here ${support.why}`, support.remedy ?? '');
+  if (links === 'relays' && systemNeeds(system).includes('addresses')) {
+    throw usageError(
+      `this run used relays, but ${system.name} now needs an address for each node`,
+      `Use the adapter as it was, or start a new run with faultline test --seed ${plan.seed}.`,
+    );
+  }
+  return { ...plan, links };
+}
