@@ -42,7 +42,7 @@ export async function ownNodesFor(options: Options): Promise<OwnChoice | undefin
 }
 
 /** A plan tells the file's own nodes from those of an adapter by their name alone. */
-function unusedName(name: string): string {
+export function unusedName(name: string): string {
   return Object.hasOwn(systems, name) ? `my-${name}` : name;
 }
 

@@ -6,7 +6,7 @@ import { HOST_OPTIONS } from '../../src/options/host-options.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { systemsIn } from '../batch/suite/plugins.js';
-import { ownNodesFor, type OwnChoice } from '../deployed/own-nodes.js';
+import { ownNodesFor, unusedName, type OwnChoice } from '../deployed/own-nodes.js';
 import { openTarget } from '../open/open-target.js';
 import { defaultComposeFile } from '../registry/built-ins.js';
 import { clientFilesAmongPlugins, usePlugins } from '../registry/registered.js';
@@ -125,21 +125,25 @@ async function chooseOwnNodes(options: TestOptions, compose: string | undefined)
   if (options.client !== undefined && compose !== undefined && !namesOwnNodes) return undefined;
   if (options.service !== undefined) return undefined;
   await usePlugins(options.plugin ?? []);
-  const named = await ownNodesFor(options);
-  const choices = named === undefined ? await nearbyOwnNodes(options) : [named];
-  const [choice, other] = choices;
+  const choice = (await ownNodesFor(options)) ?? (await nearbyOwnNodes(options));
   if (choice === undefined) return undefined;
-  if (other !== undefined) throw severalSystems(choices.map(({ client }) => `--client ${shellWord(client)}`));
   const plugin = options.plugin?.filter((path) => !clientFilesAmongPlugins().includes(path));
   return { ...choice, client: portablePath(choice.client), plugin: portable(plugin) };
 }
 
-async function nearbyOwnNodes(options: TestOptions): Promise<readonly OwnChoice[]> {
-  if (options.client !== undefined) return [];
-  const paths = nearbyAdapters(EXPORTS_START).filter((path) => !nearbyAdapters(DEFINES_SYSTEM).includes(path));
-  const choices: (OwnChoice | undefined)[] = [];
-  for (const client of paths) choices.push(await ownNodesFor({ ...options, client }));
-  return choices.filter((choice) => choice !== undefined);
+/** Throws FaultlineError (usage) if several adapters fit. */
+async function nearbyOwnNodes({ system, ...options }: TestOptions): Promise<OwnChoice | undefined> {
+  if (options.client !== undefined) return undefined;
+  const defining = nearbyAdapters(DEFINES_SYSTEM);
+  const choices: OwnChoice[] = [];
+  for (const client of nearbyAdapters(EXPORTS_START).filter((path) => !defining.includes(path))) {
+    const choice = await ownNodesFor({ ...options, client });
+    if (choice !== undefined && (system === undefined || unusedName(system) === choice.system)) choices.push(choice);
+  }
+  const rivals = system === undefined ? defining.map((path) => `--plugin ${shellWord(path)}`) : [];
+  const flags = [...choices.map(({ client }) => `--client ${shellWord(client)}`), ...rivals];
+  if (choices.length > 0 && flags.length > 1) throw severalSystems(flags);
+  return choices[0];
 }
 
 function severalSystems(choices: readonly string[]): FaultlineError {

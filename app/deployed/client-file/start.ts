@@ -29,7 +29,7 @@ const FIELDS: readonly string[] = [
   'recoveryMs',
 ] satisfies readonly (keyof SystemDraft)[];
 
-const MAX_NAME_LENGTH = 37;
+const MAX_NAME_LENGTH = 40;
 
 /** Separates the exports about the file's own nodes from the others. Without `start`, there are none. */
 export function splitOwnNodes(path: string, exports: Exports): { own: OwnNodes | undefined; others: Exports } {
