@@ -205,7 +205,8 @@ async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFind
       'unreachable',
       `${doubtful.f} ended as unknown although its node was already down when it began ` +
         `(${doubtful.error?.message ?? ''})`,
-      'Such an operation cannot have taken effect. Set isDefinite: neverConnected to report it as failed.',
+      'Such an operation cannot have taken effect. In a client file, let connect fail while the node is down. With ' +
+        'defineSystem, set isDefinite: neverConnected.',
     );
   }
   return ok(

@@ -3,6 +3,7 @@ import { recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { stretched } from '../../src/time/timeout-factor.js';
+import { systems } from '../registry/built-ins.js';
 import { runTask } from '../run/controller/outside.js';
 import type { ControllerTask } from '../run/controller/protocol.js';
 import { partsOf } from '../run/plan/parts.js';
@@ -49,19 +50,27 @@ export async function tryNamespaces(
   const input = { ...examination, limitMs };
   const problem = await runTask(target, namespacesTask, input, () => undefined, signal).catch(messageOf);
   signal.throwIfAborted();
-  return problem === null ? successFinding(workedOnRelays) : problemFinding(problem, workedOnRelays);
+  if (problem !== null) return problemFinding(problem, workedOnRelays);
+  const { client, system: name } = examination.plan;
+  const isClientFile = client !== undefined && !Object.hasOwn(systems, name);
+  return successFinding(workedOnRelays, isClientFile ? client : undefined);
 }
 
-function successFinding(workedOnRelays: boolean): DoctorFinding {
+/** `file` is the client file that starts the nodes, if one does. */
+function successFinding(workedOnRelays: boolean, file: string | undefined): DoctorFinding {
+  const adding = (field: string, value: string): string =>
+    file === undefined
+      ? `Add this line to defineSystem: ${field}: ${value},`
+      : `Add this line to ${file}: export const ${field} = ${value};`;
   if (workedOnRelays) {
     return {
       ...ok(CHECK, 'The adapter uses relays, but also works in namespaces, which allow more faults.'),
-      remedy: "Add this line to defineSystem: links: 'packets',",
+      remedy: adding('links', "'packets'"),
     };
   }
   return {
     ...ok(CHECK, 'The adapter fails on relays, but works in namespaces, where each node has its own address.'),
-    remedy: "Add this line to defineSystem: needs: ['addresses'],",
+    remedy: adding('needs', "['addresses']"),
   };
 }
 
