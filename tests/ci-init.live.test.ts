@@ -29,7 +29,7 @@ describe('faultline init', () => {
 
   it('asks which of two adapters to use, and writes a suite that the chosen one passes', { tags: 'long' }, async () => {
     for (const name of ['one', 'two']) await run(['init', 'adapter', name]);
-    expect(await cli('init', 254)).toContain(' init --plugin two/adapter.mjs --system two');
+    expect(await cli('init', 254)).toContain(' init --client two/adapter.mjs');
     expect(existsSync(SUITE)).toBe(false);
     expect(await cli('init --system two')).toContain('It tests two (two/adapter.mjs) on the local cluster');
     expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 2/3`)).toMatch(
@@ -38,8 +38,8 @@ describe('faultline init', () => {
   });
 
   it('follows faultline.json, and fits workloads, faults and time to the system', async () => {
-    await run(['init', 'adapter', 'store']);
-    const adapter = textOf('store/adapter.mjs')
+    const adapter = textOf(join(import.meta.dirname, '../examples/adapter/kv.mjs'))
+      .replace("name: 'kv'", "name: 'store'")
       .replace('nodes: 1', "nodes: 3, ports: ['client', 'peer']")
       .replace('durable: false', 'detectionMs: 20_000')
       .replace("['register']", "['append', 'register']");
@@ -93,7 +93,7 @@ describe('faultline init', () => {
 
 describe('plugin in a suite', () => {
   it.each([
-    ['plugin: ../store/adapter.mjs, system: store', 0, 'test --plugin store/adapter.mjs --seed'],
+    ['plugin: ../store/adapter.mjs, system: store', 0, '--client store/adapter.mjs'],
     ['plugin: store/adapter.mjs', 254, 'ci/s.yaml:2: entry "a": plugin: there is no file ci/store/adapter.mjs'],
     ['plugin: [../store/adapter.mjs]', 0, '--system store'],
     ['matrix: { plugin: [a.mjs] }', 254, 'belongs under defaults'],

@@ -316,6 +316,13 @@ describe.skipIf(obstacle !== undefined)(
       },
     );
 
+    it('run the nodes that a client file starts', { tags: 'long' }, async () => {
+      await using hosts = await TestHosts.start(1);
+      const client = fileURLToPath(new URL('../examples/adapter/kv-client.mjs', import.meta.url));
+      const { exitCode, stderr } = await test(hosts, 'own', '--client', client, '--nemesis', 'none', '--time', '2s');
+      expect(exitCode, String(stderr)).toBe(0);
+    });
+
     it('report missing programs and how to install them', { tags: 'long' }, async () => {
       await using hosts = await TestHosts.start(2, { without: ['/usr/bin/etcd', '/usr/sbin/nft'] });
       const run = (nemesis: string) =>

@@ -27,10 +27,10 @@ export function adapterProject(
     throw usageError(`${name} already exists and was not changed`, 'Choose another name, or move it out of the way.');
   const example = (path: string): string => readFileSync(join(packageFolder(), 'examples/adapter', path), 'utf8');
   const template = (path: string): string => example(`project/${path}`).replaceAll('NAME', name);
-  const adapter = example('kv.mjs')
-    .replace('--plugin examples/adapter/kv.mjs --system kv', `--plugin ./adapter.mjs --system ${name}`)
+  const adapter = example('kv-client.mjs')
+    .replace('examples/adapter/kv-client.mjs', 'adapter.mjs')
     .replace('kv-server.mjs', 'server.mjs')
-    .replace("name: 'kv'", `name: '${name}'`);
+    .replace("name = 'kv'", `name = '${name}'`);
   const manifest = { ...(JSON.parse(template('package.json')) as object), ...dependencies(name) };
   const files = {
     'adapter.mjs': adapter,
@@ -44,7 +44,7 @@ export function adapterProject(
     next: [
       `The adapter connects to the example ${name}/server.mjs; replace that with your database. Check the ` +
         'adapter with:',
-      ...hangCommand('    ', `faultline doctor --plugin ${name}/adapter.mjs --system ${name}`, width),
+      ...hangCommand('    ', `faultline doctor --client ${name}/adapter.mjs`, width),
     ].join('\n'),
   };
 }

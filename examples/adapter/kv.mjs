@@ -1,4 +1,4 @@
-// An adapter describes how to start a node, when it is ready, and how clients talk to it.
+// The system of kv-client.mjs, written with defineSystem, which also allows options, tiers and simulations.
 //   npx faultline test --plugin examples/adapter/kv.mjs --system kv --nemesis pause --time 10s
 import { fileURLToPath } from 'node:url';
 import { defineSystem, failed, neverConnected } from 'faultline';

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-const ADAPTER = ['--plugin', './adapter.mjs', '--system', 'NAME'];
+const ADAPTER = ['--client', 'adapter.mjs'];
 
 function faultline(...args) {
   const { status, stdout, stderr, error } = spawnSync('faultline', args, {

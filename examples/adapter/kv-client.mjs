@@ -1,0 +1,48 @@
+// A client file says how to read and write. This one also says how to start a node, so it needs nothing else:
+//   npx faultline test --client examples/adapter/kv-client.mjs --time 10s
+import { fileURLToPath } from 'node:url';
+
+const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
+// The node's copy of the server. Disk faults skip names that start with a dot.
+const program = (node) => `${node.dataDir}/.server.mjs`;
+
+export const name = 'kv';
+// One node, which keeps everything in memory.
+export const nodes = 1;
+export const durable = false;
+// Each local node gets its own address where the machine allows it. It has no internet access there.
+export const links = 'packets';
+
+// A container cannot see this machine's files, so each node gets a copy.
+export const install = (node) => node.upload(SERVER, program(node));
+
+// Returns the command line of a program that stays in the foreground.
+export function start(node) {
+  const { host, port } = node.listen('client');
+  return ['node', program(node), port, host];
+}
+
+// Do not retry or catch errors: faultline needs to see them. It notices an HTTP error status by itself.
+function ask({ host, port }, method, key, signal, body) {
+  return fetch(`http://${host}:${port}/${key}`, { method, signal, body: JSON.stringify(body) });
+}
+
+// Returns the stored value, or null if there is none.
+export async function read(db, key, signal) {
+  const response = await ask(db, 'GET', key, signal);
+  return response.json();
+}
+
+// Returns once the system has acknowledged the write.
+export async function write(db, key, value, signal) {
+  await ask(db, 'PUT', key, signal, { value });
+}
+
+// Returns whether the value was `from` and is now `to`. It is optional.
+export async function cas(db, key, from, to, signal) {
+  const response = await ask(db, 'POST', key, signal, { from, value: to });
+  return response.ok;
+}
+
+// With a driver, open a connection here. The other functions then get it as `db`, instead of { host, port }.
+// export const connect = ({ host, port }) => driver.connect({ host, port });
