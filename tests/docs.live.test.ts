@@ -33,7 +33,7 @@ const LONG_PAGES = [
 ];
 
 /** Options that name the reader's own system. Other tests run them on systems that they start. */
-const READERS_SYSTEM = / --(compose|attach|at|client) /;
+const READERS_SYSTEM = / --(compose|attach|at|client(?! mydb\/)) /;
 
 /** A stand-in for npx, which starts faster. */
 const NPX = `#!/bin/sh
