@@ -1,8 +1,8 @@
 /** Plays the load of an application against simulated servers, in virtual time. */
 import { describe, expect, it } from 'vitest';
-import { readAppFile, type Test } from '../app/deployed/application/file.js';
-import { Survey } from '../app/deployed/application/play/survey.js';
-import { workloadOf } from '../app/deployed/application/play/workload.js';
+import { readAppFile, type Test } from '../applications/file.js';
+import { Survey } from '../applications/play/survey.js';
+import { workloadOf } from '../applications/play/workload.js';
 import { interpret } from '../app/run/record/interpreter.js';
 import { Recorder } from '../app/run/record/recorder.js';
 import type { TestResult } from '../app/store/app-tests.js';

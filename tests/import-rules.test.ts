@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { cycles, ENTRIES, filesImportedBy, importsOf, violations } from './import-rules.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const FOLDERS = ['src', 'app', 'clusters', 'systems', 'nemeses', 'workloads', 'checkers', 'bench'];
+const FOLDERS = ['src', 'app', 'applications', 'clusters', 'systems', 'nemeses', 'workloads', 'checkers', 'bench'];
 
 function sources(): readonly string[] {
   return FOLDERS.flatMap((folder) =>

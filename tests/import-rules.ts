@@ -38,7 +38,9 @@ const APP_LAYERS = [
   ['app/analysis/'],
   ['app/report/'],
   ['app/run/', 'app/server/'],
+  ['app/runner.ts'],
   ['app/deployed/'],
+  ['applications/entries/'],
   ['app/open/'],
   ['app/search/', 'app/doctor/', 'app/bundle/'],
   ['app/batch/', 'app/check/'],
@@ -113,6 +115,8 @@ export const IMPORT_RULES: readonly ImportRule[] = [
       'app/registry/cluster-facts.ts',
     ],
   },
+  // Applications see the runner through one file, and commands see them through their entries.
+  { from: 'applications/', to: ['src/', 'app/runner.ts', 'app/deployed/'] },
   ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),
 
   { from: 'bench/', to: ['src/', ...APP_LAYERS.slice(0, -1).flat(), ...PLUGINS] },

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { allowing, IN_COPY, play } from '../app/init/openapi/draft/testing/fake-api.js';
+import { allowing, IN_COPY, play } from '../applications/openapi/draft/testing/fake-api.js';
 import { run, scratchFolder } from './command.js';
 import { seededApi, startSeededApi } from './seeded-api.js';
 

@@ -41,7 +41,7 @@ const MAY_NAME_CLUSTERS = [
   'app/deployed/deployment-key.ts',
   'app/cli/mutants.ts',
   'app/init/suite.ts',
-  'app/init/openapi/server/start.ts',
+  'applications/openapi/server/start.ts',
   'app/run/plan/left-out.ts',
   'app/deployed/outline.ts',
   // These only word a report.
@@ -67,7 +67,8 @@ describe('the repository', () => {
   });
 
   it('has every file and folder that the docs name', () => {
-    const PATH = /(?<=`)(src|app|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
+    const PATH =
+      /(?<=`)(src|app|applications|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
     const pages = FILES.filter((name) => name.endsWith('.md'));
     const paths = pages.flatMap(linesOf).flatMap((line) => line.match(PATH) ?? []);
     expect(paths).toContain('app/run/run.ts');
@@ -102,7 +103,7 @@ describe('the repository', () => {
   });
 
   it('decides nothing by the name of a cluster', () => {
-    const product = /^(src|app|systems|nemeses|workloads|checkers)\/.*\.ts$/;
+    const product = /^(src|app|applications|systems|nemeses|workloads|checkers)\/.*\.ts$/;
     const sources = FILES.filter((name) => product.test(name) && !/\.test\.ts$|\/testing\//.test(name));
     const asking = sources.filter((name) => linesOf(name).some((line) => ASKS_FOR_CLUSTER.test(line)));
     expect(asking).toContain('src/control/ownership.ts');

@@ -25,7 +25,7 @@ import {
   type Row,
   STRING,
   Table,
-} from '../app/init/openapi/draft/testing/fake-api.js';
+} from '../applications/openapi/draft/testing/fake-api.js';
 
 /** NestJS gives this type to every number, also to an id. */
 const NUMBER = { type: 'number' };

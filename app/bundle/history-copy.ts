@@ -1,9 +1,9 @@
 /** Cleans a history for a bundle. An older version may have stored secrets in it. */
+import { learnFromBody, learnFromPath } from '../../applications/entries/bundle.js';
 import { isClientOp } from '../../src/history/op.js';
 import { hideInData, hideInEvent } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { mapStrings } from '../../src/secrets/map-data.js';
-import { learnFromBody, learnFromPath } from '../deployed/application/requests/credentials.js';
 import { JournalWriter } from '../formats/journal.js';
 import { historyBatches } from '../formats/read-history.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';

@@ -1,5 +1,12 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
+import { applicationIn } from '../../applications/entries/open.js';
+import {
+  hasCodeChanged,
+  hasTestFileChanged,
+  withProjectFound,
+  withTestsOfRun,
+} from '../../applications/entries/stored-run.js';
 import { History } from '../../src/history/history.js';
 import { phaseStart } from '../../src/history/notes.js';
 import { usageError } from '../../src/options/option-spec.js';
@@ -8,7 +15,6 @@ import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js
 import { outlineOf } from '../deployed/outline.js';
 import { openHistory } from '../formats/import/open-history.js';
 import { ReadTimer } from '../formats/read-timer.js';
-import { applicationIn } from '../open/open-target.js';
 import { summaryText } from '../report/console/summary.js';
 import type { NextStep } from '../shared/answer.js';
 import { readRunHistory } from '../run/read-run.js';
@@ -30,10 +36,9 @@ import { notice, outLayout, type CliContext } from '../shared/context.js';
 import { exitCodeOf, judgeRun, unjudgedRun } from '../run/judge/judge.js';
 import { beforePage, writeExplanation } from '../run/explain-file.js';
 import { explainOptionsOf } from '../run/explain-options.js';
-import { earlierRun, type EarlierRun } from './earlier-run.js';
+import { earlierRun, type EarlierRun } from '../store/earlier-run.js';
 import { unreadResult, warnOfTornLine, type FormatFlags } from './history-input.js';
 import { unlessDueToHiding } from './stored-secrets.js';
-import { hasCodeChanged, hasTestFileChanged, withProjectFound, withTestsOfRun } from './stored-tests.js';
 import { printable, showCount } from '../shared/text.js';
 import { namedResults } from '../report/named-results.js';
 import { testedText } from '../report/tested.js';

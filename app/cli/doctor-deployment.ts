@@ -1,11 +1,11 @@
 import { readdirSync, rmSync } from 'node:fs';
+import { availableFaults, type AvailableFaults } from '../../applications/entries/plan.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
 import type { TargetOptions } from '../deployed/resolve.js';
-import { applicationFaults } from '../doctor/application-faults.js';
 import { examineDeployment } from '../doctor/examine-deployment.js';
 import { newFolder } from '../doctor/examine-system.js';
-import { isFailure, ok, type DoctorFinding } from '../doctor/finding.js';
+import { isFailure, notChecked, ok, type DoctorFinding } from '../doctor/finding.js';
 import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { targetResolver } from '../open/open-target.js';
@@ -109,11 +109,15 @@ function isOutOfReach({ provider, deployment }: Target): boolean {
 function showApplicationFaults(target: Target, options: TargetOptions, host: HostReport, output: Output): void {
   const findings = isOutOfReach(target)
     ? [ok('faults', 'none. --at finds the races of concurrent requests, and --start or --compose adds faults.')]
-    : applicationFaults(planRun(target, options, 1, 0, host), tableOf(target, options, host));
+    : faultFindings(availableFaults(planRun(target, options, 1, 0, host), tableOf(target, options, host)));
   for (const finding of findings) {
     output.json(finding);
     output.text(...hang(finding.status === 'ok' ? 'Faults: ' : '        No ', finding.detail, output.width));
   }
+}
+
+function faultFindings({ planned, missing }: AvailableFaults): readonly DoctorFinding[] {
+  return [ok('faults', planned), ...missing.map((detail) => notChecked('missing-faults', detail))];
 }
 
 function tableOf(target: Target, options: TargetOptions, host: HostReport): FaultTable {

@@ -1,19 +1,23 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
+import {
+  applicationDraft,
+  loadOpenApiDraft,
+  OPENAPI_OPTIONS,
+  refuseOpenApiFlags,
+} from '../../applications/entries/init.js';
 import { longFlag, optionKey, usageError } from '../../src/options/option-spec.js';
 import { EXIT } from '../../src/errors.js';
+import { alreadyExists, unwritable } from '../shared/new-file.js';
 import { lookUp } from '../shared/suggest.js';
 import { messageWidth, notice, type CliContext } from '../shared/context.js';
 import { orList } from '../shared/text.js';
 import { createFile } from '../store/replace-file.js';
 import { commandWith } from './options.js';
 import { adapterProject } from '../init/adapter.js';
-import { applicationDraft } from '../init/app.js';
 import { composeClient } from '../init/compose.js';
-import { alreadyExists, unwritable } from '../init/file.js';
 import { nightlyJob, SERVICES } from '../init/job.js';
-import { OPENAPI_OPTIONS, refuseOpenApiFlags } from '../init/openapi/options.js';
 import { ignoreResults, projectWarnings } from '../init/project.js';
 import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
 
@@ -45,9 +49,7 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
       const isFromDocument = what === 'app' && flags['openapi'] !== undefined;
       if (!isFromDocument) refuseOpenApiFlags(flags);
       if (what !== 'suite') refuseSuiteFlags(isFromDocument ? FROM_DOCUMENT : what, Object.keys(flags));
-      const draftApplication = isFromDocument
-        ? (await import('../init/openapi/command.js')).draftFromDocument
-        : applicationDraft;
+      const draftApplication = isFromDocument ? await loadOpenApiDraft() : applicationDraft;
       if (what === 'app' || what === 'adapter' || what === 'compose') {
         const { files, next } = await {
           app: () => draftApplication(name, flags, context),

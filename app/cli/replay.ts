@@ -1,11 +1,10 @@
 import { realpathSync } from 'node:fs';
 import type { Command } from 'commander';
+import { withReplayedHolds, withStartCommand, withTestFile } from '../../applications/entries/stored-run.js';
 import { EXIT } from '../../src/errors.js';
 import type { History } from '../../src/history/history.js';
 import { flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import { withReplayedHolds } from '../check/stored-holds.js';
-import { withStartCommand } from '../check/stored-start.js';
 import { withSecretOptions } from '../check/stored-secrets.js';
 import { requireConsent } from '../deployed/consent.js';
 import { journalDigest } from '../formats/journal.js';
@@ -23,16 +22,14 @@ import type { Target } from '../run/target/target.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';
-import { printable } from '../shared/text.js';
 import { version } from '../shared/version.js';
 import { adminNames } from '../store/fault-names.js';
 import { FILES, RunFolder } from '../store/run-folder.js';
 import { hasEndedEarly } from '../store/run-row.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { isOpenEnded } from '../store/timing.js';
-import { earlierRun, type EarlierRun } from '../check/earlier-run.js';
+import { earlierRun, type EarlierRun } from '../store/earlier-run.js';
 import { failureOfHolds, hasRecurred, recurrenceText } from '../check/recurrence.js';
-import { hasTestFileChanged, withProjectFound } from '../check/stored-tests.js';
 import { commandWith } from './options.js';
 
 const OPTIONS = {
@@ -81,7 +78,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
         ...withSecretOptions(folder.fullPlan(), context),
         ...defined({ keepRunning: options.keepRunning }),
       };
-      const found = stored.app === undefined ? stored : withTestFile(stored, folder, earlier, context);
+      const found = withTestFile(stored, folder, earlier, context);
       const whole = withStartCommand(found, options, context);
       await useStoredPlugins(whole, context);
       const replayed = { dir: folder.dir, results: earlier.results ?? {} };
@@ -103,16 +100,6 @@ type ReplayOptions = OptionValues<typeof OPTIONS>;
 interface Original extends EarlierRun {
   readonly folder: RunFolder;
   readonly target: Target;
-}
-
-function withTestFile(stored: StoredPlan, folder: RunFolder, earlier: EarlierRun, context: CliContext): StoredPlan {
-  const plan = withProjectFound(stored, folder, earlier, context);
-  const consequence =
-    'The replay plays its present tests, but with the faults and settings of the run. ' +
-    'For a new settleMs, leaseMs, neverKill or alsoKill, use faultline test.';
-  if (hasTestFileChanged(stored, plan, earlier))
-    notice(context, printable(`${plan.app} has changed since the run. ${consequence}`));
-  return plan;
 }
 
 /** Runs the plan again and compares the two histories. */

@@ -1,5 +1,5 @@
+import { APPLICATION_FAMILIES } from '../../applications/entries/plan.js';
 import { asWritten } from '../../src/history/scope.js';
-import { APPLICATION_FAMILIES } from '../deployed/application/plan/faults.js';
 import { FAMILIES } from '../run/plan/families.js';
 import { formatDuration, hang } from '../shared/text.js';
 import { familiesOf, type Family } from '../store/families.js';

@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path';
 import { FaultlineError } from '../../src/errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { knownDatabase } from '../deployed/clients.js';
+import { withPlaceholders } from '../deployed/placeholders.js';
 import { loadClient, type UserCode } from '../deployed/user-code.js';
-import { composeInputs, databaseHints, envFileValues, surveyCompose } from '../registry/built-ins.js';
+import { composeInputs, databaseHints, surveyCompose } from '../registry/built-ins.js';
 import type { CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { portablePath } from '../shared/paths.js';
@@ -152,12 +153,4 @@ export function nearbyClient([first = '.']: readonly string[]): string | undefin
   return ['.', dirname(first)]
     .map((folder) => join(folder, 'client.mjs'))
     .find((path) => existsSync(path) && exported.test(readFileSync(path, 'utf8')));
-}
-
-/** Compose refuses a project whose `${NAME:?}` is unset. "1" also passes for a port, a count and a tag. */
-export function withPlaceholders(compose: readonly string[], { environment }: CliContext) {
-  const { variables, envFiles } = composeInputs(compose);
-  const local = envFileValues(envFiles[0]?.path ?? '');
-  const unset = variables.filter(({ name, hasDefault }) => !hasDefault && !environment[name] && !local.get(name));
-  return { ...environment, ...Object.fromEntries(unset.map(({ name }) => [name, '1'])) };
 }

@@ -1,6 +1,4 @@
 import { stringify } from 'yaml';
-import { messageOf } from '../../src/errors.js';
-import { usageError } from '../../src/options/option-spec.js';
 import { usesPlugAndPlay } from '../shared/package-manager.js';
 
 export const SUITE_FILE = 'faultline.suite.yaml';
@@ -13,14 +11,6 @@ export interface NewFile {
   /** What it does, and what the user should do next. */
   readonly about: string;
   readonly next: string;
-}
-
-export function alreadyExists(path: string): Error {
-  return usageError(`${path} already exists and was not changed`, 'To generate a new file, move or delete it first.');
-}
-
-export function unwritable(path: string, cause: unknown): Error {
-  return usageError(`${path} cannot be written: ${messageOf(cause)}`, 'Run this command in a writable folder.');
 }
 
 export const MAKE_NIGHTLY = 'Make it a nightly job on github or gitlab:\n    faultline init github';

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
+import { OPENAPI_OPTIONS } from '../../applications/entries/init.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { FaultlineError } from '../../src/errors.js';
 import { HOST_OPTIONS } from '../../src/options/host-options.js';
@@ -19,7 +20,6 @@ import { shellWord } from '../shared/text.js';
 import { applicationSuite } from './app-suite.js';
 import { composeSuite } from './compose-suite.js';
 import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
-import { OPENAPI_OPTIONS } from './openapi/options.js';
 import { examiner } from '../doctor/examiner.js';
 import { portablePath, relativePath } from '../shared/paths.js';
 

@@ -1,7 +1,7 @@
 /** How a command gets its target: from options, or from a stored plan. */
+import { applicationIn } from '../../applications/entries/open.js';
 import type { Layout } from '../../src/control/deployment.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
-import type { Application } from '../deployed/application/load.js';
 import type { TargetSource } from '../deployed/outline.js';
 import { confirmNodes, TargetResolver, type ResolverHooks } from '../deployed/resolve.js';
 import { targetOf } from '../deployed/target.js';
@@ -35,11 +35,4 @@ export async function reopenTarget(
 /** Loads the test file of `--app` or the file of `--client`. Returns undefined if there is neither. */
 export async function loadUserCode(named: NamedCode): Promise<UserCode | undefined> {
   return (await applicationIn(named)) ?? loadClient(named.client);
-}
-
-/** Loads the test file of `--app`, if there is one. Other runs do not wait for the code that tests applications. */
-export async function applicationIn({ app, tests }: NamedCode): Promise<Application | undefined> {
-  if (app === undefined) return undefined;
-  const { loadApplication } = await import('../deployed/application/load.js');
-  return loadApplication(app, tests);
 }

@@ -1,0 +1,205 @@
+/** The final check of an application's tests. Each test gets its own verdict. */
+import {
+  andList,
+  APP_WORKLOAD,
+  clip,
+  defined,
+  formatDuration,
+  MAX_SENTENCE,
+  plural,
+  type TestResult,
+} from '../../app/runner.js';
+import type { History } from '../../src/history/history.js';
+import type { Key, Operation } from '../../src/history/op.js';
+import type { CheckContext, Checker, CheckResult } from '../../src/plugin/checker.js';
+import { NS_PER_MS } from '../../src/time/clock.js';
+import { failureIn, unreadable, unsettledIn, type Failure } from './failure.js';
+import { isCompared, READ, type AppFile, type Test } from '../file.js';
+import { adviceAbout, gapIn, warningAboutUnclear, warningsAbout } from './gaps.js';
+import { SecretNeeded } from './originals.js';
+import { endOf, isHeldKey, isLost, isSerialKey, readsOf } from '../round.js';
+import { keyOfRound, Rounds } from '../rounds.js';
+import { isAfterLoad } from '../serial/references.js';
+import { anomalyOf, proofOf, simplestOf, type Failures, type Tracer } from './proofs.js';
+import { gapInStepping, traceOf, warningAboutHeldError, warningAboutRestart, withoutSameHold } from './stepped.js';
+import { serialVerdict, wordsOfPass } from './serial/verdict.js';
+import { isRace, Review, ROUND_CHECK_MS, wasPlayed } from './review.js';
+import { holds } from './rules.js';
+import { courseOf, haveLasted, lastErrorsOf, WAITED_SHARE, type Course } from './unreadable.js';
+
+const FEW_ROUNDS = 40;
+/** An application that has settled a round in this last share of the bound is still working off a backlog. */
+const BUSY_SHARE = 1 / 3;
+
+type Round = readonly Operation[];
+
+interface Judged {
+  readonly result: TestResult;
+  readonly failures?: Failures;
+}
+
+export function checkerOf(file: AppFile): Checker {
+  return {
+    name: APP_WORKLOAD,
+    description: 'Every round keeps the rules of its test and fits its model, or else fits a serial order.',
+    judges: 'safety',
+    independentKeys: true,
+    awaits: (history) => unsettledKeys(file, history).map((key) => ({ f: READ, key, value: null })),
+    check: async (history, context) => check(file, history, context),
+  };
+}
+
+/** Waiting for a test that has failed anyway would only cost time. */
+function unsettledKeys(file: AppFile, history: History): readonly Key[] {
+  return file.tests.flatMap((test) => {
+    if (test.eventually === undefined) return [];
+    const rounds = Rounds.inHistory(test, history);
+    const unsettled = rounds.collect((round) =>
+      isLost(round) ? undefined : unsettledIn(test, round)?.wrong.invoke.key,
+    );
+    const hasFailed = (round: Round): boolean => typeof failureIn(test, round, ROUND_CHECK_MS) === 'object';
+    return unsettled.length === 0 || rounds.some(hasFailed) ? [] : unsettled;
+  });
+}
+
+/**
+ * The rounds whose session is gone, and those of each test that fails for a round that cannot be read. Serial and
+ * stepped rounds after the load count too, because their calls are not repeated until they succeed.
+ */
+export function brokenKeysOf(file: AppFile, history: History, context: CheckContext): ReadonlySet<Key> {
+  const course = courseOf(history.notes, context.livenessBoundMs);
+  const broken = file.tests.flatMap((test) => {
+    const rounds = Rounds.inHistory(test, history);
+    const hasFailed = unreadableIn(rounds, course).length > 0;
+    const directed = rounds.where((key) => isSerialKey(key) || isHeldKey(key));
+    const late = directed.filter((round) => isAfterLoad(round, course));
+    const unanswered = rounds.troubled.filter((round) => isLost(round) || (hasFailed && !endsAnswered(round)));
+    return [...late.keys, ...unanswered.keys];
+  });
+  return new Set(broken);
+}
+
+function endsAnswered(round: Round): boolean {
+  return round.at(-1)?.completion?.type === 'ok';
+}
+
+/** Once the errors of one round have lasted, no other is waited for, so all that still had errors have failed. */
+function unreadableIn(rounds: Rounds, course: Course): readonly Failure[] {
+  const erring = rounds.troubled.filter((round) => lastErrorsOf(round).length > 0);
+  if (erring.length === 0) return [];
+  let lastServed = -1;
+  for (const round of rounds) lastServed = Math.max(lastServed, readsOf(round).at(-1)?.invoke.index ?? -1);
+  // An error says something about its round only if another round was read after it.
+  const errorsOf = (round: Round): Round => lastErrorsOf(round).filter((read) => endOf(read) < lastServed);
+  if (!erring.some((round) => haveLasted(errorsOf(round), course))) return [];
+  return erring.collect((round) => {
+    const [first, ...others] = errorsOf(round);
+    const wasRepeated = others.some(({ invoke }) => invoke.time >= course.finalNs);
+    return first !== undefined && wasRepeated ? unreadable([first, ...others], round) : undefined;
+  });
+}
+
+function check(file: AppFile, history: History, context: CheckContext): CheckResult {
+  const course = courseOf(history.notes, context.livenessBoundMs);
+  const judged = file.tests.map((test) => judgeIfPossible(test, Rounds.inHistory(test, history), course));
+  const tests = judged.map(({ result }) => result);
+  const anomalies = judged.flatMap(({ result, failures }, rank) => (failures ? anomalyOf(result, failures, rank) : []));
+  const facts = { anomalies, details: { tests, ...defined({ obstacles: course.stepping.summary?.obstacles }) } };
+  if (anomalies.length > 0) {
+    const summary = `${andList(anomalies.map(({ kind }) => kind))} failed`;
+    const extent = { unit: 'test', total: tests.length, affected: anomalies.length, state: 'failed' };
+    return { ...facts, valid: false, summary, extent };
+  }
+  const weak = tests.find(({ verdict }) => verdict === 'unknown');
+  if (weak === undefined) return { ...facts, valid: true, summary: `${plural(tests.length, 'test')} passed` };
+  const summary = `${weak.name}: ${weak.text}`;
+  const reason = { brief: clip(`${summary}.`, MAX_SENTENCE), ...defined({ advice: weak.advice }) };
+  return { ...facts, valid: 'unknown', summary, reason: { kind: 'too-little-evidence', ...reason } };
+}
+
+function judgeIfPossible(test: Test, rounds: Rounds, course: Course): Judged {
+  try {
+    return judgeTest(test, rounds, course);
+  } catch (error) {
+    if (!(error instanceof SecretNeeded)) throw error;
+    const counts = { rounds: rounds.filter(wasPlayed).length, calmRounds: 0, failedRounds: 0 };
+    const text = 'its rules read a secret, and the stored history has only a stand-in';
+    const advice = 'Start a new run with faultline test, in which the rules see the real values.';
+    return { result: { name: test.name, verdict: 'unknown', needsSecret: true, text, advice, ...counts } };
+  }
+}
+
+function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
+  const review = new Review(test, rounds, course);
+  const { unsettled, undecided } = review;
+  const kinds = [
+    review.wrong,
+    review.serverErrors,
+    unreadableIn(rounds, course),
+    overdue(unsettled, test, rounds, course),
+  ];
+  const serial = isCompared(test) ? serialVerdict(test, rounds, course) : undefined;
+  const states = serial?.failures ?? [];
+  const [wrongState, ...otherStates] = withoutSameHold(states);
+  const failures = kinds.find(({ length }) => length > 0) ?? [];
+  const tracer: Tracer = (one) => traceOf(one, test, rounds, course);
+  const failure = wrongState ?? simplestOf(failures, course, tracer);
+  const failed = states.length > 0 ? states.flatMap((one) => one.rounds) : failures.map(({ calls }) => calls);
+  const counts = review.countsWith(new Set(failed.map(keyOfRound)));
+  const warnings = [
+    ...warningsAbout(rounds, course, failure),
+    warningAboutUnclear(review.unclear),
+    failure === undefined ? warningAboutHeldError(rounds, course) : undefined,
+    ...(serial?.warnings ?? []),
+    warningAboutRestart(test, course),
+  ].filter((warning) => warning !== undefined);
+  const stepped = course.stepping.countsOf(test.name);
+  const common = {
+    name: test.name,
+    ...counts,
+    ...defined({ warning: warnings.join('; ') || undefined, compared: serial?.compared, stepped }),
+  };
+  if (failure !== undefined) {
+    const advice = [adviceAbout(failure), serial?.advice].filter(Boolean).join(' ') || undefined;
+    const others = otherStates.length === 0 ? undefined : otherStates.map((other) => proofOf(other, tracer));
+    const result: TestResult = {
+      ...common,
+      verdict: 'invalid',
+      ...proofOf(failure, tracer),
+      ...defined({ advice, others }),
+    };
+    return { result, failures: [failure, ...otherStates] };
+  }
+  const races = rounds.where((key) => isRace(test, key));
+  const doubts = { undecided, unsettled: unsettled.length, course };
+  const gap = gapInStepping(test, course) ?? gapIn(test, races, doubts) ?? serial?.gap;
+  if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
+  const answers = `${plural(review.answers, 'answer')} in ${plural(counts.rounds, 'round')}`;
+  const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, counts.rounds);
+  // The run's own advice counts the scenarios of all tests without rules.
+  const isThin = serial === undefined && !course.stepping.isAll && counts.rounds < FEW_ROUNDS;
+  const thin = isThin && { advice: 'So few rounds easily miss a race: raise --time.' };
+  return { result: { ...common, verdict: 'valid', text, ...thin } };
+}
+
+/** Keeps the unsettled rounds that have had their time. */
+function overdue(unsettled: readonly Failure[], test: Test, rounds: Rounds, course: Course): Failure[] {
+  const { finalNs, settleNs } = course;
+  if (unsettled.length === 0) return [];
+  let busyUntilNs = 0;
+  for (const round of rounds) busyUntilNs = Math.max(busyUntilNs, lastSettlingNs(test, round));
+  const dueNs = Math.max(finalNs + WAITED_SHARE * settleNs, busyUntilNs + WAITED_SHARE * BUSY_SHARE * settleNs);
+  const since = course.stepping.isAll ? 'later' : 'after the load';
+  return unsettled.flatMap((failure) => {
+    const { time } = failure.wrong.invoke;
+    const waited = formatDuration(1000 * Math.floor((time - finalNs) / NS_PER_MS / 1000));
+    return time < dueNs ? [] : { ...failure, text: `${waited} ${since}, ${failure.text}` };
+  });
+}
+
+/** When a round that was unsettled was first seen to have settled. */
+function lastSettlingNs(test: Test, round: Round): number {
+  const reads = readsOf(round);
+  const unsettled = reads.findLastIndex((read) => !holds(test, 'eventually', read, round));
+  return unsettled < 0 ? 0 : (reads[unsettled + 1]?.invoke.time ?? 0);
+}

@@ -1,0 +1,69 @@
+/** What the comparison with serial orders says about a test without rules. */
+import { defined, plural, showCount, type TestResult } from '../../../app/runner.js';
+import type { Test } from '../../file.js';
+import type { Rounds } from '../../rounds.js';
+import { Comparison } from '../../serial/comparison.js';
+import { nameOfScenario, scenarioIn, scenariosOf } from '../../serial/scenarios.js';
+import { Traits } from '../../serial/traits.js';
+import { explain } from '../../statements/explain.js';
+import type { Gap } from '../gaps.js';
+import type { Course } from '../unreadable.js';
+import { blindnessOf, doubtAbout, outageIn, warningsAboutComparison } from './gaps.js';
+import { adviceAboutStates, wrongStateOf, type WrongState } from './wrong-state.js';
+
+type Compared = NonNullable<TestResult['compared']>;
+
+export interface SerialVerdict {
+  readonly failures: readonly WrongState[];
+  readonly gap: Gap | undefined;
+  readonly advice: string | undefined;
+  readonly warnings: readonly string[];
+  /** A replay of some holds has no scenarios to count. */
+  readonly compared: Compared | undefined;
+}
+
+export function serialVerdict(test: Test, rounds: Rounds, course: Course): SerialVerdict {
+  const comparison = new Comparison(test, rounds, course);
+  const findings = comparison.findings.filter(({ isAtomic }) => isAtomic);
+  const failures = findings.map((finding) => wrongStateOf(finding, comparison));
+  const hasCure = ({ trace }: WrongState): boolean => trace !== undefined && explain(trace).cure !== undefined;
+  const verdict = {
+    failures,
+    advice: adviceAboutStates(findings, !failures.every(hasCure)),
+    warnings: warningsAboutComparison(comparison),
+    compared: course.stepping.isAll ? undefined : extentOf(comparison),
+  };
+  const outage = outageIn(comparison);
+  if (outage !== undefined) return { ...verdict, gap: outage };
+  const blindness = blindnessOf(comparison);
+  if (blindness === undefined) return { ...verdict, gap: doubtAbout(comparison) };
+  if (test.noErrors !== true) return { ...verdict, gap: blindness };
+  // With noErrors, the test has checked something anyway.
+  return { ...verdict, gap: undefined, warnings: [blindness.text, ...verdict.warnings] };
+}
+
+/** A scenario counts as played if its calls have overlapped, and the round could be compared. */
+function extentOf(comparison: Comparison): Compared {
+  const { test, references, open } = comparison;
+  const traits = new Traits();
+  for (const { round } of references.all) traits.learn(round);
+  const planned = Object.values(scenariosOf(test, traits)).flat();
+  const unplayed = new Set(planned.map(nameOfScenario));
+  for (const { round } of comparison.compared()) {
+    const scenario = scenarioIn(round);
+    if (scenario !== undefined) unplayed.delete(nameOfScenario(scenario));
+    if (unplayed.size === 0) break;
+  }
+  return {
+    played: planned.length - unplayed.size,
+    planned: planned.length,
+    varying: references.variation.varying,
+    ...defined({ ignored: test.ignore, openRounds: open.length || undefined }),
+  };
+}
+
+/** Completes "stock: ". */
+export function wordsOfPass({ played, planned }: Compared, rounds: number): string {
+  const share = played === planned ? '' : `${showCount(played)} of `;
+  return `${share}${plural(planned, 'scenario')} in ${plural(rounds, 'round')}`;
+}

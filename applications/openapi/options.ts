@@ -1,0 +1,51 @@
+/** The options of `init app --openapi`. Every use of `init` loads this file, so it imports none of the others. */
+import { flag, longFlag, optionKey, usageError } from '../../src/options/option-spec.js';
+
+export const OPENAPI_OPTIONS = {
+  openapi: {
+    flag: '--openapi <file|url>',
+    help: 'for init app: draft the tests from this OpenAPI document, which may also be a path on the server',
+    parse: filled,
+  },
+  header: {
+    flag: '--header <line>',
+    help: 'with --openapi: send this header, such as "Authorization: Bearer $TOKEN"; repeatable',
+    repeatable: true,
+    // No argument can contain it.
+    separator: '\0',
+    parse: (lines: string) => lines.split('\0'),
+  },
+  login: {
+    flag: '--login <file>',
+    help: 'with --openapi: a module that exports login, or other settings of a test file, such as prepare',
+    parse: filled,
+  },
+  anyValue: {
+    flag: '--any-value <fields>',
+    help: 'with --openapi: fields that may get small numbers, examples, codes and guessed ids outside a private copy',
+    repeatable: true,
+    parse: (names: string, source: string) =>
+      filled(names, source)
+        .split(',')
+        .map((name) => name.trim()),
+  },
+  yesHarmIt: {
+    flag: '--yes-harm-it',
+    help: 'with --openapi: allow the draft to write data to an address other than loopback',
+    parse: flag,
+  },
+} as const;
+
+function filled(value: string, source: string): string {
+  if (value.trim() === '') throw usageError(`${source} is empty`, 'Give it a value, or remove it.');
+  return value;
+}
+
+export function refuseOpenApiFlags(flags: Readonly<Record<string, unknown>>): void {
+  const stray = Object.values(OPENAPI_OPTIONS).find((spec) => flags[optionKey(spec)] !== undefined);
+  if (stray === undefined) return;
+  throw usageError(
+    `${longFlag(stray)} is only for drafting tests from an OpenAPI document`,
+    'Write it like this: faultline init app --openapi openapi.json --at http://localhost:3000',
+  );
+}

@@ -1,0 +1,58 @@
+/** What a run with `--app` says before it starts. */
+import { PRIVATE_COPY } from '../../app/deployed/deployment-target.js';
+import {
+  andList,
+  faultNames,
+  formatDuration,
+  holdsText,
+  ownershipIn,
+  plural,
+  printable,
+  type Plan,
+  type Target,
+} from '../../app/runner.js';
+import { isCompared, type AppFile } from '../file.js';
+
+/** What a run will do to an application. The warning about its data comes first. */
+export function introduction(file: AppFile, target: Target, plan: Plan): readonly string[] {
+  const { seed, rate, concurrency } = plan;
+  const hasLoad = plan.stepping?.isAll !== true;
+  const tests = `${plural(file.tests.length, 'test')} of ${file.path}`;
+  const pace = `${plural(concurrency, 'client')}${rate === 0 ? '' : `, at most ${plural(rate, 'call')} per second`}`;
+  return [
+    dataLine(target, plan, hasLoad),
+    ...(hasLoad ? [`seed ${seed}: ${tests}, ${pace}, faults: ${faultNames(plan).join(', ') || 'none'}`] : []),
+    ...steppingLines(file, plan),
+  ];
+}
+
+function dataLine({ deployment, instances = [] }: Target, plan: Plan, hasLoad: boolean): string {
+  if (ownershipIn(plan).data === 'users') {
+    const where = andList(instances.flatMap(({ label, hasClients }) => (hasClients ? label : [])));
+    return `The tests leave their data behind in ${where}${hasLoad ? ', for hundreds of ids' : ''}.`;
+  }
+  return deployment?.start === undefined ? PRIVATE_COPY : 'The services are a private copy. The application is not.';
+}
+
+/** Only an application that faultline starts can be stepped. About any other, the run says so itself. */
+export function steppingLines(file: AppFile, plan: Plan): readonly string[] {
+  const { stepping } = plan;
+  const tests = file.tests.map(({ name }) => name);
+  if (stepping === undefined || ownershipIn(plan).processes !== 'ours') return [];
+  const { timeMs, hasFaults, holds = [], isAll } = stepping;
+  const cuts = holds.filter(({ kind }) => kind === 'cut').length;
+  const repeated = holdsText(holds.length - cuts, cuts);
+  if (isAll === true) return [`Replaying only what failed: ${repeated} in ${andList(tests, 8)}.`];
+  const kinds = hasFaults ? 'holds and lost replies' : 'holds';
+  const first = holds.length === 0 ? '' : `, starting with the ${repeated} that failed`;
+  return [`stepping: ${kinds} at database statements, for at most ${formatDuration(timeMs)} before the load${first}`];
+}
+
+/** Lists the tests in place of their calls, which cannot be planned. */
+export function testsLines({ tests }: AppFile): readonly string[] {
+  const lines = tests.map((test) => {
+    const rounds = isCompared(test) ? 'pairs of calls and their serial orders' : `rounds of about ${test.calls} calls`;
+    return `  ${test.name}: ${rounds} (${Object.keys(test.actions).join(', ')})`;
+  });
+  return ['Tests (the answers of the application decide what is called next):', ...lines.map(printable)];
+}

@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import type { TestOptions } from '../../src/options/test-options.js';
+import { scratchFolder } from '../../tests/command.js';
+import { useCode } from '../../tests/implied-target.js';
+import { dryRun } from '../../app/run/record/testing/dry-run.js';
+import { instance, planOfShop, SHOP, type Instances } from '../../tests/shop-plans.js';
+
+const { file } = scratchFolder();
+const TESTS = 'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };';
+const app = file('app.mjs', TESTS);
+await useCode({ app });
+
+const planOf = (instances: Instances, options: Partial<TestOptions> = {}) => planOfShop({ app, ...options }, instances);
+const stepsOf = (instances: Instances) => planOf(instances).rounds?.flatMap(({ steps }) => steps) ?? [];
+
+describe('the faults of an application', () => {
+  it('kill every service but one that would lose its data, and pause that one', () => {
+    const tiersHitBy = (nemesis: string) =>
+      new Set(stepsOf(SHOP).flatMap(({ fault, tier }) => (fault.startsWith(`${nemesis}/`) ? tier : [])));
+    expect(tiersHitBy('kill')).toEqual(new Set(['api', 'db', 'worker']));
+    expect(tiersHitBy('pause')).toContain('redis');
+  });
+
+  it('hit single requests, and leave clocks and disks alone', () => {
+    expect(planOf(SHOP).nemeses.toSorted().join(' ')).toBe('abandon jam kill partition pause request slow terminate');
+  });
+
+  it('go to the servers behind a proxy, and not to the proxy', () => {
+    const [, ...others] = SHOP;
+    const proxy = instance('nginx', { hasClients: true, isStateless: true });
+    const steps = stepsOf([proxy, instance('web', { isStateless: true, isBehindProxy: true }), ...others]);
+    expect(steps.find(({ fault }) => fault === 'kill/all')?.tier).toBe('web');
+    expect(steps.map(({ tier }) => tier)).not.toContain('nginx');
+  });
+
+  it('treat a second entrance like the first', () => {
+    const tally = instance('tally', { isStateless: true, isAddressed: true, hasHttpPort: true });
+    const stopped = stepsOf([...SHOP, tally]).flatMap(({ fault, tier }) => (fault === 'terminate/one' ? tier : []));
+    expect(stopped).toEqual(['api', 'tally']);
+  });
+
+  it('cut the way to an outside service, but leave its program alone', () => {
+    const bank = instance('bank', { isOutside: true, whyNotStopped: 'it is an outside service' });
+    const { rounds = [] } = planOf([...SHOP, bank]);
+    expect(rounds.map(({ between }) => between)).toContainEqual(['api', 'bank']);
+    expect(rounds.flatMap(({ steps }) => steps).filter(({ tier }) => tier === 'bank')).toEqual([]);
+  });
+
+  it('fit a single service', () => {
+    const faults = stepsOf([{ service: 'api', label: 'api', hasClients: true }]).map(({ fault }) => fault);
+    expect(faults).toEqual(['abandon/writes', 'kill/one', 'pause/one', 'terminate/one', 'kill/one']);
+  });
+
+  it('are played once, unless --time asks for more', () => {
+    expect(planOf(SHOP).playsOnce).toBe(true);
+    expect(planOf(SHOP, { time: 600_000 }).playsOnce).toBeUndefined();
+  });
+
+  it('are the same with --schedule complete', () => {
+    expect(planOf(SHOP, { schedule: ['complete'] }).rounds).toEqual(planOf(SHOP).rounds);
+  });
+
+  it.each(['kill', 'terminate', 'partition', 'request/cut'])(
+    'leave a queue over 100 s to find the jobs that a worker has abandoned at %s',
+    (fault) => expect(planOf(SHOP, { nemesis: [fault] }).livenessBoundMs).toBeGreaterThan(100_000),
+  );
+
+  it.each(['none', 'pause'])('leave it less time after %s', (fault) => {
+    expect(planOf(SHOP, { nemesis: [fault] }).livenessBoundMs).toBeLessThan(30_000);
+  });
+});
+
+describe('the longest pause of an application', () => {
+  const twice = (...services: string[]): Instances =>
+    SHOP.flatMap((one) => (services.includes(one.service) ? [one, { ...one, label: `${one.label}-2` }] : one));
+  const pausesOf = (instances: Instances, options?: Partial<TestOptions>) =>
+    planOf(instances, options)
+      .rounds?.filter(({ sequence }) => sequence === 'longest-pause')
+      .map(({ steps: [, pause] }) => `${pause?.tier} ${pause?.to.ms}`);
+
+  async function withLease(leaseMs: number): Promise<Partial<TestOptions>> {
+    const options = { app: file(`lease-${leaseMs}.mjs`, `${TESTS} export const leaseMs = ${leaseMs};`) };
+    await useCode(options);
+    return options;
+  }
+
+  it('goes to each of its own services that has replicas', () => {
+    expect(pausesOf(twice('api', 'db', 'worker'))).toEqual(['api 35000', 'worker 35000']);
+    expect(pausesOf(SHOP)).toEqual([]);
+  });
+
+  it('delays no other fault', async () => {
+    expect((await dryRun(planOf(twice('api')))).sequences.at(-1)).toBe('longest-pause');
+  });
+
+  it('outlasts leaseMs, and the load makes room for it', async () => {
+    const options = await withLease(300_000);
+    expect(pausesOf(twice('api'), options)).toEqual(['api 305000']);
+    expect(planOf(twice('api'), options).timeMs).toBeGreaterThan(planOf(SHOP).timeMs + 305_000);
+  });
+
+  it('is left out if leaseMs is 0', async () => {
+    expect(pausesOf(twice('api'), await withLease(0))).toEqual([]);
+  });
+
+  it('takes at most a third of --time', () => {
+    expect(pausesOf(twice('api'), { time: 119_000 })).toEqual([]);
+    expect(pausesOf(twice('api'), { time: 120_000 })).toEqual(['api 35000']);
+  });
+
+  it('can be played alone, if the time is enough', () => {
+    const schedule = ['longest-pause'];
+    expect(pausesOf(twice('api'), { schedule })).toEqual(['api 35000']);
+    expect(planOf(twice('api'), { schedule }).nemeses.toSorted()).toEqual(['jam', 'pause']);
+    expect(() => planOf(twice('api'), { schedule, time: 30_000 })).toThrow('at least 46 s');
+  });
+});

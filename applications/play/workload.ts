@@ -1,0 +1,124 @@
+/** Makes a workload of the tests of a file. */
+import { APP_WORKLOAD } from '../../app/runner.js';
+import { streamed } from '../../src/generator/concat.js';
+import * as gen from '../../src/generator/index.js';
+import type { SteppingPlan } from '../../src/history/holds.js';
+import type { Run } from '../../src/plugin/system.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import { NS_PER_S } from '../../src/time/clock.js';
+import { brokenKeysOf, checkerOf } from '../judge/checker.js';
+import { isCompared, READ, SETUP, type AppFile } from '../file.js';
+import { Stepping } from '../stepping/stepping.js';
+import { Caller } from './caller.js';
+import { confirm } from './closing.js';
+import { finalCalls } from './final.js';
+import { Interludes } from './interludes.js';
+import { play } from './play.js';
+import { scenariosMs } from './scenario-time.js';
+import { CLIENTS } from './script.js';
+import { Steering } from './steering.js';
+import { Survey } from './survey.js';
+import { ALL_ENDED, POLL_MS, until } from './waiting.js';
+
+const RATE = 400;
+/** Long enough for a request to wait out a pause or to be retried. */
+const CALL_TIMEOUT_MS = 6000;
+/** The pause after a round in which no call was answered. */
+const UNSERVED_MS = 200;
+/** The rounds that go on at once. A pause or a kill meets only these, so each test gets more than one. */
+const LANES = { perTest: 2, least: 4, most: 14 };
+
+/** The state of a run's load. */
+interface Load {
+  readonly steering: Steering;
+  readonly interludes: Interludes;
+}
+
+/** `surveyOf` returns what the trial of a run has shown. */
+export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () => new Survey()): Workload {
+  const { tests, path } = file;
+  const loads = new WeakMap<Run['cluster'], Load>();
+  const steppings = new WeakMap<Run['cluster'], Stepping>();
+  const operations = [SETUP, READ, ...tests.flatMap(({ actions }) => Object.keys(actions))];
+  const newSteering = (run: Run): Steering => new Steering(tests, surveyOf(run), run, steppings.get(run.cluster));
+  // A load that follows a script has no steering.
+  const steeringOf = (run: Run): Steering => loads.get(run.cluster)?.steering ?? newSteering(run);
+  return {
+    name: APP_WORKLOAD,
+    description: `Plays the tests of ${path}.`,
+    operations: Object.fromEntries(operations.map((f) => [f, `The function ${f} of a test.`])),
+    readOnly: [READ],
+    rate: RATE,
+    callTimeoutMs: CALL_TIMEOUT_MS,
+    concurrency: CLIENTS * Math.min(LANES.most, Math.max(LANES.least, LANES.perTest * tests.length)),
+    steersItself: true,
+    step: async (run, director) => {
+      const stepping = new Stepping(file, surveyOf(run), run.stepping as SteppingPlan);
+      steppings.set(run.cluster, stepping);
+      await stepping.open(new Caller(run, director));
+    },
+    generator: (run) => {
+      const steering = newSteering(run);
+      const state = { steering, interludes: new Interludes(steering, run) };
+      loads.set(run.cluster, state);
+      return load(state, run);
+    },
+    observeFault: (event, { cluster }) => {
+      loads.get(cluster)?.steering.observeFault(event);
+      loads.get(cluster)?.interludes.observeFault(event);
+    },
+    beforeFault: async (call, { cluster }, signal) => await loads.get(cluster)?.interludes.before(call, signal),
+    hasTriedLittle: ({ cluster }) => loads.get(cluster)?.steering.hasTriedLittle === true,
+    final: (run, keys) => {
+      const steering = steeringOf(run);
+      return observedBy(steering, finalCalls(steering, keys, run));
+    },
+    confirm: (run, director) => confirm(tests, new Caller(run, director), steeringOf(run), steppings.get(run.cluster)),
+    ...(tests.some(isCompared) && { timeMs: scenariosMs(tests) }),
+    brokenKeys: (history, context) => brokenKeysOf(file, history, context),
+    checkers: [checkerOf(file)],
+    choosesExamples: true,
+  };
+}
+
+/** The usual rounds, which give way to those that a fault is aimed at. */
+function load({ steering, interludes }: Load, run: Run): gen.Generator {
+  function* parts(): Iterable<gen.Generator> {
+    for (let number = 0; ; number++) {
+      yield usualRounds(steering, run, () => interludes.at(number) !== undefined);
+      const interlude = interludes.at(number);
+      if (interlude === undefined) return;
+      yield* interlude;
+    }
+  }
+  return observedBy(steering, streamed(parts()));
+}
+
+function observedBy(steering: Steering, calls: gen.Generator): gen.Generator {
+  return gen.onUpdate(calls, (generator, event) => {
+    steering.observe(event);
+    return generator;
+  });
+}
+
+/** Neighboring clients talk to different replicas, so each lane takes a range of them. */
+function usualRounds(steering: Steering, { concurrency, rate }: Run, isOver: () => boolean): gen.Generator {
+  const lanes = Math.max(1, Math.floor(concurrency / CLIENTS));
+  const callGapNs = rate === 0 ? 0 : Math.round((lanes * NS_PER_S) / rate);
+  function* rounds(): Iterable<gen.Generator> {
+    // A round would take the end of an earlier call for that of its own.
+    yield until(isOver, ALL_ENDED);
+    while (!isOver()) {
+      if (!steering.hasRoom) {
+        yield gen.sleep(POLL_MS);
+        continue;
+      }
+      const turn = steering.begin();
+      if (turn === undefined) return;
+      yield until(() => isOver() || steering.hasFailedSetup(turn), play(turn, callGapNs));
+      if (!steering.end(turn)) yield gen.sleep(UNSERVED_MS);
+    }
+  }
+  const others = Array.from({ length: lanes - 1 }, () => [CLIENTS, streamed(rounds())] as const);
+  return gen.reserve(others, streamed(rounds()));
+}

@@ -1,0 +1,82 @@
+/** Finds the references whose background jobs are not done yet. Their state would only look as if it varied. */
+import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '../../src/history/group-by.js';
+import type { Operation } from '../../src/history/op.js';
+import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
+import { outlineOf } from './fields.js';
+import { changedNsOf, lateReadsOf, stateOf, type Reference } from './references.js';
+import { Variation } from './variation.js';
+
+type Outline = ReadonlyMap<string, string>;
+
+/** A value that a path has had. It is undefined if the path was not set. */
+type Stage = readonly [path: string, value: string | undefined];
+
+type Change = Readonly<Record<'from' | 'to', Stage>>;
+
+/**
+ * A reference lags if it still has a value that another round of the same calls has left behind. If it can be read
+ * again, it also lags until a second read has had the chance to show a job.
+ */
+export function laggardsIn(references: readonly Reference[], course: Course): ReadonlySet<Reference> {
+  const drift = driftIn(references);
+  const outlineAt = (read: Operation): Outline => outlineOf(drift.mask(stateOf(read)));
+  const groups = [...groupBy(references, ({ name }) => name).values()];
+  const readOnce = references.filter(({ round, isUntouched }) => isUntouched && lateReadsOf(round).length === 1);
+  return new Set([...readOnce, ...groups.flatMap((group) => laggardsOfSequence(group, outlineAt, course))]);
+}
+
+/** What changes although no action was made is no job, but a clock or a counter that the rounds share. */
+function driftIn(references: readonly Reference[]): Variation {
+  const drift = new Variation();
+  for (const { round } of references.filter(({ calls }) => calls.length === 0)) {
+    const [first, ...later] = lateReadsOf(round).map(stateOf);
+    for (const state of later) drift.learn(first, state);
+  }
+  return drift;
+}
+
+function laggardsOfSequence(
+  references: readonly Reference[],
+  outlineAt: (read: Operation) => Outline,
+  { settleNs }: Course,
+): readonly Reference[] {
+  const moved = references.map(({ round }) => withoutRepeats(lateReadsOf(round))).filter(({ length }) => length > 1);
+  const changes = moved.flatMap((reads) => changesIn(reads.map(outlineAt)));
+  if (changes.length === 0) return [];
+  const hasHadTime = ({ round, read }: Reference): boolean =>
+    read.invoke.time - changedNsOf(round) >= WAITED_SHARE * settleNs;
+  const settled = references.filter(hasHadTime).map(({ read }) => outlineAt(read));
+  const next = groupBy(changes, ({ from }) => from.join());
+  // A value that comes back, or that has outlasted the time for jobs, is no mere stage.
+  const isPassing = (stage: Stage): boolean => !comesBack(stage, next) && !settled.some((one) => isAt(one, stage));
+  const stages = [...next.values()].map(([{ from }]) => from).filter(isPassing);
+  return references.filter(({ read }) => {
+    const outline = outlineAt(read);
+    return stages.some((stage) => isAt(outline, stage));
+  });
+}
+
+function withoutRepeats(reads: readonly Operation[]): readonly Operation[] {
+  return reads.filter((read, i) => i === 0 || !isDeepStrictEqual(stateOf(read), stateOf(reads[i - 1] as Operation)));
+}
+
+function comesBack(stage: Stage, next: ReadonlyMap<string, readonly Change[]>): boolean {
+  const after = (name: string): readonly string[] => next.get(name)?.map(({ to }) => to.join()) ?? [];
+  const reached = new Set(after(stage.join()));
+  for (const name of reached) for (const later of after(name)) reached.add(later);
+  return reached.has(stage.join());
+}
+
+function isAt(outline: Outline, [path, value]: Stage): boolean {
+  return outline.get(path) === value;
+}
+
+function changesIn(outlines: readonly Outline[]): readonly Change[] {
+  return outlines.slice(1).flatMap((after, i) => {
+    const before = outlines[i] as Outline;
+    const paths = [...new Set([...before.keys(), ...after.keys()])];
+    const changed = paths.filter((path) => before.get(path) !== after.get(path));
+    return changed.map((path) => ({ from: [path, before.get(path)] as const, to: [path, after.get(path)] as const }));
+  });
+}

@@ -1,0 +1,167 @@
+/** Steps an application that is simulated in virtual time. Its actions are functions that send statements. */
+import { SimClock } from '../../../clusters/sim/clock.js';
+import type { Statement, StatementGate, StatementTap } from '../../../src/control/statements.js';
+import type { SteppingPlan } from '../../../src/history/holds.js';
+import type { Op } from '../../../src/history/op.js';
+import type { Director } from '../../../src/plugin/director.js';
+import type { Run } from '../../../src/plugin/system.js';
+import { readAppFile, SETUP } from '../../file.js';
+import { Caller } from '../../play/caller.js';
+import { scenariosIn } from '../../play/closing.js';
+import type { Script } from '../../play/script.js';
+import { Survey } from '../../play/survey.js';
+import { HELD, SteppingNotes, type HeldNote } from '../notes.js';
+import { Stepping } from '../stepping.js';
+
+const LATENCY_MS = 0.5;
+
+/** A connection of the application. Like a real one, it delivers its replies in order. */
+class Connection {
+  #inTransaction = false;
+  #delivered: Promise<unknown> = Promise.resolve();
+  readonly #id: string;
+
+  constructor(
+    private readonly world: World,
+    private readonly protocol: Statement['protocol'],
+  ) {
+    this.#id = world.newId();
+  }
+
+  /** `effect` is what the database does. Rejects if the reply is lost. */
+  send<T>(line: string, effect?: () => T | Promise<T>): Promise<T> {
+    const answer = this.#execute(line, effect);
+    const delivered = Promise.allSettled([this.#delivered, answer]).then(() => answer);
+    this.#delivered = delivered;
+    return delivered;
+  }
+
+  async #execute<T>(line: string, effect?: () => T | Promise<T>): Promise<T> {
+    const { world, protocol } = this;
+    const { clock, gate } = world;
+    const [text = '', ...values] = protocol === 'redis' ? line.split(' ') : [line];
+    const statement = { id: world.newId(), connection: this.#id, database: protocol, protocol, text, values };
+    await gate?.sent(statement);
+    await clock.sleep(LATENCY_MS);
+    const result = (await effect?.()) as T;
+    if (/^(BEGIN|COMMIT)/.test(text)) this.#inTransaction = text === 'BEGIN';
+    if ((await gate?.answered(statement, { inTransaction: this.#inTransaction })) === 'cut') throw new Error('reset');
+    await clock.sleep(LATENCY_MS);
+    return result;
+  }
+}
+
+/** Makes its callers take turns, as the lock of a row or a mutex does. */
+export class Lock {
+  #last: Promise<void> = Promise.resolve();
+
+  /** Resolves to the function that releases it. */
+  take(): Promise<() => void> {
+    const earlier = this.#last;
+    return new Promise((taken) => {
+      this.#last = new Promise((release) => void earlier.then(() => taken(release)));
+    });
+  }
+}
+
+export class World implements StatementTap {
+  readonly clock = new SimClock({ patient: true });
+  readonly events: Op[] = [];
+  gate: StatementGate | undefined;
+  isOver = false;
+  /** The state of the application's process. An application that needs a restart sets it. */
+  state: 'running' | 'broken' | 'stopped' = 'running';
+  #ids = 0;
+
+  newId(): string {
+    return String(++this.#ids);
+  }
+
+  connect(protocol: Statement['protocol'] = 'postgres'): Connection {
+    return new Connection(this, protocol);
+  }
+
+  /** Sends a statement on a connection of its own. */
+  sql<T>(text: string, effect?: () => T | Promise<T>): Promise<T> {
+    return this.connect().send(text, effect);
+  }
+
+  /** Repeats a background job until the stepping is over. */
+  keepDoing(job: () => Promise<unknown>): void {
+    const repeat = async (): Promise<void> => {
+      while (!this.isOver) await job();
+    };
+    void repeat();
+  }
+
+  async obstacles(): Promise<readonly string[]> {
+    return [];
+  }
+
+  async watch(gate: StatementGate): Promise<AsyncDisposable> {
+    this.gate = gate;
+    return { [Symbol.asyncDispose]: async () => void (this.gate = undefined) };
+  }
+
+  /**
+   * Steps one test. Its functions get a state of their round's own in place of `api`, and no `id`. `race` is
+   * explained afterward.
+   */
+  async step(draft: object, plan: Partial<SteppingPlan> = {}, race?: Script) {
+    const file = readAppFile('app.mjs', { tests: { test: draft } });
+    const [test] = file.tests;
+    if (test === undefined) throw new Error('there is no test');
+    const survey = new Survey();
+    for (const f of Object.keys(test.actions)) survey.note(test, f, { callMs: 5, requestMs: 5, requests: 1 });
+    const states = new Map<unknown, object>();
+    const director = this.#directorOf(async (f, key, n) => {
+      const state = states.get(key) ?? {};
+      states.set(key, state);
+      const work = test.actions[f] ?? (f === SETUP ? test.setup : test.read);
+      return await work?.(state, '', Number(n));
+    });
+    const node = {
+      name: 'app',
+      state: async () => (this.state === 'stopped' ? 'stopped' : 'running'),
+      signal: async () => void (this.state = 'stopped'),
+      restart: async () => void (this.state = 'running'),
+    };
+    const system = { ready: async () => undefined };
+    const run = { clock: this.clock, rate: 0, concurrency: 2, system, cluster: { nodes: [node], statements: this } };
+    const stepping = new Stepping(file, survey, { timeMs: 30_000, hasFaults: true, ...plan });
+    const caller = new Caller(run as unknown as Run, director);
+    try {
+      await stepping.open(caller);
+      if (race !== undefined) await stepping.explain(caller, [{ test, scenarios: scenariosIn(race) }]);
+    } finally {
+      this.isOver = true;
+    }
+    const held = this.events.filter(({ f }) => f === HELD).map(({ value }) => value as HeldNote);
+    return { hasFailed: stepping.failed.has(test), held, notes: new SteppingNotes(this.events) };
+  }
+
+  #directorOf(perform: (f: string, key: unknown, n: unknown) => Promise<unknown>): Director {
+    const { events, clock } = this;
+    const record = (event: Omit<Op, 'index' | 'time'>): Op => {
+      const op = { ...event, index: events.length, time: clock.now() };
+      events.push(op);
+      return op;
+    };
+    return {
+      events,
+      notes: [],
+      keys: () => [],
+      operationsOn: () => [],
+      signal: new AbortController().signal,
+      note: (f, value) => void record({ process: 'runner', type: 'info', f, value }),
+      call: async (process, { f, key = '', value }) => {
+        const invoke = record({ process, type: 'invoke', f, key, value });
+        const ending = await perform(f, key, value).then(
+          (result) => ({ type: 'ok', value: structuredClone(result) ?? null }) as const,
+          () => ({ type: 'info', value }) as const,
+        );
+        return { invoke, completion: record({ process, f, key, ...ending }) };
+      },
+    };
+  }
+}

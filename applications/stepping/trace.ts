@@ -1,0 +1,143 @@
+/** Makes the stored trace of a scene. */
+import { defined, type Trace, type Traced } from '../../app/runner.js';
+import type { Hold } from '../../src/history/holds.js';
+import type { Operation } from '../../src/history/op.js';
+import { requestsOf } from '../round.js';
+import type { Reading } from '../statements/reading.js';
+import { Shown } from '../statements/shown.js';
+import type { Memory } from './memory.js';
+import { isWrite, nameOfPoint, type Profile, type Step } from './points.js';
+import type { Role, Scene, Sent } from './scene.js';
+
+const MAX_STATEMENTS = 100;
+const ROLES: readonly Role[] = ['first', 'second'];
+
+/** A round that has been interrupted. */
+export interface Interrupted {
+  readonly hold: Hold;
+  readonly scene: Scene;
+  /** That of its first call. */
+  readonly profile: Profile;
+  readonly secondProfile: Profile | undefined;
+  readonly chores: readonly string[];
+  readonly round: readonly Operation[];
+  readonly memory: Memory;
+}
+
+export function traceOf(interrupted: Interrupted): Trace {
+  const { hold, scene, round } = interrupted;
+  const shown = new Shown(round.flatMap(valuesOf));
+  const traced = (sent: Sent, by: Role, mark?: Traced['mark']): Traced => {
+    const { statement, reading, opener } = sent;
+    const reply = mark === 'unsent' ? undefined : sent.reply;
+    return {
+      by,
+      database: statement.database,
+      protocol: statement.protocol,
+      ...shown.of(statement, reply),
+      verb: reading.verb,
+      tables: reading.tables,
+      writes: reading.writes,
+      ...((opener !== undefined || sent.reply?.inTransaction === true) && { inTransaction: true }),
+      ...(reply?.error !== undefined && { isError: true }),
+      ...defined({ mark }),
+    };
+  };
+  const own = withoutJobs(interrupted);
+  const sent = around(scene, telling(own, interrupted));
+  const unsent = hold.kind === 'cut' ? unsentWrites(interrupted) : [];
+  const parallel = sentInParallel(interrupted);
+  const senderOf = (one: Sent): Role => (parallel.includes(one) ? 'first' : (scene.senders.get(one) as Role));
+  const statements = [
+    ...sent.map((one) => traced(one, senderOf(one), markOf(one, interrupted))),
+    ...unsent.slice(0, MAX_STATEMENTS).map((one) => traced(one, 'first', 'unsent')),
+  ];
+  const isRepeated = round.flatMap(requestsOf).some(({ isRepeat }) => isRepeat);
+  return { hold, statements, total: own.length, ...(isRepeated && { isRepeated }) };
+}
+
+/**
+ * A call may take another path than when it runs alone. So an unusual statement counts as its own if it is in one of
+ * its transactions, or if it uses the same tables and no job is known to send it.
+ */
+function withoutJobs({ scene, memory: { ownership, idleShapes } }: Interrupted): readonly Sent[] {
+  const all = [...scene.senders.keys()];
+  const usual = all.filter((sent) => sent === scene.found || ownership.shapes.has(sent.reading.shape));
+  const tables = new Set(usual.flatMap(({ reading }) => reading.tables));
+  const isNear = ({ reading }: Sent): boolean =>
+    !idleShapes.has(reading.shape) && reading.tables.some((table) => tables.has(table));
+  const transactions = new Set([...usual, ...all.filter(isNear)].map((sent) => sent.opener ?? sent));
+  return all.filter((sent) => transactions.has(sent.opener ?? sent));
+}
+
+/**
+ * A call that sends several statements at once goes on while one of them is held, so the rest arrive in the turn of
+ * the second call. They are those that have also arrived while it was held there alone, that it has otherwise failed to
+ * send, and that the second does not usually send.
+ */
+function sentInParallel({ hold, scene, profile, secondProfile, memory }: Interrupted): readonly Sent[] {
+  if (secondProfile === undefined) return [];
+  const usualOfSecond = new Set(secondProfile.steps.map(({ shape }) => shape));
+  const parallel = profile.steps.filter(({ shape }) => memory.ownership.parallelTo(hold).includes(shape));
+  const missing = parallel.filter((step) => isMissing(step, scene) && !usualOfSecond.has(step.shape));
+  const unclaimed = new Set(scene.sentBy('second').filter(({ opener }) => opener === undefined));
+  return missing.flatMap(({ shape }) => {
+    const sent = [...unclaimed].find(({ reading }) => reading.shape === shape);
+    if (sent === undefined) return [];
+    unclaimed.delete(sent);
+    return [sent];
+  });
+}
+
+/** Whether the first call has not come to this one of its usual steps. */
+function isMissing({ shape, occurrence }: Step, scene: Scene): boolean {
+  return scene.sentBy('first').filter(({ reading }) => reading.shape === shape).length <= occurrence;
+}
+
+/** What the test has sent and read in a call. */
+function valuesOf(call: Operation): readonly unknown[] {
+  const texts = requestsOf(call).flatMap(({ path, body, remark }) => [path, body, remark]);
+  return [call.invoke.value, call.completion?.value, ...texts];
+}
+
+/** Leaves out bookkeeping, and the reads of what neither call has written. */
+function telling(statements: readonly Sent[], { scene, chores }: Interrupted): readonly Sent[] {
+  const written = new Set(statements.flatMap(({ reading }) => reading.writes));
+  const isMarked = (sent: Sent): boolean =>
+    sent === scene.found || scene.waited.has(sent) || sent.reply?.error !== undefined;
+  const isIdle = ({ verb, tables }: Reading): boolean => verb === 'select' && !tables.some((one) => written.has(one));
+  const isChore = ({ verb, tables }: Reading): boolean =>
+    verb !== 'commit' && tables.length > 0 && tables.every((one) => chores.includes(one));
+  return statements.filter((sent) => isMarked(sent) || !(isIdle(sent.reading) || isChore(sent.reading)));
+}
+
+/**
+ * Of too many statements, the writes are kept first, and settings such as `SET timezone` last. Among equals, each call
+ * keeps those nearest to the point, so that a long call does not push out the other.
+ */
+function around({ found: point, senders }: Scene, statements: readonly Sent[]): readonly Sent[] {
+  const ranked = ROLES.flatMap((role) => {
+    const own = statements.filter((sent) => senders.get(sent) === role);
+    const middle = own.findIndex((sent) => sent === point);
+    return own.map((sent, i) => ({ sent, tier: sent === point ? 0 : tierOf(sent), distance: Math.abs(i - middle) }));
+  });
+  ranked.sort((a, b) => a.tier - b.tier || a.distance - b.distance);
+  const kept = new Set(ranked.slice(0, MAX_STATEMENTS).map(({ sent }) => sent));
+  return statements.filter((sent) => kept.has(sent));
+}
+
+function tierOf({ reading, reply }: Sent): number {
+  if (reading.verb === 'other' && reply?.error === undefined) return 2;
+  return reading.verb === 'select' ? 1 : 0;
+}
+
+function markOf(sent: Sent, { hold, scene }: Interrupted): Traced['mark'] {
+  if (sent === scene.found) return hold.kind === 'cut' ? 'cut' : 'held';
+  return scene.waited.has(sent) ? 'waited' : undefined;
+}
+
+function unsentWrites({ hold, scene, profile: { steps }, memory }: Interrupted): readonly Sent[] {
+  const later = steps.slice(steps.findIndex((step) => nameOfPoint(step) === nameOfPoint(hold)) + 1);
+  const writes = later.filter((step) => isWrite(step) && !memory.ownership.isOfJob({ ...hold, ...step }));
+  return writes.filter((step) => isMissing(step, scene)).map(({ sent }) => sent);
+}
