@@ -66,7 +66,7 @@ export { failedHolds, hasFailedOnlyAtHolds } from './store/failed-holds.js';
 export { PRIORITY } from './store/families.js';
 export { faultNames } from './store/fault-names.js';
 export { NodeNames } from './store/node-names.js';
-export type { Round, Step, When } from './store/rounds.js';
+export type { Round as FaultRound, Step, When } from './store/rounds.js';
 export type { RunFolder } from './store/run-folder.js';
 export { ownershipIn, type Plan, type StoredPlan, type StoredResults } from './store/schema.js';
 export type { Explained, Stepped, Trace, Traced, Verb } from './store/stepping.js';

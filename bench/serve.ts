@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { browserApp } from '../app/server/app.js';
+import { browserRouter } from '../app/server/browser.js';
 import { RUN_COLUMNS } from '../app/server/run-columns.js';
 import { storeRuns, type StoredRunsOptions } from '../app/server/testing/stored-runs.js';
 import { archiveUrl, compareUrl, runFilesUrl, runUrl, trendsUrl } from '../app/server/urls.js';
@@ -41,7 +41,7 @@ export async function benchServe(): Promise<void> {
 /** The start, then the slowest pages. */
 async function measure(root: string, a: string, b: string) {
   const from = performance.now();
-  const app = browserApp({ root, local: true, clock: realClock(), signal: new AbortController().signal });
+  const app = browserRouter({ root, local: true, clock: realClock(), signal: new AbortController().signal });
   const start = { ms: performance.now() - from, what: 'start' };
   const times: (typeof start)[] = [];
   const ask = async (page: string, when = ''): Promise<void> => {

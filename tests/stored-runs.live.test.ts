@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { readFileSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { browserApp } from '../app/server/app.js';
+import { browserRouter } from '../app/server/browser.js';
 import { RunFolder } from '../app/store/run-folder.js';
 import { readIndex, storedRuns } from '../app/store/run-index.js';
 import type { StoredResults } from '../app/store/schema.js';
@@ -45,7 +45,7 @@ describe('runs that version 0.1.0 stored', () => {
   });
 
   it('are served at the released routes', async () => {
-    const app = browserApp({ root, local: true, clock: realClock(), signal: new AbortController().signal });
+    const app = browserRouter({ root, local: true, clock: realClock(), signal: new AbortController().signal });
     const ofRuns = RUNS.flatMap(([dir]) => [`/runs/${dir}`, `/files/${dir}/plan.json`, `/zip/${dir}.zip`]);
     for (const route of ['/', '/trends', `/compare?run=${RUNS[0][0]}&run=${RUNS[1][0]}`, ...ofRuns]) {
       const response = await app.request(route, { headers: { host: 'localhost' } });

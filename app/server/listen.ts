@@ -2,7 +2,7 @@ import type { AddressInfo } from 'node:net';
 import { createAdaptorServer } from '@hono/node-server';
 import { FaultlineError, messageOf } from '../../src/errors.js';
 import { realClock } from '../../src/time/clock.js';
-import { browserApp } from './app.js';
+import { browserRouter } from './browser.js';
 import { isLoopback } from './guard.js';
 
 export interface ListenOptions {
@@ -26,7 +26,7 @@ export interface Listening {
 /** Starts the results browser. Throws FaultlineError (usage) `port-in-use`, `listen`. */
 export async function listen({ root, host, port, signal }: ListenOptions): Promise<Listening> {
   const local = isLoopback(host);
-  const server = createAdaptorServer({ fetch: browserApp({ root, local, clock: realClock(), signal }).fetch });
+  const server = createAdaptorServer({ fetch: browserRouter({ root, local, clock: realClock(), signal }).fetch });
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(error, host, port)));
     server.listen(port, host.replace(/^\[|\]$/g, ''), resolve);

@@ -1,5 +1,5 @@
 /** The rounds of faults that a correct application must survive. */
-import type { Plan, Round, Step, When } from '../../app/runner.js';
+import type { Plan, FaultRound, Step, When } from '../../app/runner.js';
 import type { Instance } from '../../src/control/deployment.js';
 import type { Tier } from '../../src/control/tiers.js';
 import { joinKind } from '../../src/history/node-groups.js';
@@ -39,10 +39,10 @@ export function rolesOf(tiers: readonly Tier[], instances: readonly Instance[], 
 }
 
 /** The faults that find the most come first, and a worker dies early, because its jobs may be stuck for a minute. */
-export function firstRounds(roles: Roles): readonly Round[] {
+export function firstFaultRounds(roles: Roles): readonly FaultRound[] {
   const { servers, workers, stores } = roles;
   return [
-    round('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
+    faultRound('cut-requests', { fault: 'request/cut', at: 'any', to: { ms: 3000 } }),
     held(SHORT_HOLDS_MS, 3000),
     ...servers.map((tier) => slow(tier, 30)),
     ...each(stores, 'pause/one', 2000),
@@ -52,13 +52,13 @@ export function firstRounds(roles: Roles): readonly Round[] {
   ];
 }
 
-export function laterRounds(roles: Roles): readonly Round[] {
+export function laterFaultRounds(roles: Roles): readonly FaultRound[] {
   const { servers, workers, stores } = roles;
   // Without other services, there is nothing to jam.
   const alone = servers.filter((tier) => tier === undefined);
   return [
     held(LONG_HOLDS_MS, 3000),
-    round('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
+    faultRound('abandoned-calls', { fault: 'abandon/writes', at: 'any', to: { ms: 2000 } }),
     ...cutsOf(roles).map(outage),
     // A server that is slow to restart could otherwise use up the time before any kill has reached the data.
     ...each(stores, 'kill/one', 500),
@@ -66,7 +66,9 @@ export function laterRounds(roles: Roles): readonly Round[] {
     ...servers.map((tier) => slow(tier, 10)),
     ...servers.map(aimedKill),
     ...each([...workers, ...alone], 'pause/one', 2000),
-    ...workers.map((tier) => round('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } })),
+    ...workers.map((tier) =>
+      faultRound('tour', { ...stop('partition/one-node', tier, 1500), with: { drop: 'reset' } }),
+    ),
     ...each(stores, 'pause/one', 4000),
     ...each(servers, 'terminate/one', 500),
     // A kill may miss a narrow gap between two commits.
@@ -84,11 +86,11 @@ function cutsOf({ servers, stores }: Roles): readonly Cut[] {
   return servers.flatMap((tier) => (tier === undefined ? [] : stores.map((store) => ({ tier, store }))));
 }
 
-export function each(tiers: Roles['servers'], fault: string, ms: number): readonly Round[] {
-  return tiers.map((tier) => round('tour', stop(fault, tier, ms)));
+export function each(tiers: Roles['servers'], fault: string, ms: number): readonly FaultRound[] {
+  return tiers.map((tier) => faultRound('tour', stop(fault, tier, ms)));
 }
 
-function round(sequence: string, ...steps: Step[]): Round {
+function faultRound(sequence: string, ...steps: Step[]): FaultRound {
   return { sequence, steps, calm: 0.1 };
 }
 
@@ -96,42 +98,42 @@ function stop(fault: string, tier: Tier | undefined, ms: number): Step {
   return { fault, at: 'any', to: { ms }, ...(tier && { tier: tier.name }) };
 }
 
-function held(holdMs: readonly number[], ms: number): Round {
-  return round('held-requests', { fault: 'request/hold', at: 'any', to: { ms }, with: { holdMs, share: 0.1 } });
+function held(holdMs: readonly number[], ms: number): FaultRound {
+  return faultRound('held-requests', { fault: 'request/hold', at: 'any', to: { ms }, with: { holdMs, share: 0.1 } });
 }
 
 /** Widens every window in the calls of one replica, so that those of the others fall into it. */
-function slow(tier: Tier | undefined, delayMs: number): Round {
-  return round('tour', { ...stop('slow/node-delay', tier, 3000), with: { delayMs, jitterMs: delayMs / 2 } });
+function slow(tier: Tier | undefined, delayMs: number): FaultRound {
+  return faultRound('tour', { ...stop('slow/node-delay', tier, 3000), with: { delayMs, jitterMs: delayMs / 2 } });
 }
 
 /** Stops a service between two steps of its calls, and then hits it with another fault. */
-function afterJam(sequence: string, jam: string, blow: Step, parameters?: Step['with']): Round {
+function afterJam(sequence: string, jam: string, blow: Step, parameters?: Step['with']): FaultRound {
   const first = { ...blow, fault: jam, to: UNTIL_SECOND, ...(parameters && { with: parameters }) };
-  return round(sequence, first, { ...blow, at: 'same', from: AFTER_FIRST });
+  return faultRound(sequence, first, { ...blow, at: 'same', from: AFTER_FIRST });
 }
 
-function strike(tier: Tier | undefined, jam: string): Round {
+function strike(tier: Tier | undefined, jam: string): FaultRound {
   return afterJam('strike', jam, stop('kill/one', tier, 300));
 }
 
 /** The load aims a kill that starts its round at actions, which go to all replicas. */
-function aimedKill(tier: Tier | undefined): Round {
-  return round('tour', stop(tier === undefined ? 'kill/one' : 'kill/all', tier, 300));
+function aimedKill(tier: Tier | undefined): FaultRound {
+  return faultRound('tour', stop(tier === undefined ? 'kill/one' : 'kill/all', tier, 300));
 }
 
-function longPause(tier: Tier | undefined): Round {
+function longPause(tier: Tier | undefined): FaultRound {
   return afterJam('long-pause', 'jam/incoming', stop('pause/one', tier, 4000));
 }
 
 /** One for each service in which another replica could take over a lease. */
-export function longestPauses({ servers, workers }: Roles, { nodes }: Plan, leaseMs: number): readonly Round[] {
+export function longestPauses({ servers, workers }: Roles, { nodes }: Plan, leaseMs: number): readonly FaultRound[] {
   const replicated = [...servers, ...workers].filter((tier) => (tier?.nodes.length ?? nodes) > 1);
   return leaseMs === 0 ? [] : replicated.map((tier) => longestPause(tier, leaseMs));
 }
 
 /** The jam's `leaseMs` tells the load that this pause is coming. The calm lets the replica finish its old calls. */
-function longestPause(tier: Tier | undefined, leaseMs: number): Round {
+function longestPause(tier: Tier | undefined, leaseMs: number): FaultRound {
   const pause = stop('pause/one', tier, leaseMs + AFTER_LEASE_MS);
   return { ...afterJam(LONGEST_PAUSE, 'jam/incoming', pause, { ...LONGEST_JAM, leaseMs }), calm: 1 };
 }
@@ -141,12 +143,12 @@ function cutOff({ tier, store }: Cut, to: When, drop: string): Step {
 }
 
 /** The calls pile up where they need the store, so the kill comes after what they did at the other stores. */
-function killWhileCut(cut: Cut): Round {
+function killWhileCut(cut: Cut): FaultRound {
   const kill = { ...stop('kill/all', cut.tier, 300), from: { ...AFTER_FIRST, ms: 700 } };
   const steps = [cutOff(cut, UNTIL_SECOND, 'stall'), kill];
-  return { ...round('strike', ...steps), between: [cut.tier.name, cut.store.name] };
+  return { ...faultRound('strike', ...steps), between: [cut.tier.name, cut.store.name] };
 }
 
-function outage(cut: Cut): Round {
-  return { ...round('tour', cutOff(cut, { ms: 2000 }, 'reset')), between: [cut.tier.name, cut.store.name] };
+function outage(cut: Cut): FaultRound {
+  return { ...faultRound('tour', cutOff(cut, { ms: 2000 }, 'reset')), between: [cut.tier.name, cut.store.name] };
 }

@@ -17,7 +17,7 @@ import {
   type FamilyRule,
   type Plan,
   type PlannedSchedule,
-  type Round,
+  type FaultRound,
   type ScheduleSetting,
   type Step,
 } from '../../app/runner.js';
@@ -28,7 +28,15 @@ import { Random } from '../../src/random/random.js';
 import { isLasting, SETTLE_MS, type AppFile } from '../file.js';
 import { AFTER_LEASE_MS } from '../play/pause-watch.js';
 import { scenariosMs } from '../play/scenario-time.js';
-import { each, firstRounds, laterRounds, LONGEST_PAUSE, longestPauses, rolesOf, type Roles } from './fault-rounds.js';
+import {
+  each,
+  firstFaultRounds,
+  laterFaultRounds,
+  LONGEST_PAUSE,
+  longestPauses,
+  rolesOf,
+  type Roles,
+} from './fault-rounds.js';
 
 /** Without --time, each round of faults is played once. That takes this long only if the services restart slowly. */
 const MOST_LOAD_MS = 300_000;
@@ -55,9 +63,9 @@ interface ApplicationRun extends Extent {
   /** False if --schedule asks only for the longest pauses. */
   readonly isDefault: boolean;
   readonly roles: Roles;
-  readonly pauses: readonly Round[];
+  readonly pauses: readonly FaultRound[];
   readonly pausesMs: number;
-  readonly isPlayable: (round: Round) => boolean;
+  readonly isPlayable: (round: FaultRound) => boolean;
 }
 
 export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
@@ -67,7 +75,7 @@ export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
     suits: (run) => run.isDefault,
     priority: PRIORITY.requested,
     share: 40,
-    owed: (_draw, run) => firstRounds(run.roles).filter(run.isPlayable),
+    owed: (_draw, run) => firstFaultRounds(run.roles).filter(run.isPlayable),
   },
   {
     name: 'each-service',
@@ -76,7 +84,7 @@ export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
     share: 40,
     // A run in which no fault hits the data cannot be VALID, so the stores are paused in any case.
     owed: (_draw, { isDefault, roles, isPlayable }) =>
-      (isDefault ? laterRounds(roles) : each(roles.stores, 'pause/one', 2000)).filter(isPlayable),
+      (isDefault ? laterFaultRounds(roles) : each(roles.stores, 'pause/one', 2000)).filter(isPlayable),
   },
   {
     name: 'replica-leases',
@@ -117,7 +125,7 @@ export function applicationSchedule(
   };
   const random = Random.fromSeed(plan.seed).fork('schedule');
   const roles = rolesOf(tiers, instances, random);
-  const isPlayable = ({ steps }: Round): boolean => steps.every(isAllowed);
+  const isPlayable = ({ steps }: FaultRound): boolean => steps.every(isAllowed);
   const leaseMs = leaseMsOf(file);
   const pauses = longestPauses(roles, plan, leaseMs).filter(isPlayable);
   const pausesMs = pauses.length * (leaseMs + AFTER_LEASE_MS + AROUND_PAUSE_MS);

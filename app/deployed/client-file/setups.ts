@@ -2,7 +2,7 @@ import { heeding } from '../../../src/time/within.js';
 import type { Functions } from './members.js';
 
 /** The part of a session that tells one call of `setup` from another. */
-interface Target {
+interface SetupScope {
   readonly functions: Functions;
   readonly nodes: readonly { readonly name: string }[];
 }
@@ -16,7 +16,7 @@ export class Setups {
   #last: Promise<unknown> = Promise.resolve();
 
   /** Does the work unless it has succeeded at the session's nodes. A success at another tier may have meant nothing. */
-  async once({ functions: { setup }, nodes }: Target, work: () => Promise<void>): Promise<void> {
+  async once({ functions: { setup }, nodes }: SetupScope, work: () => Promise<void>): Promise<void> {
     const names = nodes.map(({ name }) => name).join();
     if (this.#done.some((call) => call.setup === setup && call.nodes === names)) return;
     await work();

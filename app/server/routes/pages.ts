@@ -29,19 +29,21 @@ export interface PageSources {
 }
 
 /** The pages about several runs, and the events of a run in progress. */
-export function addPages(app: Hono, sources: PageSources): void {
+export function addPages(router: Hono, sources: PageSources): void {
   const { root, catalog, live, clock, signal } = sources;
-  app.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
+  router.get('/', (c) => c.html(runsPage(catalog.list(), parseQuery(new URL(c.req.url).searchParams))));
   const records = new RecordedBatches(root);
-  app.get('/trends', (c) => c.html(trendsPage(catalog.list(), c.req.query(), (suite) => records.isIncomplete(suite))));
-  app.get('/compare', async (c) => {
+  router.get('/trends', (c) =>
+    c.html(trendsPage(catalog.list(), c.req.query(), (suite) => records.isIncomplete(suite))),
+  );
+  router.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];
     if (chosen.length !== 2) return c.html(chooseTwoPage(chosen, catalog.list().runs));
     const [a, b] = chosen.map((dir) => findRun(root, dir.split('/')));
     if (a === undefined || b === undefined) return c.notFound();
     return c.html(await comparisonOf(root, a, b, AbortSignal.any([signal, c.req.raw.signal])));
   });
-  app.get('/events/*', (c) => {
+  router.get('/events/*', (c) => {
     const place = runAt(root, c.req.url, '/events/');
     if (place === undefined) return c.notFound();
     const body =

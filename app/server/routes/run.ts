@@ -17,9 +17,9 @@ import { fileUrl, runFilesUrl, runUrl } from '../urls.js';
 import type { PageSources } from './pages.js';
 
 /** The pages of one run: its report, the pages that the report links to, and the list of its files. */
-export function addRunPages(app: Hono, sources: PageSources): void {
+export function addRunPages(router: Hono, sources: PageSources): void {
   const { root } = sources;
-  app.get('/runs/*', (c) => {
+  router.get('/runs/*', (c) => {
     const names = namesOf(new URL(c.req.url).pathname, '/runs/') ?? [];
     // `latest` stands for both the suite and the run.
     const depth = findRun(root, names.slice(0, 1)) === undefined ? 2 : 1;

@@ -8,8 +8,8 @@ import { parseQuery } from '../run-query.js';
 import type { PageSources } from './pages.js';
 
 /** Serves stored files unchanged, folders as listings, and runs as zip archives. */
-export function addStored(app: Hono, { root, signal }: PageSources): void {
-  app.get('/files/*', async (c) => {
+export function addStored(router: Hono, { root, signal }: PageSources): void {
+  router.get('/files/*', async (c) => {
     const names = namesOf(new URL(c.req.url).pathname, '/files/');
     const target = names === undefined ? undefined : findInside(root, names);
     if (target?.stats.isFile() === true) return fileResponse(target, c.req.raw, signal);
@@ -20,7 +20,7 @@ export function addStored(app: Hono, { root, signal }: PageSources): void {
     const { page } = parseQuery(new URL(c.req.url).searchParams);
     return c.html(folderPage(target.names, folders.sort(), topLevelFiles(target.path), page));
   });
-  app.get('/zip/*', async (c) => {
+  router.get('/zip/*', async (c) => {
     const place = runAt(root, c.req.url, '/zip/', '.zip');
     if (place === undefined) return c.notFound();
     const name = place.dir.split('/').at(-1) ?? 'run';

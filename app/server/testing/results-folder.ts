@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Hono } from 'hono';
 import { realClock } from '../../../src/time/clock.js';
-import { browserApp } from '../app.js';
+import { browserRouter } from '../browser.js';
 
 /** A temporary results folder and its results browser. */
 export class TestResults implements Disposable {
@@ -28,7 +28,7 @@ export class TestResults implements Disposable {
   /** Creates the results browser. Its clock sleeps for at most a millisecond. */
   app(options: { readonly local?: boolean } = {}): Hono {
     const clock = realClock();
-    return browserApp({
+    return browserRouter({
       root: this.root,
       local: options.local ?? true,
       clock: { ...clock, sleep: (_, signal) => clock.sleep(1, signal) },

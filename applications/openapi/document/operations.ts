@@ -5,7 +5,7 @@ import { Budget, MAX_OPERATIONS, tooMany } from './limits.js';
 import { Needs } from './needs.js';
 import { isPlainPath, serverPathOf } from './paths.js';
 import { excerptOf, listOf, type Raw, recordOf, textOf, textsOf } from './raw.js';
-import type { References, Target } from './references.js';
+import type { References, Referent } from './references.js';
 import { Schemas } from './schema.js';
 import type { Link, Method, Operation, Parameter } from './types.js';
 
@@ -49,7 +49,7 @@ export class Operations {
   }
 
   /** The target of a reference is read again for each use, so it counts against the budget each time. */
-  #follow(value: unknown): Target {
+  #follow(value: unknown): Referent {
     const target = this.references.follow(value);
     if (target.value !== value) this.#budget.spend(this.source.sizeOf(target.value));
     return target;
@@ -57,7 +57,7 @@ export class Operations {
 
   #operation(method: Method, path: string, item: Raw): Operation {
     const raw = recordOf(item[method.toLowerCase()]);
-    const follow = (value: unknown): Target => this.#follow(value);
+    const follow = (value: unknown): Referent => this.#follow(value);
     const listed = [...listOf(item['parameters']), ...listOf(raw['parameters'])].map(follow);
     const declared = lastOfEach(listed.map(({ value }) => value));
     const parameters = this.#parameters(path, declared);

@@ -4,7 +4,7 @@ import { isRecord } from '../../../src/history/is-record.js';
 import { MAX_CHAIN } from './limits.js';
 import { BadDocument, EMPTY, excerptOf, type Raw, recordOf, textOf } from './raw.js';
 
-export interface Target {
+export interface Referent {
   readonly value: Raw;
   /** The last segment of the reference. */
   readonly name?: string | undefined;
@@ -13,20 +13,20 @@ export interface Target {
 }
 
 export class References {
-  readonly #targets = new Map<string, Target>();
+  readonly #targets = new Map<string, Referent>();
 
   constructor(private readonly root: Raw) {}
 
   /** Follows one reference. */
-  step(reference: string): Target {
+  step(reference: string): Referent {
     const target = this.#targets.get(reference) ?? this.#find(reference);
     this.#targets.set(reference, target);
     return target;
   }
 
   /** Follows references until it reaches a value that is none, or for which `stopsAt` holds. */
-  follow(start: unknown, stopsAt: (value: Raw) => boolean = () => false): Target {
-    let target: Target = { value: recordOf(start) };
+  follow(start: unknown, stopsAt: (value: Raw) => boolean = () => false): Referent {
+    let target: Referent = { value: recordOf(start) };
     const seen = new Set<string>();
     for (;;) {
       const reference = textOf(target.value['$ref']);
@@ -38,7 +38,7 @@ export class References {
     }
   }
 
-  #find(reference: string): Target {
+  #find(reference: string): Referent {
     if (!reference.startsWith('#')) return unknown(`it refers to another file: ${excerptOf(reference)}`);
     const missing = unknown(`it refers to ${excerptOf(reference)}, which the document lacks`);
     try {
@@ -52,7 +52,7 @@ export class References {
   }
 }
 
-function unknown(problem: string): Target {
+function unknown(problem: string): Referent {
   return { value: EMPTY, problem };
 }
 

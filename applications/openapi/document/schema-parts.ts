@@ -1,7 +1,7 @@
 /** Collects the objects whose keywords together make one schema. */
 import { MAX_PARTS } from './limits.js';
 import { listOf, type Raw, recordOf, textOf } from './raw.js';
-import type { References, Target } from './references.js';
+import type { References, Referent } from './references.js';
 
 export interface Parts {
   /** The outermost comes first, and its keywords win. */
@@ -16,7 +16,7 @@ export interface Choices {
   readonly hasNull: boolean;
 }
 
-export function partsOf(start: Target, references: References): Parts {
+export function partsOf(start: Referent, references: References): Parts {
   const parts = new Set([start.value]);
   let { name, problem } = start;
   for (const part of parts) {

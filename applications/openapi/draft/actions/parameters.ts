@@ -1,7 +1,7 @@
 /** Fills the parameters that a route has below the entity under test, as in `/issues/{id}/labels/{label}`. */
 import type { Drafting } from '../drafting.js';
 import { hasTwoNumbers } from '../guess/counted-ids.js';
-import { isIdWord, isTiedTo, namesUser, referenceGuesses, targetOf, userGuesses } from '../guess/references.js';
+import { isIdWord, isTiedTo, namesUser, referenceGuesses, resourceNamedBy, userGuesses } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
 import { admitted } from '../guess/safety.js';
 import { isNameWord, isNumeric, unusedIds } from '../guess/scalars.js';
@@ -29,7 +29,7 @@ function referenceIn(parameter: OpenParameter, { knowledge }: Drafting, within: 
   const { name, schema, collection } = parameter;
   const around = { knowledge, within };
   // `other` keeps a route such as `/tasks/{id}/tasks/{child}` from naming the same task twice.
-  const [target] = [name, collection].flatMap((word) => targetOf(`other ${word}`, around, false) ?? []);
+  const [target] = [name, collection].flatMap((word) => resourceNamedBy(`other ${word}`, around, false) ?? []);
   if (target === undefined) return undefined;
   const takesId = isIdWord(wordsOf(name).at(-1));
   const words = takesId ? [name, `${singularWords(collection).join(' ')} id`] : [name, collection];

@@ -12,7 +12,7 @@ import {
   namesUser,
   referenceGuesses,
   type Surroundings,
-  targetOf,
+  resourceNamedBy,
   userGuesses,
 } from './references.js';
 import { admitted, type Admitted, madeOf, nameless } from './safety.js';
@@ -93,7 +93,7 @@ function kindOf(name: string): Field['kind'] {
 
 /** Even in a copy, such a field gets no small number or example, which could be the id of another round's entity. */
 function references({ name, schema, isRequired, isKindGuessed }: Described, around: Surroundings): Guessed | undefined {
-  const target = targetOf(name, around, isRequired);
+  const target = resourceNamedBy(name, around, isRequired);
   const isTied = target !== undefined && isKindGuessed !== true && isTiedTo(target, name, around);
   const own = target === undefined ? [] : referenceGuesses(name, schema, target, isTied);
   const users = namesUser(name) ? userGuesses(name, schema, around.knowledge.user) : [];

@@ -56,7 +56,11 @@ export function mayRefer(name: string, { nouns }: Knowledge): boolean {
 }
 
 /** The resource that a field names. One below an unrelated parent is a last resort, for a required field. */
-export function targetOf(name: string, { knowledge, within }: Surroundings, isRequired: boolean): Resource | undefined {
+export function resourceNamedBy(
+  name: string,
+  { knowledge, within }: Surroundings,
+  isRequired: boolean,
+): Resource | undefined {
   const line = lineOf(within);
   if (isOwnKind(stemOf(name).join(''))) return within;
   const distanceOf = ({ parent }: Resource): number => (parent === undefined ? line.length : line.indexOf(parent));

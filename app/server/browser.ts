@@ -21,24 +21,24 @@ export interface BrowserOptions {
 }
 
 /** Creates the request handler of the results browser. It only reads the results folder. */
-export function browserApp({ root, local, clock, signal }: BrowserOptions): Hono {
-  const app = new Hono();
+export function browserRouter({ root, local, clock, signal }: BrowserOptions): Hono {
+  const router = new Hono();
   const catalog = new RunCatalog(root);
   // Without an index the first listing is slow, so do it before the first request.
   catalog.list();
-  app.use('*', guard(local));
+  router.use('*', guard(local));
   const sources = { root, catalog, live: new LiveRuns(), stretches: new StretchPages(root), clock, signal };
-  addPages(app, sources);
-  addRunPages(app, sources);
-  addStored(app, sources);
-  addAsset(app, 'results.css', 'text/css');
-  addAsset(app, 'results.js', 'text/javascript');
-  app.notFound((c) => c.html(messagePage('Not found', 'This page does not exist, or its run was deleted.'), 404));
-  app.onError((error, c) => c.html(messagePage('Something went wrong', error.message), 500));
-  return app;
+  addPages(router, sources);
+  addRunPages(router, sources);
+  addStored(router, sources);
+  addAsset(router, 'results.css', 'text/css');
+  addAsset(router, 'results.js', 'text/javascript');
+  router.notFound((c) => c.html(messagePage('Not found', 'This page does not exist, or its run was deleted.'), 404));
+  router.onError((error, c) => c.html(messagePage('Something went wrong', error.message), 500));
+  return router;
 }
 
-function addAsset(app: Hono, name: Asset, type: string): void {
+function addAsset(router: Hono, name: Asset, type: string): void {
   const headers = { 'Content-Type': `${type}; charset=utf-8`, 'Cache-Control': 'private, max-age=31536000, immutable' };
-  app.get(assetUrl(name), () => new Response(asset(name).text, { headers }));
+  router.get(assetUrl(name), () => new Response(asset(name).text, { headers }));
 }
