@@ -27,7 +27,7 @@ export { suitsTier } from './run/plan/scoped-faults.js';
 export { mayKeepObjects } from './run/read-run.js';
 export { wholeReplayCommand } from './run/report.js';
 export { copiesOf, digestOf } from './run/sources/sources.js';
-export type { PlannedSchedule, ScheduleSetting, Target, TargetTest } from './run/target/target.js';
+export type { PlannedSchedule, ScheduleSetting, Target, TargetTest } from './run/target.js';
 export { notice, showProgress, type CliContext } from './shared/context.js';
 export { defined } from './shared/defined.js';
 export { MAX_SENTENCE } from './shared/findings.js';

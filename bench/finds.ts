@@ -1,7 +1,7 @@
 // Gives each bug of a system default runs, and prints how many find it and how soon: npm run finds -- [BUG...]
 import { program } from 'commander';
 import { targetOf } from '../app/deployed/target.js';
-import type { Target } from '../app/run/target/target.js';
+import type { Target } from '../app/run/target.js';
 import { History } from '../src/history/history.js';
 import { decisiveFindings } from '../app/analysis/results.js';
 import { clusters, systems } from '../app/registry/built-ins.js';

@@ -13,7 +13,7 @@ import * as parts from '../app/run/plan/parts.js';
 import * as plan from '../app/run/plan/plan.js';
 import * as workloads from '../app/run/plan/workloads.js';
 import * as run from '../app/run/run.js';
-import type { Target } from '../app/run/target/target.js';
+import type { Target } from '../app/run/target.js';
 import type { StoredPlan } from '../app/store/schema.js';
 import type { System } from '../src/plugin/system.js';
 

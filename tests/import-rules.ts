@@ -31,6 +31,9 @@ const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/']
 /** The steps from a compose file to a running copy. None imports from a later one. */
 const COMPOSE_STEPS = ['read', 'choose', 'copy', 'start'].map((step) => `clusters/docker/compose/${step}/`);
 
+/** What every stage of a run knows about the thing under test. */
+const TARGET = ['app/run/target.ts', 'app/run/target-traits.ts'];
+
 /** The folders of the program from the bottom up. Each may import `src/` and the lines before its own. */
 const APP_LAYERS = [
   ['app/shared/'],
@@ -96,12 +99,12 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   // Planning and judging share only the stored plan.
   {
     from: 'app/run/plan/',
-    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/run/target/', 'app/run/record/provision.ts'],
+    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', ...TARGET, 'app/run/record/provision.ts'],
   },
   // Judging knows neither how a run was planned nor how it is reported.
   {
     from: 'app/run/judge/',
-    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/analysis/', 'app/run/target/', 'app/run/record/'],
+    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/analysis/', ...TARGET, 'app/run/record/'],
   },
   // Recording works with the parts that it is handed. It looks up only what a provider says about itself.
   {
@@ -111,7 +114,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
       'app/shared/',
       'app/store/',
       'app/formats/',
-      'app/run/target/traits.ts',
+      'app/run/target-traits.ts',
       'app/registry/cluster-facts.ts',
     ],
   },

@@ -5,7 +5,7 @@ import type { Shard, TestOptions } from '../../src/options/test-options.js';
 import { clusters } from '../registry/built-ins.js';
 import { verdictOf, type ReportedRun, type RunTexts } from '../report/batch.js';
 import { decisiveFindings } from '../analysis/results.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { isNamed } from '../shared/finding-names.js';
 import { FEW_EDGES, proofLines } from '../shared/findings.js';
 import { reportedTests } from '../report/ci/app-tests.js';

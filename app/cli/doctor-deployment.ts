@@ -17,7 +17,7 @@ import { defaultNemeses } from '../run/plan/nemeses.js';
 import { planRun } from '../run/plan/plan.js';
 import { workloadPeriod } from '../run/plan/workloads.js';
 import { pluginsInUse } from '../registry/registered.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { textWidth } from '../shared/answer.js';
 import { notice, showProgress, type CliContext } from '../shared/context.js';
 import { ruleOutFullDisk } from '../shared/full-disk.js';

@@ -14,7 +14,7 @@ import { clusters } from '../registry/built-ins.js';
 import { hasLocalProcesses } from '../registry/cluster-facts.js';
 import { runTask } from '../run/controller/outside.js';
 import { planRun } from '../run/plan/plan.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { notice, printLine, showProgress, type CliContext } from '../shared/context.js';
 import { lookUp } from '../shared/suggest.js';

@@ -18,7 +18,7 @@ import { noteUnkept } from '../run/keep-running.js';
 import { readRunHistory } from '../run/read-run.js';
 import { faultsOf } from '../run/record/script.js';
 import { runAndStore, type HeldRun, type StoreOptions } from '../run/run.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { parseFlags } from '../shared/load-options.js';

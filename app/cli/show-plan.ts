@@ -13,7 +13,7 @@ import { clientSchedule, faultSchedule } from '../run/record/load-phase.js';
 import { usesClockFile } from '../run/plan/obstacles.js';
 import { usesLayer } from '../run/plan/power.js';
 import { buildRun, clusterNeeds, type RunParts } from '../run/record/provision.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { assumedElectionMs, expectedLoadMs } from '../store/round-length.js';
 import { instancesOf, type StoredPlan } from '../store/schema.js';
 import { isOpenEnded, loadLimitMs } from '../store/timing.js';

@@ -1,6 +1,6 @@
 /** A dry run builds nothing, so it may know less about its host than a real run would. */
 import type { HostReport, Support } from '../../src/control/host-report.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { planText } from './show-plan.js';
 

@@ -1,7 +1,7 @@
 import type { ClusterProvider } from '../../src/control/provider.js';
 import type { System } from '../../src/plugin/system.js';
 import { isBuiltInSystem, systems } from '../registry/built-ins.js';
-import type { TargetNodes, TargetSystem } from '../run/target/target.js';
+import type { TargetNodes, TargetSystem } from '../run/target.js';
 import { lookUp } from '../shared/suggest.js';
 import { withUsersRules } from './adapter/system.js';
 import { ownSystemOf } from './own-nodes.js';

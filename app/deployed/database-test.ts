@@ -4,7 +4,7 @@ import { planSchedule } from '../run/plan/schedule.js';
 import { asksForLoad } from '../run/plan/workloads.js';
 import { mayKeepObjects } from '../run/read-run.js';
 import { workloadIntroduction } from '../run/report.js';
-import type { TargetTest } from '../run/target/target.js';
+import type { TargetTest } from '../run/target.js';
 import { lookUp } from '../shared/suggest.js';
 
 /** The test of a database or a queue: a registered workload, under the schedules of the portfolio. */

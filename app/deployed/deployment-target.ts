@@ -1,7 +1,7 @@
 import type { ClusterProvider } from '../../src/control/provider.js';
 import type { System } from '../../src/plugin/system.js';
 import { ownershipOn } from '../registry/cluster-facts.js';
-import type { TargetNodes, TargetSystem } from '../run/target/target.js';
+import type { TargetNodes, TargetSystem } from '../run/target.js';
 import { formatDuration, plural } from '../shared/text.js';
 import { nodesText, type StoredDeployed } from '../store/deployed.js';
 import { ownershipIn, type Plan } from '../store/schema.js';

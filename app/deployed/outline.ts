@@ -2,8 +2,8 @@
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { isBuiltInSystem } from '../registry/built-ins.js';
 import { BUNDLED_SYSTEM } from '../registry/implied-system.js';
-import type { TargetOutline, TargetTest } from '../run/target/target.js';
-import type { Remedies, TargetTraits } from '../run/target/traits.js';
+import type { TargetOutline, TargetTest } from '../run/target.js';
+import type { Remedies, TargetTraits } from '../run/target-traits.js';
 import { defined } from '../shared/defined.js';
 import { pluginFlags } from '../shared/plugin-files.js';
 import { shellWord } from '../shared/text.js';

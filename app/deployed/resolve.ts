@@ -18,7 +18,7 @@ import type { TestOptions } from '../../src/options/test-options.js';
 import { clusters, nemeses } from '../registry/built-ins.js';
 import { ownershipOn } from '../registry/cluster-facts.js';
 import { BUNDLED_SYSTEM, impliedSystem, refuseIdleDatabases } from '../registry/implied-system.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { withCaveat } from '../shared/caveat.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';

@@ -4,7 +4,7 @@ import { FaultlineError, hintOf, isUsageError, messageOf } from '../../src/error
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { ownershipOn } from '../registry/cluster-facts.js';
-import { FULL_DISK_SPARED, type SparedKind } from '../run/target/traits.js';
+import { FULL_DISK_SPARED, type SparedKind } from '../run/target-traits.js';
 import { andList } from '../shared/text.js';
 import { FULL_DISK, type StoredDeployed } from '../store/deployed.js';
 

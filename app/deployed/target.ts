@@ -1,6 +1,6 @@
 import { clusters } from '../registry/built-ins.js';
 import { impliedSystem } from '../registry/implied-system.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { lookUp } from '../shared/suggest.js';
 import { adapterTarget } from './adapter-target.js';
 import { deploymentTarget } from './deployment-target.js';

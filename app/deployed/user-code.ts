@@ -4,7 +4,7 @@ import type { Ownership } from '../../src/control/ownership.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import { knownDatabases } from '../registry/built-ins.js';
-import type { Target, TargetTest } from '../run/target/target.js';
+import type { Target, TargetTest } from '../run/target.js';
 import { guess } from '../shared/suggest.js';
 import type { LoadedFile } from './client-file/load.js';
 import { knownDatabase } from './clients.js';

@@ -4,7 +4,7 @@ import type { Workload } from '../../src/plugin/workload.js';
 import { partsOf } from '../run/plan/parts.js';
 import { buildRun, provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { ownershipIn, type StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import { checkClosing, checkOperations } from './checks.js';

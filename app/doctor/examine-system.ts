@@ -9,7 +9,7 @@ import type { ControllerTask } from '../run/controller/protocol.js';
 import { partsOf } from '../run/plan/parts.js';
 import { provision } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import type { StoredPlan } from '../store/schema.js';
 import { tearDownClient } from '../shared/client-hooks.js';
 import {

@@ -4,7 +4,7 @@ import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { chooseLinks } from '../run/plan/links.js';
 import { keepsPower } from '../run/plan/power.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { lookForLeftovers } from './leftovers.js';

@@ -10,7 +10,7 @@ import { partsOf } from '../run/plan/parts.js';
 import { isolationCause } from '../run/record/isolation.js';
 import { provision, tearDown } from '../run/record/provision.js';
 import { setUp, startNodes } from '../run/record/run-nodes.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import { checkAnswers, checkOperations } from './checks.js';
 import type { Examination } from './examine-system.js';
 import { isFailure, notChecked, ok, type DoctorFinding } from './finding.js';

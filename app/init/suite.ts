@@ -12,7 +12,7 @@ import { openTarget } from '../open/open-target.js';
 import { defaultComposeFile } from '../registry/built-ins.js';
 import { clientFilesAmongPlugins, usePlugins } from '../registry/registered.js';
 import { planRun } from '../run/plan/plan.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import type { CliContext } from '../shared/context.js';
 import { loadOptions } from '../shared/load-options.js';
 import { packageFolder } from '../shared/package-folder.js';

@@ -6,7 +6,7 @@ import type { TargetSource } from '../deployed/outline.js';
 import { confirmNodes, TargetResolver, type ResolverHooks } from '../deployed/resolve.js';
 import { targetOf } from '../deployed/target.js';
 import { loadClient, type NamedCode, type UserCode } from '../deployed/user-code.js';
-import type { Target } from '../run/target/target.js';
+import type { Target } from '../run/target.js';
 import type { CliContext } from '../shared/context.js';
 import type { StoredPlan } from '../store/schema.js';
 

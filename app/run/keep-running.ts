@@ -8,7 +8,7 @@ import { shellWord } from '../shared/text.js';
 import type { StoredPlan } from '../store/schema.js';
 import { record } from './controller/record-task.js';
 import type { KeptNode, KeptRun, RecordSinks, RunOutcome } from './record/record.js';
-import type { Target } from './target/target.js';
+import type { Target } from './target.js';
 
 /** The cluster of a finished run, which stays up until `remove` is called or the run's signal aborts. */
 export interface KeptCluster {

@@ -25,8 +25,8 @@ import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 import { relativePath } from '../shared/paths.js';
-import type { Target } from './target/target.js';
-import type { TargetTraits } from './target/traits.js';
+import type { Target } from './target.js';
+import type { TargetTraits } from './target-traits.js';
 
 /** A run that has been checked and stored. */
 export interface FinishedRun {

@@ -49,7 +49,7 @@ import {
   type FinishedRun,
 } from './report.js';
 import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
-import type { Target } from './target/target.js';
+import type { Target } from './target.js';
 
 /*
  * A run is planned (`planRun`), recorded (`recordRun`), checked (`judgeRun`) and reported (`reportRun`). The functions

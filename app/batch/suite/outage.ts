@@ -4,7 +4,7 @@ import { requireConsent } from '../../deployed/consent.js';
 import { loadUserCode } from '../../open/open-target.js';
 import { planFields, runCommand, withDefaults } from '../../run/plan/from-options.js';
 import { refuseUnknownNames } from '../../run/plan/plan.js';
-import type { Target } from '../../run/target/target.js';
+import type { Target } from '../../run/target.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { runName, type BatchItem } from '../batch-item.js';
 import type { Draft } from './draft.js';

@@ -2,7 +2,7 @@ import type { TestOptions } from '../../../src/options/test-options.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { EXIT, FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
 import type { Resolved } from '../../deployed/resolve.js';
-import type { Target } from '../../run/target/target.js';
+import type { Target } from '../../run/target.js';
 import { defined } from '../../shared/defined.js';
 import { isNamed } from '../../shared/finding-names.js';
 import { indexRows } from '../../store/run-index.js';

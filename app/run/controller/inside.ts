@@ -8,7 +8,7 @@ import { handleStrayError } from '../../shared/stray-errors.js';
 import { outliveTerminal } from '../../shared/terminal.js';
 import { learnSecretsOfPlan } from '../../store/plan-secrets.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { packError, unpackError, type ControllerTask, type FromController, type ToController } from './protocol.js';
 
 /** The longest time that a message is buffered. Waking the command for every event would slow the clients down. */

@@ -7,7 +7,7 @@ import { FaultlineError } from '../../../src/errors.js';
 import { jsonOf, parseJson } from '../../../src/history/json.js';
 import { pluginsInUse } from '../../registry/registered.js';
 import { packageFolder } from '../../shared/package-folder.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import {
   packError,
   unpackError,

@@ -1,7 +1,7 @@
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { hideInRecord } from '../../../src/secrets/hide.js';
 import type { StoredPlan } from '../../store/schema.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 
 /*
  * Clients must share a network with the nodes, and a running process cannot move into new namespaces. So for a plan

@@ -16,7 +16,7 @@ import type { EventLog } from '../record/event-log.js';
 import type { InterimViolation, RunParts, SuspectedLag } from '../record/provision.js';
 import { recordRun, type KeptRun, type RecordSinks, type RunOutcome } from '../record/record.js';
 import { RoomWatch } from '../record/room-watch.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
 

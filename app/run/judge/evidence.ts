@@ -3,7 +3,7 @@ import type { Abandonment } from '../../analysis/abandoned-writes.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import type { LogFile } from '../../store/node-logs.js';
 import type { Plan, StoredAnomaly, StoredResults } from '../../store/schema.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 
 /** The results, history and logs of a checked run. */
 export interface Evidence {

@@ -2,7 +2,7 @@
 import { ABANDON } from '../../../src/history/abandoned.js';
 import { isAdminEvent } from '../../../src/history/admin.js';
 import { plural } from '../../shared/text.js';
-import { isUsersSystem } from '../target/traits.js';
+import { isUsersSystem } from '../target-traits.js';
 import type { CleanStart, Violation } from './evidence.js';
 
 const TRY_WITHOUT = 'To see whether it also happens without faults, run it again with --nemesis none.';

@@ -13,7 +13,7 @@ import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
 import { ownershipIn, type Plan, type StoredAnomaly } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
-import { isUsersSystem } from '../target/traits.js';
+import { isUsersSystem } from '../target-traits.js';
 import { alsoStuck } from './also-stuck.js';
 import { violationDiagnosis } from './causes.js';
 import { diskErrorAdvice } from './disk-errors.js';

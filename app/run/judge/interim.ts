@@ -12,7 +12,7 @@ import { promisedCheckers } from '../../registry/promised.js';
 import type { Plan } from '../../store/schema.js';
 import { EventLog } from '../record/event-log.js';
 import type { InterimJudge, InterimViolation } from '../record/provision.js';
-import type { TargetOutline } from '../target/target.js';
+import type { TargetOutline } from '../target.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { isKnownIn } from './known.js';

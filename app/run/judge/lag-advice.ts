@@ -7,7 +7,7 @@ import { promisesOf } from '../../registry/models.js';
 import { promisedCheckers } from '../../registry/promised.js';
 import { EVENTUAL, keptByRegisters, promiseInWords } from '../../registry/promises.js';
 import type { Plan } from '../../store/schema.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 import type { Violation } from './evidence.js';
 
 const STALE: readonly string[] = ['stale-read', 'stale-cas'];

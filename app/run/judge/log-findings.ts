@@ -9,7 +9,7 @@ import { clip, plural, printable } from '../../shared/text.js';
 import type { NodeLog } from '../../store/log-growth.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { Plan, StoredLogPatterns } from '../../store/schema.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 import { CRASH } from './crashes.js';
 import { faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';

@@ -8,7 +8,7 @@ import { LogTimes } from '../../analysis/log-lines.js';
 import { logMessage } from '../../shared/log-text.js';
 import type { LogSize, NodeLog } from '../../store/log-growth.js';
 import type { Plan, StoredLogPatterns } from '../../store/schema.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 import { deathReader, type Death, type DeathReader } from './log-deaths.js';
 import { LogExcuses, type Excuse } from './log-excuses.js';
 import { matchesIn, type LogMatch } from './log-matches.js';

@@ -22,7 +22,7 @@ import { isRace as steers, TOUR, type PlayedRounds } from '../../store/rounds.js
 import { groupIn, groupWords, isAimedAtPart } from '../../analysis/cut-words.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
-import type { TargetTest } from '../target/target.js';
+import type { TargetTest } from '../target.js';
 import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
 import { sidesText, splitsCluster, writesMissedIn, writesText } from './round-writes.js';

@@ -3,7 +3,7 @@ import { claimNote, type ClaimNote } from '../../../src/history/notes.js';
 import { isClientOp, type Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
 import { clip, plural, showTime } from '../../shared/text.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 import { TermExcuses, type TermSetting } from './term-excuses.js';
 
 const NAME = 'terms';

@@ -11,7 +11,7 @@ import { faultNames } from '../../store/fault-names.js';
 import { expectedLoadMs } from '../../store/round-length.js';
 import { ownershipIn, type Plan, type StoredAnomaly, type StoredChecker } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
-import type { Remedies } from '../target/traits.js';
+import type { Remedies } from '../target-traits.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
 import type { Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';

@@ -14,7 +14,7 @@ import { defined } from '../../shared/defined.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOfNodes } from '../../store/tiers.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { chooseAdmin, withoutAdmin } from './admin.js';
 import { configure, type Configuration } from './configure.js';
 import { FaultTable } from './fault-table.js';

@@ -15,7 +15,7 @@ import { FULL_DISK } from '../../store/deployed.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
-import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target/traits.js';
+import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target-traits.js';
 import { nemesisOfFault, REQUEST } from './names.js';
 import {
   bringsCapability,

@@ -1,7 +1,7 @@
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { System } from '../../../src/plugin/system.js';
 import { nemeses } from '../../registry/built-ins.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 import { kindRules, nemesisRules, type Cause, type Circumstances, type Rule, type RunFacts } from './fault-rules.js';
 import { nemesisOfFault } from './names.js';
 import type { Obstacle } from './obstacles.js';

@@ -9,7 +9,7 @@ import { defined } from '../../shared/defined.js';
 import type { Plan } from '../../store/schema.js';
 import { clientNodesAmong } from '../../store/tiers.js';
 import { BURST_RATE, CALM_MS } from '../../store/timing.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { rateOf } from './workloads.js';
 
 type Options = Partial<TestOptions>;

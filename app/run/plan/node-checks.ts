@@ -4,8 +4,8 @@ import { hasOneLeaderPerTerm } from '../../../src/plugin/leaders.js';
 import type { LogPattern } from '../../../src/plugin/log-patterns.js';
 import type { System } from '../../../src/plugin/system.js';
 import { ownershipIn, type Plan, type StoredLogPatterns } from '../../store/schema.js';
-import type { Target } from '../target/target.js';
-import { isWellKnown } from '../target/traits.js';
+import type { Target } from '../target.js';
+import { isWellKnown } from '../target-traits.js';
 import { losesPowerItself } from './power.js';
 
 /** Matches the characters that have a meaning in a regular expression. */

@@ -10,7 +10,7 @@ import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 import { mayFailOver } from './elections.js';
 
 /** Why something is unavailable, and what would help. */

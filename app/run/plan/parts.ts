@@ -9,7 +9,7 @@ import { lookUp } from '../../shared/suggest.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { Plan } from '../../store/schema.js';
 import type { RunParts } from '../record/provision.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { mayFailOver } from './elections.js';
 import { withSpace } from './names.js';
 import { skipsLayer } from './power.js';

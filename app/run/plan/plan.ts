@@ -14,7 +14,7 @@ import { COMPLETE } from '../../store/families.js';
 import type { Plan, StoredPlan } from '../../store/schema.js';
 import { tiersOfNodes } from '../../store/tiers.js';
 import { LONG_LOAD_MS } from '../../store/timing.js';
-import type { PlannedSchedule, Target } from '../target/target.js';
+import type { PlannedSchedule, Target } from '../target.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { makeChoices, type Choices } from './choices.js';

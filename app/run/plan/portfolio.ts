@@ -3,7 +3,7 @@ import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
 import { COMPLETE } from '../../store/families.js';
 import type { Plan } from '../../store/schema.js';
-import type { TargetTraits } from '../target/traits.js';
+import type { TargetTraits } from '../target-traits.js';
 
 /** A schedule that concentrates on one subject. */
 interface Subject {

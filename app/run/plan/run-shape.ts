@@ -6,7 +6,7 @@ import { isBuiltInNemesis, nemeses, workloads } from '../../registry/built-ins.j
 import { COMPLETE } from '../../store/families.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
-import { isWellKnown } from '../target/traits.js';
+import { isWellKnown } from '../target-traits.js';
 import type { Faults } from './dice.js';
 import { hasElections, mayFailOver } from './elections.js';
 import { namesTargets } from './named-nodes.js';

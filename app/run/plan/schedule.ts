@@ -16,7 +16,7 @@ import { owedMsOf } from '../../store/round-length.js';
 import { nemesesIn, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
-import type { PlannedSchedule, ScheduleSetting } from '../target/target.js';
+import type { PlannedSchedule, ScheduleSetting } from '../target.js';
 import { expectsFailover } from './elections.js';
 import { FAMILIES, LEAST_TIME_MS } from './families.js';
 import { drawFamilies, type DrawnFamilies } from './family.js';

@@ -3,7 +3,7 @@
  * fault inside operations begins, so that it meets dozens of calls at different steps.
  */
 import type { Plan } from '../../store/schema.js';
-import { isWellKnown } from '../target/traits.js';
+import { isWellKnown } from '../target-traits.js';
 import type { Choices } from './choices.js';
 
 /** The number of clients with the spare ones. It stays below the usual limit of 100 connections to a database. */

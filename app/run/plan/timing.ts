@@ -4,7 +4,7 @@ import type { System } from '../../../src/plugin/system.js';
 import { defined } from '../../shared/defined.js';
 import type { Plan } from '../../store/schema.js';
 import { QUIET_MS } from '../../store/timing.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { expectsFailover } from './elections.js';
 
 /** Collects what the user and the system say about its failover. */

@@ -7,7 +7,7 @@ import type { Workload } from '../../../src/plugin/workload.js';
 import { canPromise, workloads } from '../../registry/built-ins.js';
 import { ownName } from '../../registry/models.js';
 import { EVENTUAL } from '../../registry/promises.js';
-import type { Target } from '../target/target.js';
+import type { Target } from '../target.js';
 import { configure, type Configuration } from './configure.js';
 import { chooseNames } from './names.js';
 import { promisedCheckers, promiseWords } from '../../registry/promised.js';

@@ -22,7 +22,7 @@ import { learnSecretsOfNodes } from '../../shared/node-secrets.js';
 import { listedKinds } from '../../store/fault-names.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
-import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target/traits.js';
+import { sparesFullDisk, type SparedKind, type TargetTraits } from '../target-traits.js';
 import type { EventLog } from './event-log.js';
 import type { RoomWatch } from './room-watch.js';
 import { reviveNodes } from './run-nodes.js';

@@ -3,7 +3,7 @@ import type { Op } from '../../../src/history/op.js';
 import { Random } from '../../../src/random/random.js';
 import { scriptOf } from '../../run/record/script.js';
 import { runInMemory } from '../../run/run.js';
-import type { Target } from '../../run/target/target.js';
+import type { Target } from '../../run/target.js';
 import { defined } from '../../shared/defined.js';
 import type { StoredPlan, StoredScript } from '../../store/schema.js';
 import type { Pool } from '../pool.js';

@@ -3,7 +3,7 @@ import type { History } from '../../../../src/history/history.js';
 import { readRunHistory } from '../../../run/read-run.js';
 import type { FinishedRun } from '../../../run/report.js';
 import { runAndStore } from '../../../run/run.js';
-import type { Target } from '../../../run/target/target.js';
+import type { Target } from '../../../run/target.js';
 import type { CliContext } from '../../../shared/context.js';
 import { FILES } from '../../../store/run-folder.js';
 import { addToIndex } from '../../../store/run-index.js';

@@ -1,6 +1,6 @@
-import type { System } from '../../../src/plugin/system.js';
-import { FULL_DISK } from '../../store/deployed.js';
-import type { Plan } from '../../store/schema.js';
+import type { System } from '../../src/plugin/system.js';
+import { FULL_DISK } from '../store/deployed.js';
+import type { Plan } from '../store/schema.js';
 
 /** The facts about a target that follow from a stored plan. They need neither the user's code nor the nodes. */
 export interface TargetTraits {

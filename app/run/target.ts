@@ -3,17 +3,17 @@
  * plan, and hands it to planning, recording and judging. Every member names a fact or a behavior, so the runner never
  * has to ask which kind of target it has.
  */
-import type { Deployment, Instance } from '../../../src/control/deployment.js';
-import type { ClusterProvider } from '../../../src/control/provider.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
-import type { System } from '../../../src/plugin/system.js';
-import type { Workload } from '../../../src/plugin/workload.js';
-import type { Plan, StoredPlan, StoredResults } from '../../store/schema.js';
-import type { StoredSources } from '../../store/sources.js';
-import type { Evidence, Headline } from '../judge/evidence.js';
-import type { FaultTable } from '../plan/fault-table.js';
-import type { RunParts } from '../record/provision.js';
-import type { SparedKind, TargetTraits } from './traits.js';
+import type { Deployment, Instance } from '../../src/control/deployment.js';
+import type { ClusterProvider } from '../../src/control/provider.js';
+import type { TestOptions } from '../../src/options/test-options.js';
+import type { System } from '../../src/plugin/system.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import type { Plan, StoredPlan, StoredResults } from '../store/schema.js';
+import type { StoredSources } from '../store/sources.js';
+import type { Evidence, Headline } from './judge/evidence.js';
+import type { FaultTable } from './plan/fault-table.js';
+import type { RunParts } from './record/provision.js';
+import type { SparedKind, TargetTraits } from './target-traits.js';
 
 type Options = Partial<TestOptions>;
 
