@@ -2,7 +2,7 @@ import type { Capability } from '../../src/control/capability.js';
 import type { Deployment } from '../../src/control/deployment.js';
 import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT, hintOf, messageOf } from '../../src/errors.js';
-import { hinted } from '../deployed/clients.js';
+import { hinted } from '../deployed/deployment.js';
 import type { TargetOptions } from '../deployed/resolve.js';
 import { deploymentKey } from '../deployed/deployment-key.js';
 import { loadUserCode } from '../open/open-target.js';

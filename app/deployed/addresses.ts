@@ -1,7 +1,7 @@
 import { ADDRESS_HELP, pathRefusal } from '../../src/options/deployment-options.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { knownDatabases } from '../registry/built-ins.js';
-import { knownDatabase } from './clients.js';
+import { knownDatabase } from './known-database.js';
 
 const HTTPS = 'https';
 

@@ -4,7 +4,7 @@ import { longFlag, usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { clusters, namesAdmin, systems } from '../registry/built-ins.js';
 import { hasPluginOf } from '../registry/registered.js';
-import { knownDatabase } from './clients.js';
+import { knownDatabase } from './known-database.js';
 
 type Options = Partial<TestOptions>;
 

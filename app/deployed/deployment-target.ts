@@ -5,7 +5,7 @@ import type { TargetNodes, TargetSystem } from '../run/target.js';
 import { formatDuration, plural } from '../shared/text.js';
 import { nodesText, type StoredDeployed } from '../store/deployed.js';
 import { ownershipIn, type Plan } from '../store/schema.js';
-import { hinted, planned } from './clients.js';
+import { hinted, planned } from './deployment.js';
 import { sparedKinds } from './spared.js';
 import { deployedParts, describedSystem } from './system.js';
 import type { UserCode } from './user-code.js';

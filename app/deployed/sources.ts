@@ -6,7 +6,8 @@ import { relativePath } from '../shared/paths.js';
 import { publicPlan } from '../store/plan-secrets.js';
 import type { StoredPlan } from '../store/schema.js';
 import type { StoredSources } from '../store/sources.js';
-import { hinted, knownDatabase, planned } from './clients.js';
+import { hinted, planned } from './deployment.js';
+import { knownDatabase } from './known-database.js';
 
 /**
  * Finds the user's files and variables that a plan depends on. Returns undefined if it uses only built-in parts.

@@ -13,7 +13,7 @@ import { defined } from '../shared/defined.js';
 import type { StoredDeployed } from '../store/deployed.js';
 import { withAdminCalls, withPlainOutcomes } from './admin.js';
 import { clientPortOf } from './client-file/nodes.js';
-import { knownDatabase } from './clients.js';
+import { knownDatabase } from './known-database.js';
 import { notePorts, untilListening } from './listening.js';
 import { withMembers } from './membership/system.js';
 import { setUpWhenComplete, untilComplete, untilRejoined } from './recognize/complete.js';

@@ -7,7 +7,7 @@ import { knownDatabases } from '../registry/built-ins.js';
 import type { Target, TargetTest } from '../run/target.js';
 import { guess } from '../shared/suggest.js';
 import type { LoadedFile } from './client-file/load.js';
-import { knownDatabase } from './clients.js';
+import { knownDatabase } from './known-database.js';
 
 export const TO_TEST_APPLICATION = 'To test an application, run faultline init app, and add --app with its file.';
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { FaultlineError } from '../../src/errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
-import { knownDatabase } from '../deployed/clients.js';
+import { knownDatabase } from '../deployed/known-database.js';
 import { withPlaceholders } from '../deployed/placeholders.js';
 import { loadClient, type UserCode } from '../deployed/user-code.js';
 import { composeInputs, databaseHints, surveyCompose } from '../registry/built-ins.js';

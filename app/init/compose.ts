@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { shellWord } from '../../src/text.js';
-import { knownDatabase } from '../deployed/clients.js';
+import { knownDatabase } from '../deployed/known-database.js';
 import { databaseHints, defaultComposeFile, knownDatabases, surveyCompose } from '../registry/built-ins.js';
 import { usePlugins } from '../registry/registered.js';
 import type { CliContext } from '../shared/context.js';

@@ -1,5 +1,5 @@
 import { dirname, isAbsolute, join } from 'node:path';
-import { knownDatabase } from '../../deployed/clients.js';
+import { knownDatabase } from '../../deployed/known-database.js';
 import type { TargetOptions } from '../../deployed/resolve.js';
 import {
   fileLayer,

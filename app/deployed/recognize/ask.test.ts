@@ -6,7 +6,7 @@ import type { Guess } from '../../../src/control/deployment.js';
 import { NeedsClient } from '../../../src/control/needs-client.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { KnownDatabase } from '../../../src/plugin/known-database.js';
-import { knownDatabase } from '../clients.js';
+import { knownDatabase } from '../known-database.js';
 import { askNodes } from './ask.js';
 
 /** Services whose names start with `web` are no database. The others are one cluster if their first letters match. */

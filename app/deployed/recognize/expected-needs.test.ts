@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Capability } from '../../../src/control/capability.js';
-import { knownDatabase } from '../clients.js';
+import { knownDatabase } from '../known-database.js';
 import { expectedNeeds, isPreparedFor, type FaultOptions } from './expected-needs.js';
 
 const nodes = (count: number, hasClients = true) =>

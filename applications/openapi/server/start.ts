@@ -9,7 +9,7 @@ import { WrongGuess } from '../../../src/control/wrong-guess.js';
 import { isUsageError } from '../../../src/errors.js';
 import { realClock } from '../../../src/time/clock.js';
 import { ServerLogs } from '../../trial/server-logs.js';
-import { forClientFile, hinted } from '../../../app/deployed/clients.js';
+import { forClientFile, hinted } from '../../../app/deployed/deployment.js';
 import type { Inspection } from '../../../app/deployed/recognize/ask.js';
 import { confirmFront } from '../../../app/deployed/recognize/fronts.js';
 import { startAndAsk } from '../../../app/deployed/recognize/recognize.js';

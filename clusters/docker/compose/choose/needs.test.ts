@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { forClientFile } from '../../../../app/deployed/clients.js';
+import { forClientFile } from '../../../../app/deployed/deployment.js';
 import { databaseHints } from '../../../../app/registry/built-ins.js';
 import type { FaultlineError, ServiceChoice } from '../../../../src/index.js';
 import { refusal } from '../../../shared/choose/refusal.js';

@@ -1,13 +1,7 @@
+/** Completes a `Deployment` for its provider. */
 import type { Deployment } from '../../src/control/deployment.js';
-import type { KnownDatabase } from '../../src/plugin/known-database.js';
-import { databaseHints, knownDatabases } from '../registry/built-ins.js';
+import { databaseHints } from '../registry/built-ins.js';
 import type { StoredDeployed } from '../store/deployed.js';
-
-export function knownDatabase(name: string | undefined): KnownDatabase | undefined {
-  const lowercase = name?.toLowerCase() ?? '';
-  const matches = knownDatabases().filter(({ names }) => names.includes(lowercase));
-  return matches.find(({ names }) => names[0] === lowercase) ?? matches[0];
-}
 
 /** A deployment as its provider needs it. */
 export function hinted(deployment: Deployment): Deployment {
