@@ -2,11 +2,15 @@
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { run, scratchFolder } from '../../tests/command.js';
-import { planRun, runAndStore } from '../../tests/implied-target.js';
+import { planRun } from '../../tests/implied-target.js';
+import { runAndStore } from '../run/run.js';
 import { addTurn, nextTurn } from '../store/turns.js';
 
 // Only the plans matter here, and a run that crashes has had its turn too.
-vi.mock('../run/run.js', () => ({ runAndStore: vi.fn(() => Promise.reject(new Error('no nodes'))) }));
+vi.mock('../run/run.js', async (original) => ({
+  ...(await original<object>()),
+  runAndStore: vi.fn(() => Promise.reject(new Error('no nodes'))),
+}));
 
 const { folder, file } = scratchFolder();
 const COMMON = { workload: ['register'], nemesis: ['partition', 'kill', 'pause'] };
@@ -19,7 +23,7 @@ async function night(flags: string) {
   const { mock } = vi.mocked(runAndStore).mockClear();
   const common = `--links relays --workload register --nemesis ${COMMON.nemesis.join()} --results ${results}`;
   const { err } = await run(`test ${common} ${flags}`.trim().split(' '), '', { COLUMNS: '1000' });
-  const plans = mock.calls.map(([plan]) => plan);
+  const plans = mock.calls.map(([, plan]) => plan);
   return { plans, schedules: plans.map(({ schedule }) => schedule), again: /run again .* test (.*)/.exec(err)?.[1] };
 }
 

@@ -3,11 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { longFlag, optionKey, optionVariable } from '../../src/options/option-spec.js';
 import { TEST_OPTION_ROWS, TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { run, scratchFolder } from '../../tests/command.js';
-import { planRun, useCode } from '../../tests/implied-target.js';
+import { targetOf, useCode } from '../../tests/implied-target.js';
 import { draftsOf } from '../batch/suite/draft.js';
 import { parseSuite } from '../batch/suite/mistakes.js';
 import { usePlugins } from '../registry/registered.js';
 import { batchCommand } from '../run/plan/from-options.js';
+import { planRun } from '../run/plan/plan.js';
 import { loadOptions, optionText, type OptionSources } from '../shared/load-options.js';
 import { planSchema } from '../store/schema.js';
 import { commandWith } from './options.js';
@@ -28,7 +29,6 @@ const APP = file(
   'app.mjs',
   'export const tests = { stock: { actions: { buy() {} }, read() {}, always: () => true } };',
 );
-await useCode({ app: APP });
 
 /** Runs are only planned here: no host is contacted. */
 const SSH = { cluster: 'ssh', hosts: '127.0.0.1:1,127.0.0.1:2' };
@@ -106,7 +106,9 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
 
 const NOTHING: OptionSources = { flags: {}, environment: {} };
 const load = (sources: Partial<OptionSources>) => loadOptions(TEST_OPTIONS, { ...NOTHING, ...sources });
-const planOf = (options: TestOptions) => planRun(options, options.seed ?? 1, 0);
+// Only the options matter here, so the bundled service stands in for every deployment and application.
+const planOf = (options: TestOptions) =>
+  planRun(targetOf({ ...options, app: undefined }), options, options.seed ?? 1, 0);
 
 function parseCommand(command: string): TestOptions {
   const words = [...command.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
