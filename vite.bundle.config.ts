@@ -15,14 +15,14 @@ const publicApi: Plugin = {
     id === PUBLIC_API ? `export * from ${JSON.stringify(join(import.meta.dirname, 'dist/src/index.js'))};` : undefined,
 };
 
-/** Gives d3-node only the parts of d3 that app/report/charts/d3-node.d.ts declares, and a small DOM. */
+/** Gives d3-node only the parts of d3 that runner/report/charts/d3-node.d.ts declares, and a small DOM. */
 const D3_PARTS = join(import.meta.dirname, 'dist/d3-parts.js');
 const lightD3Node: Plugin = {
   name: 'light-d3-node',
   enforce: 'pre',
   resolveId(id, importer) {
     if (!normalizePath(importer ?? '').includes('/node_modules/d3-node/')) return undefined;
-    return { d3: D3_PARTS, jsdom: join(import.meta.dirname, 'dist/app/report/charts/svg-dom.js') }[id];
+    return { d3: D3_PARTS, jsdom: join(import.meta.dirname, 'dist/runner/report/charts/svg-dom.js') }[id];
   },
   load: (id) =>
     id === D3_PARTS
@@ -54,8 +54,8 @@ function copyPythonProgram(folder: string): void {
  * everything. Each entry is placed where its relative URLs expect it.
  */
 const ENTRIES = {
-  faultline: 'dist/app/cli/process.js',
-  controller: 'dist/app/cli/controller-program.js',
+  faultline: 'dist/commands/cli/process.js',
+  controller: 'dist/commands/cli/controller-program.js',
   index: PUBLIC_API,
   checkers: 'dist/checkers/library.js',
   ...systemPrograms(),
@@ -69,9 +69,9 @@ const ENTRIES = {
   guard: 'dist/clusters/docker/attach/guard-program.js',
   'host-guard': 'dist/clusters/host/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
-  'run-worker': 'dist/app/search/run-worker.js',
-  'interim-worker': 'dist/app/cli/interim-program.js',
-  searcher: 'dist/app/batch/queue/searcher-program.js',
+  'run-worker': 'dist/commands/search/run-worker.js',
+  'interim-worker': 'dist/commands/cli/interim-program.js',
+  searcher: 'dist/commands/batch/queue/searcher-program.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };
 
@@ -106,14 +106,14 @@ const EXTERNAL = Object.keys(manifest.dependencies).filter((name) => !BUNDLED.in
 const CHUNKS = [
   { name: 'base', test: /\/dist\/src\/(errors\.js|text\.js|history\/|time\/)/ },
   { name: 'secrets', test: /\/dist\/src\/secrets\// },
-  { name: 'cli', test: /\/node_modules\/commander\/|\/dist\/app\/(shared\/(?!entropy)|cli\/options\.js)/ },
+  { name: 'cli', test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy)|commands\/cli\/options\.js)/ },
   {
     name: 'models',
     test: /\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped|isolation\/words|\w+\/promises?)\.js$/,
   },
-  { name: 'formats', test: /\/dist\/app\/formats\/(import\/open-history|read-history|scan\/scan-table)\.js$/ },
-  { name: 'input', test: /\/dist\/app\/check\/history-(input|path)\.js$/ },
-  { name: 'maps', test: /\/dist\/app\/formats\/scan\/scan-maps\.js$/ },
+  { name: 'formats', test: /\/dist\/runner\/formats\/(import\/open-history|read-history|scan\/scan-table)\.js$/ },
+  { name: 'input', test: /\/dist\/commands\/check\/history-(input|path)\.js$/ },
+  { name: 'maps', test: /\/dist\/runner\/formats\/scan\/scan-maps\.js$/ },
 ];
 
 /** Of our modules and those of d3, only the entries do anything when they are loaded. Unused ones can be dropped. */

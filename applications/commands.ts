@@ -3,8 +3,8 @@ import type { Deployment, ServiceCommand } from '../src/control/deployment.js';
 import { isRecord } from '../src/history/is-record.js';
 import { callsEngine, wordsIn, type Word } from '../src/control/shell-words.js';
 import { shellWord } from '../src/text.js';
-import type { Exports } from '../app/deployed/client-file/members.js';
-import { mistake, show } from '../app/deployed/client-file/mistake.js';
+import type { Exports } from '../targets/client-file/members.js';
+import { mistake, show } from '../targets/client-file/mistake.js';
 
 export type Commands = Pick<Deployment, 'prepare' | 'command'>;
 type Setting = keyof Commands;

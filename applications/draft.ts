@@ -1,6 +1,6 @@
 /** Drafts the test file for `--app`. */
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { withPlaceholders } from '../app/deployed/placeholders.js';
+import { withPlaceholders } from '../targets/placeholders.js';
 import {
   composeFiles,
   databaseHints,
@@ -10,7 +10,7 @@ import {
   runCommand,
   surveyCompose,
   type CliContext,
-} from '../app/runner.js';
+} from '../runner/index.js';
 import { FaultlineError } from '../src/errors.js';
 import { usageError } from '../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';

@@ -1,12 +1,12 @@
 /** Checks the exports of the test file for `--app`. */
 import { z } from 'zod';
-import { defined, editDistance, guess, lookUp, nearestName } from '../app/runner.js';
+import { defined, editDistance, guess, lookUp, nearestName } from '../runner/index.js';
 import type { Endpoint } from '../src/control/cluster.js';
 import { isRecord } from '../src/history/is-record.js';
 import { MAX_NAMES } from '../src/history/table/builder.js';
 import type { AppApi, AppOutcome, AppTest } from '../src/plugin/app-tests.js';
-import { membersOf, type Exports } from '../app/deployed/client-file/members.js';
-import { mistake, show } from '../app/deployed/client-file/mistake.js';
+import { membersOf, type Exports } from '../targets/client-file/members.js';
+import { mistake, show } from '../targets/client-file/mistake.js';
 import { COMMAND_EXAMPLES, commandsOf, type Commands } from './commands.js';
 
 /** The test that `faultline init app` drafts. Its paths are made up, so no run starts while it has this name. */

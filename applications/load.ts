@@ -1,15 +1,15 @@
 /** Makes a system and a test of the test file for `--app`. */
 import { readFile } from 'node:fs/promises';
-import { APP_WORKLOAD, defined, type TargetTest } from '../app/runner.js';
+import { APP_WORKLOAD, defined, type TargetTest } from '../runner/index.js';
 import { isUsageError } from '../src/errors.js';
 import { usageError } from '../src/options/option-spec.js';
 import type { DeployedSystem } from '../src/plugin/known-database.js';
 import type { Run } from '../src/plugin/system.js';
 import { knownSecrets } from '../src/secrets/known.js';
-import { importUserFile } from '../app/deployed/client-file/import-file.js';
-import { membersOf } from '../app/deployed/client-file/members.js';
-import { mistake } from '../app/deployed/client-file/mistake.js';
-import type { UserCode } from '../app/deployed/user-code.js';
+import { importUserFile } from '../targets/client-file/import-file.js';
+import { membersOf } from '../targets/client-file/members.js';
+import { mistake } from '../targets/client-file/mistake.js';
+import type { UserCode } from '../targets/user-code.js';
 import { addressedIn } from './addressed.js';
 import { Session } from './client.js';
 import { refuseUnusedFunctions } from './commands.js';

@@ -1,4 +1,4 @@
-import { defined, mayKeepObjects, planSchedule, type TargetTest } from '../app/runner.js';
+import { defined, mayKeepObjects, planSchedule, type TargetTest } from '../runner/index.js';
 import type { Workload } from '../src/plugin/workload.js';
 import { applicationAnswer } from './answer/answer.js';
 import { withReplayWords } from './answer/replayed-holds.js';

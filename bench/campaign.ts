@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { QueueServer, serverObstacle } from '../app/batch/testing/queue-server.js';
+import { QueueServer, serverObstacle } from '../commands/batch/testing/queue-server.js';
 import { COMMAND, optionOf } from './whole-process.js';
 
 const RUNS = 2048;

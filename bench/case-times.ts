@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { parse } from 'yaml';
-import { isNamed } from '../app/shared/finding-names.js';
-import { resultsSchema } from '../app/store/schema.js';
+import { isNamed } from '../runner/shared/finding-names.js';
+import { resultsSchema } from '../runner/store/schema.js';
 import { suiteSchema } from '../src/options/suite-schema.js';
 
 /** Returns a line such as "4 of 5, median 31 s: 30 31 -95 33 29". A minus marks a run that missed the case. */

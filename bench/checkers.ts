@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ednLine } from '../app/formats/write-edn.js';
-import { lookUp } from '../app/shared/suggest.js';
+import { ednLine } from '../runner/formats/write-edn.js';
+import { lookUp } from '../runner/shared/suggest.js';
 import { storeEvents } from '../checkers/isolation/testing/store.js';
 import { MODELS } from '../checkers/model-table.js';
 import type { Op } from '../src/index.js';

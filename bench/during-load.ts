@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { FILES } from '../app/store/run-folder.js';
+import { FILES } from '../runner/store/run-folder.js';
 import { COMMAND, optionOf } from './whole-process.js';
 
 /** The processor seconds that each part has used so far, by its name. */

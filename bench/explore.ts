@@ -1,5 +1,5 @@
 import { exploreToEnd, type ExploreResult } from '../src/index.js';
-import { explorations } from '../app/registry/built-ins.js';
+import { explorations } from '../runner/registry/built-ins.js';
 
 interface Row {
   readonly model: string;

@@ -14,11 +14,11 @@ import {
   type OpFunction,
   type Source,
 } from '../src/generator/index.js';
-import { JournalWriter, readHistory } from '../app/formats/journal.js';
+import { JournalWriter, readHistory } from '../runner/formats/journal.js';
 import type { Op } from '../src/history/op.js';
 import type { Call, Client, Outcome } from '../src/plugin/client.js';
-import { interpret } from '../app/run/record/interpreter.js';
-import { Recorder } from '../app/run/record/recorder.js';
+import { interpret } from '../runner/run/record/interpreter.js';
+import { Recorder } from '../runner/run/record/recorder.js';
 import { showCount } from '../src/text.js';
 import { realClock } from '../src/time/clock.js';
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readHistory } from '../app/formats/read-history.js';
+import { readHistory } from '../runner/formats/read-history.js';
 import { EXIT, LINK_MODES, NS_PER_MS, realClock, type LinkMode } from '../src/index.js';
 import { median } from './median.js';
 

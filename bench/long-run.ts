@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FILES, RunFolder } from '../app/store/run-folder.js';
-import { showCount } from '../app/shared/text.js';
+import { FILES, RunFolder } from '../runner/store/run-folder.js';
+import { showCount } from '../runner/shared/text.js';
 import { repeatRun } from './repeat-run.js';
 import { inTurn, optionOf, printProcess, runCommand, verdictOf, type WholeProcess } from './whole-process.js';
 

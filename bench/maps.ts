@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { lookUp } from '../app/shared/suggest.js';
+import { lookUp } from '../runner/shared/suggest.js';
 import type { Op, ProcessId } from '../src/index.js';
 import { showCount } from '../src/text.js';
 import { generate } from './histories.js';

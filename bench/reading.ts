@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { ednOf } from '../app/formats/write-edn.js';
-import { lookUp } from '../app/shared/suggest.js';
+import { ednOf } from '../runner/formats/write-edn.js';
+import { lookUp } from '../runner/shared/suggest.js';
 import { storeEvents } from '../checkers/isolation/testing/store.js';
 import type { Op, ProcessId } from '../src/index.js';
 import { showCount } from '../src/text.js';

@@ -1,8 +1,8 @@
 /** Makes a long stored run from a short one, by repeating its load with new keys, processes and terms. */
 import { copyFileSync, mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { JournalWriter, readHistory } from '../app/formats/journal.js';
-import { FILES, RunFolder } from '../app/store/run-folder.js';
+import { JournalWriter, readHistory } from '../runner/formats/journal.js';
+import { FILES, RunFolder } from '../runner/store/run-folder.js';
 import { changesData, stepsOf } from '../src/history/changes.js';
 import { isRecord } from '../src/history/is-record.js';
 import { isRunnerNote } from '../src/history/notes.js';

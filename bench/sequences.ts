@@ -1,11 +1,11 @@
 // Counts the bugs that each sequence of faults finds in a minute: npm run sequences -- SEQUENCE... [--system NAME]
 import { program } from 'commander';
-import { targetOf } from '../app/deployed/target.js';
-import { clusters, systems } from '../app/registry/built-ins.js';
-import { usePlugins } from '../app/registry/registered.js';
-import { planRun } from '../app/run/plan/plan.js';
-import { runInMemory } from '../app/run/run.js';
-import { lookUp } from '../app/shared/suggest.js';
+import { targetOf } from '../targets/target.js';
+import { clusters, systems } from '../runner/registry/built-ins.js';
+import { usePlugins } from '../runner/registry/registered.js';
+import { planRun } from '../runner/run/plan/plan.js';
+import { runInMemory } from '../runner/run/run.js';
+import { lookUp } from '../runner/shared/suggest.js';
 import type { BugInfo } from '../src/plugin/system.js';
 
 const NODES = 5;

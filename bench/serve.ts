@@ -1,10 +1,10 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { browserRouter } from '../app/server/browser.js';
-import { RUN_COLUMNS } from '../app/server/run-columns.js';
-import { storeRuns, type StoredRunsOptions } from '../app/server/testing/stored-runs.js';
-import { archiveUrl, compareUrl, runFilesUrl, runUrl, trendsUrl } from '../app/server/urls.js';
+import { browserRouter } from '../commands/server/browser.js';
+import { RUN_COLUMNS } from '../commands/server/run-columns.js';
+import { storeRuns, type StoredRunsOptions } from '../commands/server/testing/stored-runs.js';
+import { archiveUrl, compareUrl, runFilesUrl, runUrl, trendsUrl } from '../commands/server/urls.js';
 import { realClock } from '../src/time/clock.js';
 
 const RUNS = 100_000;

@@ -1,12 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { targetOf } from '../app/deployed/target.js';
-import { ordinaryNemeses } from '../app/run/plan/nemeses.js';
-import { tuneEngine } from '../app/search/engine-tuning.js';
-import { Pool } from '../app/search/pool.js';
-import { runInMemory } from '../app/run/run.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { targetOf } from '../targets/target.js';
+import { ordinaryNemeses } from '../runner/run/plan/nemeses.js';
+import { tuneEngine } from '../commands/search/engine-tuning.js';
+import { Pool } from '../commands/search/pool.js';
+import { runInMemory } from '../runner/run/run.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { timeByArea, type Areas } from './time-by-area.js';
 import { runCommand } from './whole-process.js';
 
@@ -31,11 +31,11 @@ const AREAS: Areas = [
   ['/clusters/sim/', 'simulated network and machines'],
   ['/src/generator/', 'generator'],
   ['/workloads/', 'generator'],
-  ['/app/run/record/monitor', 'monitor'],
-  ['/app/run/record/', 'interpreter'],
+  ['/runner/run/record/monitor', 'monitor'],
+  ['/runner/run/record/', 'interpreter'],
   ['/nemeses/', 'nemeses'],
   ['/checkers/', 'checkers'],
-  ['/app/run/judge/', 'checkers'],
+  ['/runner/run/judge/', 'checkers'],
 ];
 
 type Print = (line: string) => void;

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ndjsonLine } from '../app/formats/formats.js';
-import { ednLine } from '../app/formats/write-edn.js';
+import { ndjsonLine } from '../runner/formats/formats.js';
+import { ednLine } from '../runner/formats/write-edn.js';
 import { logBroker, type LogBug } from '../checkers/delivery/testing/log-broker.js';
 import { queueBroker, type QueueBug } from '../checkers/delivery/testing/queue-broker.js';
 import { Dice, simulate } from '../checkers/delivery/testing/simulation.js';

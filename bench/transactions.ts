@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ndjsonLine } from '../app/formats/formats.js';
-import { ednLine } from '../app/formats/write-edn.js';
+import { ndjsonLine } from '../runner/formats/formats.js';
+import { ednLine } from '../runner/formats/write-edn.js';
 import type { IsolationLevel } from '../checkers/isolation/levels.js';
 import { storeEvents, type StoreOptions } from '../checkers/isolation/testing/store.js';
 import { showCount } from '../src/text.js';

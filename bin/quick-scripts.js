@@ -62,7 +62,7 @@ function load(id) {
   return loaded.get(path).exports;
 }
 
-/** Returns the exports of app/cli/quick-check.ts, if it has been built. */
+/** Returns the exports of commands/cli/quick-check.ts, if it has been built. */
 exports.loadQuickCheck = () => (existsSync(join(FOLDER, 'check.js')) ? load('./check.js') : undefined);
 
 /**

@@ -1,10 +1,10 @@
-// Bundles what runs in a browser: one script per page, and the style sheets. app/report/html/page.ts reads the result.
+// Bundles what runs in a browser: one script per page, and the style sheets. runner/report/html/page.ts reads the result.
 import { build } from 'esbuild';
 
 const PAGES = ['report', 'explain', 'walk', 'messages', 'results'];
 
 await build({
-  entryPoints: [...PAGES.map((page) => `app/report/browser/${page}.ts`), 'app/report/browser/styles/*.css'],
+  entryPoints: [...PAGES.map((page) => `runner/report/browser/${page}.ts`), 'runner/report/browser/styles/*.css'],
   outdir: 'dist/bundle/browser',
   entryNames: '[name]',
   bundle: true,

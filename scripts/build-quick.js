@@ -1,5 +1,5 @@
 // Makes dist/quick: `faultline check` of history files as plain scripts, with V8's code cache. bin/quick-scripts.js
-// loads them, and app/cli/quick-check.ts says which command lines they serve. Node's slower modules are loaded at their
+// loads them, and commands/cli/quick-check.ts says which command lines they serve. Node's slower modules are loaded at their
 // first use, so these scripts should not call them at the top level of a module.
 import { execFileSync } from 'node:child_process';
 import { build, normalizePath } from 'vite';
@@ -11,7 +11,7 @@ const leaveOut = {
   resolveDynamicImport(id, importerPath) {
     const importer = normalizePath(importerPath);
     const isOtherCommand = /\/cli\/(commands|main)\.js$/.test(importer) && id !== './check.js';
-    const isUsersModule = importer.includes('/app/check/') && id.endsWith('/load.js');
+    const isUsersModule = importer.includes('/commands/check/') && id.endsWith('/load.js');
     return isOtherCommand || isUsersModule || id === '../check/stored-run.js' || importer.endsWith('/explain-file.js')
       ? false
       : undefined;
@@ -30,7 +30,7 @@ await build({
     outDir: 'dist/quick',
     minify: false,
     rollupOptions: {
-      input: { check: 'dist/app/cli/quick-check.js' },
+      input: { check: 'dist/commands/cli/quick-check.js' },
       preserveEntrySignatures: 'allow-extension',
       checks: { ineffectiveDynamicImport: false },
       treeshake: { moduleSideEffects: (id) => normalizePath(id).includes('/node_modules/commander/') },

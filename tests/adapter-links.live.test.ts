@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
-import { clusters } from '../app/registry/built-ins.js';
+import { clusters } from '../runner/registry/built-ins.js';
 import { BIN, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

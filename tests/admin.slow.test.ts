@@ -1,10 +1,10 @@
 /** Administrative calls in whole runs. A plan refuses them in a simulation, so these tests add them afterward. */
 import { expect, it } from 'vitest';
-import { adminChecker } from '../app/run/judge/admin-calls.js';
-import { planContext } from '../app/run/judge/check-context.js';
-import { recordRun } from '../app/run/record/record.js';
-import { faultsOf as scriptedFaults } from '../app/run/record/script.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { adminChecker } from '../runner/run/judge/admin-calls.js';
+import { planContext } from '../runner/run/judge/check-context.js';
+import { recordRun } from '../runner/run/record/record.js';
+import { faultsOf as scriptedFaults } from '../runner/run/record/script.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { ADMIN_CALL_MS } from '../nemeses/admin/index.js';
 import { adminWords, recordedCalls } from '../src/history/admin.js';
 import { phaseStart } from '../src/history/notes.js';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { findBase, SERVERS } from '../clusters/docker/testing/stand-in.js';
 import { EXIT } from '../src/index.js';

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { readAppFile, type Test } from '../applications/file.js';
 import { Survey } from '../applications/play/survey.js';
 import { workloadOf } from '../applications/play/workload.js';
-import { interpret } from '../app/run/record/interpreter.js';
-import { Recorder } from '../app/run/record/recorder.js';
-import type { TestResult } from '../app/store/app-tests.js';
+import { interpret } from '../runner/run/record/interpreter.js';
+import { Recorder } from '../runner/run/record/recorder.js';
+import type { TestResult } from '../runner/store/app-tests.js';
 import { liveness } from '../checkers/liveness/index.js';
 import { testClock } from '../clusters/sim/testing/clock.js';
 import {

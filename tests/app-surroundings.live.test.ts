@@ -4,8 +4,8 @@ import { cpSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'no
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { unzip } from '../app/server/testing/unzip.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { unzip } from '../commands/server/testing/unzip.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { EXIT } from '../src/index.js';
 import { BIN, lines, scratchFolder } from './command.js';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readRecord, recordFiles } from '../app/store/batch-record.js';
+import { readRecord, recordFiles } from '../runner/store/batch-record.js';
 import { run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { temporaryFolder } from '../app/shared/temporary-folder.js';
+import { temporaryFolder } from '../runner/shared/temporary-folder.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import { ROOT } from './source-files.js';

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { unzip } from '../app/server/testing/unzip.js';
+import { unzip } from '../commands/server/testing/unzip.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { BIN, scratchFolder } from './command.js';
 

@@ -3,10 +3,10 @@ import { dirname, join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { tellingLines, windowsOf } from '../app/bundle/excerpt.js';
-import type { ReportFinding } from '../app/report/html/finding.js';
-import type { Spans } from '../app/analysis/spans.js';
-import { unzip } from '../app/server/testing/unzip.js';
+import { tellingLines, windowsOf } from '../commands/bundle/excerpt.js';
+import type { ReportFinding } from '../runner/report/html/finding.js';
+import type { Spans } from '../runner/analysis/spans.js';
+import { unzip } from '../commands/server/testing/unzip.js';
 import { EXIT } from '../src/index.js';
 import { BIN, faultline, scratchFolder } from './command.js';
 

@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'vitest';
-import { SECRET, serverObstacle } from '../app/batch/testing/queue-server.js';
+import { SECRET, serverObstacle } from '../commands/batch/testing/queue-server.js';
 import { EXIT } from '../src/index.js';
 import { Drill, sumsOf } from './campaign/drill.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ndjsonLine } from '../app/formats/formats.js';
-import { ednLine } from '../app/formats/write-edn.js';
+import { ndjsonLine } from '../runner/formats/formats.js';
+import { ednLine } from '../runner/formats/write-edn.js';
 import { rangeStoreEvents } from '../workloads/predicates/testing/store.js';
 import { lines, run, scratchFolder } from './command.js';
 

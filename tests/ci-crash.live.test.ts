@@ -3,9 +3,9 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { TestResults } from '../app/server/testing/results-folder.js';
-import { storeRuns } from '../app/server/testing/stored-runs.js';
-import { addToIndex, INDEX_FILE, indexRows } from '../app/store/run-index.js';
+import { TestResults } from '../commands/server/testing/results-folder.js';
+import { storeRuns } from '../commands/server/testing/stored-runs.js';
+import { addToIndex, INDEX_FILE, indexRows } from '../runner/store/run-index.js';
 import { BIN } from './command.js';
 import { put, textOf } from './nightly/machine.js';
 

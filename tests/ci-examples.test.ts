@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { SCHEMAS, schemaText } from '../app/cli/schema.js';
+import { SCHEMAS, schemaText } from '../commands/cli/schema.js';
 import { run } from './command.js';
 
 describe('the example suite', () => {

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { shellWord } from '../app/shared/text.js';
+import { shellWord } from '../runner/shared/text.js';
 import { BIN, run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

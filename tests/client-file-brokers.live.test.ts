@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { startStore } from '../app/deployed/client-file/testing/store.js';
+import { startStore } from '../targets/client-file/testing/store.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
-const BROKERS = readFileSync(join(import.meta.dirname, '../app/deployed/client-file/testing/brokers.ts'), 'utf8');
+const BROKERS = readFileSync(join(import.meta.dirname, '../targets/client-file/testing/brokers.ts'), 'utf8');
 
 /** One client makes the order of the calls certain. The server only gives `--at` something to reach. */
 async function judge(name: string, client: string, promise: string) {

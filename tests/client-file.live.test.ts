@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, vi } from 'vitest';
-import { startStore } from '../app/deployed/client-file/testing/store.js';
+import { startStore } from '../targets/client-file/testing/store.js';
 import { BIN, faultline, run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

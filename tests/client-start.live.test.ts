@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startStore } from '../app/deployed/client-file/testing/store.js';
+import { startStore } from '../targets/client-file/testing/store.js';
 import { EXIT } from '../src/errors.js';
 import { BIN, scratchFolder } from './command.js';
 

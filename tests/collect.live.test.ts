@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { main } from '../app/cli/main.js';
-import type { ReportedBatch } from '../app/report/batch.js';
-import { readRecord, recordFiles, writeRecord, type BatchRecord } from '../app/store/batch-record.js';
-import { indexRows, runFolders } from '../app/store/run-index.js';
+import { main } from '../commands/cli/main.js';
+import type { ReportedBatch } from '../runner/report/batch.js';
+import { readRecord, recordFiles, writeRecord, type BatchRecord } from '../runner/store/batch-record.js';
+import { indexRows, runFolders } from '../runner/store/run-index.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-collect-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { afterAll } from 'vitest';
-import { main } from '../app/cli/main.js';
-import type { CliContext } from '../app/shared/context.js';
+import { main } from '../commands/cli/main.js';
+import type { CliContext } from '../runner/shared/context.js';
 
 /** Runs a command line in this process. */
 export async function run(

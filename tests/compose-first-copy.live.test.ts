@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import type { StoredRun } from '../app/store/schema.js';
+import type { StoredRun } from '../runner/store/schema.js';
 import { everythingLabelled } from '../clusters/docker/clean.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { LABEL } from '../clusters/docker/labels.js';

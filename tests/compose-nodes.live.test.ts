@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import type { StoredPlan } from '../app/store/schema.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { BIN, scratchFolder } from './command.js';
 

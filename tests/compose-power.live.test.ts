@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { everythingLabelled } from '../clusters/docker/clean.js';
 import { composeProvider } from '../clusters/docker/compose/index.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { LABEL } from '../clusters/docker/labels.js';

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { engineObstacle, provisioned } from '../clusters/docker/testing/engine.js';
 import { packPath } from '../clusters/shared/disks/pack-path.js';

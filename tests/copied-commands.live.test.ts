@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, realpathSync, renameSync, symlinkSync } from '
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { COMMANDS } from '../app/cli/commands.js';
-import { runnable, setInvocation } from '../app/shared/invocation.js';
+import { COMMANDS } from '../commands/cli/commands.js';
+import { runnable, setInvocation } from '../runner/shared/invocation.js';
 import { BIN, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

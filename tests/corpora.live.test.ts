@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { openHistory } from '../app/formats/import/open-history.js';
-import { readJepsenEdn, readJepsenLog } from '../app/formats/import/testing/whole-text.js';
+import { openHistory } from '../runner/formats/import/open-history.js';
+import { readJepsenEdn, readJepsenLog } from '../runner/formats/import/testing/whole-text.js';
 import { corporaPresent, DATA, manifest, overCorpora, recorded } from '../checkers/testing/corpora.js';
 import type { Op } from '../src/index.js';
 import { run } from './command.js';

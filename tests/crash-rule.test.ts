@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { syntheticRun } from '../app/report/testing/synthetic-run.js';
-import { logCheckers } from '../app/run/judge/log-findings.js';
-import { withCrashCheck } from '../app/run/plan/node-checks.js';
-import { describeExit, type CrashRule } from '../app/shared/exits.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { syntheticRun } from '../runner/report/testing/synthetic-run.js';
+import { logCheckers } from '../runner/run/judge/log-findings.js';
+import { withCrashCheck } from '../runner/run/plan/node-checks.js';
+import { describeExit, type CrashRule } from '../runner/shared/exits.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { History } from '../src/history/history.js';
 import { lastOutput } from '../src/log-tail.js';
 import type { CheckContext } from '../src/plugin/checker.js';

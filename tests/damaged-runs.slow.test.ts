@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { RunCatalog } from '../app/server/catalog.js';
-import { trendsPage } from '../app/server/pages/trends.js';
-import { ResultsMerger } from '../app/store/merge.js';
-import { readIndex } from '../app/store/run-index.js';
+import { RunCatalog } from '../commands/server/catalog.js';
+import { trendsPage } from '../commands/server/pages/trends.js';
+import { ResultsMerger } from '../runner/store/merge.js';
+import { readIndex } from '../runner/store/run-index.js';
 import { EXIT } from '../src/errors.js';
 import { run, scratchFolder } from './command.js';
 

@@ -2,11 +2,11 @@ import { execa } from 'execa';
 import { Worker } from 'node:worker_threads';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { SimClock } from '../clusters/sim/clock.js';
-import { parseFlags } from '../app/shared/load-options.js';
+import { parseFlags } from '../runner/shared/load-options.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
-import { systems } from '../app/registry/built-ins.js';
-import { recordRun } from '../app/run/record/record.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { systems } from '../runner/registry/built-ins.js';
+import { recordRun } from '../runner/run/record/record.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { partsOf, planRun, runInMemory } from './implied-target.js';
 import { hash, PLANS } from './seeded-plans.js';
 

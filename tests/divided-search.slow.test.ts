@@ -3,10 +3,10 @@ import { cpSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { ReportedRun } from '../app/report/batch.js';
-import { keptFailures } from '../app/store/kept-failures.js';
-import { RunFolder } from '../app/store/run-folder.js';
-import { indexRows } from '../app/store/run-index.js';
+import type { ReportedRun } from '../runner/report/batch.js';
+import { keptFailures } from '../runner/store/kept-failures.js';
+import { RunFolder } from '../runner/store/run-folder.js';
+import { indexRows } from '../runner/store/run-index.js';
 import { BIN, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { DoctorFinding } from '../app/doctor/finding.js';
+import type { DoctorFinding } from '../commands/doctor/finding.js';
 import { BIN, faultline } from './command.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-doctor-test-'));

@@ -1,10 +1,10 @@
 /** Simulated runs that end early as real ones do. Their interim checks run on this thread, in virtual time. */
 import { History } from '../src/history/history.js';
-import { RunningJudge } from '../app/run/judge/interim.js';
-import type { RunParts } from '../app/run/record/provision.js';
-import { recordRun } from '../app/run/record/record.js';
-import type { StoredPlan } from '../app/store/schema.js';
-import { CALM_MS } from '../app/store/timing.js';
+import { RunningJudge } from '../runner/run/judge/interim.js';
+import type { RunParts } from '../runner/run/record/provision.js';
+import { recordRun } from '../runner/run/record/record.js';
+import type { StoredPlan } from '../runner/store/schema.js';
+import { CALM_MS } from '../runner/store/timing.js';
 import { phaseOf } from '../src/history/notes.js';
 import type { Op } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';

@@ -1,4 +1,4 @@
-import { RunFolder } from '../app/store/run-folder.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 
 /** The nemeses that had an observed effect in a stored run, in alphabetical order. */
 export function effectiveNemeses(run: string): readonly string[] {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { RunFolder } from '../app/store/run-folder.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import { liveNodes } from '../clusters/index.js';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { BIN, run, scratchFolder } from './command.js';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { clusters } from '../app/registry/built-ins.js';
-import { usePlugins } from '../app/registry/registered.js';
-import { scriptOf } from '../app/run/record/script.js';
-import type { StoredPlan, StoredResults } from '../app/store/schema.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { usePlugins } from '../runner/registry/registered.js';
+import { scriptOf } from '../runner/run/record/script.js';
+import type { StoredPlan, StoredResults } from '../runner/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { faultline, scratchFolder } from './command.js';
 import { planRun, runInMemory } from './implied-target.js';

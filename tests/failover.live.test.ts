@@ -1,7 +1,7 @@
 // @module-tag long
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { usePlugins } from '../app/registry/registered.js';
+import { usePlugins } from '../runner/registry/registered.js';
 import { planRun, runInMemory } from './implied-target.js';
 
 beforeAll(() => usePlugins([join(import.meta.dirname, 'stores/adapter.mjs')]));

@@ -1,15 +1,15 @@
 // @module-tag own-process
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { outlineOf } from '../app/deployed/outline.js';
+import { outlineOf } from '../targets/outline.js';
 import { History } from '../src/history/history.js';
-import { clusters } from '../app/registry/built-ins.js';
-import { usePlugins } from '../app/registry/registered.js';
-import { answerOf } from '../app/report/answer.js';
-import { roundsLine } from '../app/report/rounds.js';
-import { probeLines } from '../app/run/report.js';
-import { fewerRounds } from '../app/search/shrink/rounds.js';
-import type { StoredPlan, StoredResults } from '../app/store/schema.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { usePlugins } from '../runner/registry/registered.js';
+import { answerOf } from '../runner/report/answer.js';
+import { roundsLine } from '../runner/report/rounds.js';
+import { probeLines } from '../runner/run/report.js';
+import { fewerRounds } from '../commands/search/shrink/rounds.js';
+import type { StoredPlan, StoredResults } from '../runner/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { judgeRun, planRun, runInMemory } from './implied-target.js';
 

@@ -1,8 +1,8 @@
 // @module-tag long
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { clusters } from '../app/registry/built-ins.js';
-import { usePlugins } from '../app/registry/registered.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { usePlugins } from '../runner/registry/registered.js';
 import { phaseStart } from '../src/history/notes.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { planRun, runInMemory } from './implied-target.js';

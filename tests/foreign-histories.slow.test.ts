@@ -1,8 +1,8 @@
 /** Generated histories in the notations of the public corpora, which are not part of the repository. */
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import type { HistoryFormat } from '../app/formats/formats.js';
-import { openHistory } from '../app/formats/import/open-history.js';
+import type { HistoryFormat } from '../runner/formats/formats.js';
+import { openHistory } from '../runner/formats/import/open-history.js';
 import { longRun, registerService, stringService, type Service } from '../checkers/testing/long-run.js';
 import type { Op } from '../src/index.js';
 import { run, scratchFolder } from './command.js';

@@ -1,8 +1,8 @@
 /** Feeds damaged samples to the parsers of everything but histories. They may refuse one, but only as a usage error. */
 import { describe, expect, it } from 'vitest';
-import { parseSuite } from '../app/batch/suite/mistakes.js';
-import { readSuiteFile } from '../app/batch/suite/read-file.js';
-import { loadOptions, parseFlags } from '../app/shared/load-options.js';
+import { parseSuite } from '../commands/batch/suite/mistakes.js';
+import { readSuiteFile } from '../commands/batch/suite/read-file.js';
+import { loadOptions, parseFlags } from '../runner/shared/load-options.js';
 import { entriesIn } from '../clusters/docker/compose/read/env-file.js';
 import { inputsOf, passwordsOf } from '../clusters/docker/compose/read/variables.js';
 import { parseAddress } from '../clusters/ssh/access/address.js';

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { systems } from '../app/registry/built-ins.js';
-import { lookUp } from '../app/shared/suggest.js';
-import type { Round } from '../app/store/rounds.js';
+import { systems } from '../runner/registry/built-ins.js';
+import { lookUp } from '../runner/shared/suggest.js';
+import type { Round } from '../runner/store/rounds.js';
 import { isRunnerNote } from '../src/history/notes.js';
 import { NS_PER_MS } from '../src/time/clock.js';
 import { planRun, runInMemory } from './implied-target.js';

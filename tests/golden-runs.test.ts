@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nemeses, systems } from '../app/registry/built-ins.js';
-import { courseOf } from '../app/run/course.js';
+import { nemeses, systems } from '../runner/registry/built-ins.js';
+import { courseOf } from '../runner/run/course.js';
 import { ORDERS } from '../clusters/sim/setting.js';
 import { runInMemory } from './implied-target.js';
 import { hash, PLANS } from './seeded-plans.js';

@@ -10,7 +10,7 @@ import {
   type Run,
   type System,
 } from '../src/index.js';
-import { recordRun } from '../app/run/record/record.js';
+import { recordRun } from '../runner/run/record/record.js';
 import { partsOf, planRun } from './implied-target.js';
 
 it('heals a fault again once a crashed node is back, and then expects that node to stay up', async () => {

@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { HistoryFormat } from '../app/formats/formats.js';
-import { openHistory } from '../app/formats/import/open-history.js';
-import { piecewise } from '../app/formats/import/pieces.js';
+import type { HistoryFormat } from '../runner/formats/formats.js';
+import { openHistory } from '../runner/formats/import/open-history.js';
+import { piecewise } from '../runner/formats/import/pieces.js';
 import { parseJson } from '../src/history/json.js';
 import { lines, run, scratchFolder } from './command.js';
 

@@ -1,6 +1,6 @@
 // The round that cuts off an idle leader is meant for shards. Here the Paxos service plays it, with its one group.
 import { expect, it } from 'vitest';
-import type { Step } from '../app/store/rounds.js';
+import type { Step } from '../runner/store/rounds.js';
 import { changesData } from '../src/history/changes.js';
 import { isClientOp } from '../src/history/op.js';
 import { planRun, runInMemory } from './implied-target.js';

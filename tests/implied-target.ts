@@ -1,20 +1,20 @@
 /** The runner's functions for tests. Each opens the target that its options or its plan name. */
-import { outlineOf, type TargetSource } from '../app/deployed/outline.js';
-import type { TargetOptions } from '../app/deployed/resolve.js';
-import * as targets from '../app/deployed/target.js';
-import type { NamedCode, UserCode } from '../app/deployed/user-code.js';
-import { loadUserCode } from '../app/open/open-target.js';
-import * as recordTask from '../app/run/controller/record-task.js';
-import * as judge from '../app/run/judge/judge.js';
-import * as showPlan from '../app/cli/show-plan.js';
-import type { Subject } from '../app/run/plan/fault-table.js';
-import * as leftOut from '../app/run/plan/left-out.js';
-import * as parts from '../app/run/plan/parts.js';
-import * as plan from '../app/run/plan/plan.js';
-import * as workloads from '../app/run/plan/workloads.js';
-import * as run from '../app/run/run.js';
-import type { Target } from '../app/run/target.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { outlineOf, type TargetSource } from '../targets/outline.js';
+import type { TargetOptions } from '../targets/resolve.js';
+import * as targets from '../targets/target.js';
+import type { NamedCode, UserCode } from '../targets/user-code.js';
+import { loadUserCode } from '../commands/open/open-target.js';
+import * as recordTask from '../runner/run/controller/record-task.js';
+import * as judge from '../runner/run/judge/judge.js';
+import * as showPlan from '../commands/cli/show-plan.js';
+import type { Subject } from '../runner/run/plan/fault-table.js';
+import * as leftOut from '../runner/run/plan/left-out.js';
+import * as parts from '../runner/run/plan/parts.js';
+import * as plan from '../runner/run/plan/plan.js';
+import * as workloads from '../runner/run/plan/workloads.js';
+import * as run from '../runner/run/run.js';
+import type { Target } from '../runner/run/target.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import type { System } from '../src/plugin/system.js';
 
 const loaded = new Map<string, UserCode | undefined>();

@@ -5,7 +5,19 @@ import { describe, expect, it } from 'vitest';
 import { cycles, ENTRIES, filesImportedBy, importsOf, violations } from './import-rules.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const FOLDERS = ['src', 'app', 'applications', 'clusters', 'systems', 'nemeses', 'workloads', 'checkers', 'bench'];
+const FOLDERS = [
+  'src',
+  'commands',
+  'applications',
+  'targets',
+  'runner',
+  'clusters',
+  'systems',
+  'nemeses',
+  'workloads',
+  'checkers',
+  'bench',
+];
 
 function sources(): readonly string[] {
   return FOLDERS.flatMap((folder) =>
@@ -64,18 +76,18 @@ describe('import rules', () => {
     ['clusters/kube/selection.ts', "import { factsOf } from '../docker/compose/choose/facts.js';"],
     ['clusters/local/cluster.ts', "import { DockerNode } from '../docker/node.js';"],
     ['src/history/history.ts', "import { op } from '../generator/types.js';"],
-    ['src/index.ts', "export * from '../app/store/schema.js';"],
+    ['src/index.ts', "export * from '../runner/store/schema.js';"],
     ['systems/paxos/core/replica.ts', "import { Host } from '../server/host.js';"],
-    ['app/report/console.ts', "const x = await import('../run/record/interpreter.js');"],
-    ['app/report/console.ts', "import { models } from '../registry/models.js';"],
-    ['app/server/app.ts', "import { run } from '../run/run.js';"],
-    ['app/search/search.ts', "import { runBatch } from '../batch/batch.js';"],
-    ['app/cli/image.ts', "import { build } from '../../clusters/docker/index.js';"],
-    ['app/new-folder/file.ts', ''],
+    ['runner/report/console.ts', "const x = await import('../run/record/interpreter.js');"],
+    ['runner/report/console.ts', "import { models } from '../registry/models.js';"],
+    ['commands/server/app.ts', "import { run } from '../run/run.js';"],
+    ['commands/search/search.ts', "import { runBatch } from '../batch/batch.js';"],
+    ['commands/cli/image.ts', "import { build } from '../../clusters/docker/index.js';"],
+    ['runner/new-folder/file.ts', ''],
     ['src/explore/explore.ts', "import { realClock } from '../time/clock.js';"],
     ['systems/paxos/explore/index.ts', "import { readFileSync } from 'node:fs';"],
-    ['app/run/run.ts', "import { main } from '../cli/main.js';"],
-    ['app/run/run.ts', "import { paxosSystem } from '../../systems/paxos/index.js';"],
+    ['runner/run/run.ts', "import { main } from '../cli/main.js';"],
+    ['runner/run/run.ts', "import { paxosSystem } from '../../systems/paxos/index.js';"],
   ])('forbid in %s: %s', (file, source) => {
     expect(violations(file, source)).toHaveLength(1);
   });
@@ -90,7 +102,7 @@ describe('import rules', () => {
     ['nemeses/kill/index.ts', "import { FaultlineError } from '../../src/index.js';"],
     ['clusters/local/cluster.ts', "import { ProcessNode } from '../shared/programs/process-node.js';"],
     ['nemeses/kill/index.ts', "import { plural } from '../../src/internal.js';"],
-    ['app/cli/main.ts', "import { registry } from '../registry/built-ins.js';"],
+    ['commands/cli/main.ts', "import { registry } from '../registry/built-ins.js';"],
   ])('allow in %s: %s', (file, source) => {
     expect(violations(file, source)).toEqual([]);
   });

@@ -32,23 +32,23 @@ const PLUGINS = ['clusters/', 'systems/', 'nemeses/', 'workloads/', 'checkers/']
 const COMPOSE_STEPS = ['read', 'choose', 'copy', 'start'].map((step) => `clusters/docker/compose/${step}/`);
 
 /** What every stage of a run knows about the thing under test. */
-const TARGET = ['app/run/target.ts', 'app/run/target-traits.ts'];
+const TARGET = ['runner/run/target.ts', 'runner/run/target-traits.ts'];
 
 /** The folders of the program from the bottom up. Each may import `src/` and the lines before its own. */
 const APP_LAYERS = [
-  ['app/shared/'],
-  ['app/store/', 'app/formats/', 'app/registry/'],
-  ['app/analysis/'],
-  ['app/report/'],
-  ['app/run/', 'app/server/'],
-  ['app/runner.ts'],
-  ['app/deployed/'],
+  ['runner/shared/'],
+  ['runner/store/', 'runner/formats/', 'runner/registry/'],
+  ['runner/analysis/'],
+  ['runner/report/'],
+  ['runner/run/', 'commands/server/'],
+  ['runner/index.ts'],
+  ['targets/'],
   ['applications/entries/'],
-  ['app/open/'],
-  ['app/search/', 'app/doctor/', 'app/bundle/'],
-  ['app/batch/', 'app/check/'],
-  ['app/init/'],
-  ['app/cli/'],
+  ['commands/open/'],
+  ['commands/search/', 'commands/doctor/', 'commands/bundle/'],
+  ['commands/batch/', 'commands/check/'],
+  ['commands/init/'],
+  ['commands/cli/'],
 ];
 
 export const IMPORT_RULES: readonly ImportRule[] = [
@@ -91,35 +91,46 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'clusters/index.ts', to: [...ENTRIES, 'clusters/'] },
   ...['systems/', 'nemeses/', 'workloads/', 'checkers/'].map((from) => ({ from, to: ENTRIES })),
 
-  { from: 'app/registry/', to: ['src/', 'app/shared/', ...PLUGINS] },
+  { from: 'runner/registry/', to: ['src/', 'runner/shared/', ...PLUGINS] },
   // Reports and the results browser read stored runs. They run no checker and know no plug-in.
-  { from: 'app/analysis/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/'] },
-  { from: 'app/report/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/analysis/'] },
-  { from: 'app/server/', to: [...DATA, 'app/shared/', 'app/store/', 'app/formats/', 'app/analysis/', 'app/report/'] },
+  { from: 'runner/analysis/', to: [...DATA, 'runner/shared/', 'runner/store/', 'runner/formats/'] },
+  { from: 'runner/report/', to: [...DATA, 'runner/shared/', 'runner/store/', 'runner/formats/', 'runner/analysis/'] },
+  {
+    from: 'commands/server/',
+    to: [...DATA, 'runner/shared/', 'runner/store/', 'runner/formats/', 'runner/analysis/', 'runner/report/'],
+  },
   // Planning and judging share only the stored plan.
   {
-    from: 'app/run/plan/',
-    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', ...TARGET, 'app/run/record/provision.ts'],
+    from: 'runner/run/plan/',
+    to: ['src/', 'runner/shared/', 'runner/store/', 'runner/registry/', ...TARGET, 'runner/run/record/provision.ts'],
   },
   // Judging knows neither how a run was planned nor how it is reported.
   {
-    from: 'app/run/judge/',
-    to: ['src/', 'app/shared/', 'app/store/', 'app/registry/', 'app/analysis/', ...TARGET, 'app/run/record/'],
+    from: 'runner/run/judge/',
+    to: [
+      'src/',
+      'runner/shared/',
+      'runner/store/',
+      'runner/registry/',
+      'runner/analysis/',
+      ...TARGET,
+      'runner/run/record/',
+    ],
   },
   // Recording works with the parts that it is handed. It looks up only what a provider says about itself.
   {
-    from: 'app/run/record/',
+    from: 'runner/run/record/',
     to: [
       'src/',
-      'app/shared/',
-      'app/store/',
-      'app/formats/',
-      'app/run/target-traits.ts',
-      'app/registry/cluster-facts.ts',
+      'runner/shared/',
+      'runner/store/',
+      'runner/formats/',
+      'runner/run/target-traits.ts',
+      'runner/registry/cluster-facts.ts',
     ],
   },
   // Applications see the runner through one file, and commands see them through their entries.
-  { from: 'applications/', to: ['src/', 'app/runner.ts', 'app/deployed/'] },
+  { from: 'applications/', to: ['src/', 'runner/index.ts', 'targets/'] },
   ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),
 
   { from: 'bench/', to: ['src/', ...APP_LAYERS.slice(0, -1).flat(), ...PLUGINS] },

@@ -1,7 +1,7 @@
 // @module-tag own-process
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import { databaseHints } from '../app/registry/built-ins.js';
+import { databaseHints } from '../runner/registry/built-ins.js';
 import { survey } from '../clusters/kube/examine.js';
 import { Kubectl } from '../clusters/kube/kubectl.js';
 import { watchRoom } from '../clusters/kube/memory.js';

@@ -1,7 +1,7 @@
 import { chmodSync, readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { databaseHints } from '../app/registry/built-ins.js';
+import { databaseHints } from '../runner/registry/built-ins.js';
 import { Seat } from '../clusters/kube/seat.js';
 import { select } from '../clusters/kube/selection.js';
 import { run, scratchFolder } from './command.js';

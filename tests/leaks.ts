@@ -1,7 +1,7 @@
 // Test files share a process. This fails a file that leaves something behind, instead of the file that comes after it.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, expect, vi } from 'vitest';
-import { pluginFiles } from '../app/shared/plugin-files.js';
+import { pluginFiles } from '../runner/shared/plugin-files.js';
 import { forgetSecrets } from '../src/secrets/known.js';
 
 const ADVICE = 'This file changed its process. Undo the change, or start the file with "// @module-tag own-process".';

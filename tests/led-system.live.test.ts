@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'faultline-led-'));

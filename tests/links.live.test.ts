@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { DoctorFinding } from '../app/doctor/finding.js';
-import type { StoredResults } from '../app/store/schema.js';
+import type { DoctorFinding } from '../commands/doctor/finding.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { namespaceObstacle, OWN_USER, titled } from '../clusters/shared/links/testing/obstacle.js';
 
 const BIN = fileURLToPath(new URL('../bin/faultline.js', import.meta.url));

@@ -1,7 +1,7 @@
 // @module-tag long
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { faultline, scratchFolder } from './command.js';
 import { repeatIfUnknown } from './repeat.js';
 

@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { describedSystem } from '../app/deployed/system.js';
-import { warningsAbout } from '../app/deployed/warnings.js';
-import { usePlugins } from '../app/registry/registered.js';
-import type { StoredDeployed } from '../app/store/deployed.js';
-import { RunFolder } from '../app/store/run-folder.js';
+import { describedSystem } from '../targets/system.js';
+import { warningsAbout } from '../targets/warnings.js';
+import { usePlugins } from '../runner/registry/registered.js';
+import type { StoredDeployed } from '../runner/store/deployed.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import { defineSystem, EXIT } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
 import { planRun, runInMemory, useCode } from './implied-target.js';

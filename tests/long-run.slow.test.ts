@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { repeatRun } from '../bench/repeat-run.js';
 import { History } from '../src/history/history.js';
 import { BIN, faultline, run, scratchFolder } from './command.js';

@@ -37,7 +37,7 @@ describe('the manual', () => {
 
   it.each(ALL_PAGES)('%s names only paths that the repository has', (page) => {
     const paths = proseOf(page).match(
-      /(?<=`)(app|applications|src|tests|checkers|clusters|systems|nemeses|workloads|examples|docs)\/[\w./-]*(?=`)/g,
+      /(?<=`)(commands|applications|targets|runner|src|tests|checkers|clusters|systems|nemeses|workloads|examples|docs)\/[\w./-]*(?=`)/g,
     );
     // Capitals mark a placeholder, as in `nemeses/NAME/index.ts`.
     expect((paths ?? []).filter((path) => !/[A-Z]{3}/.test(path) && !existsSync(join(ROOT, path)))).toEqual([]);

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readRecord, recordFiles } from '../app/store/batch-record.js';
+import { readRecord, recordFiles } from '../runner/store/batch-record.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { BIN, scratchFolder } from './command.js';
 import { longerRuns } from './long-runs.js';

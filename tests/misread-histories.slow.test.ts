@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { EventFormat } from '../app/formats/formats.js';
+import type { EventFormat } from '../runner/formats/formats.js';
 import { lines, run, scratchFolder } from './command.js';
 import { EVENT_FORMAT_NAMES } from './sample-histories.js';
 

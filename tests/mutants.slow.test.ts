@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { systems } from '../app/registry/built-ins.js';
+import { systems } from '../runner/registry/built-ins.js';
 import { run } from './command.js';
 
 it('docs/inside/mutants.md lists every bug and every control in its tables', () => {

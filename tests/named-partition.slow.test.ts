@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { clusters } from '../app/registry/built-ins.js';
-import { faultPhrase } from '../app/run/judge/fault-phrase.js';
-import { onFewerNodes } from '../app/search/shrink/script-edit.js';
-import { faultNames } from '../app/store/fault-names.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { faultPhrase } from '../runner/run/judge/fault-phrase.js';
+import { onFewerNodes } from '../commands/search/shrink/script-edit.js';
+import { faultNames } from '../runner/store/fault-names.js';
 import { faultsOf, History } from '../src/index.js';
 import { planRun, runInMemory } from './implied-target.js';
 

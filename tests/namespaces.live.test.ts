@@ -2,8 +2,8 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, statSync } f
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { readHistory } from '../app/formats/read-history.js';
-import { RunFolder } from '../app/store/run-folder.js';
+import { readHistory } from '../runner/formats/read-history.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import { namespaces } from '../clusters/local/namespaces/enclosure.js';
 import { isAlive } from '../clusters/shared/programs/ledger.js';
 import { commandOf, listProcesses, type ProcessInfo } from '../clusters/shared/programs/process-table.js';

@@ -2,7 +2,7 @@ import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync } from 'no
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { readIndex } from '../app/store/run-index.js';
+import { readIndex } from '../runner/store/run-index.js';
 import { BIN, scratchFolder } from './command.js';
 import { github } from './nightly/github.js';
 import { gitlab } from './nightly/gitlab.js';

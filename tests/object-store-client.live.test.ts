@@ -1,6 +1,6 @@
 /** Runs a fixed number of operations on the S3 server of the tests, with the real load, client and checker. */
 import { describe, expect, it } from 'vitest';
-import { run as interpreted } from '../app/run/record/testing/interpreted.js';
+import { run as interpreted } from '../runner/run/record/testing/interpreted.js';
 import { checkerOf } from '../checkers/index.js';
 import { CONTEXT } from '../checkers/testing/script.js';
 import { gen, History, type Node, type Run, type Workload } from '../src/index.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { usePlugins } from '../app/registry/registered.js';
+import { usePlugins } from '../runner/registry/registered.js';
 import { partsOf, planRun } from './implied-target.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-option-values-'));

@@ -2,8 +2,8 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { RunFolder } from '../app/store/run-folder.js';
-import type { StoredResults } from '../app/store/schema.js';
+import { RunFolder } from '../runner/store/run-folder.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { faultline, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

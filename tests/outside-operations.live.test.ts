@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { startStore } from '../app/deployed/client-file/testing/store.js';
+import { startStore } from '../targets/client-file/testing/store.js';
 import { changesData, isClientOp, type Op } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';
 

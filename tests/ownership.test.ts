@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { sparedFaults } from '../app/deployed/spared.js';
-import { warningsAbout } from '../app/deployed/warnings.js';
-import { clusters } from '../app/registry/built-ins.js';
-import { ownershipOn } from '../app/registry/cluster-facts.js';
-import { shellAdvice } from '../app/run/keep-running.js';
-import { provision, tearDown } from '../app/run/record/provision.js';
-import { ownershipIn, type StoredPlan } from '../app/store/schema.js';
+import { sparedFaults } from '../targets/spared.js';
+import { warningsAbout } from '../targets/warnings.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { ownershipOn } from '../runner/registry/cluster-facts.js';
+import { shellAdvice } from '../runner/run/keep-running.js';
+import { provision, tearDown } from '../runner/run/record/provision.js';
+import { ownershipIn, type StoredPlan } from '../runner/store/schema.js';
 import {
   CAPABILITIES,
   type Cluster,

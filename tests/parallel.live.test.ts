@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import { FILES, RunFolder } from '../app/store/run-folder.js';
-import { runFolders } from '../app/store/run-index.js';
+import { FILES, RunFolder } from '../runner/store/run-folder.js';
+import { runFolders } from '../runner/store/run-index.js';
 import { isAlive, LEDGER_FILE, readLedger } from '../clusters/shared/programs/ledger.js';
 import { BIN, scratchFolder } from './command.js';
 

@@ -10,7 +10,7 @@ import { standIn as mariadb } from '../clusters/docker/testing/stand-ins/mariadb
 import { standIn as mysql } from '../clusters/docker/testing/stand-ins/mysql.js';
 import { standIn as postgres } from '../clusters/docker/testing/stand-ins/postgres.js';
 import type { AnomalyTurn } from '../src/index.js';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { BIN, scratchFolder } from './command.js';
 import { ROOT } from './doc-commands.js';
 import { longerRuns } from './long-runs.js';

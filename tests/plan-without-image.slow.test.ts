@@ -1,6 +1,6 @@
 // @module-tag own-process
 import { expect, it, vi } from 'vitest';
-import { clusters } from '../app/registry/built-ins.js';
+import { clusters } from '../runner/registry/built-ins.js';
 import { factsOf, type Engine } from '../clusters/docker/engine/connect.js';
 import { withoutImage } from '../clusters/docker/examine.js';
 import type { ClusterProvider } from '../src/index.js';

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { namespaceObstacle, titled } from '../clusters/shared/links/testing/obstacle.js';
 import { fuseObstacle } from '../clusters/shared/power/testing/mounted.js';
 import { EXIT } from '../src/index.js';

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { ndjsonLine } from '../app/formats/formats.js';
-import { ednLine } from '../app/formats/write-edn.js';
+import { ndjsonLine } from '../runner/formats/formats.js';
+import { ednLine } from '../runner/formats/write-edn.js';
 import { storeHistory } from '../checkers/isolation/testing/store.js';
 import { TableBuilder } from '../src/history/table/index.js';
 import { lines, run, scratchFolder } from './command.js';

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { RunFolder } from '../app/store/run-folder.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { bareEnvironment } from './bare-machine.js';
 import { bulkTmpdir, scratchFolder } from './command.js';

@@ -2,8 +2,8 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { RunFolder } from '../app/store/run-folder.js';
-import { runFolders } from '../app/store/run-index.js';
+import { RunFolder } from '../runner/store/run-folder.js';
+import { runFolders } from '../runner/store/run-index.js';
 import { EXIT } from '../src/index.js';
 import { BIN, faultline, scratchFolder } from './command.js';
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { waitUntil, realClock } from '../src/index.js';
 import { askOnce } from '../systems/redis/connection.js';
 import { freePorts } from '../systems/shared/testing/free-ports.js';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { planSchema } from '../app/store/schema.js';
+import { planSchema } from '../runner/store/schema.js';
 import { runInMemory } from './implied-target.js';
 
 const FOLDER = new URL('regressions/', import.meta.url);

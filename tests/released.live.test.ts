@@ -5,9 +5,9 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { startStore } from '../app/deployed/client-file/testing/store.js';
-import * as builtIns from '../app/registry/built-ins.js';
-import { fileModels } from '../app/registry/models.js';
+import { startStore } from '../targets/client-file/testing/store.js';
+import * as builtIns from '../runner/registry/built-ins.js';
+import { fileModels } from '../runner/registry/models.js';
 import { faultline, run, scratchFolder } from './command.js';
 
 const RELEASED = join(import.meta.dirname, 'released');

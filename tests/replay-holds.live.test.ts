@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { freePort } from '../clusters/host/sockets.js';
 import { EXIT } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';

@@ -38,18 +38,18 @@ const MAY_NAME_CLUSTERS = [
   // This derives the facts for older plans and for plug-ins.
   'src/control/ownership.ts',
   // These read or write the options that choose a cluster.
-  'app/deployed/deployment-key.ts',
-  'app/cli/mutants.ts',
-  'app/init/suite.ts',
+  'targets/deployment-key.ts',
+  'commands/cli/mutants.ts',
+  'commands/init/suite.ts',
   'applications/openapi/server/start.ts',
-  'app/run/plan/left-out.ts',
-  'app/deployed/outline.ts',
+  'runner/run/plan/left-out.ts',
+  'targets/outline.ts',
   // These only word a report.
-  'app/run/report.ts',
-  'app/report/tested.ts',
+  'runner/run/report.ts',
+  'runner/report/tested.ts',
   // These ask whether the nodes are a private copy.
-  'app/deployed/client-file/session.ts',
-  'app/deployed/client-file/trial.ts',
+  'targets/client-file/session.ts',
+  'targets/client-file/trial.ts',
 ];
 
 const linesOf = (name: string): readonly string[] => readFileSync(join(ROOT, name), 'utf8').trimEnd().split('\n');
@@ -68,10 +68,10 @@ describe('the repository', () => {
 
   it('has every file and folder that the docs name', () => {
     const PATH =
-      /(?<=`)(src|app|applications|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
+      /(?<=`)(src|commands|applications|targets|runner|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
     const pages = FILES.filter((name) => name.endsWith('.md'));
     const paths = pages.flatMap(linesOf).flatMap((line) => line.match(PATH) ?? []);
-    expect(paths).toContain('app/run/run.ts');
+    expect(paths).toContain('runner/run/run.ts');
     expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
@@ -95,7 +95,7 @@ describe('the repository', () => {
   it('takes the deadlines of a run from its clock, so that they work in a simulation', () => {
     const culprits = FILES.filter(
       (name) =>
-        /^(src\/plugin|app\/run\/record|nemeses|workloads|systems)\/.*\.ts$/.test(name) &&
+        /^(src\/plugin|runner\/run\/record|nemeses|workloads|systems)\/.*\.ts$/.test(name) &&
         !/\.test\.ts$|\/testing\//.test(name) &&
         !LOGINS.test(name),
     ).filter((name) => /(?<![.\w])within\(|(?<![.\w])wallClock\(/.test(readFileSync(join(ROOT, name), 'utf8')));
@@ -103,7 +103,7 @@ describe('the repository', () => {
   });
 
   it('decides nothing by the name of a cluster', () => {
-    const product = /^(src|app|applications|systems|nemeses|workloads|checkers)\/.*\.ts$/;
+    const product = /^(src|commands|applications|targets|runner|systems|nemeses|workloads|checkers)\/.*\.ts$/;
     const sources = FILES.filter((name) => product.test(name) && !/\.test\.ts$|\/testing\//.test(name));
     const asking = sources.filter((name) => linesOf(name).some((line) => ASKS_FOR_CLUSTER.test(line)));
     expect(asking).toContain('src/control/ownership.ts');

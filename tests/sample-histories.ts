@@ -1,4 +1,4 @@
-import { FORMAT_NAMES, FORMATS, type EventFormat } from '../app/formats/formats.js';
+import { FORMAT_NAMES, FORMATS, type EventFormat } from '../runner/formats/formats.js';
 
 /** The formats that list events in the order in which they happened. */
 export const EVENT_FORMAT_NAMES = FORMAT_NAMES.filter(

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { FORMAT_NAMES, type HistoryFormat } from '../app/formats/formats.js';
+import { FORMAT_NAMES, type HistoryFormat } from '../runner/formats/formats.js';
 import { lines, run, scratchFolder } from './command.js';
 
 const { folder } = scratchFolder();

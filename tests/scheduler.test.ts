@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { adapter, OBJECT_STORE, tieredAdapter } from '../app/run/plan/testing/adapter.js';
-import { roundMs } from '../app/store/round-length.js';
-import { nemesesIn, REQUEST_SEQUENCES, type Round } from '../app/store/rounds.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { adapter, OBJECT_STORE, tieredAdapter } from '../runner/run/plan/testing/adapter.js';
+import { roundMs } from '../runner/store/round-length.js';
+import { nemesesIn, REQUEST_SEQUENCES, type Round } from '../runner/store/rounds.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
-import { dryRun } from '../app/run/record/testing/dry-run.js';
+import { dryRun } from '../runner/run/record/testing/dry-run.js';
 import { firstSeeds } from './finds.js';
 import { planRun } from './implied-target.js';
 

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { History } from '../src/history/history.js';
-import { PORTFOLIO } from '../app/run/plan/portfolio.js';
-import { nemesesIn } from '../app/store/rounds.js';
-import { FAULT_SEQUENCES } from '../app/run/plan/sequences.js';
-import type { RunParts } from '../app/run/record/provision.js';
-import { recordRun } from '../app/run/record/record.js';
-import { RunFolder } from '../app/store/run-folder.js';
+import { PORTFOLIO } from '../runner/run/plan/portfolio.js';
+import { nemesesIn } from '../runner/store/rounds.js';
+import { FAULT_SEQUENCES } from '../runner/run/plan/sequences.js';
+import type { RunParts } from '../runner/run/record/provision.js';
+import { recordRun } from '../runner/run/record/record.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import type { Machine, Op, System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';
 import { faultline, run, scratchFolder } from './command.js';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
-import { unzip } from '../app/server/testing/unzip.js';
+import { unzip } from '../commands/server/testing/unzip.js';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as nodeImage } from '../clusters/docker/testing/stand-ins/node.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { ordinaryNemeses } from '../app/run/plan/nemeses.js';
-import { parseFlags } from '../app/shared/load-options.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { ordinaryNemeses } from '../runner/run/plan/nemeses.js';
+import { parseFlags } from '../runner/shared/load-options.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { TEST_OPTIONS } from '../src/options/test-options.js';
 import { planRun } from './implied-target.js';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { checkIsolation } from '../checkers/library.js';
 import { EXIT, type BugInfo } from '../src/index.js';
 import { faultline, scratchFolder } from './command.js';

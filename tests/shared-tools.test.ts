@@ -15,7 +15,7 @@ const TOOLS = [
   ['thousands separators', 'src/text.ts', /toLocaleString|Intl\.NumberFormat|\\B\(\?=\(\\d\{3\}/],
   ['quoting for a POSIX shell', 'src/text.ts', /'\\\\''/],
   ['times in seconds', 'src/text.ts', /\/ (1e9|NS_PER_S)\)\.toFixed\(\w+\)\} s\b/],
-  ['round steps for an axis', 'app/report/charts/round-step.ts', /\[1, 2, 5\]/],
+  ['round steps for an axis', 'runner/report/charts/round-step.ts', /\[1, 2, 5\]/],
 ] as const;
 
 it.each(TOOLS)('the project has its %s only in %s', (_, home, pattern) => {

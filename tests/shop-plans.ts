@@ -1,7 +1,7 @@
 /** The plans of an application in a compose project, for tests. */
 import type { TestOptions } from '../src/options/test-options.js';
-import type { StoredDeployed } from '../app/store/deployed.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import type { StoredDeployed } from '../runner/store/deployed.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { planRun } from './implied-target.js';
 
 export type Instances = StoredDeployed['instances'];

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { hinted } from '../app/deployed/deployment.js';
+import { hinted } from '../targets/deployment.js';
 import { atProvider } from '../clusters/at/index.js';
 import { composeProvider } from '../clusters/docker/compose/index.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';

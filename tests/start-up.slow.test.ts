@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { AnalyzedHistory } from '../app/analysis/analyzed-history.js';
-import { suffices } from '../app/cli/quick-check.js';
-import { readHistory } from '../app/formats/read-history.js';
-import { bugCatalogues } from '../app/registry/bug-catalogues.js';
-import { systems } from '../app/registry/built-ins.js';
-import { clockChart } from '../app/report/charts/clock.js';
-import { latencyChart } from '../app/report/charts/latency.js';
-import { throughputChart } from '../app/report/charts/throughput.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { AnalyzedHistory } from '../runner/analysis/analyzed-history.js';
+import { suffices } from '../commands/cli/quick-check.js';
+import { readHistory } from '../runner/formats/read-history.js';
+import { bugCatalogues } from '../runner/registry/bug-catalogues.js';
+import { systems } from '../runner/registry/built-ins.js';
+import { clockChart } from '../runner/report/charts/clock.js';
+import { latencyChart } from '../runner/report/charts/latency.js';
+import { throughputChart } from '../runner/report/charts/throughput.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { CACHE_SPY } from './cache-spy.js';
 import { BIN, lines, scratchFolder } from './command.js';
 
@@ -52,7 +52,7 @@ describe('the start of a command', () => {
   ])('%s loads few files, and no cluster, nemesis or report', async (_, argv, expected) => {
     const { files, modules, packages } = await loadedBy(argv);
     expect(packages).toEqual(expected);
-    expect(modules.filter((path) => /\.\.\/(clusters|nemeses|workloads|app\/report)\//.test(path))).toEqual([]);
+    expect(modules.filter((path) => /\.\.\/(clusters|nemeses|workloads|runner\/report)\//.test(path))).toEqual([]);
     expect(files.length).toBeLessThanOrEqual(24);
   });
 

@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { freePort } from '../clusters/host/sockets.js';
 import { findProcess } from '../clusters/shared/programs/process-table.js';

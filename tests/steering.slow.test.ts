@@ -1,11 +1,11 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { courseOf } from '../app/run/course.js';
-import { RACES } from '../app/run/plan/sequences.js';
-import { recordRun } from '../app/run/record/record.js';
-import { fewerRounds } from '../app/search/shrink/rounds.js';
-import { isRace } from '../app/store/rounds.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import { courseOf } from '../runner/run/course.js';
+import { RACES } from '../runner/run/plan/sequences.js';
+import { recordRun } from '../runner/run/record/record.js';
+import { fewerRounds } from '../commands/search/shrink/rounds.js';
+import { isRace } from '../runner/store/rounds.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { claimNote, leaderNote } from '../src/history/notes.js';
 import { faultsOf, History, type Op, type Run, type System } from '../src/index.js';
 import type { TestOptions } from '../src/options/test-options.js';

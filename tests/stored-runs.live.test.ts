@@ -2,10 +2,10 @@ import { execa } from 'execa';
 import { readFileSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { browserRouter } from '../app/server/browser.js';
-import { RunFolder } from '../app/store/run-folder.js';
-import { readIndex, storedRuns } from '../app/store/run-index.js';
-import type { StoredResults } from '../app/store/schema.js';
+import { browserRouter } from '../commands/server/browser.js';
+import { RunFolder } from '../runner/store/run-folder.js';
+import { readIndex, storedRuns } from '../runner/store/run-index.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { realClock } from '../src/time/clock.js';
 import { faultline, scratchFolder } from './command.js';
 

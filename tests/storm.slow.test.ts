@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, it } from 'vitest';
-import { recordRun } from '../app/run/record/record.js';
+import { recordRun } from '../runner/run/record/record.js';
 import { partsOf, planRun } from './implied-target.js';
 
 const never = new AbortController().signal;

@@ -1,8 +1,8 @@
 // @module-tag own-process
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { clusters } from '../app/registry/built-ins.js';
-import { usePlugins } from '../app/registry/registered.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { usePlugins } from '../runner/registry/registered.js';
 import { planRun, runInMemory } from './implied-target.js';
 
 beforeAll(() => usePlugins([join(import.meta.dirname, 'pages/adapter.mjs')]));

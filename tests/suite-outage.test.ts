@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readIndex } from '../app/store/run-index.js';
+import { readIndex } from '../runner/store/run-index.js';
 import { freePorts } from '../systems/shared/testing/free-ports.js';
 import { run, scratchFolder } from './command.js';
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { systems } from '../app/registry/built-ins.js';
-import { courseOf } from '../app/run/course.js';
-import { summarize } from '../app/search/summary.js';
-import { RunFolder } from '../app/store/run-folder.js';
+import { systems } from '../runner/registry/built-ins.js';
+import { courseOf } from '../runner/run/course.js';
+import { summarize } from '../commands/search/summary.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import { defineSystem, EXIT, type NodeStatus, type System } from '../src/index.js';
 import { run, scratchFolder } from './command.js';
 import { planRun, runInMemory } from './implied-target.js';

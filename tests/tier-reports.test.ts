@@ -1,15 +1,15 @@
 import { inflateSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { resultOf } from '../app/batch/batch-item.js';
-import type { RunData } from '../app/report/browser/viewer/format.js';
-import { findingOf } from '../app/report/ci/finding.js';
-import { Progress } from '../app/report/console/progress.js';
-import { summaryText } from '../app/report/console/summary.js';
-import { renderHtml } from '../app/report/testing/render-html.js';
-import { isWellFormed } from '../app/report/testing/well-formed.js';
-import { NodeNames } from '../app/store/node-names.js';
-import type { RunFolder } from '../app/store/run-folder.js';
-import { runRow } from '../app/store/run-row.js';
+import { resultOf } from '../commands/batch/batch-item.js';
+import type { RunData } from '../runner/report/browser/viewer/format.js';
+import { findingOf } from '../runner/report/ci/finding.js';
+import { Progress } from '../runner/report/console/progress.js';
+import { summaryText } from '../runner/report/console/summary.js';
+import { renderHtml } from '../runner/report/testing/render-html.js';
+import { isWellFormed } from '../runner/report/testing/well-formed.js';
+import { NodeNames } from '../runner/store/node-names.js';
+import type { RunFolder } from '../runner/store/run-folder.js';
+import { runRow } from '../runner/store/run-row.js';
 import { fault, leads, note } from '../checkers/testing/tiered-runs.js';
 import { call, judgedRun, manyGroups, SHOP, shopRun, STALE_READ, type Run } from './tiered-run.js';
 

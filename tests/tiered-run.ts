@@ -1,8 +1,8 @@
 /** Small runs of systems with tiers and groups, judged as real ones are. Times are in seconds. */
 import { History } from '../src/history/history.js';
-import type { RecordedRun } from '../app/report/testing/render-html.js';
-import { syntheticRun } from '../app/report/testing/synthetic-run.js';
-import type { StoredPlan } from '../app/store/schema.js';
+import type { RecordedRun } from '../runner/report/testing/render-html.js';
+import { syntheticRun } from '../runner/report/testing/synthetic-run.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import type { Event } from '../checkers/testing/run-events.js';
 import { between, fault, historyOf, leads, note } from '../checkers/testing/tiered-runs.js';
 import type { Instance } from '../src/control/deployment.js';

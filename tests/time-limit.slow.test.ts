@@ -7,12 +7,12 @@ import { Scene } from '../checkers/isolation/explain-scene.js';
 import { checkIsolation, checkLinearizable, registerModel } from '../checkers/library.js';
 import * as explanation from '../checkers/linearizable/explanation.js';
 import { Findings } from '../checkers/queue/findings.js';
-import * as checkFile from '../app/check/file.js';
-import { Trials } from '../app/check/trials.js';
-import * as explainFile from '../app/run/explain-file.js';
-import * as figures from '../app/run/judge/figures.js';
-import * as judge from '../app/run/judge/judge.js';
-import type { StoredResults } from '../app/store/schema.js';
+import * as checkFile from '../commands/check/file.js';
+import { Trials } from '../commands/check/trials.js';
+import * as explainFile from '../runner/run/explain-file.js';
+import * as figures from '../runner/run/judge/figures.js';
+import * as judge from '../runner/run/judge/judge.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { lines, run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { readExports } from '../app/deployed/client-file/exports.js';
-import { outcomeOf } from '../app/deployed/client-file/values.js';
-import { clusters } from '../app/registry/built-ins.js';
-import { decisiveFindings } from '../app/analysis/results.js';
+import { readExports } from '../targets/client-file/exports.js';
+import { outcomeOf } from '../targets/client-file/values.js';
+import { clusters } from '../runner/registry/built-ins.js';
+import { decisiveFindings } from '../runner/analysis/results.js';
 import { planRun, runInMemory } from './implied-target.js';
 
 const { signal } = new AbortController();

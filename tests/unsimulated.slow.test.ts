@@ -1,10 +1,10 @@
 // @module-tag own-process
 import { Readable } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
-import { main } from '../app/cli/main.js';
-import type * as Registry from '../app/registry/built-ins.js';
+import { main } from '../commands/cli/main.js';
+import type * as Registry from '../runner/registry/built-ins.js';
 
-vi.mock('../app/registry/built-ins.js', async (original) => {
+vi.mock('../runner/registry/built-ins.js', async (original) => {
   const registry = await original<typeof Registry>();
   const { simulate: _, ...bare } = { ...registry.systems['paxos'], name: 'bare' };
   return { ...registry, systems: { ...registry.systems, bare } };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { StoredResults } from '../app/store/schema.js';
+import type { StoredResults } from '../runner/store/schema.js';
 import { EXIT } from '../src/index.js';
 import { run, scratchFolder } from './command.js';
 

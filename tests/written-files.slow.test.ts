@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { earlierNames } from '../app/batch/suite/combinations.js';
-import { readSuiteFile } from '../app/batch/suite/read-file.js';
-import { readConfigFile } from '../app/shared/load-options.js';
+import { earlierNames } from '../commands/batch/suite/combinations.js';
+import { readSuiteFile } from '../commands/batch/suite/read-file.js';
+import { readConfigFile } from '../runner/shared/load-options.js';
 import { inputsOf } from '../clusters/docker/compose/read/variables.js';
 import { EXIT } from '../src/errors.js';
 import { HOST_OPTIONS } from '../src/options/host-options.js';

@@ -9,7 +9,7 @@ import {
   type Verdict,
   type Workload,
 } from '../src/index.js';
-import { checkerOf } from '../app/registry/built-ins.js';
+import { checkerOf } from '../runner/registry/built-ins.js';
 import { withDefaults, WORKLOADS } from './index.js';
 import { lockWorkload } from './lock/index.js';
 import { queueWorkload } from './queue/index.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { failedAppRun, PASSED } from '../../app/report/testing/app-run.js';
-import type { TestResult, TestStep } from '../../app/store/app-tests.js';
+import { failedAppRun, PASSED } from '../../runner/report/testing/app-run.js';
+import type { TestResult, TestStep } from '../../runner/store/app-tests.js';
 import { applicationAnswer } from './answer.js';
-import type { Evidence } from '../../app/run/judge/evidence.js';
+import type { Evidence } from '../../runner/run/judge/evidence.js';
 
 function causeOfTest(test: Partial<TestResult>, faults: readonly object[]): string | undefined {
   const { plan, results } = failedAppRun();

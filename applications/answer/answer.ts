@@ -27,7 +27,7 @@ import {
   type Subject,
   type TestResult,
   type TestStep,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import type { RecordedFault } from '../../src/history/faults.js';
 import { groupBy } from '../../src/history/group-by.js';
 import { NS_PER_MS } from '../../src/time/clock.js';

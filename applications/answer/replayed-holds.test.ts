@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { TestResult } from '../../app/store/app-tests.js';
-import { failedAt, holdIn, passed } from '../../app/store/testing/stepped-tests.js';
+import type { TestResult } from '../../runner/store/app-tests.js';
+import { failedAt, holdIn, passed } from '../../runner/store/testing/stepped-tests.js';
 import { withReplayWords } from './replayed-holds.js';
 
 const USUAL = { headline: 'The usual headline.', advice: 'The usual advice.' };

@@ -8,7 +8,7 @@ import {
   type Plan,
   type StoredResults,
   type TestResult,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 
 type Answer = Headline & Pick<StoredResults, 'tests'>;
 

@@ -1,4 +1,4 @@
-import type { NamedCode } from '../../app/deployed/user-code.js';
+import type { NamedCode } from '../../targets/user-code.js';
 import type { Application } from '../load.js';
 
 /** Loads the test file of `--app`, if there is one. Other runs do not wait for the code that tests applications. */

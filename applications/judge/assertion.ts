@@ -1,6 +1,6 @@
 /** Puts a failed assertion into words. It knows those of node:assert, chai, Vitest, Jest and Playwright. */
 import { inspect, stripVTControlCharacters } from 'node:util';
-import { clip, defined } from '../../app/runner.js';
+import { clip, defined } from '../../runner/index.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { jsonOf } from '../../src/history/json.js';
 import { placeOf } from '../../src/plugin/client-errors.js';

@@ -4,9 +4,9 @@ import type { Op } from '../../src/history/op.js';
 import type { AppTest } from '../../src/plugin/app-tests.js';
 import type { CheckContext } from '../../src/plugin/checker.js';
 import { NS_PER_S } from '../../src/time/clock.js';
-import type { TestResult } from '../../app/store/app-tests.js';
+import type { TestResult } from '../../runner/store/app-tests.js';
 import { checkerOf } from './checker.js';
-import { holdIn } from '../../app/store/testing/stepped-tests.js';
+import { holdIn } from '../../runner/store/testing/stepped-tests.js';
 import { readAppFile } from '../file.js';
 import { HELD } from '../stepping/notes.js';
 

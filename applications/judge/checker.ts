@@ -8,7 +8,7 @@ import {
   MAX_SENTENCE,
   plural,
   type TestResult,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import type { History } from '../../src/history/history.js';
 import type { Key, Operation } from '../../src/history/op.js';
 import type { CheckContext, Checker, CheckResult } from '../../src/plugin/checker.js';

@@ -1,6 +1,6 @@
 /** Decides whether a round has failed. The trial, the load and the final check all ask here. */
 import { isDeepStrictEqual } from 'node:util';
-import { clip, defined, formatDuration, orList, plural } from '../../app/runner.js';
+import { clip, defined, formatDuration, orList, plural } from '../../runner/index.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Operation } from '../../src/history/op.js';
 import type { AppRule } from '../../src/plugin/app-tests.js';

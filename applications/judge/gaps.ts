@@ -1,5 +1,5 @@
 /** What a test's result says beside its failure: why it has proved too little, and what else deserves a look. */
-import { plural, showCount } from '../../app/runner.js';
+import { plural, showCount } from '../../runner/index.js';
 import type { Operation } from '../../src/history/op.js';
 import type { Failure } from './failure.js';
 import { functionsOf, hasRules, isCompared, SETUP, type Test } from '../file.js';

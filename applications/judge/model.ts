@@ -1,12 +1,12 @@
 /** Checks a round against the class in `model`, with the checker of linearizability. */
 import { inspect } from 'node:util';
-import { checkOperations } from '../../app/runner.js';
+import { checkOperations } from '../../runner/index.js';
 import { ExactNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { Operation } from '../../src/history/op.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import type { SequentialModel } from '../../src/plugin/model.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { READ, SETUP, type Test } from '../file.js';
 import { parseKeepingIntegers } from '../requests/large-integers.js';
 import { withOriginals } from './originals.js';

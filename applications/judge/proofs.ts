@@ -9,7 +9,7 @@ import {
   type TestProof,
   type TestResult,
   type Trace,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import type { Operation } from '../../src/history/op.js';
 import type { Anomaly } from '../../src/plugin/checker.js';
 import { stepsOf } from '../proof/steps.js';

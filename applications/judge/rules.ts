@@ -1,9 +1,9 @@
 /** Applies `always`, `eventually` and `sometimes` to a read. */
-import { showValue } from '../../app/runner.js';
+import { showValue } from '../../runner/index.js';
 import type { Operation } from '../../src/history/op.js';
 import type { AppCall, AppRule } from '../../src/plugin/app-tests.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { complaintOf, isFailedAssertion, type Complaint } from './assertion.js';
 import { meaningOfUndefined } from './code/asserting.js';
 import type { Test } from '../file.js';

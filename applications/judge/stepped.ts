@@ -1,5 +1,5 @@
 /** What stepping adds to the result of a test. */
-import { andList } from '../../app/runner.js';
+import { andList } from '../../runner/index.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Test } from '../file.js';
 import { endOf, statusOf } from '../round.js';

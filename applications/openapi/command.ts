@@ -15,11 +15,11 @@ import {
   showProgress,
   unwritable,
   type CliContext,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { hide } from '../../src/secrets/hide.js';
-import { asWebAddresses } from '../../app/deployed/addresses.js';
+import { asWebAddresses } from '../../targets/addresses.js';
 import { addressedIn } from '../addressed.js';
 import { projectOf } from '../draft.js';
 import { requireLoopback } from './consent.js';

@@ -1,5 +1,5 @@
 /** Reads `--header`, and writes the headers into the draft without their secrets. */
-import { andList, type CliContext } from '../../app/runner.js';
+import { andList, type CliContext } from '../../runner/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { isSecretName } from '../../src/secrets/names.js';

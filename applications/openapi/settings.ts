@@ -3,7 +3,7 @@ import { relative, resolve, sep } from 'node:path';
 import { isUsageError } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { type AppFile, readAppFile } from '../file.js';
-import { importUserFile } from '../../app/deployed/client-file/import-file.js';
+import { importUserFile } from '../../targets/client-file/import-file.js';
 import { type Header, headerEntries, quoted, variableComment } from './headers.js';
 
 /** The name under which the draft imports the user's `login`, because it may need a `login` of its own. */

@@ -1,5 +1,5 @@
 /** Describes the faults of a run with `--app` by the names of the application's services. */
-import { andList, nemesisOfFault, type FaultTable, type Plan } from '../../app/runner.js';
+import { andList, nemesisOfFault, type FaultTable, type Plan } from '../../runner/index.js';
 import { groupBy } from '../../src/history/group-by.js';
 
 const WORDS: Readonly<Record<string, string>> = {

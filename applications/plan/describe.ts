@@ -1,5 +1,5 @@
 /** What a run with `--app` says before it starts. */
-import { PRIVATE_COPY } from '../../app/deployed/deployment-target.js';
+import { PRIVATE_COPY } from '../../targets/deployment-target.js';
 import {
   andList,
   faultNames,
@@ -10,7 +10,7 @@ import {
   printable,
   type Plan,
   type Target,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import { isCompared, type AppFile } from '../file.js';
 
 /** What a run will do to an application. The warning about its data comes first. */

@@ -1,5 +1,5 @@
 /** The rounds of faults that a correct application must survive. */
-import type { Plan, FaultRound, Step, When } from '../../app/runner.js';
+import type { Plan, FaultRound, Step, When } from '../../runner/index.js';
 import type { Instance } from '../../src/control/deployment.js';
 import type { Tier } from '../../src/control/tiers.js';
 import { joinKind } from '../../src/history/node-groups.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { scratchFolder } from '../../tests/command.js';
 import { useCode } from '../../tests/implied-target.js';
-import { dryRun } from '../../app/run/record/testing/dry-run.js';
+import { dryRun } from '../../runner/run/record/testing/dry-run.js';
 import { instance, planOfShop, SHOP, type Instances } from '../../tests/shop-plans.js';
 
 const { file } = scratchFolder();

@@ -20,7 +20,7 @@ import {
   type FaultRound,
   type ScheduleSetting,
   type Step,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import { isAddressedByUser } from '../../src/control/ownership.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { scratchFolder } from '../../tests/command.js';
 import { planRun, planText, useCode } from '../../tests/implied-target.js';
-import { deploymentKey } from '../../app/deployed/deployment-key.js';
+import { deploymentKey } from '../../targets/deployment-key.js';
 import { planOfShop, SHOP } from '../../tests/shop-plans.js';
 
 const { file } = scratchFolder();

@@ -1,5 +1,5 @@
 /** Plans the stepping of a run with `--app`. */
-import { meansAll, nemesisOfFault, REQUEST } from '../../app/runner.js';
+import { meansAll, nemesisOfFault, REQUEST } from '../../runner/index.js';
 import type { SteppingPlan } from '../../src/history/holds.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import type { AppFile, Test } from '../file.js';

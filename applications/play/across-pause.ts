@@ -7,7 +7,7 @@
  * 2. Once the lease has expired, each round makes more actions at the other replicas.
  * 3. Each round is read after the replica has resumed its old calls.
  */
-import { formatDuration } from '../../app/runner.js';
+import { formatDuration } from '../../runner/index.js';
 import { clientNodes } from '../../src/control/cluster.js';
 import * as gen from '../../src/generator/index.js';
 import type { Run } from '../../src/plugin/system.js';

@@ -1,5 +1,5 @@
 /** The end of a run with tests without rules. It plays and reads what it takes to clear or to confirm each suspect. */
-import { andList, type Trace } from '../../app/runner.js';
+import { andList, type Trace } from '../../runner/index.js';
 import { groupBy } from '../../src/history/group-by.js';
 import type { Key, Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';

@@ -1,5 +1,5 @@
 /** Decides which test gets the next round. It judges each round as it ends, so it is the one part that is not pure. */
-import { plural, showCount } from '../../app/runner.js';
+import { plural, showCount } from '../../runner/index.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';
 import { paired } from '../../src/history/pairing.js';
 import type { Run } from '../../src/plugin/system.js';

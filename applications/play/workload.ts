@@ -1,5 +1,5 @@
 /** Makes a workload of the tests of a file. */
-import { APP_WORKLOAD } from '../../app/runner.js';
+import { APP_WORKLOAD } from '../../runner/index.js';
 import { streamed } from '../../src/generator/concat.js';
 import * as gen from '../../src/generator/index.js';
 import type { SteppingPlan } from '../../src/history/holds.js';

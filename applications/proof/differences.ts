@@ -1,5 +1,5 @@
 /** Shortens a value for a proof. A reader must see where it differs from the values that it is compared with. */
-import { clip, plural } from '../../app/runner.js';
+import { clip, plural } from '../../runner/index.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { jsonOf } from '../../src/history/json.js';

@@ -2,7 +2,7 @@
  * What the history keeps of a request and its response. They are first put into words, and shortened only when their
  * call has ended: a later request may show what is a secret, and a secret must be whole to be found.
  */
-import { clip, defined, plural, showValue } from '../../app/runner.js';
+import { clip, defined, plural, showValue } from '../../runner/index.js';
 import { jsonOf } from '../../src/history/json.js';
 import { isSuccess, type RecordedRequest } from '../../src/history/requests.js';
 import type { AppResponse } from '../../src/plugin/app-tests.js';

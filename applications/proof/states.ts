@@ -1,5 +1,5 @@
 /** Puts a round that fits no serial order into words, and its state beside those that the orders leave. */
-import { andList, type StateTable } from '../../app/runner.js';
+import { andList, type StateTable } from '../../runner/index.js';
 import type { Operation } from '../../src/history/op.js';
 import { isAction, racesIn, requestsOf, statusOf } from '../round.js';
 import { disturbedIn } from '../serial/comparison.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Op, Operation } from '../../src/history/op.js';
 import type { RecordedRequest } from '../../src/history/requests.js';
-import { lineOf } from '../../app/store/app-tests.js';
+import { lineOf } from '../../runner/store/app-tests.js';
 import { stepsOf } from './steps.js';
 
 type Request = Partial<RecordedRequest>;

@@ -1,5 +1,5 @@
 /** Puts the calls of a round into words. */
-import { defined, lineOf, type TestStep } from '../../app/runner.js';
+import { defined, lineOf, type TestStep } from '../../runner/index.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { jsonOf } from '../../src/history/json.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';

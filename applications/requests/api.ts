@@ -1,6 +1,6 @@
 /** The `api` that the functions of a test get. It says who sends a request where, and the exchange sends it. */
 import type { AppApi, AppResponse } from '../../src/plugin/app-tests.js';
-import { mistake, show } from '../../app/deployed/client-file/mistake.js';
+import { mistake, show } from '../../targets/client-file/mistake.js';
 import type { Exchange, Sender } from './exchange.js';
 import { Identity } from './identity.js';
 import type { Routes } from './routes.js';

@@ -4,7 +4,7 @@ import { MIMEType } from 'node:util';
 import zlib from 'node:zlib';
 import { ExactNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { parseKeepingIntegers, stringifyKeepingIntegers } from './large-integers.js';
 
 /** This also limits what a compressed response may grow to. */

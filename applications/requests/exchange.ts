@@ -1,12 +1,12 @@
 /** Sends the requests of one call, repeats them if the test says so, and keeps a record. */
-import { defined, formatDuration } from '../../app/runner.js';
+import { defined, formatDuration } from '../../runner/index.js';
 import { isUsageError, messageOf } from '../../src/errors.js';
 import { isRefusal, type RecordedRequest } from '../../src/history/requests.js';
 import type { AppOutcome, AppResponse } from '../../src/plugin/app-tests.js';
 import { neverConnected } from '../../src/plugin/client-errors.js';
 import type { Clock } from '../../src/time/clock.js';
 import { stretched, unstretched } from '../../src/time/timeout-factor.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { parsed } from './body.js';
 import { learnFromBody, learnFromHeaders, learnFromPath, learnFromVariables } from './credentials.js';
 import { isChange, type Answer } from './effect.js';

@@ -4,7 +4,7 @@ import https from 'node:https';
 import { TLSSocket } from 'node:tls';
 import type { Endpoint } from '../../src/control/cluster.js';
 import type { AppResponse } from '../../src/plugin/app-tests.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { decoded, MAX_RESPONSE_BYTES } from './body.js';
 
 const AGENT = { keepAlive: true, noDelay: true, timeout: 60_000 };

@@ -1,6 +1,6 @@
 import { defaultPath, parse, pathMatch } from 'tough-cookie';
 import type { AppResponse } from '../../src/plugin/app-tests.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 
 interface KeptCookie {
   readonly name: string;

@@ -3,7 +3,7 @@ import { isRecord } from '../../src/history/is-record.js';
 import type { RecordedRequest } from '../../src/history/requests.js';
 import type { AppOutcome, AppResponse, RequestOptions, ResponseOutcome } from '../../src/plugin/app-tests.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
-import { mistake, show } from '../../app/deployed/client-file/mistake.js';
+import { mistake, show } from '../../targets/client-file/mistake.js';
 import { errorsIn, isAboutLogin, kindOf } from './graphql.js';
 import type { Request } from './request.js';
 

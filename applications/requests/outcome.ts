@@ -1,12 +1,12 @@
 /** Runs a function of the test file, and tells from its requests whether it took effect. */
-import { defined } from '../../app/runner.js';
+import { defined } from '../../runner/index.js';
 import { isUsageError } from '../../src/errors.js';
 import { isSuccess, type RecordedRequest } from '../../src/history/requests.js';
 import { Failed, messageWithPlace } from '../../src/plugin/client-errors.js';
 import type { Outcome } from '../../src/plugin/client.js';
 import { hide, hideInData, hideInRecord } from '../../src/secrets/hide.js';
 import { heeding } from '../../src/time/within.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { learnFromBody } from './credentials.js';
 import { effectOf } from './effect.js';
 import { repeats, storedRequest, storedText } from '../proof/excerpts.js';

@@ -1,9 +1,9 @@
 /** Makes a request of the arguments that a test gives to `api`. */
 import { randomUUID } from 'node:crypto';
-import { defined } from '../../app/runner.js';
+import { defined } from '../../runner/index.js';
 import { isRecord } from '../../src/history/is-record.js';
 import type { RequestOptions } from '../../src/plugin/app-tests.js';
-import { mistake, show } from '../../app/deployed/client-file/mistake.js';
+import { mistake, show } from '../../targets/client-file/mistake.js';
 import { encoded, parsed } from './body.js';
 import { documentsIn, isQuery } from './graphql.js';
 import type { Message } from './http.js';

@@ -1,7 +1,7 @@
 /** Finds where the requests of a call go: to the client's own replica, or to the service that `api.at` names. */
-import { andList } from '../../app/runner.js';
+import { andList } from '../../runner/index.js';
 import { clientNodes, type Cluster, type Endpoint, type Node } from '../../src/control/cluster.js';
-import { mistake, show } from '../../app/deployed/client-file/mistake.js';
+import { mistake, show } from '../../targets/client-file/mistake.js';
 import type { AppFile } from '../file.js';
 
 export interface Replica {

@@ -1,6 +1,6 @@
 /** Compares all rounds of a test with its references, and says which misfits are beyond doubt. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Trace } from '../../app/runner.js';
+import type { Trace } from '../../runner/index.js';
 import type { Key, Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import type { Test } from '../file.js';

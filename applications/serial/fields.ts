@@ -1,5 +1,5 @@
 /** Finds the fields in which two masked states differ, and shows their values. */
-import { clip, plural } from '../../app/runner.js';
+import { clip, plural } from '../../runner/index.js';
 import { jsonOf } from '../../src/history/json.js';
 import { showDiffering } from '../proof/differences.js';
 import { fieldOf, isInside, isList, isObject, pathTo, VARIES } from './variation.js';

@@ -1,5 +1,5 @@
 /** What serial rounds show about each action. It decides which scenarios are worth playing. */
-import { defined } from '../../app/runner.js';
+import { defined } from '../../runner/index.js';
 import { jsonOf } from '../../src/history/json.js';
 import type { Operation } from '../../src/history/op.js';
 import { hasSucceeded, isAction, isAnswered, isWrite, requestsOf } from '../round.js';

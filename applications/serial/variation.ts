@@ -1,5 +1,5 @@
 /** Learns which parts of a state differ even if the same calls are made one at a time, and leaves them out. */
-import { andList } from '../../app/runner.js';
+import { andList } from '../../runner/index.js';
 import { isNumber } from '../../src/history/exact-number.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { jsonOf } from '../../src/history/json.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../src/control/statements.js';
-import type { Explained, Trace, Traced } from '../../app/store/stepping.js';
+import type { Explained, Trace, Traced } from '../../runner/store/stepping.js';
 import { A_READ } from '../round.js';
 import { explain } from './explain.js';
 import { CURES } from './patterns/cures.js';

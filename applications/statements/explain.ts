@@ -1,5 +1,5 @@
 /** Explains the trace of a round that has failed, by the first pattern that fits it. */
-import { defined, type Explained, type Trace, type Traced } from '../../app/runner.js';
+import { defined, type Explained, type Trace, type Traced } from '../../runner/index.js';
 import { overtakenRead, staleCache } from './patterns/cache.js';
 import { deadlock, serializationFailure, uniqueViolation } from './patterns/errors.js';
 import { betweenCommits, betweenReads } from './patterns/halves.js';

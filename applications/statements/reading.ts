@@ -1,6 +1,6 @@
 /** What the stepper needs to know about a statement. None of it contains a value. */
 import { createHash } from 'node:crypto';
-import type { Verb } from '../../app/runner.js';
+import type { Verb } from '../../runner/index.js';
 import type { Statement, StatementValue } from '../../src/control/statements.js';
 import { placed } from './clauses.js';
 import { patternOfKey } from './redis-keys.js';

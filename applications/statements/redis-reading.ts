@@ -1,5 +1,5 @@
 /** What a command of Redis does, and which of its arguments are keys. */
-import type { Verb } from '../../app/runner.js';
+import type { Verb } from '../../runner/index.js';
 import type { StatementValue } from '../../src/control/statements.js';
 
 type Arguments = readonly StatementValue[];

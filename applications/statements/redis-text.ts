@@ -1,5 +1,5 @@
 /** Writes a command of Redis as one would type it. */
-import { clipWords } from '../../app/runner.js';
+import { clipWords } from '../../runner/index.js';
 import type { StatementValue } from '../../src/control/statements.js';
 import { hide } from '../../src/secrets/hide.js';
 import { partsOfKey } from './redis-keys.js';

@@ -1,5 +1,5 @@
 /** Puts the reply to a statement into a few words. */
-import { clipWords, plural, type Verb } from '../../app/runner.js';
+import { clipWords, plural, type Verb } from '../../runner/index.js';
 import type { Reply } from '../../src/control/statements.js';
 import { hide } from '../../src/secrets/hide.js';
 import { isCompound } from './redis-keys.js';

@@ -1,5 +1,5 @@
 /** What an SQL text does, and to which tables. */
-import type { Verb } from '../../app/runner.js';
+import type { Verb } from '../../runner/index.js';
 import type { Command, Placed } from './clauses.js';
 import { isName, isValue, syntaxOf } from './tokens.js';
 

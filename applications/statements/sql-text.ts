@@ -1,5 +1,5 @@
 /** Writes SQL the way a developer would quote it: with its values, and without what a mapper adds. */
-import { clipWords } from '../../app/runner.js';
+import { clipWords } from '../../runner/index.js';
 import type { StatementValue } from '../../src/control/statements.js';
 import { hide } from '../../src/secrets/hide.js';
 import type { Placed } from './clauses.js';

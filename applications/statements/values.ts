@@ -1,5 +1,5 @@
 /** Decides which values of a round may be stored, and gives the others stand-ins. */
-import { clip } from '../../app/runner.js';
+import { clip } from '../../runner/index.js';
 import type { StatementValue } from '../../src/control/statements.js';
 import { hide, hideInData } from '../../src/secrets/hide.js';
 

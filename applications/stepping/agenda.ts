@@ -1,5 +1,5 @@
 /** Shares the time of stepping among the tests, and among the kinds of interruption. */
-import { plural } from '../../app/runner.js';
+import { plural } from '../../runner/index.js';
 import type { SteppingPlan } from '../../src/history/holds.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import type { Work } from './rota.js';

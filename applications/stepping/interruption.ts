@@ -1,5 +1,5 @@
 /** Plays a round in which a call is interrupted, and notes it in the history. */
-import { defined, type Trace } from '../../app/runner.js';
+import { defined, type Trace } from '../../runner/index.js';
 import { clientNodes } from '../../src/control/cluster.js';
 import type { Hold } from '../../src/history/holds.js';
 import type { Operation } from '../../src/history/op.js';

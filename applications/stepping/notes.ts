@@ -1,5 +1,5 @@
 /** What the history says about stepping, beside the calls of its rounds. */
-import type { Stepped, Trace } from '../../app/runner.js';
+import type { Stepped, Trace } from '../../runner/index.js';
 import { HOLD_KINDS } from '../../src/history/holds.js';
 import { isRunnerNote, phaseStart } from '../../src/history/notes.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';

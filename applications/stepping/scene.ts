@@ -1,5 +1,5 @@
 /** The statements of one or two calls. Only one call runs at a time, because the replies to the other are held. */
-import type { Traced } from '../../app/runner.js';
+import type { Traced } from '../../runner/index.js';
 import type { Reply, Statement } from '../../src/control/statements.js';
 import type { Hold } from '../../src/history/holds.js';
 import type { Reading } from '../statements/reading.js';

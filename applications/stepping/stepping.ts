@@ -1,5 +1,5 @@
 /** The stepping of a run: most of it before the load, and afterward what confirms or explains a failure. */
-import { defined } from '../../app/runner.js';
+import { defined } from '../../runner/index.js';
 import type { Hold, SteppingPlan } from '../../src/history/holds.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { SETTLE_MS, type AppFile, type Test } from '../file.js';

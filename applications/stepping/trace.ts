@@ -1,5 +1,5 @@
 /** Makes the stored trace of a scene. */
-import { defined, type Trace, type Traced } from '../../app/runner.js';
+import { defined, type Trace, type Traced } from '../../runner/index.js';
 import type { Hold } from '../../src/history/holds.js';
 import type { Operation } from '../../src/history/op.js';
 import { requestsOf } from '../round.js';

@@ -3,10 +3,10 @@ import type { Hold } from '../../src/history/holds.js';
 import { scratchFolder } from '../../tests/command.js';
 import { useCode } from '../../tests/implied-target.js';
 import { planOfShop } from '../../tests/shop-plans.js';
-import { openTarget } from '../../app/open/open-target.js';
-import type { TestResult } from '../../app/store/app-tests.js';
-import { planSchema, type StoredChecker, type StoredPlan } from '../../app/store/schema.js';
-import { failedAt, holdIn, passed, proofAt } from '../../app/store/testing/stepped-tests.js';
+import { openTarget } from '../../commands/open/open-target.js';
+import type { TestResult } from '../../runner/store/app-tests.js';
+import { planSchema, type StoredChecker, type StoredPlan } from '../../runner/store/schema.js';
+import { failedAt, holdIn, passed, proofAt } from '../../runner/store/testing/stepped-tests.js';
 import { withReplayedHolds } from './holds.js';
 
 const { file } = scratchFolder();

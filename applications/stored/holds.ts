@@ -5,7 +5,7 @@ import {
   wholeReplayCommand,
   type StoredPlan,
   type StoredResults,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import type { Hold, SteppingPlan } from '../../src/history/holds.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { functionsOf, SETUP, type AppFile } from '../file.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { deploymentKey } from '../../app/deployed/deployment-key.js';
-import type { CliContext } from '../../app/shared/context.js';
-import type { StoredPlan } from '../../app/store/schema.js';
+import { deploymentKey } from '../../targets/deployment-key.js';
+import type { CliContext } from '../../runner/shared/context.js';
+import type { StoredPlan } from '../../runner/store/schema.js';
 import { withStartCommand } from './start-command.js';
 
 function replayed(stored: string | undefined, start?: string, environment = {}): string | undefined {

@@ -1,5 +1,5 @@
 /** The command with which a replay starts the application of a run with `--start`. */
-import { defined, loadOptions, printable, type CliContext, type StoredPlan } from '../../app/runner.js';
+import { defined, loadOptions, printable, type CliContext, type StoredPlan } from '../../runner/index.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { HIDDEN } from '../../src/secrets/passwords.js';

@@ -16,7 +16,7 @@ import {
   type EarlierRun,
   type RunFolder,
   type StoredPlan,
-} from '../../app/runner.js';
+} from '../../runner/index.js';
 import type { History } from '../../src/history/history.js';
 import type { Op } from '../../src/history/op.js';
 import { usageError } from '../../src/options/option-spec.js';

@@ -9,7 +9,7 @@ import type { Instance } from '../../src/control/deployment.js';
 import { hintOf, messageOf } from '../../src/errors.js';
 import type { RecordedRequest } from '../../src/history/requests.js';
 import { realClock } from '../../src/time/clock.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { Entrances } from './entrances.js';
 import { endpointOf } from '../requests/routes.js';
 

@@ -1,12 +1,12 @@
 /** Tells whether a trial has failed because its requests went to the wrong place, and corrects that if it can. */
-import { orList } from '../../app/runner.js';
+import { orList } from '../../runner/index.js';
 import { labelOf, type Node } from '../../src/control/cluster.js';
 import { isAddressedByUser, ownershipOf } from '../../src/control/ownership.js';
 import { getsClients } from '../../src/control/tiers.js';
 import { hintOf, isUsageError } from '../../src/errors.js';
 import type { RecordedRequest } from '../../src/history/requests.js';
 import type { Run } from '../../src/plugin/system.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import type { AppFile } from '../file.js';
 import { endpointOf, moveEndpoint } from '../requests/routes.js';
 import { FORWARDED_PROTO, portOf, TlsProbe } from './tls-probe.js';

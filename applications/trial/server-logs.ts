@@ -6,8 +6,8 @@ import { hintForEmptyCopy, loggedError, type LoggedError } from '../../src/contr
 import { hintOf } from '../../src/errors.js';
 import { LOOK_BACK } from '../../src/log-tail.js';
 import type { Run } from '../../src/plugin/system.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
-import { refuseExited } from '../../app/deployed/recognize/complete.js';
+import { mistake } from '../../targets/client-file/mistake.js';
+import { refuseExited } from '../../targets/recognize/complete.js';
 
 /** A server may log an error after it has answered, and the line must still reach the run's folder. */
 const FLUSH_MS = 500;

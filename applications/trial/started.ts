@@ -4,7 +4,7 @@ import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
 import type { Client, Outcome } from '../../src/plugin/client.js';
 import { startLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/system.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import { Session } from '../client.js';
 import { isLasting, READ, SETUP, type Test } from '../file.js';
 import { keyOf } from '../round.js';

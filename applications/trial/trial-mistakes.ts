@@ -1,7 +1,7 @@
 /** The mistakes in a test that its trial can show, with their remedies. */
 import type { Operation } from '../../src/history/op.js';
 import { isRefusal, isSuccess, type RecordedRequest } from '../../src/history/requests.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
+import { mistake } from '../../targets/client-file/mistake.js';
 import type { Failure } from '../judge/failure.js';
 import { hasRules, isCompared, READ, SETUP, type Test } from '../file.js';
 import { expectsAnswer } from '../judge/model.js';

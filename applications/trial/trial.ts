@@ -1,5 +1,5 @@
 /** Plays each test with one client and no faults. What goes wrong here is no race, but a mistake or an ordinary bug. */
-import { formatDuration } from '../../app/runner.js';
+import { formatDuration } from '../../runner/index.js';
 import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
 import { isAddressedByUser, ownershipOf } from '../../src/control/ownership.js';
 import { isUsageError } from '../../src/errors.js';
@@ -9,8 +9,8 @@ import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../src/plugin/client.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { stretched } from '../../src/time/timeout-factor.js';
-import { mistake } from '../../app/deployed/client-file/mistake.js';
-import { firstStartMs } from '../../app/deployed/recognize/complete.js';
+import { mistake } from '../../targets/client-file/mistake.js';
+import { firstStartMs } from '../../targets/recognize/complete.js';
 import type { Session } from '../client.js';
 import { Entrances } from './entrances.js';
 import { NO_RESPONSE } from '../requests/exchange.js';

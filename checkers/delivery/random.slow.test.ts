@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { ndjsonLine } from '../../app/formats/formats.js';
-import { ednLine } from '../../app/formats/write-edn.js';
+import { ndjsonLine } from '../../runner/formats/formats.js';
+import { ednLine } from '../../runner/formats/write-edn.js';
 import type { CheckResult } from '../../src/index.js';
 import { run, scratchFolder } from '../../tests/command.js';
 import { longerRuns } from '../../tests/long-runs.js';

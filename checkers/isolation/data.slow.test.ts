@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openHistory } from '../../app/formats/import/open-history.js';
+import { openHistory } from '../../runner/formats/import/open-history.js';
 import { History, tableOf, type Op } from '../../src/index.js';
 import { transactionsOf } from '../../src/internal.js';
 import { budgetOf } from '../shared/budget.js';

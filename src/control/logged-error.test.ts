@@ -22,11 +22,11 @@ const RAILS = `[a1] Started POST "/votes" for 172.18.0.1
 [a1] NoMethodError (undefined method 'count' for nil):
 [a1] app/controllers/votes_controller.rb:4:in 'create'`;
 
-const NODE = `/app/server.js:3
+const NODE = `/commands/server.js:3
   throw new TypeError('port is missing');
   ^
 \u001B[31mTypeError: port is missing\u001B[0m
-    at Object.<anonymous> (/app/server.js:3:9)
+    at Object.<anonymous> (/commands/server.js:3:9)
 
 Node.js v22.1.0
 npm error Lifecycle script \`start\` failed with error:`;

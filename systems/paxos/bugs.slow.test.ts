@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { calmPlan } from '../../app/search/testing/calm-plan.js';
+import { calmPlan } from '../../commands/search/testing/calm-plan.js';
 import { runInMemory } from '../../tests/implied-target.js';
 import { clockFor, PAXOS_BUGS, PAXOS_CONTROLS } from './bugs.js';
 import type { Request } from './core/index.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { calmPlan } from '../../app/search/testing/calm-plan.js';
+import { calmPlan } from '../../commands/search/testing/calm-plan.js';
 import { runInMemory } from '../../tests/implied-target.js';
 
 const planOf = (seed: number): ReturnType<typeof calmPlan> =>

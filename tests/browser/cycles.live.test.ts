@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { AnalyzedHistory } from '../../app/analysis/analyzed-history.js';
-import { decisiveFindings } from '../../app/analysis/results.js';
-import { walkHtml } from '../../app/report/explain/render.js';
-import { renderHtml } from '../../app/report/testing/render-html.js';
-import { longCycle, lostUpdate } from '../../app/report/testing/cycles.js';
+import { AnalyzedHistory } from '../../runner/analysis/analyzed-history.js';
+import { decisiveFindings } from '../../runner/analysis/results.js';
+import { walkHtml } from '../../runner/report/explain/render.js';
+import { renderHtml } from '../../runner/report/testing/render-html.js';
+import { longCycle, lostUpdate } from '../../runner/report/testing/cycles.js';
 import { axeSerious, chromiumPath, launch, skipReason, watchErrors } from './browser.js';
 import { layoutProblems, outsideFirstView, PHONE } from './layout.js';
 

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { decisiveFindings } from '../../app/analysis/results.js';
-import type { Explained } from '../../app/report/explain/explained.js';
-import { explainHtml } from '../../app/report/explain/render.js';
-import { explain, HOSTILE, inSequence, STALE_READ } from '../../app/report/explain/testing/examples.js';
-import type { StoredResults } from '../../app/store/schema.js';
+import { decisiveFindings } from '../../runner/analysis/results.js';
+import type { Explained } from '../../runner/report/explain/explained.js';
+import { explainHtml } from '../../runner/report/explain/render.js';
+import { explain, HOSTILE, inSequence, STALE_READ } from '../../runner/report/explain/testing/examples.js';
+import type { StoredResults } from '../../runner/store/schema.js';
 import { axeSerious, chromiumPath, launch, skipReason, watchErrors } from './browser.js';
 import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderHtml, type RecordedRun } from '../../app/report/testing/render-html.js';
-import { runWithProof, staleRead, stuckRun, type Call } from '../../app/report/testing/proofs.js';
-import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
+import { renderHtml, type RecordedRun } from '../../runner/report/testing/render-html.js';
+import { runWithProof, staleRead, stuckRun, type Call } from '../../runner/report/testing/proofs.js';
+import { syntheticRun } from '../../runner/report/testing/synthetic-run.js';
 import { axeSerious, chromiumPath, launch, skipReason } from './browser.js';
 import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
 

@@ -1,10 +1,10 @@
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { longRun } from '../../app/report/testing/long-run.js';
-import { writePages } from '../../app/run/report-pages.js';
-import { TestResults } from '../../app/server/testing/results-folder.js';
-import { RunFolder } from '../../app/store/run-folder.js';
+import { longRun } from '../../runner/report/testing/long-run.js';
+import { writePages } from '../../runner/run/report-pages.js';
+import { TestResults } from '../../commands/server/testing/results-folder.js';
+import { RunFolder } from '../../runner/store/run-folder.js';
 import { History } from '../../src/history/history.js';
 import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 import { canvasText, recordCanvasText } from './canvas-text.js';

@@ -5,10 +5,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import type { Browser, Page, ViewportSize } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { staleRead } from '../../app/report/messages/testing/stale-read.js';
+import { staleRead } from '../../runner/report/messages/testing/stale-read.js';
 import { axeSerious, chromiumPath, launch, skipReason, watchErrors } from './browser.js';
 import { DESKTOP, layoutProblems, outsideFirstView, PHONE, unreachableByTab } from './layout.js';
-import { messagesPage } from '../../app/report/messages/testing/recorded.js';
+import { messagesPage } from '../../runner/report/messages/testing/recorded.js';
 
 const FAULTLINE = fileURLToPath(new URL('../../bin/faultline.js', import.meta.url));
 const TIMEOUT_MS = 90_000;

@@ -6,8 +6,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderHtml } from '../../app/report/testing/render-html.js';
-import { syntheticRun } from '../../app/report/testing/synthetic-run.js';
+import { renderHtml } from '../../runner/report/testing/render-html.js';
+import { syntheticRun } from '../../runner/report/testing/synthetic-run.js';
 import { axeSerious, chromiumPath, launch, screenshot, skipReason, watchErrors } from './browser.js';
 
 const HOSTILE = `</script><img src=x onerror="document.title='taken over'">`;

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, vi } from 'vitest';
-import { QueueServer, SECRET, type ServerKind } from '../../app/batch/testing/queue-server.js';
-import type { ReportedBatch } from '../../app/report/batch.js';
+import { QueueServer, SECRET, type ServerKind } from '../../commands/batch/testing/queue-server.js';
+import type { ReportedBatch } from '../../runner/report/batch.js';
 import { BIN } from '../command.js';
 import { ROOT } from '../source-files.js';
 

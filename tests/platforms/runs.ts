@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import type { StoredResults } from '../../app/store/schema.js';
+import type { StoredResults } from '../../runner/store/schema.js';
 import { BIN } from '../command.js';
 import { ROOT } from '../source-files.js';
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { onTestFinished, vi } from 'vitest';
-import { clusters, databases, systems } from '../../app/registry/built-ins.js';
+import { clusters, databases, systems } from '../../runner/registry/built-ins.js';
 import { FaultlineError } from '../../src/errors.js';
 import type { Cluster, ClusterProvider, Endpoint, ProvisionRequest, System } from '../../src/index.js';
 import { ADAPTERS } from './adapters.js';

@@ -2,8 +2,8 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defined } from '../../app/shared/defined.js';
-import type { StoredPlan } from '../../app/store/schema.js';
+import { defined } from '../../runner/shared/defined.js';
+import type { StoredPlan } from '../../runner/store/schema.js';
 import { run } from '../command.js';
 import { runInMemory } from '../implied-target.js';
 import { digest, fieldLines, shortText } from './summary.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkerOf } from '../../app/registry/built-ins.js';
+import { checkerOf } from '../../runner/registry/built-ins.js';
 import { CONTEXT } from '../../checkers/testing/script.js';
 import { gen, History, type Op, type Run } from '../../src/index.js';
 import { BANK } from '../../src/internal.js';

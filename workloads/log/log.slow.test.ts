@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkerOf } from '../../app/registry/built-ins.js';
+import { checkerOf } from '../../runner/registry/built-ins.js';
 import { judge } from '../../checkers/combine.js';
 import { promisesOf } from '../../checkers/model-table.js';
 import { exactNumber } from '../../src/history/exact-number.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkerOf } from '../../app/registry/built-ins.js';
+import { checkerOf } from '../../runner/registry/built-ins.js';
 import { gen, History, type CheckResult, type Key, type Op, type Run } from '../../src/index.js';
 import { isQueryStep, RANGE_STATEMENTS, rangeStepsOf } from '../../src/internal.js';
 import { isOpening } from './group.js';

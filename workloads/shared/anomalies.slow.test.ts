@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkerOf } from '../../app/registry/built-ins.js';
+import { checkerOf } from '../../runner/registry/built-ins.js';
 import { Engine, type Running } from '../../checkers/isolation/testing/engine.js';
 import type { Step } from '../../checkers/isolation/testing/steps.js';
 import {

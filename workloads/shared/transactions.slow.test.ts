@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkerOf } from '../../app/registry/built-ins.js';
+import { checkerOf } from '../../runner/registry/built-ins.js';
 import { cut, nemesis } from '../../checkers/testing/run-events.js';
 import { CONTEXT, history } from '../../checkers/testing/script.js';
 import { changesData, gen, History, type CheckResult, type Op, type Run, type Workload } from '../../src/index.js';

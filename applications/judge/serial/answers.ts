@@ -1,6 +1,6 @@
 /** Looks for an answer that no serial order gives. It is mostly harmless while the state is right, so it only warns. */
 import { isDeepStrictEqual } from 'node:util';
-import { andList, plural } from '../../../app/runner.js';
+import { andList, plural } from '../../../runner/index.js';
 import type { Operation } from '../../../src/history/op.js';
 import { READ } from '../../file.js';
 import { hasSucceeded, racesIn, requestsOf } from '../../round.js';

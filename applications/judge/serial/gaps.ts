@@ -1,5 +1,5 @@
 /** Why a test without rules has proved too little, and what else deserves a look. */
-import { andList, plural } from '../../../app/runner.js';
+import { andList, plural } from '../../../runner/index.js';
 import type { Operation } from '../../../src/history/op.js';
 import { SETUP } from '../../file.js';
 import { subjectOf, wordsOfMisfit } from '../../proof/states.js';

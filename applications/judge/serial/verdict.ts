@@ -1,5 +1,5 @@
 /** What the comparison with serial orders says about a test without rules. */
-import { defined, plural, showCount, type TestResult } from '../../../app/runner.js';
+import { defined, plural, showCount, type TestResult } from '../../../runner/index.js';
 import type { Test } from '../../file.js';
 import type { Rounds } from '../../rounds.js';
 import { Comparison } from '../../serial/comparison.js';

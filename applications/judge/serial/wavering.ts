@@ -1,5 +1,5 @@
 /** Warns of a field that is left out although it looks like neither an id nor a clock. A bug may make it vary. */
-import { andList } from '../../../app/runner.js';
+import { andList } from '../../../runner/index.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { outlineOf } from '../../serial/fields.js';
 import { repeatsIn, stateOf, type Reference, type References } from '../../serial/references.js';

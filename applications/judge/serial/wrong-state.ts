@@ -1,5 +1,5 @@
 /** Makes a failure of a finding, and says what to do about it. */
-import { defined, formatDuration, type StateTable, type Trace } from '../../../app/runner.js';
+import { defined, formatDuration, type StateTable, type Trace } from '../../../runner/index.js';
 import type { Operation } from '../../../src/history/op.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { READ } from '../../file.js';

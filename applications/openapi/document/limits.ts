@@ -1,5 +1,5 @@
 /** The limits of a document, which docs/use/application-openapi.md lists. Below them, reading takes linear time. */
-import { showCount } from '../../../app/runner.js';
+import { showCount } from '../../../runner/index.js';
 import { MEBIBYTE } from '../../../src/text-file.js';
 import { BadDocument } from './raw.js';
 

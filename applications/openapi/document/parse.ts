@@ -1,5 +1,5 @@
 /** Turns the text of a document into data, and says what else it is if it does not describe an API. */
-import { parseJsonFile } from '../../../app/runner.js';
+import { parseJsonFile } from '../../../runner/index.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { hintOf, messageOf } from '../../../src/errors.js';
 import { MAX_DEPTH, MAX_VALUES, tooDeep, tooMany } from './limits.js';

@@ -3,7 +3,7 @@
  * refuses ordinary documents, but does not cover merge keys.
  */
 import { type Alias, Composer, type CST, isAlias, isMap, isScalar, isSeq, Lexer, Parser, type YAMLMap } from 'yaml';
-import { lineAt } from '../../../app/runner.js';
+import { lineAt } from '../../../runner/index.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { MEBIBYTE } from '../../../src/text-file.js';
 import { MAX_DEPTH, MAX_VALUES, MAX_YAML_BYTES, tooDeep, tooMany } from './limits.js';

@@ -1,5 +1,5 @@
 /** Counts the writing operations that the tests send, and says why the others are left out. */
-import { capitalized, clip, orList, plural, printable, showCount, wrap } from '../../../app/runner.js';
+import { capitalized, clip, orList, plural, printable, showCount, wrap } from '../../../runner/index.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import type { Operation } from '../document/types.js';
 import type { Drafting } from './drafting.js';

@@ -1,5 +1,5 @@
 /** Drafts a test file from an OpenAPI document. Every guess is tried on the server, and kept only if it works. */
-import { formatDuration, plural, printable } from '../../../app/runner.js';
+import { formatDuration, plural, printable } from '../../../runner/index.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { type Clock, realClock } from '../../../src/time/clock.js';

@@ -1,5 +1,5 @@
 /** Boils a refusal down to one short line that holds no secret. */
-import { clip, printable } from '../../../app/runner.js';
+import { clip, printable } from '../../../runner/index.js';
 import { isSecretLeaf } from '../../../src/secrets/fields.js';
 import { leavesOf } from '../../../src/secrets/map-data.js';
 

@@ -1,5 +1,5 @@
 /** Waits until a server answers. A fresh copy may take a minute, and may turn out to speak TLS. */
-import { defined } from '../../../app/runner.js';
+import { defined } from '../../../runner/index.js';
 import { labelOf } from '../../../src/control/cluster.js';
 import { isAddressedByUser, ownershipOf } from '../../../src/control/ownership.js';
 import { isUsageError } from '../../../src/errors.js';

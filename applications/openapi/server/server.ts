@@ -1,5 +1,5 @@
 /** The application at which a draft tries its guesses. Requests are made like those of a test. */
-import { defined } from '../../../app/runner.js';
+import { defined } from '../../../runner/index.js';
 import type { Cluster, Endpoint, Node } from '../../../src/control/cluster.js';
 import { isAddressedByUser, ownershipOf } from '../../../src/control/ownership.js';
 import { usageError } from '../../../src/options/option-spec.js';

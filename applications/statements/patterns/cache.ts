@@ -1,5 +1,5 @@
 /** A cache that is filled with what the database no longer has. */
-import type { Traced } from '../../../app/runner.js';
+import type { Traced } from '../../../runner/index.js';
 import { READ } from '../../file.js';
 import { CURES } from './cures.js';
 import { mayMeet } from './rows.js';

@@ -1,5 +1,5 @@
 /** Races that the database has noticed, and answered with an error. */
-import type { Traced } from '../../../app/runner.js';
+import type { Traced } from '../../../runner/index.js';
 import { CURES } from './cures.js';
 import { callOf, nameOf, otherCallOf, sharedTable, type Account, type Timeline } from './timeline.js';
 

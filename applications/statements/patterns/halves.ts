@@ -1,5 +1,5 @@
 /** A call whose statements belong together, and another call that ran between them. */
-import type { Traced } from '../../../app/runner.js';
+import type { Traced } from '../../../runner/index.js';
 import { CURES } from './cures.js';
 import { mayMeet } from './rows.js';
 import { isRedis, nameOf, pairsOf, tableOf, type Account, type Timeline } from './timeline.js';

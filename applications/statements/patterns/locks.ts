@@ -1,5 +1,5 @@
 /** Races that a lock was meant to prevent. */
-import { formatDuration, type Traced } from '../../../app/runner.js';
+import { formatDuration, type Traced } from '../../../runner/index.js';
 import { CURES } from './cures.js';
 import { staleRead } from './stale-read.js';
 import {

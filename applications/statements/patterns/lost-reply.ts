@@ -1,5 +1,5 @@
 /** What a call did after the reply to one of its statements was lost. */
-import type { Traced } from '../../../app/runner.js';
+import type { Traced } from '../../../runner/index.js';
 import { fillsCache } from './cache.js';
 import { CURES } from './cures.js';
 import { cureOfHalves } from './halves.js';

@@ -2,7 +2,7 @@
  * A failed round shows that its interleaving did harm, but not on which table. A race is known to be the cause only if
  * the overtaken call was ahead of the other on no further table, and has thus otherwise acted as if it came second.
  */
-import { andList, type Traced } from '../../../app/runner.js';
+import { andList, type Traced } from '../../../runner/index.js';
 import { areApart, mayMeet } from './rows.js';
 import { changesOfData, hasMissed, isRead } from './stale-read.js';
 import { pairsOf, tableOf, type Account, type Timeline } from './timeline.js';

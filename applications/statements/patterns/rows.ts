@@ -1,5 +1,5 @@
 /** Tells from their texts which rows the statements on one table are about. */
-import type { Traced } from '../../../app/runner.js';
+import type { Traced } from '../../../runner/index.js';
 import { sharedTable } from './timeline.js';
 
 /** The values that every row of a statement has, by their columns. */

@@ -1,5 +1,5 @@
 /** A call reads, misses a write of the other call, and then writes. */
-import type { Traced } from '../../../app/runner.js';
+import type { Traced } from '../../../runner/index.js';
 import { CURES } from './cures.js';
 import { areApart, mayMeet, movesInto } from './rows.js';
 import {

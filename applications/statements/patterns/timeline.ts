@@ -1,5 +1,5 @@
 /** What the patterns ask about the statements of a trace. */
-import type { Trace, Traced } from '../../../app/runner.js';
+import type { Trace, Traced } from '../../../runner/index.js';
 
 /** What a pattern has found. */
 export interface Account {

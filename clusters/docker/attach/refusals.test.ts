@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { databaseHints } from '../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../runner/registry/built-ins.js';
 import { engineAddress } from '../engine/address.js';
 import type { Engine } from '../engine/connect.js';
 import { controllerName } from '../labels.js';

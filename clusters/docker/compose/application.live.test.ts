@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { databaseHints } from '../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../runner/registry/built-ins.js';
 import { Random, realClock, type Deployment, type Node } from '../../../src/index.js';
 import { connectEngine } from '../engine/connect.js';
 import { ensureImage } from '../image/ensure.js';

@@ -8,7 +8,7 @@
  * 4. start/ starts the copy, waits for its setup, and turns its containers into nodes. names/ filters their DNS,
  *    and original/ keeps their clients from the user's own project.
  *
- * `layout` starts nothing: app/deployed/resolve.ts plans a run from it. `provision` goes through all four steps.
+ * `layout` starts nothing: targets/resolve.ts plans a run from it. `provision` goes through all four steps.
  */
 import { defineCluster, type ClusterProvider, type HostReport } from '../../../src/index.js';
 import { OWN_NODES } from '../../../src/internal.js';

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sparedFaults, sparedKinds } from '../../../app/deployed/spared.js';
-import { nemeses } from '../../../app/registry/built-ins.js';
-import { clusterNeeds } from '../../../app/run/record/provision.js';
+import { sparedFaults, sparedKinds } from '../../../targets/spared.js';
+import { nemeses } from '../../../runner/registry/built-ins.js';
+import { clusterNeeds } from '../../../runner/run/record/provision.js';
 import { Random, realClock, type Node } from '../../../src/index.js';
 import { connectEngine } from '../engine/connect.js';
 import { ensureImage } from '../image/ensure.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { databaseHints } from '../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../runner/registry/built-ins.js';
 import {
   Random,
   realClock,

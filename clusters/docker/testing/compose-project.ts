@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { databaseHints } from '../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../runner/registry/built-ins.js';
 import type { Deployment } from '../../../src/index.js';
 import { layoutOf } from '../compose/choose/layout.js';
 import type { ComposeFile, ImageFacts, Project } from '../compose/read/project.js';

@@ -1,4 +1,4 @@
-import { databaseHints } from '../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../runner/registry/built-ins.js';
 import { execa } from 'execa';
 import { Random, realClock, type Capability, type Cluster } from '../../../src/index.js';
 import { attachProvider } from '../attach/index.js';

@@ -1,5 +1,5 @@
 /** Lays out code within 120 columns, and keeps untrusted text from becoming code. */
-import { printable, wrap } from '../../../../app/runner.js';
+import { printable, wrap } from '../../../../runner/index.js';
 
 export const WIDTH = 120;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;

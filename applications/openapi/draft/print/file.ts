@@ -1,5 +1,5 @@
 /** Puts the test file together. */
-import { printable } from '../../../../app/runner.js';
+import { printable } from '../../../../runner/index.js';
 import { everythingIn, type Request, type Test, valuesOf } from '../plan/plan.js';
 import { comment } from './code.js';
 import { helpersCode, loginCode, testsCode } from './tests.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { databaseHints } from '../../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import { withHints } from '../../../shared/choose/candidate.js';
 import { factsOf } from '../../compose/choose/facts.js';
 import { projectOf } from '../../testing/compose-project.js';

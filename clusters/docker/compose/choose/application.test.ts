@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { databaseHints } from '../../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import type { Deployment, FaultlineError } from '../../../../src/index.js';
 import { projectOf } from '../../testing/compose-project.js';
 import { limitsOf } from '../copy/draft.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { databaseHints } from '../../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import type { Deployment } from '../../../../src/index.js';
 import type { Kind } from '../../../shared/choose/kinds.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';

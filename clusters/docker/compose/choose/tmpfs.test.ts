@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { databaseHints } from '../../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import { withHints } from '../../../shared/choose/candidate.js';
 import { tmpfsUseOf, type TmpfsUse } from '../../../shared/choose/tmpfs.js';
 import { hintedLayout, projectOf } from '../../testing/compose-project.js';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { databaseHints } from '../../../../app/registry/built-ins.js';
+import { databaseHints } from '../../../../runner/registry/built-ins.js';
 import { copyOf } from '../copy/copy.js';
 import { findCompose, resolveProject } from './resolve.js';
 import { layoutOf } from '../choose/layout.js';

@@ -1,0 +1,64 @@
+import { FaultlineError } from '../../../src/errors.js';
+import { clusters } from '../../../runner/registry/built-ins.js';
+import { controllerCommand, runInController } from '../../../runner/run/controller/outside.js';
+import type { FinishedRun } from '../../../runner/run/report.js';
+import type { StoreOptions } from '../../../runner/run/run.js';
+import type { CliContext } from '../../../runner/shared/context.js';
+import { noteLackOfDisk } from '../../../runner/shared/failure.js';
+import { currentInvocation } from '../../../runner/shared/invocation.js';
+import { RunFolder } from '../../../runner/store/run-folder.js';
+import type { StoredPlan } from '../../../runner/store/schema.js';
+import { storedRunTask, type RunInput, type RunMessage } from './run-task.js';
+
+/** How many characters are kept of what a run's plug-ins and client file print. */
+const MAX_OUTPUT = 1_000_000;
+
+/**
+ * Like `runAndStore`, in a process of its own. In one process, runs would share the state of adapters and the lookup of
+ * the nodes' names, and the check of one would hold up the clients of the others. If this one ends, so does the run.
+ */
+export async function runInProcess(plan: StoredPlan, options: StoreOptions, context: CliContext): Promise<FinishedRun> {
+  const { onFolder, onRow, keepIf: _, ...store } = options;
+  const { environment, terminal, columns } = context;
+  const layout = { environment, terminal, columns };
+  const input: RunInput = { plan, store, layout, invocation: currentInvocation() };
+  let dir: string | undefined;
+  const receive = (message: RunMessage): void => {
+    if ('text' in message) context.err(message.text);
+    else if ('progress' in message) context.progress?.(message.progress);
+    else if ('row' in message) onRow?.(message.row);
+    else {
+      dir = message.dir;
+      onFolder?.(dir);
+    }
+  };
+  const launch = { argv: controllerCommand(), env: {}, onOutput: limitedOutput(context) };
+  try {
+    const result = await runInController(launch, storedRunTask, input, receive, context.signal);
+    if (result.lacksDisk) noteLackOfDisk(context);
+    return { folder: RunFolder.open(result.dir), plan: result.plan, results: result.results };
+  } catch (error) {
+    const wasKilled = error instanceof FaultlineError && error.code === 'controller-lost';
+    if (wasKilled && dir !== undefined) await removeLeftovers(plan, dir, context);
+    throw error;
+  }
+}
+
+function limitedOutput({ err }: CliContext): (line: string) => void {
+  let length = 0;
+  return (line) => {
+    if (length > MAX_OUTPUT) return;
+    length += line.length + 1;
+    err(length > MAX_OUTPUT ? 'faultline: this run printed too much; the rest is left out\n' : `${line}\n`);
+  };
+}
+
+/** The nodes of a killed process would take the processors from the runs that follow. */
+async function removeLeftovers({ cluster }: StoredPlan, dir: string, { err }: CliContext): Promise<void> {
+  const onFailure = (): void => err('faultline: not everything could be removed; run faultline clean\n');
+  try {
+    await clusters[cluster]?.clean({ dryRun: false, runId: RunFolder.open(dir).run().id, onFailure });
+  } catch {
+    onFailure();
+  }
+}

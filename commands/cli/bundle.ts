@@ -1,0 +1,53 @@
+import { existsSync, realpathSync } from 'node:fs';
+import type { Command } from 'commander';
+import { EXIT } from '../../src/errors.js';
+import { flag, option, text, usageError } from '../../src/options/option-spec.js';
+import { writeBundle } from '../bundle/bundle.js';
+import { notice, type CliContext } from '../../runner/shared/context.js';
+import { setInvocation } from '../../runner/shared/invocation.js';
+import { parseFlags } from '../../runner/shared/load-options.js';
+import { printable, shellWord } from '../../runner/shared/text.js';
+import { FILES, RunFolder } from '../../runner/store/run-folder.js';
+import { commandWith } from './options.js';
+
+const OPTIONS = {
+  out: option({
+    flag: '--out <file>',
+    help: 'the zip archive to write; it must not exist',
+    defaultText: 'NAME-SEED.zip',
+    parse: text,
+  }),
+  asIs: option({
+    flag: '--as-is',
+    help: 'pack the files even if they have changed since the run, and say so in the text',
+    parse: flag,
+  }),
+} as const;
+
+/** `faultline bundle`: packs a bug report, and prints its text. */
+export function bundleCommand(context: CliContext, done: (code: number) => void): Command {
+  return commandWith('bundle', OPTIONS)
+    .argument('<run>', 'the folder of a stored run, such as results/latest')
+    .action(async (path: string, flags: Record<string, unknown>) => {
+      const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
+      const { suite, seed } = folder.fullPlan();
+      const { out = `${suite.replace(/[^\w.-]/g, '-')}-${seed}.zip`, asIs = false } = parseFlags(OPTIONS, flags);
+      if (!out.endsWith('.zip')) throw usageError(`--out ${out}: a bundle is a zip archive`, 'End its name in .zip.');
+      if (existsSync(out)) throw usageError(`${out} already exists`, 'Choose another name with --out.');
+      if (!folder.has(FILES.results))
+        throw usageError('this run has no verdict', `Judge it first: faultline check ${shellWord(path)}`);
+      // The pages are for another machine.
+      setInvocation('faultline');
+      const { text: issue, caveats, files } = await writeBundle(folder, out, asIs, context.signal);
+      context.out(issue);
+      const lines = [
+        '',
+        ...caveats.map((caveat) => `warning: ${caveat}`),
+        `Wrote ${out}. Its README.md is the text for an issue.`,
+        ...(files.length === 0 ? [] : ['Read these before you publish it. A secret without a label may remain:']),
+        ...files.map((name) => `  ${name}`),
+      ];
+      notice(context, lines.map(printable).join('\n'));
+      done(EXIT.valid);
+    });
+}

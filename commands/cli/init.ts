@@ -1,0 +1,92 @@
+import { mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Command } from 'commander';
+import {
+  applicationDraft,
+  loadOpenApiDraft,
+  OPENAPI_OPTIONS,
+  refuseOpenApiFlags,
+} from '../../applications/entries/init.js';
+import { longFlag, optionKey, usageError } from '../../src/options/option-spec.js';
+import { EXIT } from '../../src/errors.js';
+import { alreadyExists, unwritable } from '../../runner/shared/new-file.js';
+import { lookUp } from '../../runner/shared/suggest.js';
+import { messageWidth, notice, type CliContext } from '../../runner/shared/context.js';
+import { orList } from '../../runner/shared/text.js';
+import { createFile } from '../../runner/store/replace-file.js';
+import { commandWith } from './options.js';
+import { adapterProject } from '../init/adapter.js';
+import { composeClient } from '../init/compose.js';
+import { nightlyJob, SERVICES } from '../init/job.js';
+import { ignoreResults, projectWarnings } from '../init/project.js';
+import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
+
+const FROM_DOCUMENT = 'app --openapi';
+
+/** The options that apply to something other than a suite. */
+const OWN_FLAGS = new Map([
+  ['app', ['compose', 'at']],
+  [FROM_DOCUMENT, ['compose', 'at', 'service', ...Object.keys(OPENAPI_OPTIONS)]],
+  ['compose', ['plugin']],
+]);
+
+/** `faultline init`: writes a test file, a client file, an adapter, a suite or a nightly job. Never replaces a file. */
+export function initCommand(context: CliContext, done: (code: number) => void): Command {
+  return commandWith('init', INIT_OPTIONS)
+    .argument(
+      '[what]',
+      'app (a test file for your application), suite (faultline.suite.yaml), ' +
+        `${Object.keys(SERVICES).join(' or ')} (a nightly job), compose (a client file), ` +
+        'or adapter (a project that tests your own database)',
+      'suite',
+    )
+    .argument(
+      '[name]',
+      'compose file or its folder (for init app); compose file or database (for init compose); ' +
+        'name of your database (for init adapter)',
+    )
+    .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
+      const isFromDocument = what === 'app' && flags['openapi'] !== undefined;
+      if (!isFromDocument) refuseOpenApiFlags(flags);
+      if (what !== 'suite') refuseSuiteFlags(isFromDocument ? FROM_DOCUMENT : what, Object.keys(flags));
+      const draftApplication = isFromDocument ? await loadOpenApiDraft() : applicationDraft;
+      if (what === 'app' || what === 'adapter' || what === 'compose') {
+        const { files, next } = await {
+          app: () => draftApplication(name, flags, context),
+          adapter: async () => adapterProject(name, messageWidth(context)),
+          compose: () => composeClient(name, flags, context),
+        }[what]();
+        for (const [path, text] of Object.entries(files)) writeNew(path, text);
+        notice(context, [`Wrote ${Object.keys(files).join(', ')}.`, ...ignoreResults(), next].join('\n'));
+        return done(EXIT.valid);
+      }
+      const write = lookUp('file to write', what, {
+        suite: () => starterSuite(flags, context),
+        github: () => nightlyJob('github'),
+        gitlab: () => nightlyJob('gitlab'),
+      });
+      if (name !== undefined)
+        throw usageError(`init ${what} takes no name`, 'To choose the system, run: faultline init --system NAME');
+      const { to, text, about, next } = await write();
+      writeNew(to, text);
+      notice(context, [`Wrote ${to}. ${about}`, ...ignoreResults(), next, ...projectWarnings()].join('\n'));
+      done(EXIT.valid);
+    });
+}
+
+function refuseSuiteFlags(what: string, flags: readonly string[]): void {
+  const allowed = OWN_FLAGS.get(what) ?? [];
+  if (flags.every((flag) => allowed.includes(flag))) return;
+  const names = Object.values(INIT_OPTIONS).filter((spec) => allowed.includes(optionKey(spec)));
+  const except = names.length === 0 ? '' : ` except ${orList(names.map(longFlag))}`;
+  throw usageError(`init ${what} takes no options${except}`, 'They describe the suite: pass them to faultline init.');
+}
+
+function writeNew(path: string, text: string): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    createFile(path, text);
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).code === 'EEXIST' ? alreadyExists(path) : unwritable(path, error);
+  }
+}

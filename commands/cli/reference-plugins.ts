@@ -1,0 +1,224 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Cluster, Node } from '../../src/control/cluster.js';
+import type { DatabaseHints } from '../../src/control/deployment.js';
+import { TEST_OPTIONS } from '../../src/options/test-options.js';
+import type { ClientParts } from '../../src/plugin/define-client.js';
+import type { SystemDraft } from '../../src/plugin/define-system.js';
+import { leaderLimitMs, recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
+import type { Run } from '../../src/plugin/system.js';
+import { ADMIN_CALL_MS } from '../../runner/registry/built-ins.js';
+import { HEAL_MS } from '../../runner/run/record/heal-phase.js';
+import { CALL_MS } from '../../runner/run/record/recording.js';
+import { DEFAULT_LIMITS } from '../../runner/registry/models.js';
+import { packageFolder } from '../../runner/shared/package-folder.js';
+import { formatDuration } from '../../runner/shared/text.js';
+
+/** The fields of `defineSystem` that few adapters need. Their doc comments describe them. */
+export const RARE_FIELDS = [
+  'advice',
+  'bugs',
+  'bugsMayCrash',
+  'compact',
+  'compactKeepsLog',
+  'compactsAfter',
+  'controls',
+  'countsOnRestarts',
+  'detectsDataLoss',
+  'hasUnlinkedNodes',
+  'mayHaveLeases',
+  'minKeys',
+  'settled',
+  'shardOf',
+  'sqlBegin',
+  'workloadsIfNamed',
+] as const;
+
+/** The other fields, the most common first. The type keeps the list complete. */
+export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof RARE_FIELDS)[number]>, string>> = {
+  name: 'Required. The name for `--system`: lowercase letters, digits and dashes.',
+  workloads: 'Required. The names of the workloads that the client supports.',
+  install: '`(node, run)` prepares a node before its first start, for example with `node.upload` or `node.exec`.',
+  start: "Required. `(node, run)` returns the command line of a node's program, which must stay in the foreground.",
+  ready:
+    '`(node, run, signal)` checks that a node answers, and throws if it does not. faultline retries it until it ' +
+    'succeeds. By default, a node is ready when its first port accepts connections.',
+  client: 'Required. An object with the fields below, or the result of `defineCommandClient`.',
+  options:
+    "The system's options with their defaults, such as `{ fsync: true }`, or a zod schema. An array lists " +
+    'the allowed values, of which the first is the default. Set an option with ' +
+    '`-o fsync=false`, and read it from `run.systemOptions`.',
+  nodes: 'The number of nodes. Defaults to 5, and to 3 for `faultline doctor`.',
+  tier:
+    "`(node, nodes, options)` returns the name of a node's tier, if the nodes have different jobs. For a tier " +
+    'without clients or data, return `{ name, hasClients: false }` or `{ name, keepsData: false }`.',
+  ports:
+    "The ports that a node listens on. If you list names, as in the default `['client']`, faultline chooses the " +
+    "port numbers. Fixed numbers, as in `{ client: 5432 }`, imply `needs: ['addresses']`.",
+  peerPorts:
+    "The ports that nodes use among themselves, which network faults affect. Use `['client']` if one port serves " +
+    'both clients and peers. Defaults to `peer` if `ports` has it.',
+  links: "`'packets'` gives each local node its own address where the machine allows it. Defaults to `'relays'`.",
+  needs:
+    "Set it to `['addresses']` if the nodes tell each other their addresses. Each node then needs its own " +
+    'address, so the system cannot run with `--links relays`.',
+  privateFolders:
+    "Folders that local nodes must not share, such as `['/tmp']`. Each node gets an empty one. " +
+    "Implies `needs: ['addresses']`.",
+  durable:
+    'Set it to `false` if the system loses its data when its program exits. Faults that stop programs are then ' +
+    'skipped.',
+  stopSignal: 'The signal that stops the program gracefully. Defaults to `SIGTERM`.',
+  promise:
+    '`(options, workload, nodes)` returns a [promise](workloads.md#promises) that is weaker than linearizability, ' +
+    "such as `'monotonic-reads'` for replicas that lag behind.",
+  recoveryMs: 'The time after the last fault within which every client must succeed again.',
+  startMs: 'The time within which a node must answer after it starts or restarts.',
+  detectionMs: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
+  leaseMs: 'How long a lock lasts if it is not released. The `lock` workload then lets grants expire.',
+  electionTimeoutMs:
+    '`(options)` returns the longest election timeout. A partition that lasts this long [counts toward a VALID ' +
+    'verdict](../start/verdicts.md#which-faults-count). On real nodes, the `independent` schedule extends ' +
+    'partitions to this length, unless it exceeds a third of the load phase. Other faults are not extended.',
+  failover:
+    'Set it to `false` if no other node can replace the primary. If it is `true`, a run whose faults should have ' +
+    'caused a failover is VALID only if one happened.',
+  oneLeaderPerTerm:
+    'Set it to `true` if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` [shows ' +
+    'otherwise](../use/adapters.md#one-leader-for-each-term). The field may also be a function of the options.',
+  logPatterns:
+    'Regular expressions and strings for [lines of a log](../use/log-findings.md) that show a bug, such as ' +
+    '`[/^panic: /]`. A match makes the run INVALID.',
+  ignoredLogPatterns:
+    'Patterns for log lines that are no finding, although they match `logPatterns` or look like a crash. They may ' +
+    'also name a signal, such as `SIGABRT`.',
+  onlyIfNamed: 'The nemeses that run only if `--nemesis` names them, each with the reason: `{ kill: why }`.',
+  readsClock:
+    "How the program reads the clock: `'vdso'` if it is written in Go or statically linked, and otherwise " +
+    "`'libc'`. This determines whether it supports [clock faults on arm64](../nodes/clock-faults.md#on-arm64).",
+  readsClockFile:
+    'Set it to `true` if the program reads the offset of its clock from a file, so that local nodes get [clock ' +
+    'faults without libfaketime](../nodes/clock-faults.md#without-libfaketime).',
+  unbearable:
+    "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
+    'They are skipped.',
+  packages: "Debian packages to add to faultline's Docker image. On other clusters, install them yourself.",
+  image: "A Docker image to use instead of faultline's.",
+  description: 'A one-line description of the system. Defaults to the name.',
+  quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
+  status:
+    '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +
+    'name), `term` (changes with each new leader), `role` (`leader`, `primary` or `master` if the node leads), ' +
+    '`wallMs` (its clock) and `counters` (such as `elections` and `electionsWon`). faultline uses the result to ' +
+    'check `oneLeaderPerTerm` and to aim faults at the leader. To find the leader, it needs only one node that ' +
+    'knows it.',
+  primaries:
+    '`(run, signal)` returns the names of the current leaders, the newest first. Defaults to what `status` reports. ' +
+    'If both are defined, faults use `primaries`, and leader changes are counted from `status` if it names a leader.',
+  statusMs: 'The timeout of `status` and `primaries`.',
+  capabilities: 'The faults that the adapter itself implements: `membership`, `transfer` or `power-loss`.',
+  members: 'Functions that remove and add members, for `--nemesis members`.',
+  transfer: '`(leader, to, run, signal)` transfers leadership, for `--nemesis transfer`. Throws if that is refused.',
+  admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
+  powerLoss: '`(node, run)` discards the writes that were not synced, for `--nemesis power`.',
+  survivesPower:
+    'Set it to `true` if acknowledged writes survive a power failure. Default runs then include `power`. ' +
+    'Otherwise, give a string that says why writes can be lost and which setting would prevent that. The field ' +
+    'may also be a function `(options, nodes)` that returns either value.',
+  appendOnlyFiles:
+    '`(files)` returns the files that the program only appends to. Faults may leave torn writes in these files.',
+  simulate: 'An implementation of the system for the simulation.',
+};
+
+/** The fields of a system's `client`. */
+export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>> = {
+  setup: '`(run, signal)` runs once, after all nodes are ready and before any client connects. Create tables here.',
+  setupMs: "How long `setup` may take, in milliseconds. The default is 2 min, and grows with the system's `startMs`.",
+  connect: "Required. `({ node }, run, signal)` returns one client's connection to its node.",
+  operations:
+    'Required. A function `(connection, { key, value }, signal)` for each operation, which returns the result or ' +
+    'throws. The signal aborts when the operation times out.',
+  isDefinite:
+    '`(error)` returns true if the operation had no effect and never will. By default, only errors created with ' +
+    '`failed` are definite.',
+  readOnly:
+    'The operations that change nothing. Any error in one of them counts as a definite failure. Defaults to the ' +
+    "workload's read-only operations.",
+  routes:
+    "Whether the driver picks its nodes by itself. By default, faultline finds out by watching the driver's sockets.",
+  pauses:
+    'Set it to `true` to test [transactions that pause between ' +
+    'reads](../use/transaction-workloads.md#long-readers). If a call has a `pauseMs`, `txn` and `balances` must ' +
+    'then wait that long after their first read. Leave it out if reads take locks.',
+  close: '`(connection)` closes a connection.',
+};
+
+/** Rows of: what is limited, the default, and how to change it. */
+export const TIME_LIMITS: readonly (readonly string[])[] = [
+  ['A node starts or restarts', formatDuration(startLimitMs({})), '`startMs`'],
+  ['A client connects, or performs an operation', TEST_OPTIONS.callTimeout.defaultText, '`--call-timeout`'],
+  ['`status` or `primaries` answers', formatDuration(leaderLimitMs({})), '`statusMs`'],
+  ['A fault lasts', TEST_OPTIONS.faultLength.defaultText, '`detectionMs`, `--fault-length`'],
+  ['A nemesis starts or stops a fault', formatDuration(CALL_MS), 'grows with `startMs`'],
+  ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
+  ['An administrative call returns', formatDuration(ADMIN_CALL_MS), '`--admin-timeout`'],
+  ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
+  ['A checker reaches its verdict', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
+];
+
+/** The members of an exported interface that most adapters and nemeses need. */
+export interface CommonMembers {
+  readonly heading?: string;
+  readonly module: string;
+  readonly type: string;
+  readonly names: readonly string[];
+  /** The type that users see, if it extends this one. */
+  readonly exportedAs?: string;
+}
+
+export const COMMON_MEMBERS: readonly CommonMembers[] = [
+  {
+    module: 'control/deployment',
+    type: 'DatabaseHints',
+    exportedAs: 'DatabaseDraft',
+    names: ['name', 'port', 'imageWords'] satisfies (keyof DatabaseHints)[],
+  },
+  {
+    heading: 'node',
+    module: 'control/cluster',
+    type: 'Node',
+    names: [
+      ...(['name', 'index', 'tier', 'dataDir', 'logDir', 'endpoint', 'listen', 'peer'] satisfies (keyof Node)[]),
+      ...(['exec', 'upload', 'download', 'restart', 'signal', 'state', 'wipe'] satisfies (keyof Node)[]),
+    ],
+  },
+  {
+    heading: 'run',
+    module: 'plugin/system',
+    type: 'Run',
+    names: ['id', 'random', 'clock', 'cluster', 'workload', 'promise', 'systemOptions', 'log'] satisfies (keyof Run)[],
+  },
+  {
+    heading: 'run.cluster',
+    module: 'control/cluster',
+    type: 'Cluster',
+    names: ['provider', 'ownership', 'nodes', 'net', 'supports'] satisfies (keyof Cluster)[],
+  },
+];
+
+/** Some members of an interface with their doc comments, read from the type declarations that the package ships. */
+export function membersOf(module: string, name: string, names: readonly string[]): Readonly<Record<string, string>> {
+  const text = readFileSync(join(packageFolder(), 'dist/src', `${module}.d.ts`), 'utf8');
+  const body = new RegExp(`^export interface ${name}\\b.*?\\{\\n(.*?)^\\}`, 'ms').exec(text)?.[1] ?? '';
+  // A member is one line, or continues on lines that are indented further or start with a brace.
+  const members = body.matchAll(/^ {4}(?:\/\*\*([^]*?)\*\/\s+)?(\w.*(?:\n {4}[ }].*)*)/gm);
+  const oneLine = (lines: string): string =>
+    lines
+      .replace(/^\s*\*/gm, '')
+      .replace(/\s+/g, ' ')
+      .trim();
+  const rows = [...members].map(
+    ([, doc = '', member = '']) => [oneLine(member.replace(/\/\*[^]*?\*\/|readonly |;$/g, '')), oneLine(doc)] as const,
+  );
+  return Object.fromEntries(rows.filter(([member]) => names.includes(member.replace(/\W.*/, ''))));
+}

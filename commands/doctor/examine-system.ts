@@ -1,0 +1,171 @@
+import { chmodSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { messageOf, hintOf } from '../../src/errors.js';
+import type { System } from '../../src/plugin/system.js';
+import type { Workload } from '../../src/plugin/workload.js';
+import { realClock } from '../../src/time/clock.js';
+import type { ControllerTask } from '../../runner/run/controller/protocol.js';
+import { partsOf } from '../../runner/run/plan/parts.js';
+import { provision } from '../../runner/run/record/provision.js';
+import { setUp, startNodes } from '../../runner/run/record/run-nodes.js';
+import type { Target } from '../../runner/run/target.js';
+import type { StoredPlan } from '../../runner/store/schema.js';
+import { tearDownClient } from '../../runner/shared/client-hooks.js';
+import {
+  checkAnswers,
+  checkClosing,
+  checkOperations,
+  checkRestart,
+  checkTimeouts,
+  checkUnreachable,
+  WRONG,
+} from './checks.js';
+import { failure, isFailure, notChecked, ok, type DoctorFinding } from './finding.js';
+import { checkLeader } from './leaders.js';
+import { checkLinks, watchLinks } from './links.js';
+import { DoctorTrial } from './trial.js';
+
+/** All checks, in order. Each depends on the earlier ones. `links` and `leader` need more than one node. */
+const CHECKS = [
+  'starts',
+  'operations',
+  'leader',
+  'answers',
+  'closing',
+  'time-outs',
+  'deadlines',
+  'retries',
+  'restart',
+  'stopping',
+  'unreachable',
+  'kill',
+  'links',
+  'removal',
+] as const;
+
+/** A plan to check an adapter with. The nodes' data and logs go to `runDir`. */
+export interface Examination {
+  readonly plan: StoredPlan;
+  readonly runId: string;
+  readonly runDir: string;
+}
+
+/** Creates a folder for the data and logs of the nodes. */
+export function newFolder(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
+  // The system may run as another user, who must be able to reach its subfolder.
+  chmodSync(dir, 0o711);
+  return dir;
+}
+
+export function examinationOf(plan: StoredPlan, runDir: string): Examination {
+  const runId = `fl-doctor-${process.pid.toString(36)}-${realClock().wallMs().toString(36)}`;
+  // Namespaces count the traffic between nodes only if a nemesis needs the links. No partition is injected.
+  const nemeses = plan.links === 'packets' && plan.nodes > 1 ? ['partition'] : plan.nemeses;
+  return { plan: { ...plan, nemeses, concurrency: Math.max(2, plan.nodes), timeMs: 1000, rate: 0 }, runId, runDir };
+}
+
+export const examineTask: ControllerTask<Examination, DoctorFinding, void> = {
+  name: 'examine',
+  async run(target, examination, send, signal) {
+    for await (const finding of examineSystem(target, examination, signal)) send(finding);
+  },
+};
+
+/**
+ * Checks on real nodes that an adapter reports outcomes correctly and that its programs can be stopped and restarted.
+ * Skipped checks are reported with a reason. Rejects only if the signal is aborted.
+ */
+async function* examineSystem(
+  target: Target,
+  examination: Examination,
+  signal: AbortSignal,
+): AsyncGenerator<DoctorFinding> {
+  const { plan } = examination;
+  const { workload, nodes } = plan;
+  const reported = new Set<string>(nodes === 1 ? ['links'] : []);
+  if (!hasLeader(target.system, nodes)) reported.add('leader');
+  let why = 'an earlier check must pass first';
+  try {
+    for await (const finding of findings(target, examination, signal)) {
+      reported.add(finding.check);
+      yield { workload, ...finding };
+    }
+  } catch (error) {
+    signal.throwIfAborted();
+    const check = CHECKS.find((name) => !reported.has(name)) ?? 'removal';
+    reported.add(check);
+    why = 'an earlier check ended with an error';
+    yield { workload, ...failure(check, messageOf(error), hintOf(error)) };
+  }
+  const unreported = CHECKS.filter((check) => !reported.has(check));
+  for (const check of unreported) yield { workload, ...notChecked(check, why) };
+}
+
+/** Whether the leader check applies. */
+export function hasLeader(system: System, nodeCount: number): boolean {
+  return nodeCount > 1 && system.primaries !== undefined;
+}
+
+async function* findings(
+  target: Target,
+  { plan, ...place }: Examination,
+  signal: AbortSignal,
+): AsyncGenerator<DoctorFinding> {
+  const parts = partsOf(target, plan);
+  const { workload } = parts;
+  const run = await provision(plan, parts, place, signal);
+  let disposed = false;
+  try {
+    await startNodes(run, signal);
+    await setUp(run, signal);
+    yield ok(
+      'starts',
+      run.cluster.nodes.length === 1 ? 'the node answers' : `all ${run.cluster.nodes.length} nodes answer`,
+    );
+    const trial = new DoctorTrial(run, workload, signal);
+    const links = await watchLinks(run);
+    try {
+      yield* afterStart(trial, workload, signal);
+      if (links !== undefined) yield await checkLinks(trial, links, signal);
+    } finally {
+      if (typeof links === 'object') await links[Symbol.asyncDispose]();
+      await trial.close();
+    }
+    disposed = true;
+    await tearDownClient(run.system.client, run).finally(() => run.cluster[Symbol.asyncDispose]());
+    yield ok('removal', 'all programs were stopped');
+  } finally {
+    if (!disposed) {
+      await tearDownClient(run.system.client, run).catch(() => undefined);
+      await run.cluster[Symbol.asyncDispose]();
+    }
+  }
+}
+
+async function* afterStart(trial: DoctorTrial, workload: Workload, signal: AbortSignal): AsyncGenerator<DoctorFinding> {
+  const operations = await checkOperations(trial, workload);
+  yield operations;
+  const { run } = trial;
+  if (hasLeader(run.system, trial.nodes.length)) yield await checkLeader(run, signal);
+  yield await checkAnswers(trial);
+  yield await checkClosing(trial, signal);
+  if (isFailure(operations)) return;
+  const timeouts = await checkTimeouts(trial, workload);
+  yield* timeouts;
+  if (timeouts.some((finding) => finding.check === 'retries' && isFailure(finding))) return;
+  const restart = trial.wrong ? notChecked('restart', WRONG) : await checkRestart(trial, 'SIGTERM', signal);
+  yield restart;
+  yield* await checkUnreachable(trial);
+  const why = whyNoKill(trial, restart);
+  yield why === undefined ? await checkRestart(trial, 'SIGKILL', signal) : notChecked('kill', why);
+}
+
+/** Explains why killing all nodes would tell nothing new, if that is so. */
+function whyNoKill(trial: DoctorTrial, restart: DoctorFinding): string | undefined {
+  if (trial.wrong) return WRONG;
+  if (isFailure(restart)) return 'the restart check has already failed';
+  if (trial.run.system.durable === false) return 'the system does not persist its data (durable: false)';
+  return undefined;
+}

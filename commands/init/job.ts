@@ -1,0 +1,111 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { FaultlineError } from '../../src/errors.js';
+import type { TestOptions } from '../../src/options/test-options.js';
+import { draftsOf } from '../batch/suite/draft.js';
+import { parseSuite } from '../batch/suite/mistakes.js';
+import { readSuiteFile } from '../batch/suite/read-file.js';
+import { defaultComposeFile } from '../../runner/registry/built-ins.js';
+import { DEFAULT_CONFIG_FILE } from '../../runner/shared/load-options.js';
+import { packageFolder } from '../../runner/shared/package-folder.js';
+import { packageManagerOf, usesPlugAndPlay } from '../../runner/shared/package-manager.js';
+import { andList, shellWord } from '../../runner/shared/text.js';
+import { applicationNeeds } from './app-job.js';
+import { withPackageManager } from './job-install.js';
+import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './job-text.js';
+import { gitState } from './project.js';
+import { jobInputs } from './secrets.js';
+import { SUITE_FILE, type NewFile } from './file.js';
+
+const INCLUDE = "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml";
+const SCHEDULE = 'add a schedule under Build > Pipeline schedules.';
+const IDLE = 'In a public repository, GitHub disables the schedule after 60 days without activity.';
+
+/** Where each job is written and what to do next, and the same for a suite with a compose project. */
+export const SERVICES = {
+  github: {
+    to: '.github/workflows/faultline.yml',
+    next: (needed: string) =>
+      `Commit it to the default branch with ${needed}. It runs every night, and on demand under Actions. ${IDLE}`,
+    compose: {
+      job: githubJob,
+      secrets: githubSecrets,
+      commit: 'Commit these files, and push them to the default branch:',
+      files: [],
+      start: `Start the first run under Actions > faultline > Run workflow. It then runs every night. ${IDLE}`,
+    },
+  },
+  gitlab: {
+    to: '.gitlab/faultline.yml',
+    next: (needed: string) => `${INCLUDE}. Commit both with ${needed}. Then ${SCHEDULE}`,
+    compose: {
+      job: gitlabJob,
+      secrets: gitlabSecrets,
+      commit: `${INCLUDE}, and commit these files:`,
+      files: ['.gitlab-ci.yml'],
+      start: `The job needs a privileged runner, such as those of GitLab.com. To run it, ${SCHEDULE}`,
+    },
+  },
+} as const;
+
+/** The nightly job for the suite in the working directory. */
+export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFile> {
+  const { to, compose } = SERVICES[service];
+  const manager = packageManagerOf();
+  const template = readFileSync(join(packageFolder(), `examples/ci/${service}-nightly.yml`), 'utf8');
+  const text = withPackageManager(template, manager, usesPlugAndPlay('.'));
+  const manifests = ['package.json', manager.lockFile, ...manager.settings.filter(existsSync)];
+  const next = SERVICES[service].next(
+    `${SUITE_FILE}, your adapter, ${manifests.join(', ')} and, if you installed from a packed file, faultline-*.tgz`,
+  );
+  if (!existsSync(SUITE_FILE)) {
+    const again = ' For a compose project, do that first and write this job again, so that it gets the passwords.';
+    const about = `There is no ${SUITE_FILE} yet: faultline init writes one.${defaultComposeFile('.') ? again : ''}`;
+    return { to, text, about, next };
+  }
+  const about = `It runs ${SUITE_FILE}.`;
+  const entries = await entryOptions();
+  if (entries instanceof FaultlineError)
+    return { to, text, about, next: `${next}\nwarning: the job is not fitted to the suite: ${entries.message}` };
+  const projects = entries.flatMap((options) => (options.compose === undefined ? [] : [options.compose]));
+  if (projects.length === 0) return { to, text, about, next };
+
+  const { toCommit, builds, warnings, ...inputs } = jobInputs(projects, gitState);
+  const application = applicationNeeds(entries);
+  const secrets = [...new Map([...application.secrets, ...inputs.secrets].map((one) => [one.name, one])).values()];
+  const scripts = entries.flatMap(({ client, app, plugin }) => [client ?? [], app ?? [], plugin ?? []].flat());
+  const packed = readdirSync('.').filter((name) => /^faultline.*\.tgz$/.test(name));
+  const present = [...scripts, DEFAULT_CONFIG_FILE, ...manifests, ...packed].filter(existsSync);
+  const files = new Set([to, ...compose.files, SUITE_FILE, ...toCommit, ...present, '.gitignore']);
+  const force = [...files].some((path) => gitState(path) === 'ignored') ? '--force ' : '';
+  const steps = [
+    ...(secrets.length === 0 ? [] : [compose.secrets(secrets)]),
+    `${compose.commit}\n    git add ${force}${[...files].map(shellWord).join(' ')}`,
+    compose.start,
+  ];
+  const when = application.builds.length === 0 ? 'only if the database needs that' : 'before the runs';
+  return {
+    to,
+    text: compose.job(text, secrets, application, projects.length === entries.length),
+    about: [
+      about,
+      ...(builds.length === 0 ? [] : [`It builds ${andList(builds)} ${when}.`]),
+      ...(secrets.length === 0 ? ['The project needs no secrets.'] : []),
+    ].join(' '),
+    next: [...steps.map((step, i) => `${i + 1}. ${step}`), ...warnings.map((each) => `warning: ${each}`)].join('\n'),
+  };
+}
+
+/** The options of each entry as the job will see them, or why the suite cannot be read. */
+async function entryOptions(): Promise<readonly TestOptions[] | FaultlineError> {
+  try {
+    const source = await readSuiteFile(SUITE_FILE);
+    const suite = parseSuite(source);
+    return suite.entries
+      .flatMap((entry) => draftsOf(source, suite, entry, { flags: {}, environment: {}, seed: 0 }).drafts)
+      .map(({ options }) => options);
+  } catch (error) {
+    if (error instanceof FaultlineError) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,88 @@
+/** The families of rounds in a stored plan. `runner/run/plan/families.ts` decides which ones a run gets. */
+import { z } from 'zod';
+import { forHiddenShard, PROBE, type Round } from './rounds.js';
+
+/** The schedule that owes every sequence. */
+export const COMPLETE = 'complete';
+
+/** Owed rounds are played in this order. */
+export const PRIORITY = { probe: 0, requested: 1, early: 2, eachPart: 3, usual: 4 } as const;
+
+export const familySchema = z.object({
+  name: z.string(),
+  /** Of the families that are owed a round, the one with the lowest number plays. */
+  priority: z.number(),
+  /** Families of equal rank divide the time in proportion to their shares. */
+  share: z.number().positive(),
+  /** Once the family has had this much time, the run owes it nothing more. That matters in slow systems. */
+  budgetMs: z.number().exactOptional(),
+  /** Set if the family gets no time beyond its budget, even in a long or complete run. */
+  isCapped: z.literal(true).exactOptional(),
+  /**
+   * Where its rounds play. By default, the groups or tiers with elections take turns. `leader` and `each-minority` are
+   * the two ways to measure a failover. `each-group` plays every round in every group that the system reports.
+   * `each-node` treats every node as the leader of a shard that the system does not report.
+   */
+  where: z.enum(['leader', 'each-minority', 'each-group', 'each-node']).exactOptional(),
+});
+
+export type StoredFamily = z.infer<typeof familySchema>;
+
+export interface Family extends StoredFamily {
+  readonly rounds: readonly Round[];
+}
+
+/** The fields of a plan that hold its rounds. */
+interface PlannedRounds {
+  readonly rounds?: readonly Round[];
+  readonly families?: readonly StoredFamily[];
+  readonly shardRounds?: readonly Round[];
+  readonly timeMs: number;
+  readonly leastTimeMs?: number;
+}
+
+/** Versions before 0.34 extended a load without --time by up to this factor, apart from the rounds for shards. */
+const OLD_EXTENSION = 1.5;
+/** They gave the shards this much time, but at most a quarter of --time. */
+const OLD_SHARDS_MS = { reported: 120_000, hidden: 30_000 };
+const OLD_HIDDEN_SHARE = 0.3;
+
+export function familiesOf(plan: PlannedRounds): readonly Family[] {
+  const { rounds = [], families = [] } = plan;
+  if (rounds[0]?.family === undefined) return [...listFamilies(plan), ...oldShardFamilies(plan)];
+  return families.map((family) => ({ ...family, rounds: rounds.filter((round) => round.family === family.name) }));
+}
+
+/** A plain list of rounds is played in order. Shrinking, simulated races and older versions make such plans. */
+function listFamilies({ rounds = [], timeMs, leastTimeMs }: PlannedRounds): readonly Family[] {
+  const probe = rounds.slice(0, 1).filter(({ sequence }) => sequence === PROBE);
+  const list = owedFamily('rounds', rounds.slice(probe.length), PRIORITY.usual);
+  const cutsPriority = leastTimeMs === undefined ? PRIORITY.probe : PRIORITY.usual;
+  return [
+    { ...owedFamily('probe', probe, PRIORITY.probe), where: 'leader' },
+    // When the list starts over, the probe is an ordinary round.
+    { ...list, rounds: [...list.rounds, ...probe], budgetMs: OLD_EXTENSION * timeMs },
+    { ...owedFamily('blind-probe', probe, cutsPriority), where: 'each-minority' },
+  ];
+}
+
+function oldShardFamilies({ shardRounds, timeMs, leastTimeMs }: PlannedRounds): readonly Family[] {
+  if (shardRounds === undefined) return [];
+  const mostMs = leastTimeMs === undefined ? timeMs / 4 : Infinity;
+  const reported = owedFamily('shards', shardRounds, PRIORITY.eachPart);
+  const hidden = owedFamily('hidden-shards', shardRounds.map(forHiddenShard), PRIORITY.usual);
+  return [
+    { ...reported, where: 'each-group', budgetMs: Math.min(mostMs, OLD_SHARDS_MS.reported) },
+    {
+      ...hidden,
+      where: 'each-node',
+      share: OLD_HIDDEN_SHARE,
+      isCapped: true,
+      budgetMs: Math.min(mostMs, OLD_SHARDS_MS.hidden),
+    },
+  ];
+}
+
+function owedFamily(name: string, rounds: readonly Round[], priority: number): Family {
+  return { name, priority, share: 1, rounds: rounds.map((round) => ({ ...round, owed: 'once' })) };
+}

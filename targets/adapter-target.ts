@@ -1,0 +1,42 @@
+import type { ClusterProvider } from '../src/control/provider.js';
+import type { System } from '../src/plugin/system.js';
+import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
+import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
+import { lookUp } from '../runner/shared/suggest.js';
+import { withUsersRules } from './adapter/system.js';
+import { ownSystemOf } from './own-nodes.js';
+import { withClientFile } from './system.js';
+import type { UserCode } from './user-code.js';
+
+/** Nodes that the provider makes, and the system that an adapter or a client file starts on them. */
+export function adapterTarget(
+  name: string,
+  provider: ClusterProvider,
+  code: UserCode | undefined,
+): TargetNodes & TargetSystem {
+  const system = systemOf(name, provider, code);
+  return {
+    name: system.name,
+    provider,
+    spared: [],
+    unspared: [],
+    storedFields: {},
+    impliedOptions: [],
+    describe: () => (code === undefined ? [] : [`client: ${code.path}`]),
+    system,
+    hasReadDetection: false,
+    hasFixedPrimary: code?.hasFixedPrimary === true,
+    takesOptions: () => true,
+    missingExports: () => [],
+    conditions: () => undefined,
+    footprint: (_plan, runId) => `data that is named after the run, ${runId}`,
+    forRun: () => ({ system: systemOf(name, provider, code) }),
+  };
+}
+
+function systemOf(name: string, provider: ClusterProvider, code: UserCode | undefined): System {
+  const system = ownSystemOf(name, code) ?? lookUp('system', name, systems);
+  if (code !== undefined) return withClientFile(system, code);
+  const staysExact = isBuiltInSystem(system.name) || provider.virtual !== undefined;
+  return staysExact ? system : withUsersRules(system);
+}

@@ -1,0 +1,284 @@
+/**
+ * Tries an adapter before the load. The trial ends a run only for a mistake that no server can cause. Errors and wrong
+ * answers are left to the load, which may prove a bug with them.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { clientNodes, type Node } from '../../src/control/cluster.js';
+import { isUsageError, messageOf } from '../../src/errors.js';
+import { hasSteps } from '../../src/history/changes.js';
+import { withRules, type ExactCall } from '../../src/plugin/call-rules.js';
+import type { Client, Outcome } from '../../src/plugin/client.js';
+import { recoveryLimitMs } from '../../src/plugin/limits.js';
+import type { ClientAdapter } from '../../src/plugin/system.js';
+import type { TrialStep, Workload } from '../../src/plugin/workload.js';
+import { retry } from '../../src/time/retry.js';
+import { heeding } from '../../src/time/within.js';
+import { isBuiltInWorkload, workloads } from '../../runner/registry/built-ins.js';
+import { refuseHiddenErrors } from '../client-file/hidden-errors.js';
+import { mistake, show } from '../client-file/mistake.js';
+import { missingAwait } from '../client-file/rules.js';
+import { isRight, scriptOf, untilLimit } from '../client-file/trial-script.js';
+import { isConverted, wasApplied } from '../client-file/values.js';
+import { Watch, type Observed } from '../client-file/watch.js';
+import { waitFor } from '../recognize/complete.js';
+import type { AdapterSession } from './session.js';
+
+const CALL_MS = 5000;
+const CLOSE_MS = 500;
+const RETRY_MS = 100;
+/** How long a read may lag behind. */
+const LAG_MS = 500;
+const POLL_MS = 25;
+/** The keys look like those of the load, which an adapter may parse, but no load counts this far. */
+const FAR_NUMBER = 2_000_000_000;
+/** How many missing keys must give the same answer, before that counts as the usual one. */
+const MISSING_KEYS = 5;
+
+/** What the function of the last call returned, and the HTTP status that it got. */
+interface Returned {
+  readonly result?: unknown;
+  readonly status?: number | undefined;
+}
+
+/** The server has answered, but not as the script expects. */
+class WrongAnswer extends Error {}
+
+/** Throws a usage error that names the adapter's mistake. */
+export async function tryAdapter(session: AdapterSession, adapter: ClientAdapter, signal: AbortSignal): Promise<void> {
+  const workload = workloads[session.run.workload];
+  if (workload === undefined || !hasPlainKeys(workload, session)) return;
+  // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
+  using _alive = setInterval(() => undefined, 60_000);
+  session.isOnTrial = true;
+  try {
+    await new AdapterTrial(session, adapter, scriptOf(workload, session), signal).run();
+  } catch (error) {
+    signal.throwIfAborted();
+    if (isUsageError(error)) throw error;
+    session.run.log(`the trial of the adapter ended early: ${messageOf(error)}`);
+  } finally {
+    session.isOnTrial = false;
+  }
+}
+
+/** An adapter need only know the keys of the load. So it is tried only where the load makes up ever new ones. */
+function hasPlainKeys({ name, fixedKeys, trial = [] }: Workload, session: AdapterSession): boolean {
+  if (!isBuiltInWorkload(name) || fixedKeys !== undefined) return false;
+  return trial.every((step) => session.understands(step.f) && !session.formOf(step.f).keyless && !hasSteps(step));
+}
+
+class AdapterTrial {
+  readonly #nodes: readonly Node[];
+  #node: Node;
+  #keyCount = 0;
+  #clientCount = 0;
+  #last: Returned = {};
+
+  constructor(
+    private readonly session: AdapterSession,
+    private readonly adapter: ClientAdapter,
+    private readonly script: readonly TrialStep[],
+    private readonly signal: AbortSignal,
+  ) {
+    this.#nodes = clientNodes(session.run.cluster);
+    this.#node = this.#nodes[0] as Node;
+  }
+
+  /** One node is enough, because the adapter's code is the same for all. */
+  async run(): Promise<void> {
+    const { session, script, signal } = this;
+    const { clock, system } = session.run;
+    const showError = waitFor('the trial', session.run);
+    const patience = clock.within(recoveryLimitMs(system), signal);
+    const onError = (error: unknown): void => {
+      if (isUsageError(error) || error instanceof WrongAnswer || patience.aborted) throw error;
+      showError(error);
+    };
+    const attempt = async (count: number): Promise<void> => {
+      this.#node = this.#nodes[count % this.#nodes.length] as Node;
+      await this.#withClient((client) => this.#examineMissingKeys(client));
+      await this.#withClient((client) => this.#runScript(client));
+    };
+    await retry(attempt, { clock, signal, pauseMs: RETRY_MS, onError });
+    await refuseHiddenErrors(session, script, {
+      newKey: async () => this.#newKey(),
+      withClient: (work) => this.#withClient(work),
+      expect: (client, key, step) => this.#expect(client, key, step),
+      poll: (client, key, step) => this.#poll(client, key, step),
+      within: (ms) => clock.within(ms, signal),
+    });
+  }
+
+  /** Finds out how a missing key looks. A write comes first, because a server that is not ready looks different. */
+  async #examineMissingKeys(client: Client): Promise<void> {
+    const { session, script } = this;
+    const [read, write] = script;
+    if (read === undefined || write === undefined || session.isWrite(read)) return;
+    await this.#perform(client, this.#newKey(), write);
+    const answers: { readonly outcome: Outcome; readonly status: number | undefined }[] = [];
+    while (answers.length < MISSING_KEYS) {
+      const outcome = await this.#invoke(client, this.#newKey(), read);
+      answers.push({ outcome, status: this.#last.status });
+    }
+    const [usual] = answers;
+    if (usual === undefined || !answers.every((answer) => isDeepStrictEqual(answer, usual))) return;
+    const { outcome, status } = usual;
+    if (outcome.type !== 'ok') {
+      session.missingStatus = status;
+      return;
+    }
+    // The server may mix up its keys.
+    const isWritten = [outcome.value].flat().includes(write.value);
+    if (isWritten || isRight(session, read, outcome.value)) return;
+    throw mistake(`${read.f} returned ${show(outcome.value)} ${read.when}`, read.hint ?? '');
+  }
+
+  async #runScript(client: Client): Promise<void> {
+    const key = this.#newKey();
+    for (const step of this.script) {
+      const play = (player: Client): Promise<void> => this.#play(player, key, step);
+      await (step.byRival === true ? this.#withClient(play) : play(client));
+    }
+  }
+
+  async #play(client: Client, key: string, step: TrialStep): Promise<void> {
+    try {
+      await this.#expect(client, key, step);
+    } catch (error) {
+      const missesRefusal = error instanceof WrongAnswer && step.expected?.[0] === false;
+      if (missesRefusal && saysYes(step.f, this.#last.result) === false)
+        await this.#explainRefusal(step, this.#last.result);
+      throw error;
+    }
+  }
+
+  /**
+   * An operation that had to be refused has returned something like 0 or nothing. In an adapter, that means success. So
+   * either the server has wrongly accepted it, or the adapter has not reported the refusal.
+   */
+  async #explainRefusal(refused: TrialStep, refusal: unknown): Promise<void> {
+    const { session, script } = this;
+    const { f, when } = refused;
+    const accepted = script.find((step) => step.f === f && step.expected?.[0] === true);
+    if (accepted === undefined) return;
+    const success = await this.#afterPreparing(accepted, async () => this.#last.result);
+    const report = `${f} returned ${show(refusal)} ${when}`;
+    const rule = `An adapter reports a refusal only with false, or by throwing failed(code).`;
+    if (saysYes(f, success) === true)
+      throw mistake(`${report}, and ${show(success)} ${accepted.when}`, `${rule} Compare, as in rowCount === 1.`);
+    const read = script.slice(0, script.indexOf(refused)).findLast((step) => !session.isWrite(step));
+    if (read === undefined) return;
+    const value = await this.#afterPreparing(refused, (client, key) => this.#poll(client, key, read));
+    if (!isRight(session, read, value)) return;
+    const why = `${report}, and had no effect. Let it return true or false, so that its result can be checked.`;
+    session.unreliable = { f, why };
+  }
+
+  /** Makes a call on a new key, after the changes that precede it in the script, and then looks at the result. */
+  async #afterPreparing(step: TrialStep, look: (client: Client, key: string) => Promise<unknown>): Promise<unknown> {
+    const key = this.#newKey();
+    const changes = this.script
+      .slice(0, this.script.indexOf(step))
+      .filter((earlier) => this.session.isWrite(earlier) && earlier.expected?.[0] !== false);
+    return this.#withClient(async (client) => {
+      for (const change of [...changes, step]) await this.#perform(client, key, change);
+      return look(client, key);
+    });
+  }
+
+  async #expect(client: Client, key: string, step: TrialStep): Promise<void> {
+    const value = await this.#poll(client, key, step);
+    if (isRight(this.session, step, value)) return;
+    throw new WrongAnswer(`${step.f} returned ${show(value)} instead of ${show(step.expected?.[0])} ${step.when}`);
+  }
+
+  async #poll(client: Client, key: string, step: TrialStep): Promise<unknown> {
+    const { session, signal } = this;
+    const patience = session.run.clock.within(LAG_MS, signal);
+    for (;;) {
+      const isLast = patience.aborted || session.isWrite(step);
+      const value = await this.#perform(client, key, step);
+      if (isLast || isRight(session, step, value)) return value;
+      await session.run.clock.sleep(POLL_MS, signal);
+    }
+  }
+
+  /** Returns the result, which is true or false if the operation may be refused. Throws after any other failure. */
+  async #perform(client: Client, key: string, step: TrialStep): Promise<unknown> {
+    const { refusal } = this.session.formOf(step.f);
+    const outcome = await this.#invoke(client, key, step);
+    if (outcome.type === 'ok') return refusal !== undefined || outcome.value;
+    if (outcome.type === 'fail' && outcome.error.code === refusal) return false;
+    // An adapter may report a refusal with a code of its own, or like any other error.
+    if (step.expected?.[0] === false) return false;
+    throw new Error(`${step.f} failed: ${outcome.error.message ?? outcome.error.code}`);
+  }
+
+  #invoke(client: Client, key: string, { f, value }: TrialStep): Promise<Outcome> {
+    this.#last = {};
+    return untilLimit(this.#within(CALL_MS), (signal) => client.invoke({ f, key, value }, signal));
+  }
+
+  /** The rules of the load, and a closer look at the call. */
+  readonly #follow = async (exact: ExactCall): Promise<Outcome> => {
+    const { session } = this;
+    const { f } = exact.call;
+    const watch = this.#watch();
+    let observed: Observed;
+    try {
+      observed = await watch.runStrictly(undefined, exact.perform, this.#within(CALL_MS));
+    } catch (error) {
+      return session.outcomeOfError(exact, watch, error);
+    }
+    const { result, isUnawaited } = observed;
+    // A read may come from a cache that is refreshed in the background.
+    if (isUnawaited && !isConverted(session.formOf(f))) throw missingAwait(f);
+    this.#last = { result, status: watch.decisive?.status };
+    return session.outcomeOfResult(exact, watch, result);
+  };
+
+  async #withClient<T>(work: (client: Client) => Promise<T>): Promise<T> {
+    const client = await untilLimit(this.#within(CALL_MS), (signal) => this.#open(signal));
+    try {
+      return await work(client);
+    } finally {
+      await this.#close(client);
+    }
+  }
+
+  async #open(signal: AbortSignal): Promise<Client> {
+    // An adapter may derive the identity of a session from the process, so the load must never have this one.
+    const process = FAR_NUMBER + this.#clientCount++;
+    const thread = this.#nodes.indexOf(this.#node) % this.session.run.concurrency;
+    const context = withRules({ process, thread, node: this.#node }, this.#follow);
+    const client = (await this.#watch().run(() => this.adapter.open(context, this.session.run, signal))) as Client;
+    if (signal.aborted) await this.#close(client);
+    return client;
+  }
+
+  async #close(client: Client): Promise<void> {
+    const closing = this.#watch().run(() => client[Symbol.asyncDispose]());
+    await heeding(this.session.run.clock.within(CLOSE_MS), closing).catch(() => undefined);
+  }
+
+  #watch(): Watch {
+    return new Watch((error) => this.session.run.log(`unhandled error in the trial: ${messageOf(error)}`));
+  }
+
+  #newKey(): string {
+    return `k${FAR_NUMBER + this.#keyCount++}`;
+  }
+
+  #within(ms: number): AbortSignal {
+    return this.session.run.clock.within(ms, this.signal);
+  }
+}
+
+/** How a client file would be understood. Undefined if it would not be. */
+function saysYes(f: string, result: unknown): boolean | undefined {
+  try {
+    return wasApplied(f, result);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,244 @@
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { defineClient, realClock, within, type FaultlineError, type Node, type Run } from '../../src/index.js';
+import { logResult } from '../../src/plugin/log-results.js';
+import { workloads } from '../../runner/registry/built-ins.js';
+import { readExports } from './exports.js';
+import type { FileNode } from './nodes.js';
+import { systemOf } from './system.js';
+import { logBroker, queueBroker, type Db } from './testing/brokers.js';
+
+type Exports = Record<string, unknown>;
+type Log = ReturnType<typeof logBroker>['functions'];
+type Queue = ReturnType<typeof queueBroker>;
+
+const NODES = [1, 2].map(
+  (port) => ({ name: `n${port}`, endpoint: () => ({ host: 'broker', port }) }) as unknown as Node,
+);
+const workloadsIn = (exports: Exports) => Object.keys(readExports('client.mjs', exports).workloads);
+
+function runOf(exports: Exports, more: Partial<Run> = {}) {
+  const { client, workloads: names } = systemOf(readExports('client.mjs', exports));
+  const clock = {
+    ...realClock(),
+    within: (ms: number, ...all: AbortSignal[]) => within(ms === 5000 ? 60_000 : ms, ...all),
+  };
+  const system = { ports: ['client'], recoveryMs: 20, client };
+  const parts = { id: 'run1', cluster: { nodes: NODES, provider: 'at' }, system, workload: names[0], clock };
+  const run = { ...parts, log: () => undefined, livenessBoundMs: 150, ...more } as unknown as Run;
+  onTestFinished(() => client.teardown?.(run));
+  const open = async () => {
+    const opened = await client.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
+    return (f: string, value: unknown = null) => opened.invoke({ f, key: 'p0', value }, within(60_000));
+  };
+  const trial = async (): Promise<string> => {
+    try {
+      await client.setup?.(run, within(60_000));
+      return 'passed';
+    } catch (error) {
+      const { message, hint, exitCode } = error as FaultlineError;
+      expect(exitCode, message).toBe(254);
+      return `${message} | ${hint}`;
+    }
+  };
+  return { trial, open, teardown: () => client.teardown?.(run) };
+}
+
+describe('the exports', () => {
+  const f = (): null => null;
+  it.each<[Exports, string[]]>([
+    [{ read: f, write: f, send: f, poll: f, commit: f, create: 5, ack: f, nack: f, pack: f }, ['register']],
+    [{ enqueue: f, dequeue: f, drain: f, back: f, create: 'helper' }, ['queue']],
+    [{ enqueue: f, dequeue: f, drain: f, ack: 'all', nack: false }, ['queue']],
+    [{ enqueue: f, dequeue: f, drain: f, send: f, commit: f, log: { send: f, poll: f } }, ['queue', 'log']],
+    [{ command: ['client'], operations: ['send', 'poll', 'assign'], create: 'a table' }, ['log']],
+  ])('%o have the workloads %o', (exports, names) => {
+    expect(systemOf(readExports('client.mjs', exports)).workloads).toEqual(names);
+  });
+
+  it.each<[Exports, string]>([
+    [{ send: f, poll: f }, 'only a group chooses the workload log'],
+    [{ log: { send: f } }, 'log also needs poll'],
+    [{ log: { send: f, poll: f, seek: f } }, 'Did you mean assign?'],
+    [{ command: ['client'], operations: ['send', 'pol'] }, 'Did you mean poll?'],
+    [{ command: ['client'], operations: ['ack'] }, 'too few names'],
+  ])('%o are refused', (exports, text) => {
+    expect(() => workloadsIn(exports)).toThrow(text);
+  });
+});
+
+describe('the results of a log', () => {
+  it.each<['offset' | 'records', unknown[], unknown]>([
+    ['offset', [12, 12n, '12', '12\n', Buffer.from('12')], 12],
+    ['offset', [2n ** 60n, String(2n ** 60n)], 2n ** 60n],
+    ['offset', [undefined, null, '', -1, '-1'], null],
+    ['records', [[[3, -7]], [['3', '-7']], [{ offset: 3n, value: Buffer.from('-7'), key: null }]], [[3, -7]]],
+    ['records', [undefined, null, []], []],
+  ])('%s: %o is %o', (kind, results, expected) => {
+    for (const result of results) expect(logResult(kind, 'f', result)).toEqual(expected);
+  });
+
+  it('mean the same in an adapter', async () => {
+    const { forms, readOnly } = workloads['log'] ?? {};
+    const run = { system: { name: 'broker' }, cluster: {}, forms, readOnly } as Run;
+    const operations = { send: () => undefined, assign: () => undefined, poll: () => [{ offset: '3', value: '7' }] };
+    const adapter = defineClient({ connect: () => 'db', operations, routes: false });
+    const client = await adapter.open({ process: 0, thread: 0, node: NODES[0] as Node }, run, within(60_000));
+    const results = Object.keys(operations).map((f) => client.invoke({ f, key: 'p0', value: 1 }, within(60_000)));
+    expect(await Promise.all(results)).toMatchObject([{ value: null }, { value: 1 }, { value: [[3, 7]] }]);
+  });
+});
+
+describe('the trial of a log', () => {
+  const keepsPosition = ({ poll }: Log) => ({
+    poll: (db: Db, key: string) => poll(db, key, db.position).filter(([at]) => (db.position = at + 1n)),
+  });
+  const assign = (db: Db, _key: string, offset: number) => (db.position = BigInt(offset));
+  const sends = (change: (offset: bigint) => unknown) => (log: Log) => ({
+    send: (...args: Parameters<Log['send']>) => change(log.send(...args)),
+  });
+  const polls = (change: (entries: ReturnType<Log['poll']>) => unknown) => (log: Log) => ({
+    poll: (...args: Parameters<Log['poll']>) => change(log.poll(...args)),
+  });
+  const exclusive = ({ poll }: Log) => ({ poll: (db: Db, key: string, at: number) => poll(db, key, BigInt(at) + 1n) });
+  const OFFSETS = [{}, { first: 1n }, { first: 500n, step: 3n }, { first: 2n ** 60n, step: 1000n }];
+
+  it.each<[string, (log: Log) => Exports, string]>([
+    ['a correct client', () => ({}), 'passed'],
+    ['no offsets from send', sends(() => undefined), 'passed'],
+    ['a position with assign', (log) => ({ ...keepsPosition(log), assign }), 'passed'],
+    ['a position without assign', keepsPosition, 'add assign(db, partition, offset)'],
+    ['an assign that does nothing', (log) => ({ ...keepsPosition(log), assign: () => null }), 'assign must move'],
+    ['an exclusive offset', exclusive, 'poll must begin with the record at its offset'],
+    ['a Redis ID', sends((offset) => `${offset}-0`), 'Convert an ID such as "1712-0"'],
+    ['Number of a Redis ID', sends(() => NaN), 'Convert an ID such as "1712-0"'],
+    ['a whole response', sends((baseOffset) => [{ baseOffset }]), '[{ baseOffset }] instead of an offset'],
+    ['a length', sends((offset) => offset + 1n), 'Both must return the same offset'],
+    ['plain values', polls((entries) => entries.map(([, value]) => value)), '7 instead of a record'],
+    ['other fields', polls((entries) => entries.map(([seq, data]) => ({ seq, data }))), '{ seq, data } instead of'],
+    ['the newest first', polls((entries) => entries.toReversed()), 'oldest first'],
+    ['no create', () => ({ create: undefined }), 'put create(db, key) in the group'],
+    ['no consume', () => ({ consume: undefined }), 'needs both subscribe and consume'],
+    ['no commit', ({ poll }) => ({ consume: (db: Db, key: string) => poll(db, key, 0) }), 'consume never returned'],
+    [
+      'a commit of more than was returned',
+      ({ consume }) => ({ consume: (...args: Parameters<Log['consume']>) => consume(...args).slice(0, 1) }),
+      'may commit only the records that it returns',
+    ],
+    [
+      'hidden errors',
+      ({ send }) => ({ send: (db: Db, key: string, value: number) => (db.isClosed ? null : send(db, key, value)) }),
+      'send hides errors',
+    ],
+  ])('with %s', async (_, change, text) => {
+    for (const offsets of OFFSETS) {
+      const { functions } = logBroker(offsets);
+      expect(await runOf({ log: { ...functions, ...change(functions) } }).trial()).toContain(text);
+    }
+  });
+
+  it('explains a poll that blocks', async () => {
+    const clock = { ...realClock(), within: (ms: number) => within(Math.min(ms, 100)) };
+    const log = { ...logBroker().functions, poll: () => new Promise(() => undefined) };
+    expect(await runOf({ log }, { clock }).trial()).toContain('poll must not block until a record arrives');
+  });
+
+  it('explains a poll that waits longer than a call may take', async () => {
+    const { functions } = logBroker();
+    const poll = (...args: Parameters<Log['poll']>) =>
+      realClock()
+        .sleep(30)
+        .then(() => functions.poll(...args));
+    const { trial } = runOf({ log: { ...functions, poll } }, { callTimeoutMs: 20 });
+    expect(await trial()).toMatch(/poll with nothing to return takes .* raise --call-timeout/);
+  });
+
+  it('explains the time of an ID without its sequence number', async () => {
+    const { functions } = logBroker({ first: 1_700_000_000_000n });
+    const send = (db: Db, key: string, value: number) => Math.min(Number(functions.send(db, key, value)), 1.7e12 + 2);
+    expect(await runOf({ log: { ...functions, send } }).trial()).toContain('looks like a time in milliseconds');
+  });
+
+  it('creates the partitions, prefixes them and the groups, and removes them', async () => {
+    const { functions, topics, groups } = logBroker();
+    const { trial, open, teardown } = runOf({ log: functions });
+    await trial();
+    expect([...topics.keys()]).toEqual(expect.arrayContaining(['run1-p0', 'run1-p1', 'run1-p2']));
+    expect(await (await open())('subscribe', 'g1')).toEqual({ type: 'ok', value: 'g1' });
+    expect(groups.has('run1-g1 run1-p0')).toBe(true);
+    await teardown();
+    expect(topics.size).toBe(0);
+  });
+
+  it('keeps a promise of delivery from other workloads and from replicas', async () => {
+    const exports = { log: logBroker().functions, promise: 'exactly-once' };
+    expect(
+      readExports('client.mjs', { ...exports, read: () => null, write: () => null }).promise('register'),
+    ).toBeUndefined();
+    const { trial, open } = runOf({ ...exports, primary: 'n2' });
+    await trial();
+    expect(await (await open())('poll', 0)).toMatchObject({ type: 'ok', node: 'n2' });
+  });
+
+  it('reads a group at the primary, and polls where it has assigned', async () => {
+    const { functions } = logBroker();
+    let leader = 1;
+    const primary = (nodes: FileNode[]) => nodes[leader];
+    const { trial, open } = runOf({ log: { ...functions, ...keepsPosition(functions), assign }, primary });
+    await trial();
+    const call = await open();
+    await Promise.all([call('assign', 0), call('subscribe', 'g1')]);
+    leader = 0;
+    await expect.poll(async () => (await call('send', 1)).node).toBeUndefined();
+    expect([(await call('poll', 0)).node, (await call('consume', 'g1')).node]).toEqual(['n2', 'n2']);
+  });
+});
+
+describe('the trial of a queue with ack', () => {
+  const drainOnly = ({ dequeue }: Queue) => ({ drain: (db: Db, key: string) => [dequeue(db, key)] });
+  const autoAck = ({ drain }: Queue) => ({ dequeue: drain, ack: () => null, nack: undefined });
+
+  it.each<[string, (queue: Queue) => Exports, string]>([
+    ['a correct client', () => ({}), 'passed'],
+    ['an ack that does nothing', () => ({ ack: () => null }), 'ack has no effect'],
+    ['a handle under another key', () => ({ ack: (db: Db) => (db.held.get(0) as () => void).name }), 'Number(...)'],
+    ['a drain that does not acknowledge', drainOnly, 'drain does not acknowledge'],
+    ['a dequeue that acknowledges', autoAck, 'dequeue must not acknowledge'],
+    ['a nack that discards', ({ ack }) => ({ nack: ack }), 'nack must put the message back'],
+    [
+      'hidden errors',
+      ({ enqueue }) => ({ enqueue: (db: Db, key: string, value: number) => db.isClosed || enqueue(db, key, value) }),
+      'enqueue hides errors',
+    ],
+    ['nack alone', () => ({ ack: undefined }), 'nack but no ack'],
+  ])('with %s', async (_, change, text) => {
+    const queue = queueBroker();
+    expect(await runOf({ ...queue, ...change(queue) }).trial()).toContain(text);
+  });
+
+  it('accepts an ack that the protocol does not answer', async () => {
+    const server = createServer((peer) => peer.resume()).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    onTestFinished(() => void (socket.destroy(), server.close()));
+    await once(socket, 'connect');
+    const queue = queueBroker();
+    const ack = (...args: Parameters<Queue['ack']>) => (queue.ack(...args), void socket.write('+ACK'));
+    expect(await runOf({ ...queue, ack }).trial()).toBe('passed');
+  });
+
+  it('refuses a visibility timeout that the final phase would not outlast', async () => {
+    expect(await runOf(queueBroker({ leaseMs: 600_000 })).trial()).toContain('If the broker has a visibility timeout');
+  });
+
+  it('acknowledges on the connection that got the message, after the primary has changed', async () => {
+    let leader = 1;
+    const { open } = runOf({ ...queueBroker(), primary: (nodes: FileNode[]) => nodes[leader] });
+    const call = await open();
+    await call('enqueue', 1).then(() => call('dequeue'));
+    leader = 0;
+    await expect.poll(async () => (await call('enqueue', 2)).node).toBeUndefined();
+    expect(await call('ack', 1)).toEqual({ type: 'ok', value: 1, node: 'n2' });
+  });
+});

@@ -1,0 +1,165 @@
+import type { Node } from '../../src/control/cluster.js';
+import { isUsageError } from '../../src/errors.js';
+import { MALFORMED } from '../../src/history/answered.js';
+import { Failed, failureOf, opErrorOf } from '../../src/plugin/client-errors.js';
+import type { Call, Client, Outcome } from '../../src/plugin/client.js';
+import { EVENTUAL, isDelivery, isLevel, letsReadsLag } from '../../runner/registry/promises.js';
+import { defined } from '../../runner/shared/defined.js';
+import { mistake, orTrustClient } from './mistake.js';
+import { resultOf } from './rules.js';
+import type { ClientFileSession } from './session.js';
+import { argumentsOf, outcomeOf } from './values.js';
+
+interface Attempt {
+  readonly outcome: Outcome;
+  /** The node that faultline chose for the call. Undefined if no primary was found. */
+  readonly node: Node | undefined;
+  /** The node to which the driver was seen to send the call. */
+  readonly routedTo?: string | undefined;
+}
+
+/**
+ * One logical client, with a connection to each node that it has needed. Every error after connecting leaves the
+ * outcome unknown, because an operation may consist of several requests.
+ */
+export class FileClient implements Client {
+  readonly #connections = new Map<Node, Client>();
+  /** Where each operation last succeeded. */
+  readonly #nodeOf = new Map<string, Node>();
+
+  constructor(
+    private readonly session: ClientFileSession,
+    private readonly home: Node,
+  ) {}
+
+  /** Connects ahead of the first call, unless all calls go to the primary. */
+  async open(signal: AbortSignal): Promise<void> {
+    if (this.#readsAtHome && !this.#connections.has(this.home)) await this.#connectTo(this.home, signal);
+  }
+
+  /** Until a node is chosen and connected, the call cannot have had an effect. Usually, neither needs a wait. */
+  async invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
+    const { session } = this;
+    let node: Node | undefined;
+    let connection: Client;
+    try {
+      node = this.#knownNodeFor(call) ?? (await session.writerFor(this.home, signal));
+      connection = this.#connections.get(node) ?? (await this.#connectTo(node, signal));
+    } catch (error) {
+      return this.#recorded(call, { outcome: this.#unsent(node, error), node });
+    }
+    const followed = session.routing.follow(node, session.storedKey(String(call.key ?? '')));
+    let outcome: Outcome;
+    try {
+      outcome = await followed.run(() => connection.invoke(call, signal));
+    } catch (error) {
+      followed.end();
+      return this.#recorded(call, { outcome: this.#outcomeOfError(call, error), node });
+    }
+    return this.#recorded(call, { outcome, node, routedTo: followed.end() });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#connections.values()].map((connection) => connection[Symbol.asyncDispose]()));
+  }
+
+  #recorded({ f }: Call, attempt: Attempt): Outcome {
+    const { outcome } = attempt;
+    if (outcome.type === 'ok') this.#nodeOf.set(f, attempt.node ?? this.home);
+    const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
+    const answerer = outcome.node ?? this.#answererOf(attempt);
+    return answerer === undefined ? redacted : { ...redacted, node: answerer };
+  }
+
+  #unsent(node: Node | undefined, error: unknown): Outcome {
+    if (isUsageError(error)) throw error;
+    const code = node === undefined ? 'no-primary' : 'open-failed';
+    return { type: 'fail', error: { code, message: this.session.describe(error) } };
+  }
+
+  #outcomeOfError({ f }: Call, error: unknown): Outcome {
+    const { session } = this;
+    if (isUsageError(error)) throw error;
+    if (error instanceof Failed) return { type: 'fail', error: failureOf(f, session.formOf(f), error) };
+    return { type: 'info', error: { code: opErrorOf(error).code, message: session.describe(error) } };
+  }
+
+  /** The node to record with an outcome. Undefined means the client's own, or an unknown one if its driver routes. */
+  #answererOf({ node, routedTo }: Attempt): string | undefined {
+    if (this.session.routes) return routedTo;
+    return node === this.home ? undefined : node?.name;
+  }
+
+  /**
+   * Replicas that promise nothing are not read, because lagging behind is no violation there. An isolation level is
+   * about transactions, and says nothing of replicas unless it lets them lag. Nor does a promise of delivery.
+   */
+  get #readsAtHome(): boolean {
+    const { file, run } = this.session;
+    const promise = run.promise === EVENTUAL ? EVENTUAL : file.promise(run.workload);
+    if (file.primary === undefined) return true;
+    return promise !== undefined && !isDelivery(promise) && (!isLevel(promise) || letsReadsLag(promise));
+  }
+
+  /** A message's handle and a reader's position belong to one connection, whichever node is the primary by now. */
+  #knownNodeFor(call: Call): Node | undefined {
+    const { session, home } = this;
+    const { follows = '', atPrimary = false } = session.formOf(call.f);
+    const isLocal = !atPrimary && !session.isWrite(call) && this.#readsAtHome;
+    return this.#nodeOf.get(follows) ?? (isLocal ? home : session.knownWriterFor(home));
+  }
+
+  async #connectTo(node: Node, signal: AbortSignal): Promise<Client> {
+    const { session } = this;
+    const connection = await session.routing.as(node, () => connectTo(session, node, signal));
+    this.#connections.set(node, connection);
+    return connection;
+  }
+}
+
+async function connectTo(session: ClientFileSession, node: Node, signal: AbortSignal): Promise<Client> {
+  if (session.programs !== undefined) {
+    const program = await session.programs.open(node, signal);
+    return {
+      [Symbol.asyncDispose]: () => program[Symbol.asyncDispose](),
+      invoke: (call, deadline) => callProgram(session, program, call, deadline),
+    };
+  }
+  const connection = await session.connect(node, signal);
+  return {
+    [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
+    invoke: (call, deadline) => {
+      const form = session.formOf(call.f);
+      const args = argumentsOf(form, session.asStored(call));
+      const answering = session.call(call.f, connection, args, deadline);
+      return answering.then((answer) => interpret(session, call, resultOf(form, call, session.isWrite(call), answer)));
+    },
+  };
+}
+
+async function callProgram(
+  session: ClientFileSession,
+  program: Client,
+  call: Call,
+  signal: AbortSignal,
+): Promise<Outcome> {
+  const outcome = await program.invoke(session.asStored(call), signal);
+  if (outcome.type !== 'ok') return outcome;
+  const form = session.formOf(call.f);
+  const result = form.refusal === undefined ? outcome.value : outcome.value !== false;
+  return { ...interpret(session, call, result), ...defined({ node: outcome.node }) };
+}
+
+/** After the trial, a result of the wrong form is either the server's fault, or an error that the file let pass. */
+function interpret(session: ClientFileSession, call: Call, result: unknown): Outcome {
+  const form = session.formOf(call.f);
+  try {
+    return outcomeOf(form, call, result);
+  } catch (error) {
+    if (session.isOnTrial || !isUsageError(error)) throw error;
+    // Any data is a valid identifier, so only the file can have spoiled it.
+    if (form.result === 'identifier') throw error;
+    if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(error.hint));
+    return { type: 'info', error: { code: MALFORMED, message: error.message } };
+  }
+}

@@ -1,0 +1,187 @@
+import { existsSync } from 'node:fs';
+import { dirname, extname, resolve } from 'node:path';
+import type { ServiceChoice } from '../../src/control/deployment.js';
+import type { Admin } from '../../src/plugin/admin.js';
+import type { CommandLine } from '../../src/plugin/define-system.js';
+import { kindOf } from '../../src/plugin/kinds.js';
+import type { LogPatterns } from '../../src/plugin/log-patterns.js';
+import type { System } from '../../src/plugin/system.js';
+import { canPromise, workloads } from '../../runner/registry/built-ins.js';
+import { isDelivery, isLevel, LINEARIZABLE, promiseName, STRICT } from '../../runner/registry/promises.js';
+import { defined } from '../../runner/shared/defined.js';
+import { lookUp } from '../../runner/shared/suggest.js';
+import { adminExport, adminWarning } from './admin.js';
+import { controlsExport, controlWarnings, withoutOperations, type FileControls } from './controls-export.js';
+import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
+import { mistake } from './mistake.js';
+import type { FileNode } from './nodes.js';
+import { knowsPauseStep } from './pause-step.js';
+import { EXAMPLES, readSettings, type Settings } from './settings.js';
+import { splitOwnNodes, type OwnNodes } from './start.js';
+import { statusExport, type StatusExport } from './status-export.js';
+import { tiersExport } from './tiers-export.js';
+import { listedOperations, refuseMisspelled, workloadsOf } from './workloads.js';
+
+/** The validated exports of a client file. */
+export interface ClientFile {
+  readonly path: string;
+  readonly choice: ServiceChoice;
+  /** The operations and hooks of each available workload. Empty if the file has only settings. */
+  readonly workloads: Readonly<Record<string, Functions>>;
+  readonly command: CommandLine | undefined;
+  readonly ownNodes: OwnNodes | undefined;
+  /** The operations that the program of `command` knows, if the file lists them. */
+  readonly operations: readonly string[] | undefined;
+  readonly primary: string | UserFunction | undefined;
+  readonly ready: UserFunction | undefined;
+  /** The HTTP statuses that are no errors, because the function of that name deals with them. */
+  readonly handledStatuses: Readonly<Record<string, readonly number[]>>;
+  /** Whether a wrong answer in the trial and a malformed one in the load are blamed on the server. */
+  readonly isTrusted: boolean;
+  readonly status: StatusExport;
+  readonly admin: Admin<FileNode> | undefined;
+  readonly controls: FileControls;
+  /** What the file says about the system. It overrules a known database, but adds to its patterns. */
+  readonly traits: Pick<
+    System,
+    | 'detectionMs'
+    | 'leaseMs'
+    | 'compactsAfter'
+    | 'failover'
+    | 'oneLeaderPerTerm'
+    | 'survivesPower'
+    | 'durable'
+    | keyof LogPatterns
+  >;
+  /** Whether `txn` knows the step of long readers. */
+  readonly pauses: boolean;
+  /** What the file exports in vain. */
+  readonly warnings: readonly string[];
+  /** What reads at any node promise, or the level of transactions, if the file says so. */
+  promise(workload: string): string | undefined;
+}
+
+const SERVICE_SETTINGS = ['nodes', 'withoutClients', 'leaveOut', 'alsoStart', 'internet'];
+
+/** Validates a module's exports. Throws a usage error that says what to change. */
+export function readExports(path: string, module: Exports): ClientFile {
+  if (Object.values(module).some((value) => kindOf(value) === 'system'))
+    throw mistake('it defines a whole system', `Use --plugin ${path} with --system instead of --client.`);
+  const members = withGroupNames(membersOf(module), (value, { operations }) => hasAny(value, operations));
+  const { own: ownNodes, others: exports } = splitOwnNodes(path, members);
+  refuseMisspelled(exports);
+  const settings = readSettings(exports);
+  const clientless = clientlessExports(exports, settings);
+  const isOnlySettings = Object.keys(exports).every((key) => key in clientless || key === 'default');
+  const keepsKnownClient = isOnlySettings && Object.keys(clientless).length > 0;
+  const available = keepsKnownClient ? {} : workloadsOf(exports, settings.command !== undefined);
+  const promises = promisesOf(settings, available);
+  const command = settings.command && commandNextTo(path, settings.command);
+  const status = statusExport(exports, command, isOnlySettings);
+  const ownExports = withoutOperations(exports, available);
+  const controls = controlsExport(ownExports);
+  const warnings = [status.warning, adminWarning(exports), unusedWarning(exports)].filter((text) => text !== undefined);
+  return {
+    path,
+    choice: { ...choiceOf(settings), ...defined({ tiers: tiersExport(exports) }) },
+    workloads: available,
+    command,
+    ownNodes,
+    operations: command && listedOperations(exports),
+    primary: settings.primary,
+    ready: settings.ready,
+    handledStatuses: handledStatusesOf(settings, available),
+    isTrusted: settings.trustClient === true,
+    status,
+    admin: adminExport(exports),
+    controls,
+    // A program that keeps its data in memory does so whoever starts it.
+    traits: { ...traitsOf(settings), ...(ownNodes?.draft['durable'] === false && { durable: false }) },
+    pauses: knowsPauseStep(exports),
+    warnings: [...warnings, ...controlWarnings(ownExports, controls)],
+    promise: (workload) => promises[workload],
+  };
+}
+
+function unusedWarning(exports: Exports): string | undefined {
+  const unused = Object.keys(exports).filter((key) => !(key in EXAMPLES) && /number|boolean/.test(typeof exports[key]));
+  return unused.length === 0 ? undefined : `ignoring ${unused.join(', ')}, which docs/use/client-file.md does not list`;
+}
+
+function traitsOf(settings: Settings): ClientFile['traits'] {
+  const { logPatterns, ignoredLogPatterns, detectionMs, leaseMs, failover, oneLeaderPerTerm, survivesPower } = settings;
+  return defined({
+    logPatterns,
+    ignoredLogPatterns,
+    detectionMs,
+    leaseMs,
+    compactsAfter: settings.compactsAfter,
+    failover,
+    oneLeaderPerTerm,
+    survivesPower: survivesPower === undefined ? undefined : () => survivesPower,
+  });
+}
+
+/** The file's exports that need no operations, because they also apply to the client of a known database. */
+function clientlessExports(exports: Exports, settings: Settings): Exports {
+  const services = Object.entries(settings).filter(([name]) => SERVICE_SETTINGS.includes(name));
+  const status = typeof exports['status'] === 'function' ? exports['status'] : undefined;
+  const admin = adminExport(exports);
+  const others = defined({ port: settings.port, status, admin, tiers: tiersExport(exports) });
+  return { ...Object.fromEntries(services), ...others, ...controlsExport(exports), ...traitsOf(settings) };
+}
+
+function choiceOf({ nodes, withoutClients, leaveOut, alsoStart, internet, port }: Settings): ServiceChoice {
+  const ports = typeof port === 'object' ? { ports: port } : { port };
+  return defined({ nodes, withoutClients, leaveOut, alsoStart, internet, ...ports });
+}
+
+/** Throws if the file names a function that it lacks. */
+function handledStatusesOf(
+  { handledStatuses = {} }: Settings,
+  available: ClientFile['workloads'],
+): ClientFile['handledStatuses'] {
+  const functions = Object.fromEntries(Object.values(available).flatMap((each) => Object.entries(each)));
+  for (const f of Object.keys(handledStatuses)) lookUp('function in handledStatuses', f, functions);
+  return handledStatuses;
+}
+
+/** Returns the promise of each workload that has one. Throws if the file names a workload that it lacks. */
+function promisesOf(
+  { promise, primary }: Settings,
+  available: ClientFile['workloads'],
+): Readonly<Record<string, string>> {
+  if (promise === undefined) return {};
+  if (typeof promise === 'string') return spreadPromise(promiseName(promise), primary !== undefined);
+  const entries = Object.entries(promise).map(([workload, name]) => [workload, promiseName(name)] as const);
+  const promises = withGroupNames(Object.fromEntries(entries));
+  for (const workload of Object.keys(promises)) lookUp('workload in promise', workload, available);
+  return promises;
+}
+
+/**
+ * Gives one promise to the workloads that it is about. Those that cannot be checked for it are then refused, which is
+ * better than to accuse a bank at read committed, or replicas that may lag.
+ */
+function spreadPromise(promise: string, hasPrimary: boolean): Readonly<Record<string, string>> {
+  const affected = Object.keys(workloads).filter((workload) => isAbout(promise, workload, hasPrimary));
+  return Object.fromEntries(affected.map((workload) => [workload, promise]));
+}
+
+function isAbout(promise: string, workload: string, hasPrimary: boolean): boolean {
+  if (isLevel(promise)) return canPromise(workload, STRICT);
+  if (promise === LINEARIZABLE) return true;
+  // A workload to which the promise does not apply can still test the primary.
+  if (hasPrimary || isDelivery(promise)) return canPromise(workload, promise);
+  return true;
+}
+
+/** Resolves the words of a command that name files next to the client file. */
+function commandNextTo(path: string, [program, ...words]: CommandLine): CommandLine {
+  const resolved = (word: string): string => {
+    const file = resolve(dirname(path), word);
+    const looksLikeFile = extname(word) !== '' || word.includes('/');
+    return looksLikeFile && existsSync(file) ? file : word;
+  };
+  return [resolved(program), ...words.map(resolved)];
+}

@@ -1,0 +1,53 @@
+import { isUsageError } from '../../src/errors.js';
+import type { Admin } from '../../src/plugin/admin.js';
+import type { ClusterControls, DeployedSystem } from '../../src/plugin/known-database.js';
+import type { Run, System } from '../../src/plugin/system.js';
+import { defined } from '../../runner/shared/defined.js';
+import { fileCalls } from './admin.js';
+import { controlsOf } from './controls.js';
+import { readExports, type ClientFile } from './exports.js';
+import { importUserFile } from './import-file.js';
+import { mistake } from './mistake.js';
+import { ownSystem } from './start.js';
+import { FileStatus } from './status.js';
+import { systemOf, tryFile } from './system.js';
+
+export interface LoadedFile extends Pick<ClientFile, 'choice' | 'traits' | 'warnings'> {
+  readonly system?: DeployedSystem;
+  /** Set if the file has operations and exports `start`. */
+  readonly ownNodes?: { readonly name: string; system(name: string): System };
+  readonly status?: FileStatus;
+  readonly controls?: ClusterControls;
+  /** Returns its administrative calls, given the name of the port that its clients use. */
+  readonly adminCalls?: (port: string) => Admin['calls'];
+  /** Resolves if the nodes with clients answer the file's operations. A run that takes their copy has its id. */
+  readonly tryOut: (run: Run, copyId: string, signal: AbortSignal) => Promise<void>;
+}
+
+/**
+ * Loads the file of `--client`. It has no system if it only has settings for a known database. Throws
+ * FaultlineError `bad-client` (usage), which says what to change.
+ */
+export async function loadClientFile(path: string): Promise<LoadedFile> {
+  try {
+    const file = readExports(path, await importUserFile(path, 'client file'));
+    const { choice, traits, warnings, primary, admin } = file;
+    const { source } = file.status;
+    const system = Object.keys(file.workloads).length === 0 ? undefined : systemOf(file);
+    const own = file.ownNodes;
+    const ownNodes = own && system && { name: own.name, system: (name: string) => ownSystem(name, own, system) };
+    const status = source && new FileStatus(path, source, primary !== undefined);
+    const adminCalls = admin && ((port: string) => fileCalls(admin, port));
+    return {
+      choice,
+      traits,
+      warnings,
+      controls: controlsOf(file.controls),
+      tryOut: (run, copyId, signal) => tryFile(file, run, copyId, signal),
+      ...defined({ system, ownNodes, status, adminCalls }),
+    };
+  } catch (error) {
+    if (!isUsageError(error)) throw error;
+    throw mistake(`${path}: ${error.message}`, error.hint ?? 'Correct the name.');
+  }
+}

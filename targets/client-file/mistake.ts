@@ -1,0 +1,13 @@
+import { FaultlineError } from '../../src/errors.js';
+
+export { show } from '../../src/plugin/show.js';
+
+/** A mistake in the client file. It ends the run without a verdict. */
+export function mistake(message: string, hint: string): FaultlineError {
+  return new FaultlineError('bad-client', message, { kind: 'usage', hint });
+}
+
+/** Adds to the hint for a result that may as well be the server's fault. */
+export function orTrustClient(hint = ''): string {
+  return `${hint} If the file is right, add "export const trustClient = true" to get a verdict on the server.`.trim();
+}

@@ -1,0 +1,74 @@
+/** The exports with which a client file starts its own nodes. They mean what they mean in `defineSystem`. */
+import { basename, extname } from 'node:path';
+import { defineSystem, type CommandLine, type SystemDraft } from '../../src/plugin/define-system.js';
+import type { DeployedSystem } from '../../src/plugin/known-database.js';
+import type { System } from '../../src/plugin/system.js';
+import { workloads } from '../../runner/registry/built-ins.js';
+import { defined } from '../../runner/shared/defined.js';
+import type { Exports, UserFunction } from './members.js';
+import { mistake, show } from './mistake.js';
+
+/** A file's own nodes. They are validated only on use, because `start` may be a helper that means something else. */
+export interface OwnNodes {
+  /** The export `name`, or else the name of the file. */
+  readonly name: string;
+  readonly draft: Exports;
+}
+
+const FIELDS: readonly string[] = [
+  'install',
+  'ports',
+  'peerPorts',
+  'links',
+  'needs',
+  'privateFolders',
+  'image',
+  'packages',
+  'stopSignal',
+  'startMs',
+  'recoveryMs',
+] satisfies readonly (keyof SystemDraft)[];
+
+const MAX_NAME_LENGTH = 40;
+
+/** Separates the exports about the file's own nodes from the others. Without `start`, there are none. */
+export function splitOwnNodes(path: string, exports: Exports): { own: OwnNodes | undefined; others: Exports } {
+  const { start, name, nodes, durable } = exports;
+  if (typeof start !== 'function' || isOperation('start')) return { own: undefined, others: exports };
+  // A list of nodes names the services of a compose project.
+  const count = typeof nodes === 'number' ? { nodes } : {};
+  const fields = Object.entries(exports).filter(([key]) => FIELDS.includes(key) && !isOperation(key));
+  const draft = { ...Object.fromEntries(fields), ...count, ...defined({ durable }), start };
+  const others = Object.fromEntries(Object.entries(exports).filter(([key]) => !(key in draft)));
+  return { own: { name: systemName(typeof name === 'string' ? name : basename(path, extname(path))), draft }, others };
+}
+
+/** A plug-in's workload may use any name. */
+function isOperation(name: string): boolean {
+  return Object.values(workloads).some(({ operations }) => name in operations);
+}
+
+function systemName(words: string): string {
+  const plain = words.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
+  return plain.replace(/^[^a-z]+/, '').slice(0, MAX_NAME_LENGTH) || 'client';
+}
+
+/** The system of a file that starts its own nodes. Throws a usage error if an export is invalid. */
+export function ownSystem(name: string, { draft }: OwnNodes, file: DeployedSystem): System {
+  const start: SystemDraft['start'] = async (node, run) =>
+    commandLineOf(await (draft['start'] as UserFunction)(node, run));
+  return defineSystem({ nodes: 1, ...draft, name, workloads: file.workloads, client: file.client, start });
+}
+
+function commandLineOf(result: unknown): CommandLine | undefined {
+  // It may have called `node.start`.
+  if (result === undefined) return undefined;
+  const isWord = (word: unknown): boolean => typeof word === 'string' || typeof word === 'number';
+  if (Array.isArray(result) && result.length > 0 && result.every(isWord))
+    return result.map(String) as unknown as CommandLine;
+  throw mistake(
+    `start returned ${show(result)} instead of a command line`,
+    "Return the program and its arguments, as in ['mydb', '--port', node.listen('client').port]. " +
+      'To test nodes that something else starts, add --compose FILE or --at host:port.',
+  );
+}

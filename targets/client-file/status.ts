@@ -1,0 +1,163 @@
+import { clientNodes, labelOf, type Node } from '../../src/control/cluster.js';
+import { FaultlineError, messageOf } from '../../src/errors.js';
+import { looksLikeTypo, messageWithPlace } from '../../src/plugin/client-errors.js';
+import { leadersByStatus } from '../../src/plugin/leaders.js';
+import { recoveryLimitMs } from '../../src/plugin/limits.js';
+import type { ClientAdapter, NodeStatus, Run, System } from '../../src/plugin/system.js';
+import { NS_PER_S } from '../../src/time/clock.js';
+import { retry } from '../../src/time/retry.js';
+import { heeding } from '../../src/time/within.js';
+import { mistake } from './mistake.js';
+import { clientPortOf, fileNode } from './nodes.js';
+import { readAnswer } from './status-answer.js';
+import type { StatusSource } from './status-export.js';
+import { CALL_MS, START_MS, StatusProgram } from './status-program.js';
+import { requireAnswers, requireAnswersByTier, requireLeaders, type Reply } from './status-trial.js';
+import { Watch } from './watch.js';
+
+/** The trial comes after the first writes, so there has been time for an election. */
+const TRIAL_MS = 5000;
+const RETRY_MS = 250;
+/** How long a node that has never had a status is left alone after an error. Each error costs a program its process. */
+const REST_NS = 5 * NS_PER_S;
+const FORM =
+  "Return the node's own view, such as { role: 'leader', term: 3, gauges: { commit: 120 } }, or one for each of its " +
+  'shards, as { groups: { NAME: view } }.';
+const UNASKED = 'To be asked at the nodes without clients too, return { groups: {} } at the others, or export tiers.';
+
+type Parts = Pick<System, 'client' | 'status' | 'primaries' | 'oneLeaderPerTerm'>;
+
+/** The `status` of a client file. */
+export class FileStatus {
+  /** The runs in which the function has turned out to be something else, with the reason. */
+  readonly #ignored = new WeakMap<Run['cluster'], Error>();
+  /** The runs in which an answer has had `groups`. */
+  readonly #withGroups = new WeakSet<Run['cluster']>();
+  readonly #answered = new WeakSet<Node>();
+  readonly #restsUntilNs = new WeakMap<Node, number>();
+  readonly #programs = new WeakMap<Node, StatusProgram>();
+
+  constructor(
+    private readonly path: string,
+    private readonly source: StatusSource,
+    private readonly hasPrimary: boolean,
+  ) {}
+
+  /** Replaces the status of a system, and its way of finding the leader unless that is the file's `primary`. */
+  addTo<T extends Parts>(system: T): T {
+    const status: NonNullable<System['status']> = async (node, run, signal) => {
+      const reason = this.#ignored.get(run.cluster);
+      if (reason === undefined) return this.#status(node, run, signal);
+      if (system.status === undefined) throw reason;
+      return system.status(node, run, signal);
+    };
+    const primaries: System['primaries'] = (run, signal) =>
+      (this.hasPrimary || this.#ignored.has(run.cluster) ? system.primaries?.(run, signal) : undefined) ??
+      leadersByStatus(status, run, signal);
+    const { oneLeaderPerTerm } = this.source;
+    return { ...system, status, primaries, oneLeaderPerTerm, client: this.#withTrial(system.client) };
+  }
+
+  #withTrial(client: ClientAdapter): ClientAdapter {
+    return {
+      ...client,
+      open: (...args) => client.open(...args),
+      setup: async (run, signal) => {
+        await client.setup?.(run, signal);
+        await this.#tryOut(run, signal);
+      },
+      teardown: async (run) => {
+        await Promise.all(run.cluster.nodes.map(async (node) => this.#programs.get(node)?.end()));
+        await client.teardown?.(run);
+      },
+    };
+  }
+
+  /** A file that knows nothing of tiers or groups expects to be called only for the nodes with clients. */
+  #asksEveryNode({ cluster }: Run): boolean {
+    const isInTiers = ({ instance }: Node): boolean => this.source.tiered.includes(instance?.service);
+    return this.#withGroups.has(cluster) || cluster.nodes.some(isInTiers);
+  }
+
+  async #status(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+    const hasClients = clientNodes(run.cluster).includes(node);
+    if (!this.#asksEveryNode(run)) return hasClients ? this.#call(node, run, signal) : undefined;
+    const isResting = !this.#answered.has(node) && run.clock.now() < (this.#restsUntilNs.get(node) ?? -Infinity);
+    if (isResting) return undefined;
+    try {
+      return await this.#call(node, run, signal);
+    } catch (error) {
+      if (!this.#answered.has(node)) this.#restsUntilNs.set(node, run.clock.now() + REST_NS);
+      else if (hasClients) throw error;
+      return undefined;
+    }
+  }
+
+  /** Rejects with a message that has no passwords. */
+  async #call(node: Node, run: Run, signal: AbortSignal): Promise<NodeStatus | undefined> {
+    // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
+    using _alive = setInterval(() => undefined, 60_000);
+    try {
+      const { status, hasGroups } = readAnswer(await heeding(signal, this.#ask(node, run, signal)), node, run);
+      if (hasGroups) this.#withGroups.add(run.cluster);
+      if (status !== undefined) this.#answered.add(node);
+      return status;
+    } catch (error) {
+      const why = looksLikeTypo(error) ? messageWithPlace(error) : messageOf(error);
+      throw new FaultlineError('no-status', `status failed at ${labelOf(node)}: ${why}`);
+    }
+  }
+
+  async #tryOut(run: Run, signal: AbortSignal): Promise<void> {
+    const { clock, cluster } = run;
+    const limit = clock.within(Math.min(TRIAL_MS, recoveryLimitMs(run.system)));
+    let failure: unknown;
+    const onError = (error: unknown): void => {
+      failure = error;
+      if (limit.aborted) throw error;
+    };
+    try {
+      return await retry(() => this.#examine(run, signal), { clock, signal, pauseMs: RETRY_MS, onError });
+    } catch {
+      signal.throwIfAborted();
+    }
+    const message = `${this.path}: ${messageOf(failure)}`;
+    const hasUnasked = !this.#asksEveryNode(run) && clientNodes(cluster).length < cluster.nodes.length;
+    const hint = hasUnasked ? `${FORM} ${UNASKED}` : FORM;
+    if (this.source.isCertain) throw mistake(message, hint);
+    this.#ignored.set(cluster, new Error(message));
+    run.log(`ignoring status in ${message}`);
+    process.stderr.write(`faultline: ${message}\n  The run goes on without it. ${hint}\n`);
+  }
+
+  async #examine(run: Run, signal: AbortSignal): Promise<void> {
+    const first = clientNodes(run.cluster);
+    const replies = await this.#repliesOf(first, run, signal);
+    if (this.#asksEveryNode(run)) {
+      requireAnswersByTier(replies, run.tiers);
+      const others = run.cluster.nodes.filter((node) => !first.includes(node));
+      replies.push(...(await this.#repliesOf(others, run, signal)));
+    } else requireAnswers(replies);
+    requireLeaders(replies, run.tiers, this.source.oneLeaderPerTerm);
+  }
+
+  #repliesOf(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<Reply[]> {
+    const limitMs = typeof this.source.ask === 'function' ? CALL_MS : START_MS;
+    const replyOf = (node: Node): Promise<Reply> =>
+      this.#call(node, run, run.clock.within(limitMs, signal)).then(
+        (status) => ({ node, status }),
+        (error: unknown) => ({ node, error }),
+      );
+    return Promise.all(nodes.map(replyOf));
+  }
+
+  #ask(node: Node, run: Run, signal: AbortSignal): Promise<unknown> {
+    const { ask } = this.source;
+    // A driver's late errors are to be expected while nodes are down.
+    if (typeof ask === 'function')
+      return new Watch(() => undefined).run(() => ask(fileNode(node, clientPortOf(run.system)), signal));
+    const program = this.#programs.get(node) ?? new StatusProgram(ask, node, run);
+    this.#programs.set(node, program);
+    return program.ask(signal);
+  }
+}

@@ -1,0 +1,50 @@
+/** The calls with which a user's client is tried before the load, and what counts as their right results. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Call } from '../../src/plugin/client.js';
+import type { OperationForm, TrialStep, Workload } from '../../src/plugin/workload.js';
+import { heeding } from '../../src/time/within.js';
+
+/** What a trial knows about the operations of a client file or an adapter. */
+export interface Operations {
+  /** Whether the client says that it has this operation. */
+  has(f: string): boolean;
+  formOf(f: string): OperationForm;
+  isWrite(call: Call): boolean;
+}
+
+/** The workload's trial, up to the first operation that the client lacks. With `knowsAll`, it lacks none. */
+export function scriptOf(workload: Workload, operations: Operations, knowsAll = false): readonly TrialStep[] {
+  const trial = workload.trial?.filter(({ needs = [] }) => needs.every((f) => operations.has(f))) ?? [];
+  const end = trial.findIndex(({ f }) => !(knowsAll ? f in workload.operations : operations.has(f)));
+  return end < 0 ? trial : trial.slice(0, end);
+}
+
+export function isRight(operations: Operations, { f, expected }: TrialStep, value: unknown): boolean {
+  const { result } = operations.formOf(f);
+  const sorted = (one: unknown): unknown => (result === 'unordered' && Array.isArray(one) ? one.toSorted() : one);
+  const found = result === 'records' ? (value as readonly unknown[][]).map(([, record]) => record) : value;
+  return expected?.some((each) => isDeepStrictEqual(sorted(each), sorted(found))) ?? true;
+}
+
+/** The operation that must come before a read, with the same argument, if the client has one. */
+export function preparationOf(operations: Operations, step: TrialStep): string | undefined {
+  const { follows } = operations.formOf(step.f);
+  return follows !== undefined && !operations.isWrite(step) && operations.has(follows) ? follows : undefined;
+}
+
+export function isEmpty(value: unknown): boolean {
+  return value === null || value === 0 || isDeepStrictEqual(value, []);
+}
+
+/**
+ * Waits for work until the limit. As in the load, its signal never aborts once it is done, because a client may have
+ * left the signal to a connection that it keeps.
+ */
+export async function untilLimit<T>(limit: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const deadline = new AbortController();
+  try {
+    return await heeding(limit, work(deadline.signal));
+  } finally {
+    if (limit.aborted) deadline.abort(limit.reason);
+  }
+}

@@ -1,0 +1,448 @@
+import { isDeepStrictEqual } from 'node:util';
+import { labelOf, type Node } from '../../src/control/cluster.js';
+import { FaultlineError, isUsageError } from '../../src/errors.js';
+import { isReadStep, stepsOf } from '../../src/history/changes.js';
+import { isQueryStep, rangeStepsOf } from '../../src/history/ranges.js';
+import { opErrorOf } from '../../src/plugin/client-errors.js';
+import type { Client } from '../../src/plugin/client.js';
+import { recoveryLimitMs } from '../../src/plugin/limits.js';
+import type { TrialCall, TrialStep } from '../../src/plugin/workload.js';
+import { formatDuration } from '../../src/text.js';
+import { NS_PER_MS } from '../../src/time/clock.js';
+import { retry } from '../../src/time/retry.js';
+import { stretched, unstretched } from '../../src/time/timeout-factor.js';
+import { canPromise } from '../../runner/registry/built-ins.js';
+import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
+import { firstAnswerMs, waitFor } from '../recognize/complete.js';
+import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
+import { FileClient } from './client.js';
+import { refuseHiddenErrors } from './hidden-errors.js';
+import { mistake, orTrustClient, show } from './mistake.js';
+import { isCopy } from './nodes.js';
+import type { ClientFileSession, Hook } from './session.js';
+import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
+import { argumentsOf } from './values.js';
+
+const CALL_MS = 5000;
+const SETUP_MS = 60_000;
+const RETRY_MS = 250;
+const POLL_MS = 25;
+/** The code of a setback in which a call has succeeded with the wrong result. */
+const WRONG_ANSWER = 'wrong-answer';
+/** How often the script is repeated after a wrong answer, and how long its reads may lag behind then. */
+const REPEATS = 5;
+const REPEAT_LAG_MS = 200;
+
+/**
+ * Prepares a run: waits for `ready`, calls `setup`, and tries each operation at each node. A cluster that is still
+ * starting gets time. Throws a usage error that says what to change.
+ */
+export async function prepare(session: ClientFileSession, signal: AbortSignal): Promise<void> {
+  const trial = await setUp(session, signal);
+  try {
+    await tryOperations(trial, session);
+  } catch (error) {
+    if (!(error instanceof FaultlineError) || error.code !== WRONG_ANSWER) throw error;
+    const blamesServer = session.file.isTrusted || (await trial.passesAtTimes());
+    if (!blamesServer) throw error;
+    session.wrongAnswer = session.describe(error);
+    await trial.retry((attempt) => trial.resetKeyless(attempt));
+  }
+  for (const key of session.workload.fixedKeys ?? []) await trial.retry(() => trial.create(key));
+  session.isOnTrial = false;
+}
+
+async function tryOperations(trial: ClientFileTrial, session: ClientFileSession): Promise<void> {
+  const { nodes } = session;
+  await trial.retry(() => trial.examine());
+  let key = '';
+  for (const node of nodes) key = await trial.retry((attempt) => trial.runScript(node, attempt));
+  for (const node of nodes.slice(0, -1)) await trial.retry(() => trial.readElsewhere(node, key));
+  if (session.functions['connect'] !== undefined && session.programs === undefined)
+    await trial.retry(() => trial.refuseHiddenErrors());
+  if (session.programs === undefined) await trial.retry(() => trial.refusePartialCommits());
+  if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
+}
+
+/** Resolves once the operations have worked at any node. Whether they are sound is left to `prepare`. */
+export async function tryOut(session: ClientFileSession, signal: AbortSignal): Promise<void> {
+  const trial = await setUp(session, signal);
+  const { nodes } = session;
+  await trial.retry((attempt) => trial.runScript(nodes[attempt % nodes.length] as Node, attempt));
+}
+
+async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<ClientFileTrial> {
+  const trial = new ClientFileTrial(session, signal);
+  const { cluster, system } = session.run;
+  const startMs = isCopy(cluster) ? firstAnswerMs('compose', system.startMs) : undefined;
+  await trial.retry(() => trial.ready(), 'ready to return', startMs);
+  if (session.functions['setup'] !== undefined)
+    await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
+  await session.programs?.begin(signal);
+  return trial;
+}
+
+/** Makes one change and one read at every node. Their results are left to the checkers. */
+export async function probe(session: ClientFileSession, signal: AbortSignal): Promise<void> {
+  const trial = new ClientFileTrial(session, signal);
+  // A database with a single writer, such as SQLite, aborts transactions that overlap, even on different keys.
+  if (canPromise(session.workload.name, STRICT)) for (const node of session.nodes) await trial.probe(node);
+  else await Promise.all(session.nodes.map((node) => trial.probe(node)));
+}
+
+let keyCount = 0;
+
+/** A failure that may pass with time. */
+function setback(message: string, hint = '', code = 'not-ready'): FaultlineError {
+  return new FaultlineError(code, message, { hint });
+}
+
+/** The usage error for a setback that has not passed. */
+function lasting({ code, message, hint = '' }: FaultlineError): FaultlineError {
+  return new FaultlineError(code, message, { kind: 'usage', hint });
+}
+
+class ClientFileTrial {
+  readonly #script: readonly TrialStep[];
+  readonly #limitMs: number;
+  /** How long a read may lag behind. */
+  #lagMs: number;
+  /** The node at which the script has last got a wrong answer. */
+  #wrongAt: Node | undefined;
+  /** The first node at which a change succeeded. */
+  #writer: Node | undefined;
+  #hasSucceeded = false;
+  /** The pause before each change. A transaction may work on an old snapshot, and unlike a read cannot be repeated. */
+  #settleMs = 0;
+
+  constructor(
+    private readonly session: ClientFileSession,
+    private readonly signal: AbortSignal,
+  ) {
+    const { workload, programs, file } = session;
+    this.#script = scriptOf(workload, session, programs !== undefined && file.operations === undefined);
+    const { system, promise, livenessBoundMs = 0 } = session.run;
+    this.#limitMs = Math.max(recoveryLimitMs(system), promise === EVENTUAL ? unstretched(livenessBoundMs) : 0);
+    this.#lagMs = this.#limitMs;
+  }
+
+  async retry<T>(work: (attempt: number) => Promise<T>, what = 'the trial', limitMs = this.#limitMs): Promise<T> {
+    const { clock } = this.session.run;
+    const showError = waitFor(what, this.session.run);
+    const startNs = clock.now();
+    const onError = async (error: unknown): Promise<void> => {
+      if (this.signal.aborted || !(error instanceof FaultlineError)) throw error;
+      const waitedMs = (clock.now() - startNs) / NS_PER_MS;
+      if (waitedMs >= stretched(limitMs) && !(await this.#mayBeForming(waitedMs))) throw lasting(error);
+      showError(error);
+    };
+    const options = { clock, signal: this.signal, pauseMs: Math.min(RETRY_MS, this.#limitMs), onError };
+    return retry(work, options).catch((error: unknown) => {
+      throw this.signal.aborted ? this.signal.reason : error;
+    });
+  }
+
+  /** A new copy of a cluster serves nothing until a job has joined its nodes and they have held an election. */
+  async #mayBeForming(waitedMs: number): Promise<boolean> {
+    const { file, run } = this.session;
+    const isNewCluster = isCopy(run.cluster) && run.cluster.nodes.length > 1;
+    if (!isNewCluster || file.ready !== undefined || this.#hasSucceeded) return false;
+    const jobs = await run.cluster.jobs?.().catch(() => undefined);
+    return jobs?.failure === undefined && waitedMs < stretched(firstAnswerMs('compose', run.system.startMs));
+  }
+
+  async ready(): Promise<void> {
+    const hint = 'ready must return once the cluster is complete, and throw until then.';
+    await this.session.ready(this.#within(CALL_MS)).catch(this.#failure('ready failed', hint));
+  }
+
+  /** Takes the nodes in turn, because only one of them may accept writes. */
+  async setup(attempt: number): Promise<void> {
+    const hint = 'Fix setup. It must also work a second time, as with CREATE TABLE IF NOT EXISTS.';
+    await this.session.setups.inTurn(() => this.#callHook('setup', [], attempt, hint), this.signal);
+  }
+
+  /** Without keys, a script that has broken off leaves its changes behind. */
+  async resetKeyless(attempt: number): Promise<void> {
+    const isKeyless = this.#script.some(({ f }) => this.session.formOf(f).keyless === true);
+    if (isKeyless && this.session.functions['setup'] !== undefined) await this.setup(attempt);
+  }
+
+  async remove(key: string): Promise<void> {
+    const stored = this.session.storedKey(key);
+    await this.#callHook('remove', [stored], 0, "Fix remove, or the run's keys would stay in the database.");
+    this.session.keys.delete(stored);
+  }
+
+  /** Calls the file's `create`, if it has one, before the first use of a key. */
+  async create(key: string): Promise<void> {
+    const { session } = this;
+    const { workload, functions, created } = session;
+    if (workload.fixedKeys === undefined || functions['create'] === undefined || created.has(key)) return;
+    const stored = session.storedKey(key);
+    session.keys.add(stored);
+    const hint = 'Fix create(db, key). It must also work if the key exists.';
+    await this.#callHook('create', [stored], 0, hint);
+    created.add(key);
+  }
+
+  async #callHook(f: Hook, args: readonly unknown[], attempt: number, hint: string): Promise<void> {
+    const { session } = this;
+    const node = await session
+      .writerFor(session.nodes[attempt % session.nodes.length] as Node, this.signal)
+      .catch(this.#failure('no primary was found', HINTS['no-primary']));
+    const connection = await session
+      .connect(node, this.#within(CALL_MS))
+      .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
+    const limitMs = f === 'remove' ? CALL_MS : SETUP_MS;
+    const limit = this.#within(limitMs);
+    try {
+      await session.callHook(f, connection, args, limit);
+    } catch (error) {
+      const advice = withStatusAdvice(hint, f, opErrorOf(error).code);
+      if (!limit.aborted) return this.#failure(`${f} failed at ${labelOf(node)}`, advice)(error);
+      throw setback(
+        `${f} did not finish within ${formatDuration(stretched(limitMs))} at ${labelOf(node)}`,
+        `Look in ${f} for a request that gets no answer, or a promise that never settles.`,
+      );
+    } finally {
+      await connection[Symbol.asyncDispose]();
+    }
+  }
+
+  /** Runs the workload's own part of the trial. A call that is always too slow would look like an outage. */
+  async examine(): Promise<void> {
+    const { run, nodes, workload } = this.session;
+    const node = nodes[0] as Node;
+    const fastest = new Map<string, number>();
+    const timed =
+      (client: Client): TrialCall =>
+      async (f, key, value = null) => {
+        await this.create(key);
+        const startNs = run.clock.now();
+        const result = await this.#perform(client, node, key, { f, value });
+        const isNothing = isDeepStrictEqual(result, []) || (result === null && value === null);
+        const kind = isNothing ? `${f} with nothing to return` : f;
+        fastest.set(kind, Math.min(fastest.get(kind) ?? Infinity, (run.clock.now() - startNs) / NS_PER_MS));
+        return result;
+      };
+    await workload.examine?.({
+      run,
+      has: (f) => this.session.has(f),
+      newKey: () => `trial${keyCount++}`,
+      withClient: (work) => this.#withClient(node, (client) => work(timed(client))),
+      until: (isDone, limitMs) => this.#until(isDone, limitMs),
+      setback,
+      mistake,
+    });
+    const { callTimeoutMs = Infinity } = run;
+    const [what, ms] = [...fastest].find(([, each]) => each > callTimeoutMs) ?? [];
+    if (ms === undefined) return;
+    throw setback(
+      `${what} takes ${formatDuration(Math.round(ms))}, but the call timeout is ${formatDuration(callTimeoutMs)}`,
+      'Let it wait at most 100 ms for messages, or raise --call-timeout.',
+    );
+  }
+
+  /** Returns the key that it used. */
+  async runScript(node: Node, attempt: number): Promise<string> {
+    const { workload } = this.session;
+    if (attempt > 0 && this.#hasSucceeded && canPromise(workload.name, STRICT))
+      this.#settleMs = Math.min(2 * this.#settleMs + RETRY_MS, this.#limitMs / 4);
+    if (attempt > 0) await this.resetKeyless(this.session.nodes.indexOf(node));
+    const key = `trial${keyCount++}`;
+    await this.#withClient(node, async (client) => {
+      for (const step of this.#script) {
+        if (step.byRival === true) await this.#withClient(node, (rival) => this.#expect(rival, node, key, step));
+        else await this.#expect(client, node, key, step);
+      }
+    });
+    return key;
+  }
+
+  /**
+   * Whether the script that has got a wrong answer can also pass. The file does the same every time, so the server must
+   * have made the difference. Transactions have been repeated already.
+   */
+  async passesAtTimes(): Promise<boolean> {
+    const node = this.#wrongAt;
+    if (node === undefined || canPromise(this.session.workload.name, STRICT)) return false;
+    this.#lagMs = REPEAT_LAG_MS;
+    for (let attempt = 1; attempt <= REPEATS; attempt++) {
+      const key = await this.runScript(node, attempt).catch(() => this.signal.throwIfAborted());
+      if (key !== undefined) return true;
+    }
+    return false;
+  }
+
+  /** Servers that do not share their data would keep every weak promise and break every strong one. */
+  async readElsewhere(node: Node, key: string): Promise<void> {
+    const last = this.#script.at(-1);
+    if (last === undefined || this.session.isWrite(last)) return;
+    const when = `for a key written at ${labelOf(this.session.nodes.at(-1) as Node)}`;
+    const hint = 'The nodes do not seem to share their data. Check their replication, or test only one cluster.';
+    await this.#withClient(node, (client) => this.#expect(client, node, key, { ...last, when, hint }));
+  }
+
+  async refuseHiddenErrors(): Promise<void> {
+    const node = this.session.nodes[0] as Node;
+    await refuseHiddenErrors(this.session, this.#script, {
+      newKey: async () => {
+        const key = `trial${keyCount++}`;
+        await this.create(key);
+        return key;
+      },
+      withClient: (work) => this.#withClient(node, work),
+      expect: (client, key, step) => this.#expect(client, node, key, step),
+      poll: (client, key, step) => this.#poll(client, node, key, step),
+      within: (ms) => this.#within(ms),
+    });
+  }
+
+  /**
+   * Without BEGIN, every step commits by itself. That shows if a transaction breaks off, so this one has a last step
+   * that throws when the file looks at its value. A file that promises nothing is left to the checker, because it may
+   * keep its transactions apart by other means.
+   */
+  async refusePartialCommits(): Promise<void> {
+    const { session } = this;
+    const promise = session.file.promise(session.workload.name) ?? '';
+    const isAtomic = isLevel(promise) ? promise !== 'read-uncommitted' : session.workload.onlyIfGrouped === true;
+    const change = this.#script.find((step) => writesIn(step) > 1);
+    const read = this.#script.findLast((step) => !session.isWrite(step));
+    const node = this.#writer;
+    if (!isAtomic || change === undefined || read === undefined || node === undefined) return;
+    const { f, value } = change;
+    const key = `trial${keyCount++}`;
+    const stored = session.asStored({ f, key, value });
+    const steps = stored.value as readonly unknown[];
+    const breakOff = (): never => {
+      throw new Error('faultline breaks this transaction off, to see that it is rolled back');
+    };
+    Object.defineProperty(steps.at(-1), 2, { get: breakOff });
+    const connection = await session
+      .connect(node, this.#within(CALL_MS))
+      .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
+    await session
+      .call(f, connection, argumentsOf(session.formOf(f), stored), this.#within(CALL_MS))
+      .catch(() => undefined);
+    await connection[Symbol.asyncDispose]();
+    await this.#withClient(node, async (client) => {
+      const answer = { f, value: await this.#perform(client, node, key, read) };
+      const seen = stepsOf(answer) ?? rangeStepsOf(answer) ?? [];
+      if (seen.every(([, , found]) => isEmpty(found))) return;
+      throw mistake(
+        `${f} is not one transaction: its last step threw an error, but an earlier write stayed`,
+        'Send BEGIN, all steps and COMMIT over one connection, not through a pool, and roll back after an error. ' +
+          'If the function already does, check that the table supports transactions.',
+      );
+    });
+  }
+
+  async probe(node: Node): Promise<void> {
+    const steps = [true, false].map((isWrite) => this.#script.find((step) => this.session.isWrite(step) === isWrite));
+    // Some clients refuse to add an element twice, so each probe gets a new key.
+    // Creating a queue or a partition is slow, so those are reused.
+    const key = this.session.workload.fixedKeys === undefined ? `probe${keyCount++}` : `probe-${node.name}`;
+    await this.#withClient(node, async (client) => {
+      for (const step of steps.filter((each) => each !== undefined)) {
+        await this.#prepareFor(client, node, key, step);
+        await this.#perform(client, node, key, step);
+      }
+    });
+  }
+
+  async #withClient<T>(node: Node, work: (client: Client) => Promise<T>): Promise<T> {
+    const client = new FileClient(this.session, node);
+    try {
+      await client
+        .open(this.#within(CALL_MS + (this.session.programs?.startMs ?? 0)))
+        .catch(this.#failure(`cannot connect to ${labelOf(node)}`, HINTS['open-failed']));
+      return await work(client);
+    } finally {
+      await client[Symbol.asyncDispose]();
+    }
+  }
+
+  async #expect(client: Client, node: Node, key: string, step: TrialStep): Promise<void> {
+    const { f, expected, when = 'in the trial', hint } = step;
+    if (this.#settleMs > 0 && this.session.isWrite(step))
+      await this.session.run.clock.sleep(this.#settleMs, this.signal);
+    const value = await this.#poll(client, node, key, step);
+    if (isRight(this.session, step, value)) return;
+    this.#wrongAt = this.#script.includes(step) ? node : undefined;
+    const shown = showResult(value);
+    const message = `${f} at ${labelOf(node)} returned ${shown} instead of ${show(expected?.[0])} ${when}`;
+    throw setback(message, this.session.file.isTrusted ? hint : orTrustClient(hint), WRONG_ANSWER);
+  }
+
+  /** Repeats a read until it is right or time is up. Whether it may lag behind is for the checkers to decide. */
+  async #poll(client: Client, node: Node, key: string, step: TrialStep): Promise<unknown> {
+    await this.#prepareFor(client, node, key, step);
+    let value: unknown;
+    await this.#until(async () => {
+      value = await this.#perform(client, node, key, step);
+      const mayCatchUp = !this.session.isWrite(step) || (step.value === null && isEmpty(value));
+      return isRight(this.session, step, value) || !mayCatchUp;
+    }, this.#lagMs);
+    return value;
+  }
+
+  async #until(isDone: () => Promise<boolean>, limitMs = this.#limitMs): Promise<boolean> {
+    const patience = this.#within(limitMs);
+    for (let pauseMs = POLL_MS; ; pauseMs = Math.min(2 * pauseMs, RETRY_MS)) {
+      // The last attempt must begin after the time is up, in case the machine has stalled.
+      const isLast = patience.aborted;
+      if (await isDone()) return true;
+      if (isLast) return false;
+      await this.session.run.clock.sleep(pauseMs, this.signal);
+    }
+  }
+
+  /** A read that follows another operation needs that one first, with the same argument, if the client has it. */
+  async #prepareFor(client: Client, node: Node, key: string, step: TrialStep): Promise<void> {
+    const f = preparationOf(this.session, step);
+    if (f !== undefined) await this.#perform(client, node, key, { f, value: step.value });
+  }
+
+  async #perform(client: Client, home: Node, key: string, { f, value }: TrialStep): Promise<unknown> {
+    const call = { f, key, value };
+    const mayRefuse = this.session.formOf(f).refusal !== undefined;
+    await this.create(key);
+    const limitMs = Math.max(CALL_MS, unstretched(this.session.run.callTimeoutMs ?? 0));
+    const outcome = await client.invoke(call, this.#within(limitMs));
+    const node = this.session.nodes.find(({ name }) => name === outcome.node) ?? home;
+    if (outcome.type === 'ok') {
+      this.#hasSucceeded = true;
+      if (this.session.isWrite(call)) this.#writer ??= node;
+      return mayRefuse || outcome.value;
+    }
+    const { code, message = code } = outcome.error;
+    if (outcome.type === 'fail' && mayRefuse && !(code in HINTS)) return false;
+    throw setback(
+      `${f} failed at ${labelOf(node)}: ${message}`,
+      HINTS[code] ?? adviceOn(this.session, call, node, outcome.error, this.#writer),
+    );
+  }
+
+  #failure(what: string, hint?: string): (error: unknown) => never {
+    return (error) => {
+      throw isUsageError(error) ? error : setback(`${what}: ${this.session.describe(error)}`, hint);
+    };
+  }
+
+  #within(ms: number): AbortSignal {
+    return this.session.run.clock.within(ms, this.signal);
+  }
+}
+
+/** The number of writes in a transaction. */
+function writesIn(call: TrialStep): number {
+  const writes = stepsOf(call)?.filter((step) => !isReadStep(step));
+  return (writes ?? rangeStepsOf(call)?.filter((step) => !isQueryStep(step)) ?? []).length;
+}
+
+function showResult(value: unknown): string {
+  if (value === null) return 'nothing';
+  return value === false ? 'false or nothing' : show(value);
+}

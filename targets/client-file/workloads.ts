@@ -1,0 +1,231 @@
+/** Finds the workloads whose operations a client file exports, and refuses the mistakes that show without a run. */
+import { isRecord } from '../../src/history/is-record.js';
+import type { OperationForm, Workload } from '../../src/plugin/workload.js';
+import { workloads } from '../../runner/registry/built-ins.js';
+import { editDistance, lookUp } from '../../runner/shared/suggest.js';
+import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
+import { mistake, show } from './mistake.js';
+import { EXAMPLES } from './settings.js';
+import { isConverted } from './values.js';
+
+const HOOK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
+  connect: ['{ host, port, env }'],
+  setup: ['db'],
+  remove: ['db', 'key'],
+  close: ['db'],
+};
+const HOOKS = Object.keys(HOOK_PARAMETERS);
+/** The start of a function whose body is a block rather than an expression. */
+const BLOCK_BODY = /^[\w\s]*\([^()]*\)\s*(=>\s*)?\{/;
+/** The start of a function with a rest parameter or a default value. */
+const OPTIONAL_PARAMETERS = /^[^)]*(\.\.\.|=(?!>))/;
+/** A return statement, or a body whose source cannot be read. */
+const MAY_RETURN = /\breturn\b|\[native code\]/;
+
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  connect: ['open'],
+  close: ['disconnect'],
+  setup: ['init'],
+  remove: ['del', 'delete'],
+  primary: ['leader', 'master'],
+  promise: ['consistency'],
+  detectionMs: ['detection', 'detectms', 'detectiontime', 'detectiontimems', 'detectiontimeout'],
+  failover: ['hasfailover', 'nofailover'],
+  oneLeaderPerTerm: ['singleleaderperterm', 'one_leader_per_term'],
+  ignoredLogPatterns: ['excludedlogpatterns', 'excludelogpatterns'],
+};
+
+/** Returns the operations and hooks of each workload that the file implements. Throws a usage error if it has none. */
+export function workloadsOf(exports: Exports, hasCommand: boolean): Readonly<Record<string, Functions>> {
+  const candidates = candidatesFor(exports);
+  // A file exports a workload's operations either in a group that is named after it, or flat, at the top level.
+  const grouped = candidates.filter((workload) => isRecord(exports[workload.name]));
+  const isExported = (f: string): boolean => typeof exports[f] === 'function';
+  const flat = candidates.filter((workload) => !grouped.includes(workload) && requiredBy(workload).every(isExported));
+  if (hasCommand) {
+    if (grouped.length + flat.length > 0)
+      throw mistake('it exports both command and operations', 'Remove one or the other.');
+    return workloadsOfProgram(exports);
+  }
+  refuseAmbiguous(flat);
+  // With a group, the functions that it contains may also be exported.
+  const standalone = flat.filter((workload) => !grouped.some((group) => isSubset(workload, group)));
+  const chosen = candidates.filter((workload) => grouped.includes(workload) || standalone.includes(workload));
+  // An operation that no chosen workload uses shows that the file means another one, of which a part may be missing.
+  const isUnused = (f: string): boolean => isExported(f) && !chosen.some(({ operations }) => f in operations);
+  const incomplete = candidates.find((workload) => tellingNames(workload).some(isUnused));
+  const meant = incomplete === undefined ? chosen : [...chosen, incomplete];
+  if (meant.length === 0) throw noOperations(exports);
+  return Object.fromEntries(meant.map((workload) => [workload.name, functionsOfWorkload(exports, workload)]));
+}
+
+/** The workloads that a file may mean. The operations of the others are ordinary names. */
+function candidatesFor(exports: Exports): readonly Workload[] {
+  return Object.values(workloads).filter(
+    ({ name, operations, onlyIfGrouped = false }) => !onlyIfGrouped || hasAny(exports[name], operations),
+  );
+}
+
+/** A program performs the operations, so the file contributes only hooks. */
+function workloadsOfProgram(exports: Exports): Readonly<Record<string, Functions>> {
+  const listed = listedOperations(exports);
+  const isSupported = (f: string): boolean => listed === undefined || listed.includes(f);
+  const supported = Object.values(workloads).filter((workload) => requiredBy(workload).every(isSupported));
+  if (supported.length === 0) throw mistake('operations has too few names for any workload', 'List all that it knows.');
+  return Object.fromEntries(supported.map((workload) => [workload.name, functionsOf(exports, hooksOf(workload))]));
+}
+
+/** The operations that the file lists for its program, without `status`. Throws a usage error for an unknown one. */
+export function listedOperations({ operations: list }: Exports): readonly string[] | undefined {
+  if (!Array.isArray(list)) return undefined;
+  const known = Object.fromEntries(Object.values(workloads).flatMap(({ operations }) => Object.entries(operations)));
+  for (const f of list) lookUp('operation', String(f), { ...known, status: true });
+  return (list as readonly string[]).filter((f) => f in known);
+}
+
+/** One function cannot return the results of two workloads. */
+function refuseAmbiguous(flat: readonly Workload[]): void {
+  for (const f of flat.flatMap(requiredBy)) {
+    const readers = flat.filter(({ forms }) => isConverted(forms?.[f]));
+    if (readers.length < 2) continue;
+    const lines = readers.map((workload) => `export const ${workload.name} = { ${requiredBy(workload).join(', ')} };`);
+    throw mistake(
+      `${f} could belong to the workload ${readers.map((workload) => workload.name).join(' or ')}`,
+      `Export a group for each workload that you mean, with its own ${f}:\n  ${lines.join('\n  ')}`,
+    );
+  }
+}
+
+/** The members of the workload's group take precedence over the top level. Throws if an operation is missing. */
+function functionsOfWorkload(exports: Exports, workload: Workload): Functions {
+  const group = exports[workload.name];
+  const members = isRecord(group) ? { ...exports, [workload.name]: undefined, ...membersOf(group) } : exports;
+  refuseMisspelled(members, workload);
+  const names = [...hooksOf(workload, group), ...Object.keys(workload.operations)];
+  const functions = functionsOf(members, names, workload.forms);
+  const missing = requiredBy(workload).filter((f) => functions[f] === undefined);
+  if (missing.length === 0) return functions;
+  throw mistake(
+    `the workload ${workload.name} also needs ${missing.join(' and ')}`,
+    `Export ${signaturesOf(missing, workload)}.`,
+  );
+}
+
+/** A misspelled optional export would otherwise change the test without notice. */
+export function refuseMisspelled(exports: Exports, ...chosen: readonly Workload[]): void {
+  const candidates = [...candidatesFor(exports), ...chosen];
+  const functionNames = [...candidates.flatMap(tellingNames), ...HOOKS, 'primary', 'ready'];
+  const otherNames = [...Object.keys(EXAMPLES), ...candidates.map((workload) => workload.name)];
+  for (const [key, value] of Object.entries(exports)) {
+    const isGroup = isRecord(value) && key in workloads;
+    if (isGroup || functionNames.includes(key) || key in EXAMPLES) continue;
+    const names = typeof value === 'function' ? functionNames : otherNames;
+    const meant = names.find((name) => !isPresent(exports, name) && resembles(key, name));
+    if (meant !== undefined)
+      throw mistake(`unknown export "${key}". Did you mean ${meant}?`, `Rename it to ${meant}, or do not export it.`);
+  }
+}
+
+/** Whether the file has a member of this name, at the top level or in a group. */
+function isPresent(exports: Exports, name: string): boolean {
+  const groups = Object.keys(workloads).map((workload) => exports[workload]);
+  return [exports, ...groups].some((members) => isRecord(members) && name in members);
+}
+
+/** Whether `key` differs from `name` by its case, by one letter or by the order of its letters, or is a synonym. */
+function resembles(key: string, name: string): boolean {
+  const word = key.toLowerCase();
+  const allowedEdits = name.length > 3 ? 1 : 0;
+  if (editDistance(word, name.toLowerCase()) <= allowedEdits) return true;
+  if (sortedLetters(word) === sortedLetters(name)) return true;
+  const synonyms = SYNONYMS[name] ?? Object.values(workloads).flatMap(({ forms }) => forms?.[name]?.synonyms ?? []);
+  return synonyms.some((synonym) => synonym.toLowerCase() === word);
+}
+
+function sortedLetters(word: string): string {
+  return [...word].sort().join('');
+}
+
+/** Picks those of the named functions that the file has, and checks each. */
+function functionsOf(members: Exports, names: readonly string[], forms: Workload['forms'] = {}): Functions {
+  // An `ack` or `create` that is not a function is a setting of the file's own.
+  const isSetting = (f: string): boolean =>
+    (f === 'create' || forms[f]?.follows !== undefined) && typeof members[f] !== 'function';
+  const present = names.filter((f) => members[f] !== undefined && !isSetting(f));
+  for (const f of present) checkFunction(f, members[f], forms[f]);
+  return Object.fromEntries(present.map((f) => [f, members[f] as UserFunction]));
+}
+
+function checkFunction(f: string, value: unknown, form: OperationForm | undefined): void {
+  const signature = signatureOf(f, form);
+  const hint = `Write it as ${signature}. db is the result of connect, or { host, port } if there is none.`;
+  if (typeof value !== 'function') throw mistake(`${f} is ${show(value)}, not a function`, hint);
+  const source = String(value);
+  // With rest or default parameters, `length` says nothing about what the function takes.
+  const problem = OPTIONAL_PARAMETERS.test(source) ? undefined : arityProblem(f, value.length, form);
+  if (problem !== undefined) throw mistake(`${f} has ${problem} parameters`, hint);
+  // The trial would find this too, but only after waiting as it does for a replica that lags behind.
+  const needsResult = isConverted(form) || form?.refusal !== undefined;
+  const returnsNothing = BLOCK_BODY.test(source) && !MAY_RETURN.test(source);
+  if (needsResult && returnsNothing)
+    throw mistake(`${f} has no return statement`, `Return the result of ${signature}.`);
+}
+
+function arityProblem(f: string, arity: number, form: OperationForm | undefined): 'too few' | 'too many' | undefined {
+  const expected = parametersOf(f, form)?.length;
+  if (expected === undefined || arity === 0) return undefined;
+  // The connection of an operation that follows another may already know its arguments.
+  if (arity < expected && form?.follows === undefined) return 'too few';
+  // The last parameter may be the signal.
+  if (arity > expected + 1 && form?.keyless === true) return 'too many';
+  return undefined;
+}
+
+function noOperations(exports: Exports): Error {
+  const ungrouped = Object.values(workloads).find((workload) => requiredBy(workload).every((f) => f in exports));
+  if (ungrouped?.onlyIfGrouped === true)
+    return mistake(
+      `only a group chooses the workload ${ungrouped.name}`,
+      `Add: export const ${identifierOf(ungrouped)} = { ${requiredBy(ungrouped).join(', ')} };`,
+    );
+  const first = Object.values(workloads)[0] as Workload;
+  const example = `Export an object: export default { ${requiredBy(first).join(', ')} };`;
+  if (typeof exports['default'] === 'function') return mistake('its default export is a function or class', example);
+  return mistake(
+    'it exports the operations of no workload',
+    `Export at least ${signaturesOf(requiredBy(first), first)}. To keep the client of a known database, ` +
+      'export nothing but nodes, withoutClients, tiers, port, leaveOut, alsoStart, internet, detectionMs, failover, ' +
+      'leaseMs, survivesPower, status, oneLeaderPerTerm, logPatterns or ignoredLogPatterns.',
+  );
+}
+
+function requiredBy({ operations, optional = [] }: Workload): readonly string[] {
+  return Object.keys(operations).filter((f) => !optional.includes(f));
+}
+
+/** The operations that show which workload a file means. A name such as `ack` says nothing by itself. */
+function tellingNames({ operations, optional = [], forms = {} }: Workload): readonly string[] {
+  return Object.keys(operations).filter((f) => !optional.includes(f) || forms[f]?.follows === undefined);
+}
+
+/** In a file that needs no group, a top-level `create` is an ordinary name. */
+function hooksOf({ fixedKeys, onlyIfGrouped = false }: Workload, group?: unknown): readonly string[] {
+  const isMeant = onlyIfGrouped || (isRecord(group) && 'create' in group);
+  return isMeant && fixedKeys !== undefined ? [...HOOKS, 'create'] : HOOKS;
+}
+
+function isSubset(workload: Workload, other: Workload): boolean {
+  return other.onlyIfGrouped !== true && requiredBy(workload).every((f) => f in other.operations);
+}
+
+function parametersOf(f: string, form: OperationForm | undefined): readonly string[] | undefined {
+  return form?.parameters === undefined ? HOOK_PARAMETERS[f] : ['db', ...form.parameters];
+}
+
+function signatureOf(f: string, form: OperationForm | undefined): string {
+  return `${f}(${parametersOf(f, form)?.join(', ') ?? 'db, key, value'})`;
+}
+
+function signaturesOf(names: readonly string[], { forms }: Workload): string {
+  return names.map((f) => signatureOf(f, forms?.[f])).join(' and ');
+}
