@@ -1,4 +1,5 @@
-// Bundles what runs in a browser: one script per page, and the style sheets. runner/report/html/page.ts reads the result.
+// Bundles what runs in a browser: one script per page, and the style sheets.
+// runner/report/html/page.ts reads the result.
 import { build } from 'esbuild';
 
 const PAGES = ['report', 'explain', 'walk', 'messages', 'results'];

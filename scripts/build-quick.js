@@ -1,6 +1,6 @@
 // Makes dist/quick: `faultline check` of history files as plain scripts, with V8's code cache. bin/quick-scripts.js
-// loads them, and commands/cli/quick-check.ts says which command lines they serve. Node's slower modules are loaded at their
-// first use, so these scripts should not call them at the top level of a module.
+// loads them, and commands/cli/quick-check.ts says which command lines they serve. Node's slower modules are loaded at
+// their first use, so these scripts should not call them at the top level of a module.
 import { execFileSync } from 'node:child_process';
 import { build, normalizePath } from 'vite';
 

@@ -3,21 +3,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { cycles, ENTRIES, filesImportedBy, importsOf, violations } from './import-rules.js';
+import { PRODUCT_FOLDERS } from './source-files.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const FOLDERS = [
-  'src',
-  'commands',
-  'applications',
-  'targets',
-  'runner',
-  'clusters',
-  'systems',
-  'nemeses',
-  'workloads',
-  'checkers',
-  'bench',
-];
+const FOLDERS = [...PRODUCT_FOLDERS, 'bench'];
 
 function sources(): readonly string[] {
   return FOLDERS.flatMap((folder) =>
@@ -80,13 +69,19 @@ describe('import rules', () => {
     ['systems/paxos/core/replica.ts', "import { Host } from '../server/host.js';"],
     ['runner/report/console.ts', "const x = await import('../run/record/interpreter.js');"],
     ['runner/report/console.ts', "import { models } from '../registry/models.js';"],
-    ['commands/server/app.ts', "import { run } from '../run/run.js';"],
+    ['commands/server/browser.ts', "import { run } from '../../runner/run/run.js';"],
     ['commands/search/search.ts', "import { runBatch } from '../batch/batch.js';"],
     ['commands/cli/image.ts', "import { build } from '../../clusters/docker/index.js';"],
     ['runner/new-folder/file.ts', ''],
+    ['runner/run/plan/plan.ts', "import { targetOf } from '../../../targets/target.js';"],
+    ['runner/run/run.ts', "import type { Application } from '../../applications/load.js';"],
+    ['targets/resolve.ts', "import { applicationIn } from '../applications/entries/open.js';"],
+    ['applications/load.ts', "import { defined } from '../runner/shared/defined.js';"],
+    ['applications/load.ts', "import { openTarget } from '../commands/open/open-target.js';"],
+    ['commands/cli/replay.ts', "import { loadApplication } from '../../applications/load.js';"],
     ['src/explore/explore.ts', "import { realClock } from '../time/clock.js';"],
     ['systems/paxos/explore/index.ts', "import { readFileSync } from 'node:fs';"],
-    ['runner/run/run.ts', "import { main } from '../cli/main.js';"],
+    ['runner/run/run.ts', "import { main } from '../../commands/cli/main.js';"],
     ['runner/run/run.ts', "import { paxosSystem } from '../../systems/paxos/index.js';"],
   ])('forbid in %s: %s', (file, source) => {
     expect(violations(file, source)).toHaveLength(1);
@@ -102,7 +97,7 @@ describe('import rules', () => {
     ['nemeses/kill/index.ts', "import { FaultlineError } from '../../src/index.js';"],
     ['clusters/local/cluster.ts', "import { ProcessNode } from '../shared/programs/process-node.js';"],
     ['nemeses/kill/index.ts', "import { plural } from '../../src/internal.js';"],
-    ['commands/cli/main.ts', "import { registry } from '../registry/built-ins.js';"],
+    ['commands/cli/main.ts', "import { registry } from '../../runner/registry/built-ins.js';"],
   ])('allow in %s: %s', (file, source) => {
     expect(violations(file, source)).toEqual([]);
   });

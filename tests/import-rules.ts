@@ -34,17 +34,17 @@ const COMPOSE_STEPS = ['read', 'choose', 'copy', 'start'].map((step) => `cluster
 /** What every stage of a run knows about the thing under test. */
 const TARGET = ['runner/run/target.ts', 'runner/run/target-traits.ts'];
 
-/** The folders of the program from the bottom up. Each may import `src/` and the lines before its own. */
-const APP_LAYERS = [
+/** The folders above the plug-ins, from the bottom up. Each may import `src/` and the lines before its own. */
+const LAYERS = [
   ['runner/shared/'],
   ['runner/store/', 'runner/formats/', 'runner/registry/'],
   ['runner/analysis/'],
   ['runner/report/'],
-  ['runner/run/', 'commands/server/'],
+  ['runner/run/'],
   ['runner/index.ts'],
   ['targets/'],
   ['applications/entries/'],
-  ['commands/open/'],
+  ['commands/open/', 'commands/server/'],
   ['commands/search/', 'commands/doctor/', 'commands/bundle/'],
   ['commands/batch/', 'commands/check/'],
   ['commands/init/'],
@@ -131,9 +131,9 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   },
   // Applications see the runner through one file, and commands see them through their entries.
   { from: 'applications/', to: ['src/', 'runner/index.ts', 'targets/'] },
-  ...APP_LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...APP_LAYERS.slice(0, i).flat()] }))),
+  ...LAYERS.flatMap((layer, i) => layer.map((from) => ({ from, to: ['src/', ...LAYERS.slice(0, i).flat()] }))),
 
-  { from: 'bench/', to: ['src/', ...APP_LAYERS.slice(0, -1).flat(), ...PLUGINS] },
+  { from: 'bench/', to: ['src/', ...LAYERS.slice(0, -1).flat(), ...PLUGINS] },
 ];
 
 /** The modules that a source text imports, static, dynamic and type imports alike. */

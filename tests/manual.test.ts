@@ -3,6 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { faultline } from './command.js';
 import { CASE_PAGES, PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
+import { PRODUCT_FOLDERS } from './source-files.js';
 
 const ALL_PAGES = ['README.md', 'CONTRIBUTING.md', ...PAGES, ...CASE_PAGES];
 
@@ -36,9 +37,8 @@ describe('the manual', () => {
   });
 
   it.each(ALL_PAGES)('%s names only paths that the repository has', (page) => {
-    const paths = proseOf(page).match(
-      /(?<=`)(commands|applications|targets|runner|src|tests|checkers|clusters|systems|nemeses|workloads|examples|docs)\/[\w./-]*(?=`)/g,
-    );
+    const folders = [...PRODUCT_FOLDERS, 'tests', 'examples', 'docs'].join('|');
+    const paths = proseOf(page).match(new RegExp(`(?<=\`)(${folders})/[\\w./-]*(?=\`)`, 'g'));
     // Capitals mark a placeholder, as in `nemeses/NAME/index.ts`.
     expect((paths ?? []).filter((path) => !/[A-Z]{3}/.test(path) && !existsSync(join(ROOT, path)))).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ROOT, sourceFiles, testFiles } from './source-files.js';
+import { PRODUCT_FOLDERS, ROOT, sourceFiles, testFiles } from './source-files.js';
 
 const FILES = sourceFiles().filter((name) => /\.(ts|[cm]?js|css|py|md|json|ya?ml)$|^\.ci\//.test(name));
 
@@ -67,8 +67,8 @@ describe('the repository', () => {
   });
 
   it('has every file and folder that the docs name', () => {
-    const PATH =
-      /(?<=`)(src|commands|applications|targets|runner|clusters|systems|nemeses|workloads|checkers|tests|bench|examples)\/[a-z0-9./-]*(?=`)/g;
+    const folders = [...PRODUCT_FOLDERS, 'tests', 'bench', 'examples'].join('|');
+    const PATH = new RegExp(`(?<=\`)(${folders})/[a-z0-9./-]*(?=\`)`, 'g');
     const pages = FILES.filter((name) => name.endsWith('.md'));
     const paths = pages.flatMap(linesOf).flatMap((line) => line.match(PATH) ?? []);
     expect(paths).toContain('runner/run/run.ts');

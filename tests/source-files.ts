@@ -4,6 +4,20 @@ import { fileURLToPath } from 'node:url';
 
 export const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
+/** The folders of the product, from the top down. */
+export const PRODUCT_FOLDERS = [
+  'commands',
+  'applications',
+  'targets',
+  'runner',
+  'clusters',
+  'systems',
+  'nemeses',
+  'workloads',
+  'checkers',
+  'src',
+];
+
 const IGNORED = /^(dist|results)$|(^|\/)(node_modules|\.(?!ci$)[^/]*)$/;
 
 /** The project's files, relative to its root. Installed, built and hidden folders are left out, except `.ci`. */

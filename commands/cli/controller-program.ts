@@ -1,4 +1,5 @@
-// The program that runs inside a run's namespaces, or carries out a parallel run; see runner/run/controller/protocol.ts.
+// The program that runs inside a run's namespaces, or carries out a parallel run.
+// See runner/run/controller/protocol.ts.
 import { storedRunTask } from '../batch/parallel/run-task.js';
 import { examineTask } from '../doctor/examine-system.js';
 import { namespacesTask } from '../doctor/try-namespaces.js';
