@@ -105,7 +105,7 @@ describe.concurrent.each(SERVICES)('the nightly job on $name', { timeout: 180_00
     expect(annotations(red)).toHaveLength(isGithub ? 4 : 0);
     for (const text of [red.junit, ...annotations(red), ...(red.summaries ?? [])]) {
       expect(text).toContain('-4711');
-      expect(text).toContain('--plugin store/adapter.mjs');
+      expect(text).toContain('--client store/adapter.mjs');
       expect(text).toMatch(since);
     }
     expect(reports(red)).toHaveLength(2);

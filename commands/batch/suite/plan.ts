@@ -114,7 +114,9 @@ async function resolveTargets(
       if (await isOutage(draft, error)) {
         entries.push({ draft, outage: { error } });
       } else if (isUsageError(error)) {
-        const where = draft.whence(optionNamed(error.message) ?? '') ?? draft.at('name');
+        const isAboutClient = error.message.startsWith(`${draft.options.client}: `);
+        const key = isAboutClient ? 'client' : optionNamed(error.message);
+        const where = draft.whence(key ?? '') ?? draft.at('name');
         mistakes.push({ message: `${where}: ${error.message}`, hint: error.hint });
       } else {
         refuseHost(draft, error);
