@@ -92,3 +92,8 @@ describe.concurrent.each(FORMS)('the %s', (form) => {
 describe.concurrent('an adapter that takes a liberty', () => {
   for (const liberty of LIBERTIES) describeSlip('adapter', liberty);
 });
+
+it("leaves it to the load of an adapter to prove a bug that shows in the trial's first read", async ({ expect }) => {
+  const { exitCode, stderr } = await test('adapter', { name: 'none', expected: 'valid' }, 'invents');
+  expect(exitCode, stderr).toBe(EXIT.invalid);
+});

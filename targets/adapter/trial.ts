@@ -127,9 +127,7 @@ class AdapterTrial {
       session.missingStatus = status;
       return;
     }
-    // The server may mix up its keys.
-    const isWritten = [outcome.value].flat().includes(write.value);
-    if (isWritten || isRight(session, read, outcome.value)) return;
+    if (isRight(session, read, outcome.value) || !standsForNothing(outcome.value)) return;
     throw mistake(`${read.f} returned ${show(outcome.value)} ${read.when}`, read.hint ?? '');
   }
 
@@ -272,6 +270,11 @@ class AdapterTrial {
   #within(ms: number): AbortSignal {
     return this.session.run.clock.within(ms, this.signal);
   }
+}
+
+/** Whether a value is a usual way to say that there is none. A server with a bug may have made up any other. */
+function standsForNothing(value: unknown): boolean {
+  return [value].flat().every((item) => item === 0 || item === -1 || typeof item === 'string');
 }
 
 /** How a client file would be understood. Undefined if it would not be. */

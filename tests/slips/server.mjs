@@ -1,4 +1,4 @@
-// A store of registers. Its moods, which are separated by commas, disturb every fifth write. Only `loses` is a bug.
+// A store of registers. Its moods are separated by commas, and only `loses` and `invents` are bugs.
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,6 +26,7 @@ async function write(key, value, request) {
 }
 
 function read(key) {
+  if (moods.has('invents')) return [200, '4711'];
   if (values.has(key)) return [200, values.get(key)];
   if (moods.has('blank')) return [200, ''];
   return [moods.has('clumsy') ? 500 : 404, 'not found'];
