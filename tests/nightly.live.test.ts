@@ -26,6 +26,7 @@ beforeAll(async () => {
   put(join(template, 'Jenkinsfile'), textOf(join(import.meta.dirname, '../examples/ci/Jenkinsfile')));
   for (const words of [['adapter', 'store'], [], ['github'], ['gitlab']])
     await execa(process.execPath, [BIN, 'init', ...words], { cwd: template, extendEnv: false, env: {} });
+  appendFileSync(join(template, 'store/adapter.mjs'), 'export const trustClient = true;\n');
   // A server that outlives a killed job ends with these tests.
   appendFileSync(
     join(template, SERVER),

@@ -46,3 +46,6 @@ export async function cas(db, key, from, to, signal) {
 
 // With a driver, open a connection here. The other functions then get it as `db`, instead of { host, port }.
 // export const connect = ({ host, port }) => driver.connect({ host, port });
+
+// An answer that is always wrong counts as a mistake in this file. Once the file works, blame the server instead.
+// export const trustClient = true;
