@@ -47,9 +47,6 @@ const MAY_NAME_CLUSTERS = [
   // These only word a report.
   'runner/run/report.ts',
   'runner/report/tested.ts',
-  // These ask whether the nodes are a private copy.
-  'targets/client-file/session.ts',
-  'targets/client-file/trial.ts',
 ];
 
 const linesOf = (name: string): readonly string[] => readFileSync(join(ROOT, name), 'utf8').trimEnd().split('\n');

@@ -13,7 +13,7 @@ import { retry } from '../../src/time/retry.js';
 import { stretched, unstretched } from '../../src/time/timeout-factor.js';
 import { canPromise } from '../../runner/registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
-import { firstAnswerMs, waitFor } from '../recognize/complete.js';
+import { firstStartMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
 import { FileClient } from './client.js';
 import { refuseHiddenErrors } from './hidden-errors.js';
@@ -74,7 +74,7 @@ export async function tryOut(session: ClientFileSession, signal: AbortSignal): P
 async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<ClientFileTrial> {
   const trial = new ClientFileTrial(session, signal);
   const { cluster, system } = session.run;
-  const startMs = isCopy(cluster) ? firstAnswerMs('compose', system.startMs) : undefined;
+  const startMs = isCopy(cluster) ? firstStartMs(system.startMs) : undefined;
   await trial.retry(() => trial.ready(), 'ready to return', startMs);
   if (session.functions['setup'] !== undefined)
     await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
@@ -148,7 +148,7 @@ class ClientFileTrial {
     const isNewCluster = isCopy(run.cluster) && run.cluster.nodes.length > 1;
     if (!isNewCluster || file.ready !== undefined || this.#hasSucceeded) return false;
     const jobs = await run.cluster.jobs?.().catch(() => undefined);
-    return jobs?.failure === undefined && waitedMs < stretched(firstAnswerMs('compose', run.system.startMs));
+    return jobs?.failure === undefined && waitedMs < stretched(firstStartMs(run.system.startMs));
   }
 
   async ready(): Promise<void> {
