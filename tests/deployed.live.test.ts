@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { BORROWED_NODES } from '../src/control/ownership.js';
 import { asWebAddresses, withPorts } from '../targets/addresses.js';
 import { clusters } from '../runner/registry/built-ins.js';
 import { FILES } from '../runner/store/run-folder.js';
@@ -229,6 +230,7 @@ describe('a project with a primary, a standby and a witness', { timeout: 60_000 
   const attach: ClusterProvider = {
     ...atProvider,
     name: 'attach',
+    ownership: () => BORROWED_NODES,
     layout: async () => ({ name: 'shop', instances, lines: [], atRisk: ['They have been up for 41 days.'] }),
     examine: async () => ({ provider: 'attach', facts: [], capabilities }),
     async provision(request) {
