@@ -54,16 +54,18 @@ async function hashesOf(plan: StoredPlan): Promise<Hashes> {
   return { history: hash(ops), inside: hash([trace, states]) };
 }
 
-const BUILT = new URL('../dist/app/', import.meta.url);
+const BUILT = new URL('../dist/', import.meta.url);
 
 /** A script for another thread or process. It runs `plans` with the built code and passes their hashes to `tell`. */
 const ELSEWHERE = `
   const { createHash } = await import('node:crypto');
-  const { runInMemory } = await import('${BUILT.href}run/run.js');
+  const { runInMemory } = await import('${BUILT.href}runner/run/run.js');
+  const { targetOf } = await import('${BUILT.href}targets/target.js');
   const hash = (value) => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
   const hashes = [];
   for (const plan of plans) {
-    const { ops, trace, states } = await runInMemory(plan, new AbortController().signal, { trace: true });
+    const { signal } = new AbortController();
+    const { ops, trace, states } = await runInMemory(targetOf(plan), plan, signal, { trace: true });
     hashes.push({ history: hash(ops), inside: hash([trace, states]) });
   }
   tell(hashes);`;
@@ -101,8 +103,9 @@ const BUSY = `
 function askedOfNode(event: string): string {
   return `
   const { createHook } = await import('node:async_hooks');
-  const { recordRun } = await import('${BUILT.href}run/record/record.js');
-  const { partsOf } = await import('${BUILT.href}run/plan/parts.js');
+  const { recordRun } = await import('${BUILT.href}runner/run/record/record.js');
+  const { partsOf } = await import('${BUILT.href}runner/run/plan/parts.js');
+  const { targetOf } = await import('${BUILT.href}targets/target.js');
   const counts = {};
   // The clock lets the process take a breath now and then.
   const ofClock = (type) => type === 'Immediate' && new Error().stack.includes('/sim/clock.js');
@@ -110,7 +113,7 @@ function askedOfNode(event: string): string {
   for (const plan of plans) {
     hook.enable();
     const sinks = { runId: 'run', runDir: '/run', event: () => { ${event} } };
-    await recordRun(plan, partsOf(plan), sinks, new AbortController().signal);
+    await recordRun(plan, partsOf(targetOf(plan), plan), sinks, new AbortController().signal);
     hook.disable();
   }
   tell(counts);`;
