@@ -6,6 +6,7 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { targetOf } from '../../../targets/target.js';
 import { defined } from '../../../runner/shared/defined.js';
+import { namesFile } from '../../../targets/user-code.js';
 import { isSearch, isSearchItem, itemsOf } from '../batch-item.js';
 import { earlierNames } from '../suite/combinations.js';
 import { draftsOf } from '../suite/draft.js';
@@ -40,17 +41,25 @@ export async function loadEntries(file: string, configFile: string | undefined) 
     // The campaign may know a combination of a matrix by the name that it had in earlier runs.
     const draft = drafts[names.indexOf(entry)] ?? drafts[names.map(earlierNames(names, [entry])).indexOf(entry)];
     if (draft === undefined) return undefined;
-    return { ...draft.options, runs, keepGoing, failFast };
+    return withKnownPromise({ ...draft.options, runs, keepGoing, failFast });
   };
 }
 
+/** A campaign drops a shared promise from the searches that do not know it, and compares its options with these. */
+function withKnownPromise(options: TestOptions): TestOptions {
+  if (options.promise === undefined || !isSimulatedSearch(options)) return options;
+  return usesPromise(targetOf(options), options) ? options : { ...options, promise: undefined };
+}
+
+function isSimulatedSearch(options: TestOptions): boolean {
+  return isSearch(options) && !namesFile(options) && DEPLOYMENT_KEYS.every((key) => options[key] === undefined);
+}
+
 /** Plans a search. Returns undefined for an entry that is not simulated, whose hosts are never looked at. */
-export async function planSearch(name: string, written: TestOptions, signal: AbortSignal) {
-  const namesDeployment = DEPLOYMENT_KEYS.some((key) => written[key] !== undefined);
-  if (!isSearch(written) || namesDeployment) return undefined;
-  const target = targetOf(written);
+export async function planSearch(name: string, options: TestOptions, signal: AbortSignal) {
+  if (!isSimulatedSearch(options)) return undefined;
+  const target = targetOf(options);
   const { provider, system } = target;
-  const options = usesPromise(target, written) ? written : { ...written, promise: undefined };
   const host = await provider.examine({ nodeCount: nodeCountOf(options, system.nodes), signal });
   return itemsOf({ name, entry: name, target, options, seeds: [0], expected: 'valid', host }).find(isSearchItem);
 }
