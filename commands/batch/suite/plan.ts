@@ -72,16 +72,17 @@ export async function planSuite(
   const isOutage: OutageTest = async (draft, error) =>
     goesOn() && !blamesOption(error) && isSoundDeployment(draft, sources.flags);
 
-  const { entries, mistakes } = await resolveTargets(withEarlierNames(written), resolve, isOutage);
+  const drafts = withEarlierNames(written);
+  const { entries, mistakes, refused } = await resolveTargets(drafts, resolve, isOutage);
   const resolved = withPromisesWhereKnown(entries);
   const reachable = resolved.filter(isOpen);
   const unreachable = resolved.filter((entry) => !isOpen(entry)).map(({ draft }) => draft);
   refuse(file, [
     ...read.flatMap((entry) => entry.mistakes),
     ...mistakes,
-    ...twins(resolved.map(({ draft }) => draft)),
+    ...twins(drafts),
     ...reachable.flatMap((entry) => [...planMistakes(entry), ...senseless(entry)]),
-    ...unreachable.flatMap((draft) => [...badSeeds(draft), ...searchOptions(draft)]),
+    ...[...unreachable, ...refused].flatMap(senselessOnAnyTarget),
   ]);
 
   const examined = await examineHosts(resolved, examine, isOutage);
@@ -98,13 +99,10 @@ function refuseTooManyRuns(drafts: readonly Draft[]): void {
   }
 }
 
-/** Looks at each entry's deployment and client file. An entry with a mistake is left out. */
-async function resolveTargets(
-  drafts: readonly Draft[],
-  resolve: Resolve,
-  isOutage: OutageTest,
-): Promise<{ readonly entries: readonly Entry[]; readonly mistakes: readonly Mistake[] }> {
+/** Looks at each entry's deployment and client file. An entry with a mistake is refused. */
+async function resolveTargets(drafts: readonly Draft[], resolve: Resolve, isOutage: OutageTest) {
   const entries: Entry[] = [];
+  const refused: Draft[] = [];
   const mistakes: Mistake[] = [];
   for (const draft of drafts) {
     try {
@@ -118,12 +116,13 @@ async function resolveTargets(
         const key = isAboutClient ? 'client' : optionNamed(error.message);
         const where = draft.whence(key ?? '') ?? draft.at('name');
         mistakes.push({ message: `${where}: ${error.message}`, hint: error.hint });
+        refused.push(draft);
       } else {
         refuseHost(draft, error);
       }
     }
   }
-  return { entries, mistakes };
+  return { entries, mistakes, refused };
 }
 
 /** A promise that is set once for several entries applies to those that know it, and is dropped from the others. */
@@ -259,8 +258,13 @@ const SEARCH_OPTIONS = ['jobs', 'keepGoing', 'shrinkLimit', 'budget'] as const;
 
 /** Finds settings that are well-formed but cannot be intended. */
 function senseless({ draft, target }: OpenEntry): readonly Mistake[] {
-  const outsideSearch = isSearch(draft.options) ? [] : [...searchOptions(draft), ...neverTheirTurn(draft, target)];
-  return [...badSeeds(draft), ...badFinding(draft, target), ...badParallel(draft), ...outsideSearch];
+  const outsideSearch = isSearch(draft.options) ? [] : neverTheirTurn(draft, target);
+  return [...senselessOnAnyTarget(draft), ...badFinding(draft, target), ...outsideSearch];
+}
+
+function senselessOnAnyTarget(draft: Draft): readonly Mistake[] {
+  const outsideSearch = isSearch(draft.options) ? [] : searchOptions(draft);
+  return [...badSeeds(draft), ...badParallel(draft), ...outsideSearch];
 }
 
 function badParallel({ entry, options, overridden, at }: Draft): readonly Mistake[] {
