@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { applicationIn } from '../../applications/entries/open.js';
 import {
   hasCodeChanged,
   hasTestFileChanged,
@@ -12,13 +11,13 @@ import { phaseStart } from '../../src/history/notes.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { ifLate, msLeft, RESERVE_PER_EVENT_MS } from '../../src/time/deadline.js';
-import { outlineOf } from '../../targets/outline.js';
 import { openHistory } from '../../runner/formats/import/open-history.js';
 import { ReadTimer } from '../../runner/formats/read-timer.js';
 import { summaryText } from '../../runner/report/console/summary.js';
 import type { NextStep } from '../../runner/shared/answer.js';
 import { readRunHistory } from '../../runner/run/read-run.js';
 import { nextSteps, reportRun } from '../../runner/run/report.js';
+import { openOutline } from '../open/open-outline.js';
 import { controllerOf, goesOn } from '../server/controller.js';
 import { storedLogs } from '../../runner/store/log-growth.js';
 import { readLogs } from '../../runner/store/node-logs.js';
@@ -76,7 +75,7 @@ export async function checkRun(
   const earlier = earlierRun(folder, context);
   const found = withProjectFound(stored, folder, earlier, context);
   const played = await withTestsOfRun(found, history, earlier);
-  const target = outlineOf(played, (await applicationIn(played))?.test);
+  const target = await openOutline(played);
   const workload = target.test.workload(played.workload);
   const plan = options.level === undefined ? played : withPromise(played, options.level, workload);
   if (hasTestFileChanged(stored, found, earlier))
