@@ -1,3 +1,4 @@
+import { ownershipOn } from '../runner/registry/cluster-facts.js';
 import type { ClusterProvider } from '../src/control/provider.js';
 import type { System } from '../src/plugin/system.js';
 import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
@@ -5,7 +6,7 @@ import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import { withUsersRules } from './adapter/system.js';
 import { ownSystemOf } from './own-nodes.js';
-import { withClientFile } from './system.js';
+import { usualFootprint, withClientFile } from './system.js';
 import type { UserCode } from './user-code.js';
 
 /** Nodes that the provider makes, and the system that an adapter or a client file starts on them. */
@@ -18,6 +19,7 @@ export function adapterTarget(
   return {
     name: system.name,
     provider,
+    ownership: ownershipOn(provider.name),
     spared: [],
     unspared: [],
     storedFields: {},
@@ -29,7 +31,7 @@ export function adapterTarget(
     takesOptions: () => true,
     missingExports: () => [],
     conditions: () => undefined,
-    footprint: (_plan, runId) => `data that is named after the run, ${runId}`,
+    footprint: (_plan, runId) => usualFootprint(runId),
     forRun: () => ({ system: systemOf(name, provider, code) }),
   };
 }

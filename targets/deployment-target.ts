@@ -7,7 +7,7 @@ import { nodesText, type StoredDeployed } from '../runner/store/deployed.js';
 import { ownershipIn, type Plan } from '../runner/store/schema.js';
 import { hinted, planned } from './deployment.js';
 import { sparedKinds } from './spared.js';
-import { deployedParts, describedSystem } from './system.js';
+import { deployedParts, describedSystem, usualFootprint } from './system.js';
 import type { UserCode } from './user-code.js';
 
 export const PRIVATE_COPY = 'This is a private copy, with its own containers and volumes.';
@@ -29,10 +29,11 @@ export function deploymentTarget(
     database &&
     described.conditions?.({ ...plan, systemOptions: described.options?.parse(plan.systemOptions) }, plan.cluster);
   const footprint: TargetSystem['footprint'] = (plan, runId) =>
-    described.footprint?.(runId, plan) ?? `data that is named after the run, ${runId}`;
+    described.footprint?.(runId, plan) ?? usualFootprint(runId);
   return {
     name,
     provider,
+    ownership,
     deployment: hinted({ ...planned(deployed), ...code?.commands }),
     instances,
     spared: sparedKinds(deployed, described),

@@ -170,3 +170,8 @@ function clientOf(described: DeployedSystem, { database, unspared }: StoredDeplo
     },
   };
 }
+
+/** What a run writes if its system does not say. It completes the sentence "It writes ...". */
+export function usualFootprint(runId: string): string {
+  return `data that is named after the run, ${runId}`;
+}

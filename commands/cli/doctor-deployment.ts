@@ -9,7 +9,6 @@ import { isFailure, notChecked, ok, type DoctorFinding } from '../doctor/finding
 import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { targetResolver } from '../open/open-target.js';
-import { ownershipOn } from '../../runner/registry/cluster-facts.js';
 import { runCommand } from '../../runner/run/plan/from-options.js';
 import { configure } from '../../runner/run/plan/configure.js';
 import { FaultTable } from '../../runner/run/plan/fault-table.js';
@@ -102,8 +101,8 @@ export async function checkDeployment(
   return EXIT.valid;
 }
 
-function isOutOfReach({ provider, deployment }: Target): boolean {
-  return ownershipOn(provider.name, deployment).processes === 'out-of-reach';
+function isOutOfReach({ ownership }: Target): boolean {
+  return ownership.processes === 'out-of-reach';
 }
 
 function showApplicationFaults(target: Target, options: TargetOptions, host: HostReport, output: Output): void {

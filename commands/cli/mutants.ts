@@ -281,12 +281,13 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
     nemesis: faults.length === 0 ? ['none'] : faults,
     nodes: 5,
   };
+  const target = targetOf(options);
   return {
     system: system.name,
     bug: { name, kind, part },
     survives,
     planOf: (seed, number) => {
-      const plan = planRun(targetOf(options), options, seed, number);
+      const plan = planRun(target, options, seed, number);
       return { ...plan, core: false, world: clusters['sim']?.virtual?.calmer(plan.world).whole[0] };
     },
   };
@@ -297,14 +298,9 @@ function controlMutant(system: System, { name, bug: hidden, faults, survives }: 
  * real nodes are slow, so they are also given the faults that trigger it.
  */
 function bugMutant({ name: system }: System, bug: BugInfo, cluster: string, host: HostReport): Mutant {
+  const target = targetOf({ system, cluster });
   const planner = (hints: Partial<TestOptions>) => (seed: number, number: number) =>
-    planRun(
-      targetOf({ system, cluster }),
-      { system, cluster, bug: [bug.name], workload: bug.workloads, ...hints },
-      seed,
-      number,
-      host,
-    );
+    planRun(target, { system, cluster, bug: [bug.name], workload: bug.workloads, ...hints }, seed, number, host);
   const { survives, about } = bug;
   if (cluster !== 'sim') return { system, bug, survives, planOf: planner({ nemesis: bug.faults, time: 20_000 }) };
   const hintedPlanOf = about === undefined ? undefined : planner({ about });
@@ -323,15 +319,10 @@ async function controlRuns(
   for (const { name } of systemsOf(options, 'sim')) {
     if (context.signal.aborted || runs === 0) break;
     context.err(`the correct ${name}: ${plural(runs, 'run')}\n`);
+    const correct = { system: name, cluster: 'sim', workload: ['all'] };
+    const target = targetOf(correct);
     const result = await search({
-      planOf: (number) =>
-        planRun(
-          targetOf({ system: name, cluster: 'sim' }),
-          { system: name, cluster: 'sim', workload: ['all'] },
-          seed,
-          number,
-          host,
-        ),
+      planOf: (number) => planRun(target, correct, seed, number, host),
       runs,
       goesOn: true,
       pool,

@@ -4,6 +4,7 @@
  * has to ask which kind of target it has.
  */
 import type { Deployment, Instance } from '../../src/control/deployment.js';
+import type { Ownership } from '../../src/control/ownership.js';
 import type { ClusterProvider } from '../../src/control/provider.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import type { System } from '../../src/plugin/system.js';
@@ -33,6 +34,7 @@ export interface TargetNodes {
   /** Begins the name of the folder for its results. */
   readonly name: string;
   readonly provider: ClusterProvider;
+  readonly ownership: Ownership;
   /** What the provider needs to find the nodes, if it does not make them. */
   readonly deployment?: Deployment;
   /** What n1, n2 and so on stand for in that case. */

@@ -8,7 +8,6 @@ import { usageError } from '../../../src/options/option-spec.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import type { Workload } from '../../../src/plugin/workload.js';
-import { ownershipOn } from '../../registry/cluster-facts.js';
 import { cycleForPromise } from '../../registry/promised.js';
 import { defined } from '../../shared/defined.js';
 import { faultNames } from '../../store/fault-names.js';
@@ -47,8 +46,7 @@ export interface Choices {
 
 /** Makes the choices for the run with this 0-based number. Throws a usage error that names the option. */
 export function makeChoices(target: Target, options: Options, number: number, host: HostReport | undefined): Choices {
-  const { system, provider, deployment, instances } = target;
-  const ownership = ownershipOn(provider.name, deployment);
+  const { system, provider, ownership, instances } = target;
   const access = checkedAccess(options, provider);
   const nodes = nodeCountOf(options, system.nodes);
   const links = chooseLinks(options, system, provider, host);
