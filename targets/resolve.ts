@@ -70,7 +70,7 @@ interface Findings {
 }
 
 /** Asks running nodes whether a layout is right. Throws WrongGuess if it is not. */
-type Check = (target: Candidate) => Promise<Database | undefined>;
+type Check = (candidate: Candidate) => Promise<Database | undefined>;
 
 const MAX_NAME_LENGTH = 40;
 /** The nemesis `race`, alone or with a kind. */
@@ -155,8 +155,8 @@ export class TargetResolver {
       this.#warn(`Only the database is tested, and not ${orList(unstartedUsers)}. ${TO_TEST_APPLICATION}`);
     const { context } = this;
     const { firstCopy } = this.hooks;
-    const check: Check = async (target) => {
-      const database = await recognize(target, knownDatabase(preferred.database), { options, firstCopy }, context);
+    const check: Check = async (candidate) => {
+      const database = await recognize(candidate, knownDatabase(preferred.database), { options, firstCopy }, context);
       notice(context, database.summary);
       return database;
     };
@@ -173,14 +173,14 @@ export class TargetResolver {
     const proposed = await this.#propose(cluster, deployment, options);
     const { context } = this;
     const { firstCopy } = this.hooks;
-    const check: Check = async (target) => {
-      const { name, instances, startMs, guess } = target.layout;
+    const check: Check = async (candidate) => {
+      const { name, instances, startMs, guess } = candidate.layout;
       if (guess === undefined || !hasDoubtfulTiers(guess)) return undefined;
       const draft = { name, deployment: {}, instances, spared: [], ...defined({ startMs }) };
       // The trial needs no control that could harm the data.
       const { system } = deployedParts(draft, BORROWED_NODES, code);
       const file = { tryOut: code.tryOut, system, chosen: options.workload ?? [] };
-      await tryFileAtTiers(target, guess, file, { options, firstCopy }, context);
+      await tryFileAtTiers(candidate, guess, file, { options, firstCopy }, context);
       return undefined;
     };
     const settle = (): Promise<Findings> => this.#settle(cluster, deployment, proposed, check, options);
@@ -204,9 +204,9 @@ export class TargetResolver {
     options: TargetOptions,
   ): Promise<Findings> {
     const { context } = this;
-    const target = { provider: lookUp('cluster', cluster, clusters), deployment: hinted(deployment), layout };
+    const candidate = { provider: lookUp('cluster', cluster, clusters), deployment: hinted(deployment), layout };
     try {
-      return { layout, database: await check(target), ports: deployment.answers?.ports };
+      return { layout, database: await check(candidate), ports: deployment.answers?.ports };
     } catch (error) {
       if (!(error instanceof WrongGuess)) throw withCaveat(error, layout.caveat);
       notice(context, `${error.message}. Choosing the nodes again.`);

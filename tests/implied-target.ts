@@ -7,7 +7,7 @@ import { loadUserCode } from '../commands/open/open-target.js';
 import * as recordTask from '../runner/run/controller/record-task.js';
 import * as judge from '../runner/run/judge/judge.js';
 import * as showPlan from '../commands/cli/show-plan.js';
-import type { Subject } from '../runner/run/plan/fault-table.js';
+import type { FaultedTarget } from '../runner/run/plan/fault-table.js';
 import * as leftOut from '../runner/run/plan/left-out.js';
 import * as parts from '../runner/run/plan/parts.js';
 import * as plan from '../runner/run/plan/plan.js';
@@ -36,7 +36,7 @@ export function targetOf(source: TargetSource): Target {
 export const { traits: OWN_TRAITS } = outlineOf({});
 
 /** What a fault table needs for a system that an adapter starts. */
-export function subjectOf(system: System): Subject {
+export function subjectOf(system: System): FaultedTarget {
   return { system, traits: outlineOf({ system: system.name }).traits, spared: [] };
 }
 

@@ -6,7 +6,7 @@ import type { System } from '../../src/plugin/system.js';
 import { outlineOf } from '../../targets/outline.js';
 import type { DoctorFinding } from '../doctor/finding.js';
 import { clusters, nemeses, systems } from '../../runner/registry/built-ins.js';
-import { FaultTable, type Subject } from '../../runner/run/plan/fault-table.js';
+import { FaultTable, type FaultedTarget } from '../../runner/run/plan/fault-table.js';
 import { countedNemeses } from '../../runner/run/plan/nemeses.js';
 import {
   bringsCapability,
@@ -48,7 +48,7 @@ export function hostTable(report: HostReport, system: System): FaultTable {
 }
 
 /** A host is examined for an adapter, which is spared nothing. */
-function subjectOf(system: System): Subject {
+function subjectOf(system: System): FaultedTarget {
   return { system, spared: [], traits: outlineOf({ system: system.name }).traits };
 }
 

@@ -1,5 +1,5 @@
 import type { HostReport } from '../../src/control/host-report.js';
-import { FaultTable, type Subject } from '../../runner/run/plan/fault-table.js';
+import { FaultTable, type FaultedTarget } from '../../runner/run/plan/fault-table.js';
 import { LEAST_STEERED_NODES } from '../../runner/run/plan/obstacles.js';
 import { defaultRaces } from '../../runner/run/plan/races.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
@@ -7,7 +7,7 @@ import { notChecked, ok, type DoctorFinding } from './finding.js';
 
 /** Whether a default run would steer elections. Undefined for a system that has none. `findings` tell about terms. */
 export function racesFinding(
-  target: Subject,
+  target: FaultedTarget,
   plan: Pick<StoredPlan, 'nodes' | 'promise' | 'deployed' | 'tiers'>,
   host: HostReport,
   findings: readonly DoctorFinding[],

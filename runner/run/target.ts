@@ -72,7 +72,7 @@ export interface TargetSystem {
 
 /** The test: what the clients do, which faults they meet, and how the verdict is worded. */
 export interface TargetTest {
-  /** Whether every run gets the same few kinds of fault, instead of a schedule from the portfolio. */
+  /** Whether every run gets the same few kinds of fault, and owes them all. */
   readonly hasFixedFaults: boolean;
   /** Whether a violation ends the whole load of a plan that stops early, and not just one part of it. */
   readonly endsAtViolation: boolean;

@@ -43,49 +43,51 @@ interface Question<T> {
 
 /** Finds out which known database the nodes run, and reads its settings. `named` is the one that `--client` names. */
 export function recognize(
-  target: Candidate,
+  candidate: Candidate,
   named: KnownDatabase | undefined,
   purpose: Purpose,
   context: CliContext,
 ): Promise<Database> {
-  const { guess } = target.layout;
+  const { guess } = candidate.layout;
   const expected = named ?? knownDatabase(guess?.database);
   for (const [service, command] of Object.entries(guess?.commands ?? {})) expected?.checkCommand?.(service, command);
   const ask: Question<Database>['ask'] = (nodes) => askNodes({ ...nodes, named });
-  return startAndAsk(target, { goal: "read the database's settings", expected, ask }, purpose, context);
+  return startAndAsk(candidate, { goal: "read the database's settings", expected, ask }, purpose, context);
 }
 
 /** Tries a client file at the tiers of a copy. Throws WrongGuess unless the guessed tiers are right. */
 export function tryFileAtTiers(
-  target: Candidate,
+  candidate: Candidate,
   guess: Guess,
   file: FileOnTrial,
   purpose: Purpose,
   context: CliContext,
 ): Promise<void> {
   const { system } = file;
-  const expected = { usuallySurvivesPower: () => system.survivesPower?.({}, target.layout.instances.length) === true };
+  const expected = {
+    usuallySurvivesPower: () => system.survivesPower?.({}, candidate.layout.instances.length) === true,
+  };
   const ask: Question<void>['ask'] = ({ cluster, waiting, signal }, copyId) =>
     confirmFront(cluster, guess, fileAttempt(file, { cluster, ...(waiting && { waiting }) }, copyId), {
       clock: realClock(),
       signal,
     });
-  return startAndAsk(target, { goal: 'try the client at its tiers', expected, ask }, purpose, context);
+  return startAndAsk(candidate, { goal: 'try the client at its tiers', expected, ask }, purpose, context);
 }
 
 /** Provisions the nodes without faults for a question. A copy is then kept for the first run, or removed. */
 export async function startAndAsk<T>(
-  target: Candidate,
+  candidate: Candidate,
   question: Question<T>,
   purpose: Purpose,
   context: CliContext,
 ): Promise<T> {
-  const { provider, deployment, layout } = target;
+  const { provider, deployment, layout } = candidate;
   const { firstCopy } = purpose;
   const { signal } = context;
   const isCopy = ownershipOn(provider.name, deployment).data === 'disposable';
   const keeper = isCopy && firstCopy?.isWanted === true ? firstCopy : undefined;
-  const laterNeeds = isCopy ? await prepareCopy(target, question, purpose, keeper !== undefined, context) : [];
+  const laterNeeds = isCopy ? await prepareCopy(candidate, question, purpose, keeper !== undefined, context) : [];
 
   using display = showWaits(context);
   const start = new EarlyStart();
@@ -116,15 +118,15 @@ export async function startAndAsk<T>(
 
 /** Makes room for a new copy. Returns what it must be prepared for, if it `isKept` for the first run. */
 async function prepareCopy(
-  target: Candidate,
+  candidate: Candidate,
   { goal, expected }: Question<unknown>,
   { options, firstCopy }: Purpose,
   isKept: boolean,
   context: CliContext,
 ): Promise<readonly Capability[]> {
   await firstCopy?.remove();
-  const host = await examine(target, options, context);
-  const needs = isKept ? withoutMissingDisks(expectedNeeds(options, target.layout.instances, expected), host) : [];
+  const host = await examine(candidate, options, context);
+  const needs = isKept ? withoutMissingDisks(expectedNeeds(options, candidate.layout.instances, expected), host) : [];
   notice(context, `Starting a private copy to ${goal} ...`);
   return needs;
 }

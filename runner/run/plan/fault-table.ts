@@ -10,7 +10,8 @@ import type { Obstacle } from './obstacles.js';
 export type Row = Rule | { readonly use: 'default' };
 
 /** As much of a target as decides which faults it gets. */
-export type Subject = Pick<Circumstances, 'system' | 'traits' | 'spared'> & Partial<Pick<Circumstances, 'unspared'>>;
+export type FaultedTarget = Pick<Circumstances, 'system' | 'traits' | 'spared'> &
+  Partial<Pick<Circumstances, 'unspared'>>;
 
 /**
  * Says which faults a run may use. The planner, `doctor` and the note about left-out faults all ask this table.
@@ -31,7 +32,7 @@ export class FaultTable {
   readonly #kindRules = new Map<string, readonly Rule[]>();
 
   /** Without `host`, no fault is left out for lack of a capability. */
-  constructor({ system, traits, spared, unspared = [] }: Subject, run: RunFacts, host?: HostReport) {
+  constructor({ system, traits, spared, unspared = [] }: FaultedTarget, run: RunFacts, host?: HostReport) {
     this.#circumstances = { system, traits, spared, unspared, run, host };
   }
 
