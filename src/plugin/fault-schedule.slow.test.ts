@@ -126,7 +126,8 @@ describe('a fault schedule', () => {
 
   it('lets cuts of real nodes outlast the election timeout, if the run has room', () => {
     const least = (nemesis: string, provider: string, timeMs: number) => {
-      const known = { system: { electionTimeoutMs: () => 2000 }, cluster: { provider } } as object;
+      const cluster = provider === 'sim' ? { exchange: {} } : {};
+      const known = { system: { electionTimeoutMs: () => 2000 }, cluster } as object;
       return paceFor({ timeMs, nemeses: [nemesis], ...known }, nemesis).length[0];
     };
     expect(least('partition', 'local', 15_000)).toBeCloseTo(2000);

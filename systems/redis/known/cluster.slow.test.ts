@@ -68,7 +68,7 @@ async function clusterOf(lines: Lines = REPLICATED) {
       clock: realClock(),
       nemeses: [],
       needs: [],
-      cluster: { nodes },
+      cluster: { provider: 'attach', nodes },
       ...options,
     } as Run;
     await system.client.setup?.(run, signal);
