@@ -21,7 +21,6 @@ const missing = ['docker', 'psql', 'redis-server'].find((name) => spawnSync(name
 const obstacle = (await composeObstacle()) ?? (await KernelFence.obstacle()) ?? (missing && `missing: ${missing}`);
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const { folder: cwd, file } = scratchFolder();
-const LONG = { tags: 'long' };
 const WAIT = { timeout: 120_000, interval: 200 };
 const PORT = await freePort();
 const ORIGINAL = `postgres://postgres:tulip-4711@127.0.0.1:${PORT}/postgres`;
@@ -183,9 +182,8 @@ export const write = (_db, _key, value) => pool.query('UPDATE mine SET a = $1', 
       await expectRefusal(running, `tried to connect to 127.0.0.1:${PORT}`);
     });
 
-    it('survives an application that overrides its environment', LONG, () =>
-      expectRefusal(besideCopy({}, `set -a; . ./.env; ${COUNTER}`), REFUSAL),
-    );
+    it('survives an application that overrides its environment', () =>
+      expectRefusal(besideCopy({}, `set -a; . ./.env; ${COUNTER}`), REFUSAL));
   });
 
   it('in an API survives a draft, and a run of that draft', async () => {
