@@ -89,7 +89,7 @@ describe('a client file that exports start', () => {
     await faultline(`test --client helper.mjs --at ${host}:${port} --time 1s`);
   });
 
-  it('is told what start must return', async () => {
+  it('is refused if start returns a string instead of a command line', async () => {
     file('line.mjs', `${OPERATIONS}\nexport const start = () => 'mydb --port 1';`);
     expect(await faultline(`test --client line.mjs ${SHORT}`, EXIT.usage)).toContain('instead of a command line');
   });

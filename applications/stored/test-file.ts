@@ -54,7 +54,7 @@ export function withProjectFound(plan: StoredPlan, folder: RunFolder, { run }: E
   return { ...plan, app: moved(app), deployed: { ...deployed, deployment } };
 }
 
-/** The same for a replay, which is told if the file has changed. */
+/** Like `withProjectFound`, for a replay. It also warns the user if the test file has changed since the run. */
 export function withTestFile(
   stored: StoredPlan,
   folder: RunFolder,

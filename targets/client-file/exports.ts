@@ -95,7 +95,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     status,
     admin: adminExport(exports),
     controls,
-    // A program that keeps its data in memory does so whoever starts it.
+    // `durable: false` describes the program, so it also holds on nodes that this file does not start.
     traits: { ...traitsOf(settings), ...(ownNodes?.draft['durable'] === false && { durable: false }) },
     pauses: knowsPauseStep(exports),
     warnings: [...warnings, ...controlWarnings(ownExports, controls)],

@@ -1,4 +1,4 @@
-// A client file with nothing but operations. Its runs are only planned, so nobody calls them.
+// A client file that exports only operations. The tests only plan runs with it, so these are never called.
 export const read = () => null;
 export const write = () => undefined;
 export const cas = () => true;
