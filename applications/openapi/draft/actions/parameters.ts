@@ -29,7 +29,8 @@ function referenceIn(parameter: OpenParameter, { knowledge }: Drafting, within: 
   const { name, schema, collection } = parameter;
   const around = { knowledge, within };
   // `other` keeps a route such as `/tasks/{id}/tasks/{child}` from naming the same task twice.
-  const [target] = [name, collection].flatMap((word) => resourceNamedBy(`other ${word}`, around, false) ?? []);
+  const otherNamedBy = (word: string) => resourceNamedBy(`other ${word}`, around, false);
+  const target = otherNamedBy(name) ?? otherNamedBy(collection);
   if (target === undefined) return undefined;
   const takesId = isIdWord(wordsOf(name).at(-1));
   const words = takesId ? [name, `${singularWords(collection).join(' ')} id`] : [name, collection];
