@@ -1,6 +1,6 @@
 /**
  * The checkers as a library: `import { checkLinearizable, registerModel } from 'faultline/checkers'`. It starts no
- * processes, reads no files, and loads no npm packages. See docs/use/library.md for examples.
+ * processes, reads no files, and loads no npm packages. See docs/guide/history-files.md for examples.
  */
 import {
   assertModel,

@@ -8,7 +8,7 @@ import { EXIT } from '../src/index.js';
 import { run, scratchFolder } from './command.js';
 
 const { folder, file } = scratchFolder();
-const PAGE = readFileSync(join(import.meta.dirname, '../docs/use/application-recipes.md'), 'utf8');
+const PAGE = readFileSync(join(import.meta.dirname, '../docs/guide/requests.md'), 'utf8');
 
 async function startServer(bugs: string) {
   const script = join(import.meta.dirname, 'styles-server.mjs');

@@ -43,7 +43,7 @@ it.each(COMPOSE_CASES)('the case %s has a control, and is in the manual', (name)
   const readme = textOf(`examples/cases/${name}/README.md`).replaceAll(/\s*\\\n\s*/g, ' ');
   expect(readme.match(/^\*\*\w+\.\*\*/gm)).toEqual(['**Cause.**', '**Cure.**', '**Source.**']);
   const options = /^npx faultline test --compose compose.yaml *(.*?)(?: +#.*)?$/m.exec(readme)?.[1];
-  const row = textOf('docs/cases/index.md')
+  const row = textOf('docs/evidence/casebook.md')
     .split('\n')
     .find((line) => line.includes(`/${name}/README.md`));
   expect(row).toContain(options === '' ? '| none |' : `\`${options}\``);

@@ -10,7 +10,7 @@ import type { Op } from '../src/history/op.js';
 import { lines, run, scratchFolder } from './command.js';
 import { EVENT_FORMAT_NAMES } from './sample-histories.js';
 
-const DOCUMENT = readFileSync(new URL('../docs/use/formats.md', import.meta.url), 'utf8');
+const DOCUMENT = readFileSync(new URL('../docs/guide/history-files.md', import.meta.url), 'utf8');
 const { folder, file } = scratchFolder();
 
 /**
@@ -216,7 +216,7 @@ describe('faultline check', () => {
   });
 });
 
-describe('docs/use/formats.md', () => {
+describe('docs/guide/history-files.md', () => {
   it('has a section for every format, with an example that reads as that format', async () => {
     const found = [...DOCUMENT.matchAll(/^## `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(
       ([, format = '', example = '']) => ({ format, text: example.replace(/^ {4}/gm, '') }),

@@ -8,6 +8,12 @@ export const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`);
 
+/** The commands of these guides need servers or hosts, so only their options are checked. */
+const NEED_HOSTS = ['compose', 'running-system', 'other-nodes'].map((name) => `docs/guide/${name}.md`);
+
+/** The guides whose commands are run. */
+export const RUN_GUIDES = PAGES.filter((page) => page.startsWith('docs/guide/') && !NEED_HOSTS.includes(page));
+
 /** The pages of the casebook, which lie beside their compose files. */
 export const CASE_PAGES = readdirSync(join(ROOT, 'examples/cases')).map((name) => `examples/cases/${name}/README.md`);
 

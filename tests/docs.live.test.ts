@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
 import { run } from './command.js';
-import { PAGES, readPage, ROOT, textOf, type DocCommand, type DocFile } from './doc-commands.js';
+import { readPage, ROOT, RUN_GUIDES, textOf, type DocCommand, type DocFile } from './doc-commands.js';
 import { excerpt, labelsOf, masked } from './doc-output.js';
 
 const COMMAND_TIMEOUT_MS = 300_000;
@@ -14,23 +14,10 @@ const IMAGE_TIMEOUT_MS = 600_000;
 /** `UPDATE_DOCS=1` rewrites outdated output instead of failing. `UPDATE_DOCS=all` rewrites all output. */
 const UPDATE = process.env['UPDATE_DOCS'] ?? '';
 
-/** The README and install.md need the real npm, and have tests of their own. */
-const RUN_PAGES = PAGES.filter((page) => /^docs\/(use|start)\/(?!install)/.test(page)).filter(
-  (page) => readPage(textOf(page)).commands.length > 0,
-);
+const RUN_PAGES = RUN_GUIDES.filter((page) => readPage(textOf(page)).commands.length > 0);
 
 /** These pages are slow, and other tests cover their features. */
-const LONG_PAGES = [
-  'docs/use/containers.md',
-  'docs/use/replay-and-shrink.md',
-  'docs/use/schedules.md',
-  'docs/use/suites.md',
-  'docs/use/faults-inside-operations.md',
-  'docs/use/your-own-cluster.md',
-  'docs/use/your-own-nemesis.md',
-  'docs/use/your-own-system.md',
-  'docs/use/your-own-workload.md',
-];
+const LONG_PAGES = ['after-a-finding', 'faults', 'extending'].map((name) => `docs/guide/${name}.md`);
 
 /** Options that name the reader's own system. Other tests run them on systems that they start. */
 const READERS_SYSTEM = / --(compose|attach|at|client(?! mydb\/)) /;

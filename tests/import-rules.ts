@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 
 /**
- * An import rule (see docs/inside/architecture.md). Files with the prefix `from` may import each other and the prefixes
- * in `to`. The first matching rule applies. npm packages and Node.js modules are allowed unless `pure` is set.
+ * An import rule (see contributing/architecture.md). Files with the prefix `from` may import each other and the
+ * prefixes in `to`. The first matching rule applies. npm packages and Node.js modules are allowed unless `pure` is set.
  */
 export interface ImportRule {
   readonly from: string;

@@ -23,7 +23,7 @@ async function snapshot(): Promise<void> {
   await execa('git', [...git, 'commit', '--no-gpg-sign', '-m', 'Snapshot'], { cwd: ROOT });
 }
 
-const sections = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').split(/^## /m).slice(1);
+const sections = readFileSync(join(ROOT, 'docs/guide/getting-started.md'), 'utf8').split(/^## /m).slice(1);
 const [packed = [], fromGit = [], check = []] = sections.map((text) => readPage(text).commands);
 
 async function installAndRun(name: string, install: readonly DocCommand[]): Promise<void> {

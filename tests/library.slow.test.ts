@@ -9,7 +9,7 @@ import { models } from '../checkers/library.js';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const EXAMPLES = join(ROOT, 'examples/library');
 const examples = readdirSync(EXAMPLES).filter((name) => name.endsWith('.mjs'));
-const document = readFileSync(join(ROOT, 'docs/use/library.md'), 'utf8');
+const document = readFileSync(join(ROOT, 'docs/guide/history-files.md'), 'utf8');
 
 /** Modules that importing the library may load, all of them ours. */
 const MOST_MODULES = 10;
@@ -76,7 +76,7 @@ describe('faultline/checkers', () => {
   });
 });
 
-describe('docs/use/library.md', () => {
+describe('docs/guide/history-files.md', () => {
   it.each(examples)('links to %s', (name) => {
     expect(document).toContain(`(../../examples/library/${name})`);
   });
@@ -90,7 +90,7 @@ describe('docs/use/library.md', () => {
   });
 
   it('links to a page with every promise of checkPromise', () => {
-    const guarantees = readFileSync(join(ROOT, 'docs/use/consistency.md'), 'utf8');
+    const guarantees = readFileSync(join(ROOT, 'docs/guide/guarantees.md'), 'utf8');
     expect(document).toContain('(consistency.md)');
     for (const level of Object.keys(library.PROMISES)) expect(guarantees).toContain(`\`${level}\``);
   });

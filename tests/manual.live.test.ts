@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { run } from './command.js';
-import { CASE_PAGES, PAGES, readPage, textOf } from './doc-commands.js';
+import { CASE_PAGES, PAGES, readPage, RUN_GUIDES, textOf } from './doc-commands.js';
 
-/** docs.live.test.ts runs the commands of start/ and use/. The others take too long, or need servers and hosts. */
+/** docs.live.test.ts runs the commands of most guides. The others take too long, or need servers and hosts. */
 describe('a command on the other pages', () => {
   const commands = [...PAGES, ...CASE_PAGES]
-    .filter((page) => !/^docs\/(start|use)\//.test(page))
+    .filter((page) => !RUN_GUIDES.includes(page))
     .flatMap((page) => readPage(textOf(page)).commands)
     .flatMap(({ command }) => /(?:^|\s)faultline (\w[^|>&;]+)/.exec(command)?.[1]?.trim() ?? []);
 

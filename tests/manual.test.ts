@@ -1,11 +1,12 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { faultline } from './command.js';
 import { CASE_PAGES, PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
 import { PRODUCT_FOLDERS } from './source-files.js';
 
-const ALL_PAGES = ['README.md', 'CONTRIBUTING.md', ...PAGES, ...CASE_PAGES];
+const FOR_CONTRIBUTORS = readdirSync(join(ROOT, 'contributing')).map((name) => `contributing/${name}`);
+const ALL_PAGES = ['README.md', 'CONTRIBUTING.md', ...FOR_CONTRIBUTORS, ...PAGES, ...CASE_PAGES];
 
 const proseOf = (page: string): string => textOf(page).replace(/^```[^]*?^```/gm, '');
 
@@ -30,7 +31,7 @@ function anchorsOf(page: string): string[] {
 describe('the manual', () => {
   it.each(ALL_PAGES)('%s links only to files and headings that the package has', (page) => {
     const works = ({ file, anchor }: { file: string; anchor: string }): boolean =>
-      /^(docs|examples|README|CONTRIBUTING|LICENSE)/.test(file) &&
+      /^(docs|contributing|examples|README|CONTRIBUTING|LICENSE)/.test(file) &&
       existsSync(join(ROOT, file)) &&
       (anchor === '' || anchorsOf(file).includes(anchor));
     expect(linksOf(page).filter((link) => !works(link))).toEqual([]);
@@ -44,7 +45,8 @@ describe('the manual', () => {
   });
 
   it('lists every page in its index', () => {
-    expect(['docs/index.md', ...linksOf('docs/index.md').map(({ file }) => file)].sort()).toEqual(PAGES.toSorted());
+    const listed = linksOf('docs/index.md').map(({ file }) => file);
+    expect(['docs/index.md', ...listed].sort()).toEqual(['CONTRIBUTING.md', ...PAGES].sort());
   });
 
   it.each(ALL_PAGES)('%s has its commands in sh blocks, and starts faultline with npx', (page) => {

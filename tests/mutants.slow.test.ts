@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { systems } from '../runner/registry/built-ins.js';
 import { run } from './command.js';
 
-it('docs/inside/mutants.md lists every bug and every control in its tables', () => {
-  const listed = readFileSync(new URL('../docs/inside/mutants.md', import.meta.url), 'utf8')
+it('docs/evidence/measurements.md lists every bug and every control in its tables', () => {
+  const listed = readFileSync(new URL('../docs/evidence/measurements.md', import.meta.url), 'utf8')
     .replace(/.*^## Bugs found$/ms, '')
     .split('\n')
     .filter((line) => line.startsWith('|'))

@@ -1,4 +1,4 @@
-// An application in each style of docs/use/application-recipes.md. With BUGS=1, each has a race.
+// An application in each style of docs/guide/requests.md. With BUGS=1, each has a race.
 // It prints its own port and that of its payment provider.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-# Tests faultline itself. For a job that tests your system with faultline, see docs/use/ci.md.
+# Tests faultline itself. For a job that tests your system with faultline, see docs/guide/every-night.md.
 name: CI
 
 on:

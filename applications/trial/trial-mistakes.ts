@@ -34,7 +34,7 @@ const WRONG_ORIGIN =
   "trusts, as in: export const headers = { origin: 'http://localhost:3000' };";
 const NO_CSRF_TOKEN =
   'The request may lack a CSRF token. Get the page with the form first, and send its token along. ' +
-  'docs/use/application-recipes.md shows how.';
+  'docs/guide/requests.md shows how.';
 const GRAPHQL_ERRORS =
   'Check the query and its variables. If these errors are the correct answer, add { answeredBy: 200 } to the request.';
 const REFUSED_BY_OUTCOME = 'outcome has not accepted that response. Check the request, and outcome itself.';

@@ -11,7 +11,7 @@ import { refusalOf } from './refusal.js';
 import { reviewOf } from './review.js';
 import { byLinearizability } from './stronger.js';
 
-/** Checks that the nodes agree in the end. docs/use/eventual-consistency.md has the rules. */
+/** Checks that the nodes agree in the end. docs/guide/guarantees.md has the rules. */
 export function eventual({ model, init }: { readonly model: EventualModel; readonly init?: unknown }): Checker {
   return {
     name: 'eventual',

@@ -1,7 +1,7 @@
 /**
  * Translates all that the events of a history say into the plain operations that the checkers know: a read that failed
  * with "no such key" found nothing, a cas that returned false failed, and a delete wrote the first value again.
- * docs/use/operations.md has the rules.
+ * docs/guide/history-files.md has the rules.
  */
 import {
   canonical,

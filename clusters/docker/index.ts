@@ -30,7 +30,7 @@ export const ON_ENGINE: Pick<ClusterProvider, 'containers' | 'powerLayer' | 'lef
 
 /**
  * Runs nodes as containers on the engine that the docker command would use, with real packets, real limits and
- * unmodified images. See docs/nodes/docker-cluster.md.
+ * unmodified images. See docs/guide/docker-host.md.
  */
 export const dockerProvider = defineCluster({
   ...ON_ENGINE,

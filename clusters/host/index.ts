@@ -1,6 +1,6 @@
 /**
  * `--start` runs an application on this machine, as the first node of `--at` (alone.ts) or of `--compose`
- * (with-copy.ts). See docs/use/application-start.md.
+ * (with-copy.ts). See docs/guide/applications.md.
  */
 import { defineCluster, type ClusterProvider, type Deployment } from '../../src/index.js';
 import { ownershipOf } from '../../src/internal.js';

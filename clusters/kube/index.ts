@@ -15,7 +15,7 @@ const AT_RISK = [
   "The other pods keep their restart counts, and faultline's ended helper containers stay in their descriptions.",
 ];
 
-/** Injects faults into pods that already run. See docs/nodes/kubernetes.md. */
+/** Injects faults into pods that already run. See docs/guide/running-system.md. */
 export const kubeProvider = defineCluster({
   name: 'kube',
   description: 'The running pods that --kube names, through kubectl.',

@@ -7,7 +7,7 @@ import { provisionLocal } from './provision.js';
 
 /**
  * Runs nodes as local processes, without root or containers. Each node has its own network namespace, or else every
- * directed link goes through a TCP relay. See docs/nodes/local-cluster.md for the limits.
+ * directed link goes through a TCP relay. See docs/guide/other-nodes.md for the limits.
  */
 export const localProvider = defineCluster({
   name: 'local',

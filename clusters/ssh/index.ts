@@ -8,7 +8,7 @@ import { visit } from './programs.js';
 
 /**
  * Runs nodes as processes on the user's SSH hosts, with real machines, networks and clocks. See
- * docs/nodes/ssh-cluster.md for the requirements and the changes made to the hosts.
+ * docs/guide/other-nodes.md for the requirements and the changes made to the hosts.
  */
 export const sshProvider = defineCluster({
   name: 'ssh',

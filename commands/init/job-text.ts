@@ -100,7 +100,8 @@ export function gitlabJob(
 ): string {
   const names = secrets.map(({ name, file }) => `#   ${name}${file === undefined ? '' : ' (of type File)'}`);
   const head = [
-    '# The job needs a privileged runner that shares /certs/client: see node_modules/faultline/docs/use/ci.md.',
+    '# The job needs a privileged runner that shares /certs/client.',
+    '# See node_modules/faultline/docs/guide/every-night.md.',
     ...(names.length === 0 ? [] : ['# It reads these from Settings > CI/CD > Variables:', ...names]),
   ];
   const engine = [

@@ -1,4 +1,4 @@
-// A client file for RabbitMQ's quorum queues and streams. See docs/use/testing-a-broker.md.
+// A client file for RabbitMQ's quorum queues and streams. See docs/guide/guarantees.md.
 import amqp from 'amqplib';
 
 export async function connect({ host, port, env }) {

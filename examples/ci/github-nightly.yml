@@ -1,5 +1,5 @@
 # .github/workflows/faultline.yml: runs faultline.suite.yaml every night, and on demand.
-# See node_modules/faultline/docs/use/ci.md.
+# See node_modules/faultline/docs/guide/every-night.md.
 name: faultline
 
 on:

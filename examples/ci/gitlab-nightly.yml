@@ -1,5 +1,5 @@
 # Include this in .gitlab-ci.yml, then add a schedule under Build > Pipeline schedules.
-# A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/use/ci.md.
+# A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/guide/every-night.md.
 # Local nodes use relays, unless the runner is privileged and you add the packages named on that page.
 faultline:
   image: node:22

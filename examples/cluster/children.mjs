@@ -1,4 +1,4 @@
-// A cluster provider whose nodes are child processes that can be killed and paused. See docs/use/your-own-cluster.md.
+// A cluster provider whose nodes are child processes that can be killed and paused. See docs/guide/extending.md.
 // It suits programs that consist of one process; the built-in local cluster also follows their children.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
 # .github/workflows/faultline.yml: tests the StatefulSet etcd in the namespace db every night.
-# See node_modules/faultline/docs/nodes/kubernetes.md.
+# See node_modules/faultline/docs/guide/running-system.md.
 name: faultline
 
 on:

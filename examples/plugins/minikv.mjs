@@ -1,4 +1,4 @@
-// A known database in one file. See docs/use/known-databases.md. To try it:
+// A known database in one file. See docs/guide/known-databases.md. To try it:
 //   node minikv-server.mjs &
 //   npx faultline test --plugin minikv.mjs --at minikv://127.0.0.1 --time 5s
 import { defineClient, defineDatabase, failed, neverConnected } from 'faultline';

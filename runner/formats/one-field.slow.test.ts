@@ -144,6 +144,9 @@ it.each<[string, (items: Item[]) => string, () => Promise<OpTable>, string[]]>([
 });
 
 it('excuses only what the manual lists', () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../docs/use/formats.md'), 'utf8').replace(/\s+/g, ' ');
+  const manual = readFileSync(join(import.meta.dirname, '../../docs/guide/history-files.md'), 'utf8').replace(
+    /\s+/g,
+    ' ',
+  );
   for (const words of Object.keys(IGNORED)) expect(manual).toContain(words);
 });

@@ -31,6 +31,6 @@ export function partWords({ f, at, never }: ServedInPart): string {
   return (
     `${f} succeeded at ${at.join(', ')} and never at ${never.join(', ')}, where other operations did. ` +
     'If only the primary accepts it, every client must send it there, whichever node it is pinned to. ' +
-    'See docs/use/adapters.md under "Where only a primary takes writes".'
+    'See docs/guide/your-own-system.md under "Where only a primary takes writes".'
   );
 }

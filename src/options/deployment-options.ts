@@ -150,7 +150,7 @@ function addresses(value: string, source: string): readonly string[] {
     throw usageError(
       `${source} must not contain a user or password, because addresses are printed and stored`,
       'Write only host:port, and put credentials in the environment, such as POSTGRES_USER and POSTGRES_PASSWORD. ' +
-        'docs/use/known-databases.md lists the variables; a client file gets them as env.',
+        'docs/guide/known-databases.md lists the variables; a client file gets them as env.',
     );
   return list(filled(value, source)).map((text, i, { length }) =>
     address(text, `${source}: ${length === 1 ? 'the address' : `address ${i + 1}`}`),

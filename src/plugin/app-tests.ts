@@ -1,4 +1,4 @@
-/** The types of the test file for `--app`. docs/use/applications.md explains it. */
+/** The types of the test file for `--app`. docs/guide/applications.md explains it. */
 
 /** A parsed response body. Its shape is the application's own, so a test may use it freely. */
 // oxlint-disable-next-line typescript/no-explicit-any

@@ -138,7 +138,7 @@ export function usableResult(checker: string, result: CheckResult): CheckResult 
   const fatal = flaws.find((flaw) => !DISPENSABLE.test(flaw));
   if (fatal !== undefined)
     throw new FaultlineError('bad-checker', `the checker ${checker} returned a malformed result: ${fatal}`, {
-      hint: 'Return { valid, summary, anomalies }. See docs/use/your-own-workload.md.',
+      hint: 'Return { valid, summary, anomalies }. See docs/guide/extending.md.',
     });
   if (flaws[0] === undefined) return result;
   const figures = [...(copy.figures ?? []), { label: `ignored in the result of ${checker}`, value: flaws[0] }];

@@ -90,7 +90,7 @@ const UNTOUCHED: Net = {
 };
 
 /**
- * Defines a cluster provider for `--cluster`; see docs/use/your-own-cluster.md. Throws FaultlineError `bad-plugin`
+ * Defines a cluster provider for `--cluster`; see docs/guide/extending.md. Throws FaultlineError `bad-plugin`
  * (usage) if the definition is incomplete. Provisioning throws the same error if it returns incomplete parts.
  */
 export function defineCluster(draft: ClusterDraft): ClusterProvider {
@@ -164,7 +164,7 @@ function checkParts(
 }
 
 function badCluster(provider: string, problem: string): FaultlineError {
-  const hint = 'See docs/use/your-own-cluster.md.';
+  const hint = 'See docs/guide/extending.md.';
   return new FaultlineError('bad-plugin', `cluster "${provider}": ${problem}`, { kind: 'usage', hint });
 }
 

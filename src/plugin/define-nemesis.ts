@@ -54,7 +54,7 @@ const START = z.object({
 });
 
 /**
- * Defines a nemesis, the component that injects faults. Use the short form (see docs/use/your-own-nemesis.md), or
+ * Defines a nemesis, the component that injects faults. Use the short form (see docs/guide/extending.md), or
  * provide `create` for full control. Throws FaultlineError `bad-plugin` (usage) if the definition is invalid.
  */
 export function defineNemesis<Kind extends string, Drawn = object>(draft: NemesisDraft<Kind, Drawn>): Nemesis;

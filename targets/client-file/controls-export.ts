@@ -53,7 +53,7 @@ function membersExport(value: unknown): FileMembers | undefined {
   if (!takesNode(parts['remove']) || !takesNode(parts['add'])) return undefined;
   for (const [key, type] of Object.entries(MEMBER_TYPES)) {
     if (parts[key] !== undefined && typeof parts[key] !== type)
-      throw mistake(`members.${key} is ${show(parts[key])}, not a ${type}`, 'See docs/use/membership.md.');
+      throw mistake(`members.${key} is ${show(parts[key])}, not a ${type}`, 'See docs/guide/leaders.md.');
   }
   return parts as unknown as FileMembers;
 }

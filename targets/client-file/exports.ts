@@ -105,7 +105,9 @@ export function readExports(path: string, module: Exports): ClientFile {
 
 function unusedWarning(exports: Exports): string | undefined {
   const unused = Object.keys(exports).filter((key) => !(key in EXAMPLES) && /number|boolean/.test(typeof exports[key]));
-  return unused.length === 0 ? undefined : `ignoring ${unused.join(', ')}, which docs/use/client-file.md does not list`;
+  return unused.length === 0
+    ? undefined
+    : `ignoring ${unused.join(', ')}, which docs/guide/your-own-system.md does not list`;
 }
 
 function traitsOf(settings: Settings): ClientFile['traits'] {

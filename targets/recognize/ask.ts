@@ -37,7 +37,7 @@ export interface Inspection extends Pick<Run, 'cluster' | 'waiting'> {
 /** The database whose handshake a node answers, or else what the node does instead. */
 type Answer = KnownDatabase | string;
 
-const HELP = 'Check the port, or write a client file (docs/use/client-file.md) and add --client client.mjs.';
+const HELP = 'Check the port, or write a client file (docs/guide/your-own-system.md) and add --client client.mjs.';
 const WRITE_CLIENT = 'Run faultline init compose, and add --client client.mjs.';
 const SUBSET_MS = 20_000;
 

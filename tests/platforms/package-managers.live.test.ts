@@ -14,7 +14,7 @@ import { installNode } from './conda-node.js';
 
 const { folder } = scratchFolder();
 symlinkSync(ROOT, join(folder, 'faultline'));
-const manual = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8').split(/^## /m);
+const manual = readFileSync(join(ROOT, 'docs/guide/getting-started.md'), 'utf8').split(/^## /m);
 
 const MANAGERS = [
   { name: 'pnpm', project: {}, program: 'pnpm exec faultline', add: 'pnpm add' },

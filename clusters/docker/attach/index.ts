@@ -13,7 +13,7 @@ const NO_POWER = {
   remedy: 'Test a private copy with --compose.',
 } as const;
 
-/** Injects faults into containers that already run, and restores them. See docs/nodes/attach.md. */
+/** Injects faults into containers that already run, and restores them. See docs/guide/running-system.md. */
 export const attachProvider = defineCluster({
   ...ON_ENGINE,
   name: 'attach',

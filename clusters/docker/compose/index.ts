@@ -53,7 +53,7 @@ const provider = defineCluster({
 /** For each project, the services that its nodes have asked for in earlier copies. */
 const asked = new Map<string, readonly string[]>();
 
-/** Runs a private copy of a compose project. See docs/nodes/compose.md. */
+/** Runs a private copy of a compose project. See docs/guide/compose.md. */
 export const composeProvider: ClusterProvider = {
   ...provider,
   async provision(request) {

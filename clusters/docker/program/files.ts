@@ -17,7 +17,7 @@ const MAX_LINKS = 8;
 export const MISSING_FILE_HINT =
   "A container cannot see this machine's files. Call a program of the image by its name ('node', not " +
   'process.execPath), and copy other files into node.dataDir with node.upload(from, to) in install. ' +
-  'See docs/use/containers.md.';
+  'See docs/guide/docker-host.md.';
 
 /** Copies a file or folder to an absolute path, for any user to read and run. Throws FaultlineError `copy-failed`. */
 export async function upload(container: Docker.Container, from: string, to: string): Promise<void> {

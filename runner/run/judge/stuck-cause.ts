@@ -178,7 +178,7 @@ function onlyPrimary({ history, results, from }: Standstill): Diagnosis | undefi
   if (!isStillServed) return undefined;
   return {
     cause: `In the whole run, ${part.f} succeeded only at ${part.at.join(', ')}.`,
-    advice: 'If only a primary accepts it, the client must send it there: see docs/use/adapters.md.',
+    advice: 'If only a primary accepts it, the client must send it there: see docs/guide/your-own-system.md.',
   };
 }
 

@@ -2,7 +2,7 @@ import { faultsOf } from '../../../src/history/faults.js';
 import { isRunnerNote, MEMBERS_MISSING } from '../../../src/history/notes.js';
 import type { Checker, UnknownReason } from '../../../src/plugin/checker.js';
 
-const ADVICE = "Check the nodes' logs, and members in your client file if you have one. See docs/use/membership.md.";
+const ADVICE = "Check the nodes' logs, and members in your client file if you have one. See docs/guide/leaders.md.";
 const TOO_SLOW: UnknownReason = {
   kind: 'too-little-evidence',
   brief: 'The load ended early, because a membership change took too long.',

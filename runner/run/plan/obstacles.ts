@@ -101,7 +101,7 @@ export const ONLY_COPIES = "faultline deletes a node's data only in a private co
 function whyMembersStay(host: HostReport, system: System): Reason | undefined {
   if (ownershipOn(host.provider).data !== 'disposable') return { why: ONLY_COPIES };
   if (system.members === undefined)
-    return { why: 'no client file says how', remedy: 'Export members, as docs/use/membership.md describes.' };
+    return { why: 'no client file says how', remedy: 'Export members, as docs/guide/leaders.md describes.' };
   // Only data on a volume can be deleted.
   return whyUnsupported('disk-damage', host, system);
 }
