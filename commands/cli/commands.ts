@@ -124,7 +124,7 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'reference',
     group: 'Tools',
     summary: 'print the reference pages as Markdown',
-    load: async () => (await import('./reference.js')).referenceCommand.bind(undefined, COMMANDS),
+    load: async () => (await import('./reference/command.js')).referenceCommand.bind(undefined, COMMANDS),
   },
   {
     name: 'bugs',

@@ -69,6 +69,7 @@ export interface NodeStatus {
    * The leader's term, epoch or ballot. A new value means a leader change. By default, leaders are numbered in order.
    */
   readonly term?: string;
+  /** `leader`, `leading`, `primary` or `master` if this node leads. Any other word means that it does not. */
   readonly role?: string;
   /** The node's wall clock, in milliseconds since 1970. */
   readonly wallMs?: number;
@@ -76,7 +77,10 @@ export interface NodeStatus {
   readonly gauges?: Readonly<Record<string, number>>;
   /** Identifies the current incarnation of the node's program. */
   readonly life?: string;
-  /** Event counts since the node started, which never decrease. Their totals show what a run exercised. */
+  /**
+   * Event counts since the node started, such as `elections` and `electionsWon`. They never decrease, and their totals
+   * show what a run exercised.
+   */
   readonly counters?: Readonly<Record<string, number>>;
   /**
    * The node's view of each group that it is in, by name. A group is a set of nodes that replicate the same data and

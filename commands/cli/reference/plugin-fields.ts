@@ -1,18 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Cluster, Node } from '../../src/control/cluster.js';
-import type { DatabaseHints } from '../../src/control/deployment.js';
-import { TEST_OPTIONS } from '../../src/options/test-options.js';
-import type { ClientParts } from '../../src/plugin/define-client.js';
-import type { SystemDraft } from '../../src/plugin/define-system.js';
-import { leaderLimitMs, recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
-import type { Run } from '../../src/plugin/system.js';
-import { ADMIN_CALL_MS } from '../../runner/registry/built-ins.js';
-import { HEAL_MS } from '../../runner/run/record/heal-phase.js';
-import { CALL_MS } from '../../runner/run/record/recording.js';
-import { DEFAULT_LIMITS } from '../../runner/registry/models.js';
-import { packageFolder } from '../../runner/shared/package-folder.js';
-import { formatDuration } from '../../runner/shared/text.js';
+import type { ClientParts } from '../../../src/plugin/define-client.js';
+import type { SystemDraft } from '../../../src/plugin/define-system.js';
 
 /** The fields of `defineSystem` that few adapters need. Their doc comments describe them. */
 export const RARE_FIELDS = [
@@ -78,16 +65,16 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   leaseMs: 'How long a lock lasts if it is not released. The `lock` workload then lets grants expire.',
   electionTimeoutMs:
     '`(options)` returns the longest election timeout. A partition that lasts this long [counts toward a VALID ' +
-    'verdict](../start/verdicts.md#which-faults-count). On real nodes, the `independent` schedule extends ' +
+    'verdict](../guide/reading-a-result.md). On real nodes, the `independent` schedule extends ' +
     'partitions to this length, unless it exceeds a third of the load phase. Other faults are not extended.',
   failover:
     'Set it to `false` if no other node can replace the primary. If it is `true`, a run whose faults should have ' +
     'caused a failover is VALID only if one happened.',
   oneLeaderPerTerm:
     'Set it to `true` if no term has two leaders, as in Raft and Paxos. A run is INVALID if `status` [shows ' +
-    'otherwise](../use/adapters.md#one-leader-for-each-term). The field may also be a function of the options.',
+    'otherwise](../guide/leaders.md). The field may also be a function of the options.',
   logPatterns:
-    'Regular expressions and strings for [lines of a log](../use/log-findings.md) that show a bug, such as ' +
+    'Regular expressions and strings for [lines of a log](../guide/reading-a-result.md) that show a bug, such as ' +
     '`[/^panic: /]`. A match makes the run INVALID.',
   ignoredLogPatterns:
     'Patterns for log lines that are no finding, although they match `logPatterns` or look like a crash. They may ' +
@@ -95,10 +82,10 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   onlyIfNamed: 'The nemeses that run only if `--nemesis` names them, each with the reason: `{ kill: why }`.',
   readsClock:
     "How the program reads the clock: `'vdso'` if it is written in Go or statically linked, and otherwise " +
-    "`'libc'`. This determines whether it supports [clock faults on arm64](../nodes/clock-faults.md#on-arm64).",
+    "`'libc'`. This determines whether it supports [clock faults on arm64](../guide/faults.md).",
   readsClockFile:
     'Set it to `true` if the program reads the offset of its clock from a file, so that local nodes get [clock ' +
-    'faults without libfaketime](../nodes/clock-faults.md#without-libfaketime).',
+    'faults without libfaketime](../guide/faults.md).',
   unbearable:
     "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
     'They are skipped.',
@@ -107,17 +94,14 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   description: 'A one-line description of the system. Defaults to the name.',
   quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
   status:
-    '`(node, run, signal)` returns what a node reports about itself. All fields are optional: `leader` (a node ' +
-    'name), `term` (changes with each new leader), `role` (`leader`, `primary` or `master` if the node leads), ' +
-    '`wallMs` (its clock) and `counters` (such as `elections` and `electionsWon`). faultline uses the result to ' +
-    'check `oneLeaderPerTerm` and to aim faults at the leader. To find the leader, it needs only one node that ' +
-    'knows it.',
+    '`(node, run, signal)` returns [what a node reports about itself](#status). faultline uses the result to check ' +
+    '`oneLeaderPerTerm` and to aim faults at the leader. To find the leader, it needs only one node that knows it.',
   primaries:
     '`(run, signal)` returns the names of the current leaders, the newest first. Defaults to what `status` reports. ' +
     'If both are defined, faults use `primaries`, and leader changes are counted from `status` if it names a leader.',
   statusMs: 'The timeout of `status` and `primaries`.',
   capabilities: 'The faults that the adapter itself implements: `membership`, `transfer` or `power-loss`.',
-  members: 'Functions that remove and add members, for `--nemesis members`.',
+  members: '[Functions that remove and add members](#members), for `--nemesis members`.',
   transfer: '`(leader, to, run, signal)` transfers leadership, for `--nemesis transfer`. Throws if that is refused.',
   admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
   powerLoss: '`(node, run)` discards the writes that were not synced, for `--nemesis power`.',
@@ -148,77 +132,7 @@ export const CLIENT_FIELDS: Readonly<Record<keyof ClientParts<unknown>, string>>
     "Whether the driver picks its nodes by itself. By default, faultline finds out by watching the driver's sockets.",
   pauses:
     'Set it to `true` to test [transactions that pause between ' +
-    'reads](../use/transaction-workloads.md#long-readers). If a call has a `pauseMs`, `txn` and `balances` must ' +
+    'reads](../guide/transactions.md). If a call has a `pauseMs`, `txn` and `balances` must ' +
     'then wait that long after their first read. Leave it out if reads take locks.',
   close: '`(connection)` closes a connection.',
 };
-
-/** Rows of: what is limited, the default, and how to change it. */
-export const TIME_LIMITS: readonly (readonly string[])[] = [
-  ['A node starts or restarts', formatDuration(startLimitMs({})), '`startMs`'],
-  ['A client connects, or performs an operation', TEST_OPTIONS.callTimeout.defaultText, '`--call-timeout`'],
-  ['`status` or `primaries` answers', formatDuration(leaderLimitMs({})), '`statusMs`'],
-  ['A fault lasts', TEST_OPTIONS.faultLength.defaultText, '`detectionMs`, `--fault-length`'],
-  ['A nemesis starts or stops a fault', formatDuration(CALL_MS), 'grows with `startMs`'],
-  ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
-  ['An administrative call returns', formatDuration(ADMIN_CALL_MS), '`--admin-timeout`'],
-  ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
-  ['A checker reaches its verdict', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
-];
-
-/** The members of an exported interface that most adapters and nemeses need. */
-export interface CommonMembers {
-  readonly heading?: string;
-  readonly module: string;
-  readonly type: string;
-  readonly names: readonly string[];
-  /** The type that users see, if it extends this one. */
-  readonly exportedAs?: string;
-}
-
-export const COMMON_MEMBERS: readonly CommonMembers[] = [
-  {
-    module: 'control/deployment',
-    type: 'DatabaseHints',
-    exportedAs: 'DatabaseDraft',
-    names: ['name', 'port', 'imageWords'] satisfies (keyof DatabaseHints)[],
-  },
-  {
-    heading: 'node',
-    module: 'control/cluster',
-    type: 'Node',
-    names: [
-      ...(['name', 'index', 'tier', 'dataDir', 'logDir', 'endpoint', 'listen', 'peer'] satisfies (keyof Node)[]),
-      ...(['exec', 'upload', 'download', 'restart', 'signal', 'state', 'wipe'] satisfies (keyof Node)[]),
-    ],
-  },
-  {
-    heading: 'run',
-    module: 'plugin/system',
-    type: 'Run',
-    names: ['id', 'random', 'clock', 'cluster', 'workload', 'promise', 'systemOptions', 'log'] satisfies (keyof Run)[],
-  },
-  {
-    heading: 'run.cluster',
-    module: 'control/cluster',
-    type: 'Cluster',
-    names: ['provider', 'ownership', 'nodes', 'net', 'supports'] satisfies (keyof Cluster)[],
-  },
-];
-
-/** Some members of an interface with their doc comments, read from the type declarations that the package ships. */
-export function membersOf(module: string, name: string, names: readonly string[]): Readonly<Record<string, string>> {
-  const text = readFileSync(join(packageFolder(), 'dist/src', `${module}.d.ts`), 'utf8');
-  const body = new RegExp(`^export interface ${name}\\b.*?\\{\\n(.*?)^\\}`, 'ms').exec(text)?.[1] ?? '';
-  // A member is one line, or continues on lines that are indented further or start with a brace.
-  const members = body.matchAll(/^ {4}(?:\/\*\*([^]*?)\*\/\s+)?(\w.*(?:\n {4}[ }].*)*)/gm);
-  const oneLine = (lines: string): string =>
-    lines
-      .replace(/^\s*\*/gm, '')
-      .replace(/\s+/g, ' ')
-      .trim();
-  const rows = [...members].map(
-    ([, doc = '', member = '']) => [oneLine(member.replace(/\/\*[^]*?\*\/|readonly |;$/g, '')), oneLine(doc)] as const,
-  );
-  return Object.fromEntries(rows.filter(([member]) => names.includes(member.replace(/\W.*/, ''))));
-}
