@@ -7,6 +7,7 @@ import { MAX_NAMES } from '../src/history/table/builder.js';
 import type { AppApi, AppOutcome, AppTest } from '../src/plugin/app-tests.js';
 import { membersOf, type Exports } from '../targets/client-file/members.js';
 import { mistake, show } from '../targets/client-file/mistake.js';
+import type { SettingRow } from '../targets/client-file/settings.js';
 import { COMMAND_EXAMPLES, commandsOf, type Commands } from './commands.js';
 
 /** The test that `faultline init app` drafts. Its paths are made up, so no run starts while it has this name. */
@@ -35,8 +36,8 @@ export const SETTLE_MS = { afterBreaks: 120_000, otherwise: 20_000 };
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
 /** The scenarios of a test without rules grow with the cube of this number. */
-const MAX_COMPARED_ACTIONS = 60;
-const MAX_TESTS = 100;
+export const MAX_COMPARED_ACTIONS = 60;
+export const MAX_TESTS = 100;
 const MAX_LEASE_MS = 3_600_000;
 
 export interface Test extends AppTest<unknown> {
@@ -99,28 +100,76 @@ const SETTINGS = z
   })
   .partial();
 
-const SETTING_EXAMPLES: Readonly<Record<string, string>> = {
-  service: "'api'",
-  port: '3000',
-  headers: '{ authorization: `Bearer ${process.env.TOKEN}` }',
-  login: 'async (api) => ({ authorization: ... })',
-  connect: '({ host, port }) => new Client(host, port)',
-  outcome: "({ status }, { method }) => (method === 'POST' && status === 200 ? 'refused' : undefined)",
-  outside: '{ payments: 4000 }',
-  noErrors: 'true',
-  settleMs: '30_000',
-  leaseMs: '10_000',
-  neverKill: "['cache']",
-  alsoKill: "['broker']",
-  leaveOut: "['frontend']",
-  alsoStart: "['mailer']",
-  internet: 'true',
-  onlyInCopy: 'true',
-  startEnv: "{ DB_PORT: '{db}' }",
-  startMs: '120_000',
-  mayReach: "['localhost:4317', 'cache.sqlite']",
-  needsPrivileges: 'true',
-} satisfies Record<keyof typeof SETTINGS.shape, string>;
+export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
+  service: {
+    example: "'api'",
+    meaning: 'The service that gets the requests, if faultline guesses wrong. It prints its choice.',
+  },
+  port: { example: '3000', meaning: 'The port on which the application answers.' },
+  headers: {
+    example: '{ authorization: `Bearer ${process.env.TOKEN}` }',
+    meaning:
+      'Headers for every request. `host` defaults to the host in `--at`, or else to `localhost`. Secrets are ' +
+      'hidden in the output, but rules see them.',
+  },
+  login: {
+    example: 'async (api) => ({ authorization: ... })',
+    meaning: 'Runs first, and again if its session is lost. It returns headers, and its cookies are kept.',
+  },
+  outcome: {
+    example: "({ status }, { method }) => (method === 'POST' && status === 200 ? 'refused' : undefined)",
+    meaning: "Says what a response means if its status does not: `'ok'`, `'refused'` or `'unknown'`.",
+  },
+  outside: {
+    example: '{ payments: 4000 }',
+    meaning: 'The services that stand in for those of other companies, with their ports.',
+  },
+  connect: {
+    example: '({ host, port }) => new Client(host, port)',
+    meaning:
+      'Returns a client that replaces `api`, for gRPC or a library. If a call throws, its outcome is unknown. ' +
+      "If it certainly had no effect, throw `failed('code')`, imported from `faultline`.",
+  },
+  noErrors: { example: 'true', meaning: 'The default of that field for all tests.' },
+  settleMs: {
+    example: '30_000',
+    meaning: 'How long to wait for `eventually` and for recovery. The wait grows while jobs are still being done.',
+  },
+  leaseMs: { example: '10_000', meaning: 'How long your longest lock or lease lasts. 0 means that you have none.' },
+  neverKill: {
+    example: "['cache']",
+    meaning: 'Services that are not meant to survive a kill, such as one that keeps its data in memory.',
+  },
+  alsoKill: {
+    example: "['broker']",
+    meaning: 'Services to kill although faultline would spare them, such as a broker.',
+  },
+  leaveOut: { example: "['frontend']", meaning: 'Services that the copy of a compose project omits.' },
+  alsoStart: {
+    example: "['mailer']",
+    meaning: 'Services that the copy starts even if the application does not seem to need them.',
+  },
+  internet: { example: 'true', meaning: 'Lets the copy reach the outside world.' },
+  onlyInCopy: {
+    example: 'true',
+    meaning: 'Lets the file run only with `--compose`, because its requests could reach existing data.',
+  },
+  startEnv: {
+    example: "{ DB_PORT: '{db}' }",
+    meaning:
+      'Variables for the command of `--start` and for `prepare`. `{db}` stands for the port of that service in ' +
+      'the copy.',
+  },
+  startMs: { example: '120_000', meaning: 'How long the command of `--start` may take to answer.' },
+  mayReach: {
+    example: "['localhost:4317', 'cache.sqlite']",
+    meaning: 'The addresses and files that the command of `--start` may use despite the fence around it.',
+  },
+  needsPrivileges: {
+    example: 'true',
+    meaning: 'Turns off the fence in the kernel, so that `sudo` works. The command may then reach your own data.',
+  },
+} satisfies Record<keyof typeof SETTINGS.shape, SettingRow>;
 
 const rule = callable<NonNullable<Test['always']>>();
 const TEST = z.object({
@@ -198,13 +247,13 @@ function settingsOf(exports: Exports): z.infer<typeof SETTINGS> {
   const parsed = SETTINGS.safeParse(exports);
   if (parsed.success) return parsed.data;
   const setting = String(parsed.error.issues[0]?.path[0]);
-  const hint = `Write it like this: export const ${setting} = ${SETTING_EXAMPLES[setting]};`;
+  const hint = `Write it like this: export const ${setting} = ${SETTING_ROWS[setting]?.example};`;
   throw mistake(`${setting} cannot be ${show(exports[setting])}`, hint);
 }
 
 /** The setting of which an export seems to be a misspelling. */
 function settingMeantBy(key: string, value: unknown): string | undefined {
-  const known = Object.keys({ ...SETTING_EXAMPLES, ...COMMAND_EXAMPLES });
+  const known = Object.keys({ ...SETTING_ROWS, ...COMMAND_EXAMPLES });
   if (key === 'tests' || known.includes(key)) return undefined;
   const nearest = nearestName(key, known);
   if (nearest === undefined) return undefined;

@@ -59,7 +59,7 @@ describe('the manual', () => {
     expect(ALL_PAGES.filter((page) => /npm i(nstall)?( -\S+)* faultline\s/.test(textOf(page)))).toEqual([]);
   });
 
-  it.each(['options', 'faults', 'workloads', 'systems', 'plugins'])(
+  it.each(['options', 'faults', 'workloads', 'systems', 'plugins', 'exports'])(
     'has a current %s page (npm run docs)',
     async (page) => {
       expect(textOf(`docs/reference/${page}.md`)).toBe(`${(await faultline('reference', page)).stdout}\n`);

@@ -49,7 +49,7 @@ const CALM = { ms: 6000, atMs: 20_000, share: 0.2 };
 const COMPARING = { leastMs: 15_000, share: 0.4 };
 
 /** Without `leaseMs`, the longest pause outlasts leases of this length. */
-const COMMON_LEASE_MS = 30_000;
+export const COMMON_LEASE_MS = 30_000;
 /** What its round takes beside the pause itself. */
 const AROUND_PAUSE_MS = 5000;
 /** The longest pauses are left out if they would take more than this share of --time. */

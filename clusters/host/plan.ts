@@ -12,7 +12,7 @@ import { freePort, isFree, isLocalHost } from './sockets.js';
 import { ownVariables, settingsFor, type Setting, type Variables } from './variables.js';
 
 /** The time for a start, unless the test file exports `startMs`. A development server may have to compile first. */
-const START_MS = 60_000;
+export const START_MS = 60_000;
 
 /** What the user has said about the start. */
 export interface Wish {

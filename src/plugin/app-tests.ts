@@ -10,6 +10,7 @@ export interface RequestOptions {
   readonly refusedBy?: number | readonly number[];
   /** The statuses that are ordinary answers here, although they usually show a failure or a mistake, such as 429. */
   readonly answeredBy?: number | readonly number[];
+  /** Further headers for this request. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -42,6 +43,7 @@ export type AppOutside = Readonly<Record<string, number>>;
  * unless it is a URLSearchParams, a FormData, a Blob, bytes, or a string with a `content-type` header.
  */
 export interface AppApi {
+  /** Sends a request, and returns the parsed body, also of a 4xx. */
   get(path: string, options?: RequestOptions): Promise<AppValue>;
   post(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
   put(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
@@ -49,7 +51,7 @@ export interface AppApi {
   delete(path: string, body?: unknown, options?: RequestOptions): Promise<AppValue>;
   /** Like the others, but returns the status and the headers too. */
   send(method: string, path: string, body?: unknown, options?: RequestOptions): Promise<AppResponse>;
-  /** The `api` of a user of this round, who has cookies of their own. `headers` are kept for the round. */
+  /** The `api` of a user of this repetition, who has cookies of their own. `headers` are kept for the repetition. */
   as(name: string | number, headers?: Readonly<Record<string, string>>): AppApi;
   /** The `api` of another service: one of the application, or one that `outside` names. */
   at(service: string): AppApi;
@@ -59,9 +61,11 @@ export interface AppApi {
   readonly url: string;
 }
 
-/** An action of a round, as a rule sees it. One that is neither `ok` nor `refused` may or may not have taken effect. */
+/** A call of an action, as a rule sees it. One that is neither `ok` nor `refused` may or may not have taken effect. */
 export interface AppCall {
+  /** The name of its action. */
   readonly action: string;
+  /** Its number within the repetition, from 1. */
   readonly n: number;
   /** Whether it had succeeded before the read began. */
   readonly ok: boolean;
@@ -74,16 +78,16 @@ export interface AppCall {
 }
 
 /**
- * Judges what `read` has returned. `calls` are the actions of the round that began before the read ended. It returns
- * whether the value is right, or uses `assert` or `expect` and returns nothing.
+ * Judges what `read` has returned. `calls` are the actions of the repetition that began before the read ended. It
+ * returns whether the value is right, or uses `assert` or `expect` and returns nothing.
  */
 export type AppRule = (value: AppValue, calls: readonly AppCall[]) => unknown;
 
-/** One test. It is played in many short rounds, each on a new `id`. `Api` is what `connect` returns, if it is there. */
+/** One test. It is repeated many times, each time on a new `id`. `Api` is what `connect` returns, if it is there. */
 export interface AppTest<Api = AppApi> {
-  /** Prepares a round. It may return `{ id }` to replace the id, and `{ headers }` for the round's requests. */
+  /** Prepares a repetition. It may return `{ id }` to replace the id, and `{ headers }` for its requests. */
   readonly setup?: (api: Api, id: string) => unknown;
-  /** What the clients do at the same time. `n` numbers the calls of a round from 1. */
+  /** What the clients do at the same time. `n` numbers the calls of a repetition from 1. */
   readonly actions: Readonly<Record<string, (api: Api, id: AppValue, n: number) => unknown>>;
   /** Returns the state to judge. Without rules, it must fit a serial order of the calls. It must change nothing. */
   readonly read?: (api: Api, id: AppValue) => unknown;
@@ -95,7 +99,7 @@ export interface AppTest<Api = AppApi> {
   readonly sometimes?: AppRule;
   /**
    * A class with a method for each action and for `read`, which gets `n` and returns the correct answer. The answers of
-   * a round must fit some order of its calls. Only the fields that a method returns are compared.
+   * a repetition must fit some order of its calls. Only the fields that a method returns are compared.
    */
   readonly model?: new () => object;
   /**
@@ -107,9 +111,9 @@ export interface AppTest<Api = AppApi> {
   readonly retry?: boolean;
   /** Fails the test on a 5xx before the first fault. The export `noErrors` is the default for all tests. */
   readonly noErrors?: boolean;
-  /** The number of calls in a round, from 2 to 64. Defaults to 16. */
+  /** The number of calls in a repetition, from 2 to 64. Defaults to 16. */
   readonly calls?: number;
-  /** Set it if the data expires by itself. Old rounds are then not read again at the end of the run. */
+  /** Set it if the data expires by itself. Old repetitions are then not read again at the end of the run. */
   readonly expires?: boolean;
 }
 

@@ -22,10 +22,24 @@ const SYNONYMS: Readonly<Record<string, RegExp>> = {
 };
 
 export interface FileMembers {
+  /**
+   * `(node, via)` removes the node, and returns once that is committed. The node may be down, empty or still joining,
+   * so look up its ID at `via`. Without `list`, the call must also succeed if the node is no member.
+   */
   readonly remove: UserFunction;
+  /** `(node, via)` makes the running, empty node a member, and returns once it is a voter. */
   readonly add: UserFunction;
+  /**
+   * `(via)` returns the services or addresses of the members that `via` knows, including those that are still joining.
+   * faultline checks the other two calls with it, and otherwise has to trust them.
+   */
   readonly list?: UserFunction;
+  /** Has `add` called while the node is still stopped, for systems that must know a member before it starts. */
   readonly addsBeforeStart?: boolean;
+  /**
+   * Says that the cluster can shrink to a single member and grow again. Set it only if new members catch up before they
+   * vote. Otherwise a failed `add` can leave the cluster without a majority.
+   */
   readonly shrinksToOne?: boolean;
 }
 

@@ -11,7 +11,7 @@ import { show } from './mistake.js';
 import { clientPortOf, fileNode, nodesMatching } from './nodes.js';
 import { statusError, Watch } from './watch.js';
 
-const TRANSFER_MS = 5000;
+export const TRANSFER_MS = 5000;
 
 export function controlsOf({ members, compact, transfer }: FileControls): ClusterControls {
   return defined({

@@ -16,7 +16,7 @@ import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type U
 import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
 import { knowsPauseStep } from './pause-step.js';
-import { EXAMPLES, readSettings, type Settings } from './settings.js';
+import { readSettings, SETTING_ROWS, type Settings } from './settings.js';
 import { splitOwnNodes, type OwnNodes } from './start.js';
 import { statusExport, type StatusExport } from './status-export.js';
 import { tiersExport } from './tiers-export.js';
@@ -104,10 +104,12 @@ export function readExports(path: string, module: Exports): ClientFile {
 }
 
 function unusedWarning(exports: Exports): string | undefined {
-  const unused = Object.keys(exports).filter((key) => !(key in EXAMPLES) && /number|boolean/.test(typeof exports[key]));
+  const unused = Object.keys(exports).filter(
+    (key) => !(key in SETTING_ROWS) && /number|boolean/.test(typeof exports[key]),
+  );
   return unused.length === 0
     ? undefined
-    : `ignoring ${unused.join(', ')}, which docs/guide/your-own-system.md does not list`;
+    : `ignoring ${unused.join(', ')}, which docs/reference/exports.md does not list`;
 }
 
 function traitsOf(settings: Settings): ClientFile['traits'] {

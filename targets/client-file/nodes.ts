@@ -6,10 +6,13 @@ import type { System } from '../../src/plugin/system.js';
 
 /** A node as the client file sees it. */
 export interface FileNode extends Endpoint {
+  /** faultline's name for it, such as `n1`. */
   readonly name: string;
+  /** The name of its service. A node without a service has its `name` here. */
   readonly service: string;
   /** The name of its tier, if the system has several. */
   readonly tier: string | undefined;
+  /** The container's variables, or else those of faultline. */
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The container's command line. */
   readonly argv: readonly string[];

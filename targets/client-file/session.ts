@@ -31,7 +31,7 @@ import { isRejection, statusError, Watch } from './watch.js';
 const PRIMARY_INTERVAL_NS = 100 * NS_PER_MS;
 /** Runs work that all calls share. Its connections must not be closed when the call that began it is abandoned. */
 const outsideOfCalls = AsyncLocalStorage.snapshot();
-const PRIMARY_MS = 2000;
+export const PRIMARY_MS = 2000;
 const CLOSE_MS = 500;
 const MAX_MESSAGE_LENGTH = 500;
 const MAX_LOGGED_ERRORS = 100;

@@ -39,35 +39,92 @@ const SETTINGS = z
 
 export type Settings = z.infer<typeof SETTINGS>;
 
-/** A valid value for each setting. */
-export const EXAMPLES: Readonly<Record<string, string>> = {
-  nodes: "['db1', 'db2']",
-  withoutClients: "['sentinel']",
-  leaveOut: "['web']",
-  alsoStart: "['vault']",
-  port: '5432',
-  internet: 'true',
-  primary: "'db'",
-  ready: 'async (nodes) => { ... }',
-  promise: "'monotonic-reads'",
-  command: "['python3', 'client.py']",
-  handledStatuses: '{ read: [409], setup: [400] }',
-  trustClient: 'true',
-  detectionMs: '10_000',
-  leaseMs: '10_000',
-  compactsAfter: '100',
-  failover: 'false',
-  oneLeaderPerTerm: 'true',
-  survivesPower: 'true',
-  logPatterns: "[/^panic: /, 'Assertion failed']",
-  ignoredLogPatterns: "['lost the quorum']",
-};
+/** What messages and the reference say about a setting. */
+export interface SettingRow {
+  /** A valid value, as source code. */
+  readonly example: string;
+  readonly meaning: string;
+}
+
+export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
+  promise: {
+    example: "'monotonic-reads'",
+    meaning:
+      'What reads at any node guarantee, or the isolation level of ' + '`txn`. An object gives one for each workload.',
+  },
+  ready: { example: 'async (nodes) => { ... }', meaning: 'Throws or returns `false` until the cluster is complete.' },
+  primary: {
+    example: "'db'",
+    meaning:
+      'A function `async (nodes) => node` that finds the primary. Writes go there, and so do reads unless you ' +
+      'set `promise`. If you name a fixed service instead, failover is not tested.',
+  },
+  handledStatuses: {
+    example: '{ read: [409], setup: [400] }',
+    meaning:
+      'The 4xx statuses that a function checks itself. If it ' + 'returns normally after one, the call has succeeded.',
+  },
+  trustClient: {
+    example: 'true',
+    meaning:
+      'Blames wrong answers in the trial, and malformed ones in ' + 'the load, on the server rather than on the file.',
+  },
+  command: {
+    example: "['python3', 'client.py']",
+    meaning:
+      'A client program in another language, which performs the operations. Choose its workload with ' +
+      '`--workload`.',
+  },
+  nodes: { example: "['db1', 'db2']", meaning: 'The services that clients connect to, unless `--service` is given.' },
+  withoutClients: { example: "['sentinel']", meaning: 'Services that get faults but no clients.' },
+  port: {
+    example: '5432',
+    meaning: 'The port for clients, inside the containers. An object gives one for each service.',
+  },
+  leaveOut: { example: "['web']", meaning: 'Services that the copy of a compose project omits.' },
+  alsoStart: { example: "['vault']", meaning: 'Services that the copy starts even if no node seems to need them.' },
+  internet: { example: 'true', meaning: 'Lets the copy reach the outside world.' },
+  detectionMs: {
+    example: '10_000',
+    meaning: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
+  },
+  leaseMs: {
+    example: '10_000',
+    meaning: 'How long a lock lasts if it is not released. The `lock` workload then lets grants expire.',
+  },
+  compactsAfter: {
+    example: '100',
+    meaning:
+      'A follower that has missed this many writes needs a ' + 'snapshot. Rounds keep followers away for that long.',
+  },
+  failover: {
+    example: 'false',
+    meaning:
+      'Whether another node can replace the primary. With `true`, a run whose faults should have caused a ' +
+      'failover is VALID only if one happened.',
+  },
+  oneLeaderPerTerm: { example: 'true', meaning: 'Makes a run INVALID if `status` shows two leaders of one term.' },
+  survivesPower: {
+    example: 'true',
+    meaning:
+      'Says that acknowledged writes survive a power failure, so that default runs include one. A string says ' +
+      'why they do not.',
+  },
+  logPatterns: {
+    example: "[/^panic: /, 'Assertion failed']",
+    meaning: 'Lines of a log that show a bug. A match makes the run INVALID.',
+  },
+  ignoredLogPatterns: {
+    example: "['lost the quorum']",
+    meaning: 'Lines that are no finding, although they match `logPatterns` or look like a crash.',
+  },
+} satisfies Record<keyof Settings, SettingRow>;
 
 /** Throws a usage error with an example for the first invalid setting. */
 export function readSettings(exports: Exports): Settings {
   const parsed = SETTINGS.safeParse(exports);
   if (parsed.success) return parsed.data;
   const setting = String(parsed.error.issues[0]?.path[0]);
-  const hint = `Write it like this: export const ${setting} = ${EXAMPLES[setting]};`;
+  const hint = `Write it like this: export const ${setting} = ${SETTING_ROWS[setting]?.example};`;
   throw mistake(`${setting} cannot be ${show(exports[setting])}`, setting === 'survivesPower' ? POWER_HINT : hint);
 }

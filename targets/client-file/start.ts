@@ -15,7 +15,8 @@ export interface OwnNodes {
   readonly draft: Exports;
 }
 
-const FIELDS: readonly string[] = [
+/** The exports besides `start`, `name`, `nodes` and `durable`. */
+export const NODE_FIELDS: readonly string[] = [
   'install',
   'ports',
   'peerPorts',
@@ -37,7 +38,7 @@ export function splitOwnNodes(path: string, exports: Exports): { own: OwnNodes |
   if (typeof start !== 'function' || isOperation('start')) return { own: undefined, others: exports };
   // A list of nodes names the services of a compose project.
   const count = typeof nodes === 'number' ? { nodes } : {};
-  const fields = Object.entries(exports).filter(([key]) => FIELDS.includes(key) && !isOperation(key));
+  const fields = Object.entries(exports).filter(([key]) => NODE_FIELDS.includes(key) && !isOperation(key));
   const draft = { ...Object.fromEntries(fields), ...count, ...defined({ durable }), start };
   const others = Object.fromEntries(Object.entries(exports).filter(([key]) => !(key in draft)));
   return { own: { name: systemName(typeof name === 'string' ? name : basename(path, extname(path))), draft }, others };

@@ -24,7 +24,7 @@ import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
 import { argumentsOf } from './values.js';
 
 const CALL_MS = 5000;
-const SETUP_MS = 60_000;
+export const SETUP_MS = 60_000;
 const RETRY_MS = 250;
 const POLL_MS = 25;
 /** The code of a setback in which a call has succeeded with the wrong result. */

@@ -5,7 +5,7 @@ import { workloads } from '../../runner/registry/built-ins.js';
 import { editDistance, lookUp } from '../../runner/shared/suggest.js';
 import { hasAny, identifierOf, membersOf, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
-import { EXAMPLES } from './settings.js';
+import { SETTING_ROWS } from './settings.js';
 import { isConverted } from './values.js';
 
 const HOOK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
@@ -115,10 +115,10 @@ function functionsOfWorkload(exports: Exports, workload: Workload): Functions {
 export function refuseMisspelled(exports: Exports, ...chosen: readonly Workload[]): void {
   const candidates = [...candidatesFor(exports), ...chosen];
   const functionNames = [...candidates.flatMap(tellingNames), ...HOOKS, 'primary', 'ready'];
-  const otherNames = [...Object.keys(EXAMPLES), ...candidates.map((workload) => workload.name)];
+  const otherNames = [...Object.keys(SETTING_ROWS), ...candidates.map((workload) => workload.name)];
   for (const [key, value] of Object.entries(exports)) {
     const isGroup = isRecord(value) && key in workloads;
-    if (isGroup || functionNames.includes(key) || key in EXAMPLES) continue;
+    if (isGroup || functionNames.includes(key) || key in SETTING_ROWS) continue;
     const names = typeof value === 'function' ? functionNames : otherNames;
     const meant = names.find((name) => !isPresent(exports, name) && resembles(key, name));
     if (meant !== undefined)
@@ -222,7 +222,8 @@ function parametersOf(f: string, form: OperationForm | undefined): readonly stri
   return form?.parameters === undefined ? HOOK_PARAMETERS[f] : ['db', ...form.parameters];
 }
 
-function signatureOf(f: string, form: OperationForm | undefined): string {
+/** How a client file declares an operation or a hook, such as `write(db, key, value)`. */
+export function signatureOf(f: string, form: OperationForm | undefined): string {
   return `${f}(${parametersOf(f, form)?.join(', ') ?? 'db, key, value'})`;
 }
 

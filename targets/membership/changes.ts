@@ -10,7 +10,7 @@ import { heeding } from '../../src/time/within.js';
 import { majoritySize } from '../../src/control/grudges.js';
 
 /** The time limits of the calls. Only `add` may have to wait for a node to catch up. */
-const CALL_MS = { remove: 3000, list: 1000, add: 15_000 };
+export const CALL_MS = { remove: 3000, list: 1000, add: 15_000 };
 const PAUSE_MS = 250;
 const JOIN_POLL_MS = 5;
 /** How long a removal must stand in a healthy cluster before the node's data is deleted. */

@@ -1,10 +1,25 @@
 /** The pieces of Markdown that the generated pages are made of. */
+import { wrap } from '../../../runner/shared/text.js';
 
 /** Headings, paragraphs and tables. Empty ones are dropped. */
 export type Blocks = readonly string[];
 
+const WIDTH = 120;
+/** The space between a number and its unit, at which no line may end. */
+const BEFORE_UNIT = /(?<=\d) (?=(ms|s|min|h|[KMG]i?B)\b)/g;
+
+export function markdownOf(blocks: Blocks): string {
+  return `${blocks.filter(Boolean).map(wrapped).join('\n\n')}\n`;
+}
+
+function wrapped(block: string): string {
+  const keepsLines = /^(\||```)/.test(block);
+  if (keepsLines) return block;
+  return wrap(block.replace(BEFORE_UNIT, '\0'), WIDTH).join('\n').replaceAll('\0', ' ');
+}
+
 export function code(text: string): string {
-  return `\`${text}\``;
+  return text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``;
 }
 
 export function definitions(title: string, terms: Readonly<Record<string, string>>): string {

@@ -5,7 +5,7 @@ import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
 import type { Recording } from '../recording.js';
 
-const COMPACT_MS = 10_000;
+export const COMPACT_MS = 10_000;
 
 /** Asks the running nodes with data to compact their logs, except the `spared` ones, and notes which of them did. */
 export async function compactLogs(

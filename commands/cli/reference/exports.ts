@@ -1,0 +1,125 @@
+import type { Workload } from '../../../src/plugin/workload.js';
+import { workloads } from '../../../runner/registry/built-ins.js';
+import { APP_START_MS } from '../../../runner/registry/figures.js';
+import { COMPACT_MS } from '../../../runner/run/record/rounds/compaction.js';
+import { andList, formatDuration } from '../../../runner/shared/text.js';
+import { TRANSFER_MS } from '../../../targets/client-file/controls.js';
+import { identifierOf } from '../../../targets/client-file/members.js';
+import { PRIMARY_MS } from '../../../targets/client-file/session.js';
+import { SETTING_ROWS, type SettingRow } from '../../../targets/client-file/settings.js';
+import { NODE_FIELDS } from '../../../targets/client-file/start.js';
+import { SETUP_MS } from '../../../targets/client-file/trial.js';
+import { signatureOf } from '../../../targets/client-file/workloads.js';
+import { CALL_MS } from '../../../targets/membership/changes.js';
+import * as app from '../../../applications/entries/reference.js';
+import { membersOf } from './declarations.js';
+import { code, definitions, table, type Blocks } from './markdown.js';
+
+const APP_TYPES = 'src/plugin/app-tests';
+
+/** The exports of a client file that are recognized by their form, so that no schema lists them. */
+const OTHER_EXPORTS = {
+  'connect(node)': "Opens one client's connection. Without it, `db` is the node.",
+  'close(db)': 'Closes that connection.',
+  'setup(db)': 'Runs once before the load. It must also work if its tables already exist.',
+  'create(db, key)': 'In the group `queue` or `log`, creates a queue or a partition.',
+  'remove(db, key)': 'Deletes each key after the run.',
+  'status(node)': "Returns [the node's role and term](plugins.md#status). It may throw while the node is down.",
+  'compact(node)': 'Makes the node take a snapshot and discard its log.',
+  'transfer(leader, to)': 'Asks the leader to hand over. It may ignore `to`, and needs `status` or `primary`.',
+  members: '[Removes and adds members](#members).',
+  admin: 'The result of `defineAdmin`: calls that run during the load, such as moving a shard.',
+  tiers: "The tiers and their services, which all become nodes: `{ gateway: ['s3a', 's3b'] }`.",
+  operations: 'The names of the operations that the program of `command` knows.',
+  extraSteps: "With `['pause']`, `txn` also gets the step `['pause', null, ms]`, and must then wait that long.",
+};
+
+const TIME_LIMITS_MS = {
+  setup: SETUP_MS,
+  primary: PRIMARY_MS,
+  compact: COMPACT_MS,
+  transfer: TRANSFER_MS,
+  'members.remove': CALL_MS.remove,
+  'members.add': CALL_MS.add,
+  'members.list': CALL_MS.list,
+};
+
+export function exportsPage(): Blocks {
+  return ['# Exports of client files and test files', ...clientFileBlocks(), ...testFileBlocks()];
+}
+
+function clientFileBlocks(): Blocks {
+  return [
+    '## Client files',
+    '[Your own system](../guide/your-own-system.md) explains how to write a file for `--client`. For a known ' +
+      'database, a file may leave out the operations, and faultline then keeps its built-in client.',
+    '### Operations',
+    'A workload is available if the file exports its operations. `db` is the result of `connect`, and the last ' +
+      'argument of every function is an `AbortSignal`. [Workloads](workloads.md#workloads) describes the results.',
+    table(['group', 'functions', 'optional functions'], Object.values(workloads).map(operationsRow)),
+    'A _group_ is an object that holds the functions of one workload, as in `export const append = { read, append }`. ' +
+      'You also need one if a function could belong to several workloads, as with `set` and `counter`. A group may ' +
+      'have its own `connect`, `setup`, `remove` and `close`.',
+    '### Settings',
+    settingsTable(SETTING_ROWS),
+    '### Other exports',
+    definitions('export', OTHER_EXPORTS),
+    'Besides `host` and `port`, a node has these fields:',
+    definitions('field', membersOf('targets/client-file/nodes', 'FileNode')),
+    '### Members',
+    '`via` is the leader, which may be `node` itself. If no leader is known, the other members take turns.',
+    definitions('in `members`', membersOf('targets/client-file/controls-export', 'FileMembers')),
+    '### Starting nodes',
+    'A file that exports `start(node, run)` starts its own nodes, unless an option names others. `nodes` is then their ' +
+      `number, which defaults to 1. The exports ${andList(['name', 'durable', ...NODE_FIELDS].map(code))} work ` +
+      '[as in `defineSystem`](plugins.md#definesystem).',
+    '### Time limits',
+    table(
+      ['call', 'limit'],
+      Object.entries(TIME_LIMITS_MS).map(([call, ms]) => [code(call), formatDuration(ms)]),
+    ),
+  ];
+}
+
+function operationsRow(workload: Workload): Blocks {
+  const { operations, optional = [], forms, onlyIfGrouped = false } = workload;
+  const signatures = (names: readonly string[]): string =>
+    names.map((f) => code(signatureOf(f, forms?.[f]))).join(', ');
+  const required = Object.keys(operations).filter((f) => !optional.includes(f));
+  const group = code(identifierOf(workload));
+  return [onlyIfGrouped ? `${group} (only as a group)` : group, signatures(required), signatures(optional)];
+}
+
+function testFileBlocks(): Blocks {
+  const { afterBreaks, otherwise } = app.SETTLE_MS;
+  return [
+    '## Test files of applications',
+    '[Your application](../guide/applications.md) explains how to write a file for `--app`.',
+    '### Tests',
+    'The export `tests` is an object of named tests. Each has these fields:',
+    definitions('field', membersOf(APP_TYPES, 'AppTest')),
+    'A rule gets the result of `read`, and the list of calls that began before that read ended. A call has these fields:',
+    definitions('field', membersOf(APP_TYPES, 'AppCall')),
+    '### `api`',
+    definitions('member', membersOf(APP_TYPES, 'AppApi')),
+    'A request takes these options:',
+    definitions('option', membersOf(APP_TYPES, 'RequestOptions')),
+    '### Settings of a test file',
+    settingsTable(app.SETTING_ROWS),
+    `\`settleMs\` defaults to ${formatDuration(afterBreaks)} if the faults end processes or connections, and otherwise ` +
+      `to ${formatDuration(otherwise)}. \`leaseMs\` defaults to ${formatDuration(app.COMMON_LEASE_MS)}, and ` +
+      `\`startMs\` to ${formatDuration(APP_START_MS)}.`,
+    'Two more exports hold shell commands. An object gives them for each service.',
+    definitions('export', {
+      prepare: 'A command or a list of commands that migrate and seed the database, once before the start.',
+      command: 'The command that starts the server in a dev container.',
+    } satisfies typeof app.COMMAND_EXAMPLES),
+  ];
+}
+
+function settingsTable(settings: Readonly<Record<string, SettingRow>>): string {
+  return table(
+    ['export', 'example', 'meaning'],
+    Object.entries(settings).map(([name, { example, meaning }]) => [code(name), code(example), meaning]),
+  );
+}
