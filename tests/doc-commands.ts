@@ -24,6 +24,14 @@ export const COMPOSE_CASES = readdirSync(join(ROOT, 'examples/cases')).filter((n
 
 export const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 
+/** The text from a heading of a page to the next heading of any level. Throws if the page lacks the heading. */
+export function sectionOf(page: string, heading: string): string {
+  const sections = textOf(page).split(/^#+ /m);
+  const section = sections.find((text) => text.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${page} has no heading "${heading}"`);
+  return section;
+}
+
 /** A command that a page shows, as its reader types it. */
 export interface DocCommand {
   readonly line: number;

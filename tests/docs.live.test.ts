@@ -17,7 +17,15 @@ const UPDATE = process.env['UPDATE_DOCS'] ?? '';
 const RUN_PAGES = RUN_GUIDES.filter((page) => readPage(textOf(page)).commands.length > 0);
 
 /** These pages are slow, and other tests cover their features. */
-const LONG_PAGES = ['after-a-finding', 'faults', 'extending'].map((name) => `docs/guide/${name}.md`);
+const LONG_PAGES = ['docker-host', 'after-a-finding', 'faults', 'extending'].map((name) => `docs/guide/${name}.md`);
+
+/** The README's test runs the generated adapter, so the commands of the guides that use it are long too. */
+const GENERATED_ADAPTER = '--client mydb/';
+
+/** The installation needs the real package managers, and has tests of its own. */
+const INSTALLS = /^(npm|pnpm|yarn) (init|pack|install|add|approve-builds) /;
+
+const NEEDS_ENGINE = /--cluster docker|faultline image/;
 
 /** Options that name the reader's own system. Other tests run them on systems that they start. */
 const READERS_SYSTEM = / --(compose|attach|at|client(?! mydb\/)) /;
@@ -127,9 +135,9 @@ describe.concurrent.each(RUN_PAGES)('%s', (page) => {
   // Only the bundled service can be simulated.
   const isSimulated = !commands.some(({ command }) => /init adapter|--system (?!paxos)/.test(command));
   const readsResults = commands.some(({ command }) => /results\/|faultline serve/.test(command));
-  const tags = LONG_PAGES.includes(page) ? ['long'] : [];
 
-  for (const shown of commands) {
+  for (const shown of commands.filter(({ command }) => !INSTALLS.test(command))) {
+    const tags = LONG_PAGES.includes(page) || shown.command.includes(GENERATED_ADAPTER) ? ['long'] : [];
     const options = { concurrent: false, timeout: IMAGE_TIMEOUT_MS + COMMAND_TIMEOUT_MS, tags };
     it(`line ${shown.line}: ${shown.command}`, options, async ({ skip }) => {
       const { command, exitCodes } = shortened(shown, isSimulated);
@@ -138,7 +146,7 @@ describe.concurrent.each(RUN_PAGES)('%s', (page) => {
         expect(out.match(/--[\w-]+/g)).toEqual(expect.arrayContaining(command.match(/--[\w-]+/g) ?? []));
         return;
       }
-      if (command.includes('--cluster docker')) {
+      if (NEEDS_ENGINE.test(command)) {
         skip(noEngine !== undefined, `needs a Docker engine: ${noEngine ?? ''}`);
         const image = await shell('npx faultline image build --offline', project, {}, IMAGE_TIMEOUT_MS);
         expect(image.exitCode, image.all).toBe(0);

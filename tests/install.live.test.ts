@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { bulkTmpdir, scratchFolder } from './command.js';
-import { readPage, type DocCommand } from './doc-commands.js';
+import { readPage, sectionOf, type DocCommand } from './doc-commands.js';
 import { longerRuns } from './long-runs.js';
 import { userShell } from './user-shell.js';
 
@@ -23,15 +23,17 @@ async function snapshot(): Promise<void> {
   await execa('git', [...git, 'commit', '--no-gpg-sign', '-m', 'Snapshot'], { cwd: ROOT });
 }
 
-const sections = readFileSync(join(ROOT, 'docs/guide/getting-started.md'), 'utf8').split(/^## /m).slice(1);
-const [packed = [], fromGit = [], check = []] = sections.map((text) => readPage(text).commands);
+const commandsUnder = (heading: string) => readPage(sectionOf('docs/guide/getting-started.md', heading)).commands;
+const packed = commandsUnder('Install');
+const fromGit = commandsUnder("From a repository's URL");
+const check = [...commandsUnder('Run a test'), ...commandsUnder('Find a bug')];
 
 async function installAndRun(name: string, install: readonly DocCommand[]): Promise<void> {
   const cwd = join(folder, name);
   mkdirSync(cwd);
   const imports = `node --input-type=module -e 'import { defineSystem } from "faultline"; import "faultline/checkers"'`;
   for (const { command, exitCode } of [...install, ...check, { command: imports, exitCode: 0 }]) {
-    const ran = await userShell(command, cwd, { REPOSITORY: pathToFileURL(origin).href });
+    const ran = await userShell(command, cwd, { REPOSITORY: pathToFileURL(origin).href, FAULTLINE_SEED: '7' });
     expect(ran.exitCode, `${command}\n${ran.all}`).toBe(exitCode);
   }
   const installed = realpathSync(join(cwd, 'node_modules/faultline'));

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { condaObstacle } from '../../clusters/docker/testing/stand-in.js';
 import { lines, scratchFolder } from '../command.js';
-import { readPage } from '../doc-commands.js';
+import { readPage, sectionOf } from '../doc-commands.js';
 import { longerRuns } from '../long-runs.js';
 import { ROOT } from '../source-files.js';
 import { userShell } from '../user-shell.js';
@@ -14,7 +14,6 @@ import { installNode } from './conda-node.js';
 
 const { folder } = scratchFolder();
 symlinkSync(ROOT, join(folder, 'faultline'));
-const manual = readFileSync(join(ROOT, 'docs/guide/getting-started.md'), 'utf8').split(/^## /m);
 
 const MANAGERS = [
   { name: 'pnpm', project: {}, program: 'pnpm exec faultline', add: 'pnpm add' },
@@ -55,7 +54,7 @@ longerRuns(await condaObstacle(), () => {
       mkdirSync(cwd);
       for (const [path, text] of Object.entries({ ...project, 'package.json': '{ "name": "shop" }' }))
         writeFileSync(join(cwd, path), text);
-      const { commands } = readPage(manual.find((section) => section.startsWith(`With ${name}`)) ?? '');
+      const { commands } = readPage(sectionOf('docs/guide/getting-started.md', `With ${name}`));
       expect(commands).not.toEqual([]);
       for (const { command } of commands) await succeed(command, cwd);
     }, 600_000);
