@@ -1,5 +1,5 @@
 // Runs the README's commands as they are written: at their full length, with the real npm, and on the systems it names.
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -7,16 +7,12 @@ import { RunFolder } from '../runner/store/run-folder.js';
 import { composeImages, composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { bareEnvironment } from './bare-machine.js';
 import { bulkTmpdir, scratchFolder } from './command.js';
-import { readPage, ROOT, textOf } from './doc-commands.js';
+import { readPage, ROOT, sectionOf, textOf } from './doc-commands.js';
 import { effectiveNemeses } from './effective-nemeses.js';
-import { startNotes } from './notes-api.js';
-import { shopImages } from './shop.js';
 import { userShell } from './user-shell.js';
 
 /** The rest of a run's output depends on its timing. */
 const VERDICT = /^. (IN)?VALID /;
-
-const SERVER = 'http://localhost:3000';
 
 const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
@@ -25,12 +21,10 @@ const project = join(folder, 'project');
 const sections = textOf('README.md').split(/^#+ /m);
 const headingOf = (section: string): string => section.slice(0, section.indexOf('\n'));
 
-/** Follows a section in a folder, with a server at `at`. Returns what its last command has printed. */
-async function follow(heading: string, cwd: string, variables: NodeJS.ProcessEnv = {}, at = SERVER): Promise<string> {
-  const section = sections.find((one) => headingOf(one) === heading) ?? '';
-  const { commands, files } = readPage(section.replaceAll(SERVER, at));
+/** Follows a section in a folder. Returns what its last command has printed. */
+async function follow(heading: string, cwd: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+  const { commands } = readPage(sectionOf('README.md', heading));
   expect(commands).not.toEqual([]);
-  for (const { name, text } of files) writeFileSync(join(cwd, name), text);
   let printed = '';
   for (const { command, exitCode, output } of commands) {
     // .ci/run itself begins with `npm ci` and `npm test`.
@@ -74,7 +68,7 @@ describe('the README', { tags: 'essential', timeout: 600_000 }, () => {
   });
 
   it('finds a bug on such a machine', async () => {
-    expect(await follow('See it find a bug', ROOT, await bareMachine())).toContain('stale read');
+    expect(await follow('2. Read the reports', ROOT, await bareMachine())).toContain('stale read');
   });
 
   it('installs faultline in a project', async () => {
@@ -84,32 +78,22 @@ describe('the README', { tags: 'essential', timeout: 600_000 }, () => {
     expect(existsSync(join(project, 'node_modules/.bin/faultline'))).toBe(true);
   });
 
-  it('tests an adapter, and writes a nightly job for it', async () => {
-    await follow('An adapter for another system', project);
-    await follow('A nightly job', project);
-    expect(readFileSync(join(project, 'faultline.suite.yaml'), 'utf8')).toContain('mydb');
-    expect(readFileSync(join(project, '.github/workflows/faultline.yml'), 'utf8')).toContain('faultline.suite.yaml');
-  });
-
-  it('drafts tests from an OpenAPI document, and passes them', async () => {
-    const { url } = await startNotes();
-    const printed = await follow('An API, without writing a test', project, { TOKEN: 'k7Qw2mZp9xLr4TnB' }, url);
-    expect(printed).toMatch(/✓ notes +[\d of]+ scenarios/);
-  });
-
   describe.skipIf(obstacle !== undefined)(`with Docker${skipped}`, () => {
-    it('runs the nodes in containers', async () => {
-      expect(await follow('A Docker host', project)).toMatch(/\d failover/);
+    it('runs a suite in containers', async () => {
+      await follow('1. Run a suite on a Docker host', project);
+      expect(readFileSync(join(project, 'results/index.html'), 'utf8')).toContain('default run');
     });
 
     it('finds lost writes in a compose project', async () => {
-      const printed = await follow('A compose file', copyOf('examples/cases/redis-sentinel'), await composeImages());
-      expect(printed).toContain('lost write');
+      const copy = copyOf('examples/cases/redis-sentinel');
+      expect(await follow('Or pass a compose file', copy, await composeImages())).toContain('lost write');
     });
+  });
 
-    it('finds that the shop oversells', async () => {
-      const printed = await follow('An application', copyOf('examples/shop'), await shopImages());
-      expect(printed).toContain('breaks always');
-    });
+  it('tests an adapter, and writes a nightly job for it', async () => {
+    await follow('3. Plug in your own system', project);
+    await follow('4. Run it every night', project);
+    expect(readFileSync(join(project, 'faultline.suite.yaml'), 'utf8')).toContain('mydb');
+    expect(readFileSync(join(project, '.github/workflows/faultline.yml'), 'utf8')).toContain('faultline.suite.yaml');
   });
 });
