@@ -1,4 +1,4 @@
-/** The limits of a document, which docs/guide/without-rules.md lists. Below them, reading takes linear time. */
+/** The limits of a document, which docs/reference/limits.md lists. Below them, reading takes linear time. */
 import { showCount } from '../../../runner/index.js';
 import { MEBIBYTE } from '../../../src/text-file.js';
 import { BadDocument } from './raw.js';

@@ -1,4 +1,4 @@
-/** Decides about each attempt that the kernel's fence reports. See docs/guide/applications.md. */
+/** Decides about each attempt that the kernel's fence reports. See docs/guide/data-and-secrets.md. */
 import type { UsersEngine } from './engine.js';
 import { isUsersDatabase } from './files.js';
 import { kindOfServer, type ServerKind } from './greeting.js';
