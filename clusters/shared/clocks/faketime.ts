@@ -8,7 +8,8 @@ const LIBRARY = 'libfaketimeMT.so.1';
 /**
  * Functions that must come from the C library. libfaketime 0.9.10 treats every absolute time as wall-clock time, and no
  * setting changes that. Sleeping until a monotonic deadline (Python's `time.sleep` since 3.11) fails with EINVAL, and
- * timers with such a deadline are off by the wall-clock offset.
+ * timers with such a deadline are off by the wall-clock offset. The price is that these functions measure absolute
+ * deadlines against the real clock, as `pthread_mutex_timedlock` does too.
  */
 const LEFT_ALONE: ReadonlySet<string> = new Set(['clock_nanosleep', 'timer_settime', 'timerfd_settime']);
 

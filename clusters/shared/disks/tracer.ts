@@ -9,6 +9,7 @@ import { findProcess, signalGroup } from '../programs/process-table.js';
 /** The timeouts for strace to attach and detach. */
 const ATTACH_MS = 3000;
 const DETACH_MS = 2000;
+/** A sync by `msync`, or by a write with `O_SYNC` or `O_DSYNC`, is not affected. */
 const CALLS = 'fsync,fdatasync';
 
 /** The processes to trace, and the run that owns the tracer. */

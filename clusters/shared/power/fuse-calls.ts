@@ -250,6 +250,7 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
     return pack(written, 0);
   }
 
+  /** Changes the size and the contents of the file, but reserves no space. */
   fallocate(request: Request): Buffer {
     const file = this.#entry(request);
     const from = request.u64(8);

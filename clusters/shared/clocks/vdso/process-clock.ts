@@ -19,7 +19,8 @@ const STACK_BYTES = 8192;
 
 /**
  * The wall clock of a process that gets the time from its vDSO. Linux maps the vDSO into every process, copy-on-write.
- * It is patched through `/proc/<pid>/mem`, which requires permission to trace the process.
+ * It is patched through `/proc/<pid>/mem`, which requires permission to trace the process. The kernel can forbid that
+ * with `proc_mem.force_override`, or with a `ptrace_scope` of 2 or 3. C code inside a Go program sees twice the offset.
  */
 export class ProcessClock implements Disposable {
   readonly #pid: number;
