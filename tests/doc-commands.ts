@@ -9,10 +9,16 @@ export const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding
   .map((name) => `docs/${name}`);
 
 /** The commands of these guides need servers or hosts, so only their options are checked. */
-const NEED_HOSTS = ['compose', 'running-system', 'other-nodes'].map((name) => `docs/guide/${name}.md`);
+const NEED_HOSTS = ['compose', 'running-system'].map((name) => `docs/guide/${name}.md`);
 
 /** The guides whose commands are run. */
 export const RUN_GUIDES = PAGES.filter((page) => page.startsWith('docs/guide/') && !NEED_HOSTS.includes(page));
+
+/** The same goes for these sections of other guides, whose commands take long or need more of the machine. */
+const UNRUN_SECTIONS: Readonly<Record<string, readonly string[]>> = {
+  'docs/guide/faults.md': ['## Disk faults', '## Power failures'],
+  'docs/guide/other-nodes.md': ['# Other places for nodes', '## Local processes', '## SSH hosts', '## The simulation'],
+};
 
 /** The pages of the casebook, which lie beside their compose files. */
 export const CASE_PAGES = readdirSync(join(ROOT, 'examples/cases')).map((name) => `examples/cases/${name}/README.md`);
@@ -71,6 +77,13 @@ export function readPage(markdown: string): DocPage {
     else if (name !== undefined) files.push({ name, text: body });
   }
   return { commands, files };
+}
+
+/** Whether docs.live.test.ts runs a command of a page. manual.live.test.ts checks the options of the others. */
+export function isRun(page: string, { line }: DocCommand): boolean {
+  const [title = '', ...above] = textOf(page).split('\n').slice(0, line);
+  const section = above.findLast((text) => text.startsWith('## ')) ?? title;
+  return RUN_GUIDES.includes(page) && UNRUN_SECTIONS[page]?.includes(section) !== true;
 }
 
 /** Returns the commands that `readPage` would miss because they are indented or in the wrong kind of block. */

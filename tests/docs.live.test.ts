@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { engineObstacle } from '../clusters/docker/testing/engine.js';
 import { run } from './command.js';
-import { readPage, ROOT, RUN_GUIDES, textOf, type DocCommand, type DocFile } from './doc-commands.js';
+import { isRun, readPage, ROOT, RUN_GUIDES, textOf, type DocCommand, type DocFile } from './doc-commands.js';
 import { excerpt, labelsOf, masked } from './doc-output.js';
 
 const COMMAND_TIMEOUT_MS = 300_000;
@@ -130,7 +130,8 @@ function rewrite(page: string, before: string, after: string): void {
 
 // Pages run concurrently, each in its own project. The commands of a page run in order.
 describe.concurrent.each(RUN_PAGES)('%s', (page) => {
-  const { commands, files } = readPage(textOf(page));
+  const { commands: shownCommands, files } = readPage(textOf(page));
+  const commands = shownCommands.filter((command) => isRun(page, command));
   const project = createProject(page, files);
   // Only the bundled service can be simulated.
   const isSimulated = !commands.some(({ command }) => /init adapter|--system (?!paxos)/.test(command));

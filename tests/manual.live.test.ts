@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { run } from './command.js';
-import { CASE_PAGES, PAGES, readPage, RUN_GUIDES, textOf } from './doc-commands.js';
+import { CASE_PAGES, isRun, PAGES, readPage, textOf } from './doc-commands.js';
 
 /** docs.live.test.ts runs the commands of most guides. The others take too long, or need servers and hosts. */
 describe('a command on the other pages', () => {
   const commands = [...PAGES, ...CASE_PAGES]
-    .filter((page) => !RUN_GUIDES.includes(page))
-    .flatMap((page) => readPage(textOf(page)).commands)
+    .flatMap((page) => readPage(textOf(page)).commands.filter((command) => !isRun(page, command)))
     .flatMap(({ command }) => /(?:^|\s)faultline (\w[^|>&;]+)/.exec(command)?.[1]?.trim() ?? []);
 
   const wordsOf = (command: string) => command.split(/\s+/).map((word) => word.replace(/^['"]|['"]$/g, ''));
