@@ -218,7 +218,7 @@ describe('faultline check', () => {
 
 describe('docs/guide/history-files.md', () => {
   it('has a section for every format, with an example that reads as that format', async () => {
-    const found = [...DOCUMENT.matchAll(/^## `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(
+    const found = [...DOCUMENT.matchAll(/^### `([a-z-]+)`.*\n\n((?: {4}.*\n)+)/gm)].map(
       ([, format = '', example = '']) => ({ format, text: example.replace(/^ {4}/gm, '') }),
     );
     expect(found.map(({ format }) => format)).toEqual([...FORMAT_NAMES]);

@@ -91,7 +91,7 @@ describe('docs/guide/history-files.md', () => {
 
   it('links to a page with every promise of checkPromise', () => {
     const guarantees = readFileSync(join(ROOT, 'docs/guide/guarantees.md'), 'utf8');
-    expect(document).toContain('(consistency.md)');
+    expect(document).toContain('(guarantees.md)');
     for (const level of Object.keys(library.PROMISES)) expect(guarantees).toContain(`\`${level}\``);
   });
 });
