@@ -39,7 +39,7 @@ export function answerOf(stored: StoredResults): Answer {
   // A headline is written to fit with names as short as n1.
   const sentence = clip(headline, new NodeNames(results).hasLabels ? 2 * MAX_SENTENCE : MAX_SENTENCE);
   if (results.verdict === 'valid') {
-    const next = advice ?? usualAdvice(results);
+    const next = adviceAfterValid(results);
     const untested = results.rounds && untestedText(results.rounds);
     const more = [untested, next].filter(Boolean).join(' ');
     return { verdict: 'valid', sentence, extent: validExtent(results), advice: more };
@@ -67,8 +67,9 @@ function withoutNemeses({ tests = [] }: StoredResults): string {
   return hasLease || tests.some(({ stepped }) => stepped?.cuts) ? 'no faults but those of stepping' : 'no faults';
 }
 
-/** If sequences are left, the command that plays them is the advice. */
-function usualAdvice({ faults, rounds }: StoredResults): string | undefined {
+/** What to do after a valid run. If sequences are left, the command that plays them is the advice. */
+export function adviceAfterValid({ advice, faults, rounds }: StoredResults): string | undefined {
+  if (advice !== undefined) return advice;
   if (faults.length === 0) return UNDER_FAULTS;
   const left = rounds?.untested?.sequences ?? [];
   return left.length > 0 ? undefined : AFTER_VALID;

@@ -110,6 +110,8 @@ export const planSchema = z.object({
   systemOptions: z.record(z.string(), z.unknown()),
   workload: z.string(),
   nemeses: z.array(z.string()),
+  /** Why each nemesis that default runs cannot use here is missing. Absent in simulations and in older runs. */
+  leftOut: z.record(z.string(), z.string()).exactOptional(),
   /** The capabilities that each nemesis needs, and how reports name its faults. Absent in runs of older versions. */
   nemesisTraits: z.record(z.string(), traitsSchema).exactOptional(),
   /** The administrative calls of the run. They are no faults, so `nemeses` does not list them. */

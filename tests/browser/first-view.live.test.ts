@@ -79,12 +79,28 @@ describe.skipIf(chromiumPath === undefined)(`the first view of a report${skipRea
 
   it.each([
     ['a stuck run', stuckRun(), ['#cause', '#advice']],
-    ['a valid run', syntheticRun({ seed: 1, operations: 100 }), ['#advice']],
     ['an unknown run', syntheticRun({ seed: 1, operations: 100, verdict: 'unknown' }), ['#advice']],
     ['a finding without operations', runWithProof([{ f: 'read' }], { ops: [] }), ['.steps [href="#findings"]']],
   ])('holds the next step and the progress for %s', async (_, run, selectors) => {
     await open(run);
     await expectInFirstView('.progress', ...selectors);
+  });
+
+  it('shows what a valid run has tested and what it has not, in both themes and on a phone', async () => {
+    const valid = syntheticRun({ seed: 1, operations: 100 });
+    await open({ ...valid, plan: { ...valid.plan, leftOut: { power: '<img src=x> is not durable' } } });
+    await expectInFirstView('#advice', '#coverage .tested', '#coverage .untested h2');
+    const row = page.getByRole('row', { name: 'Power failures' });
+    expect(await row.textContent()).toContain('Left out because <img src=x> is not durable.');
+    for (const [size, colorScheme] of [
+      [DESKTOP, 'light'],
+      [PHONE, 'dark'],
+    ] as const) {
+      await page.setViewportSize(size);
+      await page.emulateMedia({ colorScheme });
+      expect(await layoutProblems(page, 'header')).toEqual([]);
+      expect(await axeSerious(page)).toEqual([]);
+    }
   });
 
   it('gives a screen reader the proof as a list', async () => {

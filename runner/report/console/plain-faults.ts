@@ -26,6 +26,31 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
   [ABANDON, 'client gives up'],
 ]);
 
+/** The faults of each built-in nemesis, as they are called in a list. */
+export const PLAIN_NAMES: ReadonlyMap<string, string> = new Map([
+  ['partition', 'network partitions'],
+  ['kill', 'crashes'],
+  ['pause', 'paused processes'],
+  ['clock', 'wrong clocks'],
+  ['disk', 'disk faults'],
+  ['power', 'power failures'],
+  ['terminate', 'clean shutdowns'],
+  ['memory', 'running out of memory'],
+  ['slow', 'slow networks'],
+  ['packet', 'packet loss'],
+  ['jam', 'stalled messages'],
+  ['request', 'lost or late requests'],
+  [ABANDON, 'writes that clients give up'],
+  ['members', 'membership changes'],
+  ['transfer', 'leader handovers'],
+  ['race', 'steered elections'],
+]);
+
+/** `wrong clocks` for `clock`. The nemesis of a plug-in keeps its name. */
+export function plainName(nemesis: string): string {
+  return PLAIN_NAMES.get(nemesis) ?? nemesis;
+}
+
 /** `clock (clock skew)`. Other names stay as they are. */
 export function withMeaning(nemesis: string): string {
   const meaning = MEANINGS.get(nemesis);

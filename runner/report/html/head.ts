@@ -1,8 +1,7 @@
 import { VERDICT_LOOKS, type Answer } from '../../shared/answer.js';
 import { clip, plural } from '../../shared/text.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
-import { answerOf } from '../answer.js';
-import { restCommand } from '../rounds.js';
+import { adviceAfterValid, answerOf } from '../answer.js';
 import type { Fact } from '../setup.js';
 import { testedText } from '../tested.js';
 import { troublesOf } from '../verdict.js';
@@ -27,14 +26,16 @@ export function answerBlock(
   lead: ReportFinding | undefined,
   pages: PagesBeside,
 ): Markup {
-  const { verdict, sentence, extent, cause, advice = ADVICE[verdict] } = answerOf(results);
+  const answer = answerOf(results);
+  const { verdict, sentence, extent, cause } = answer;
+  // What a valid run has not tested follows in a table.
+  const advice = verdict === 'valid' ? adviceAfterValid(results) : (answer.advice ?? ADVICE[verdict]);
   const failed = results.tests?.filter((test) => test.verdict === 'invalid') ?? [];
   // The text of a failed test follows right below.
   const headline = failed.length === 1 ? `The test ${failed[0]?.name} failed.` : sentence;
   const { mark, word } = VERDICT_LOOKS[verdict];
   const badge = html`<span class="badge"><span aria-hidden="true">${mark} </span>${word}</span>`;
   const command = runnableCommand(plan.command);
-  const rest = restCommand(plan, results);
   const troubles = troublesOf(results).length;
   return html`<div class="answer ${results.verdict}"><h1>${badge} ${headline}</h1>
     <p class="extent">${extent.join(' · ')}${troubles > 0 && [' · ', link('#troubles', plural(troubles, 'warning'))]}
@@ -42,7 +43,6 @@ export function answerBlock(
     ${cause !== undefined && html`<p id="cause"><b>Cause:</b> ${cause}</p>`}
     ${results.stuck !== undefined && html`<p id="stuck"><b>Also stuck:</b> ${results.stuck}</p>`}
     ${advice !== undefined && html`<p id="advice"><b>Next:</b> ${runnable(advice)}</p>`}
-    ${rest !== undefined && html`<p id="rest">To play the other sequences: <code>${runnableCommand(rest)}</code></p>`}
     <div class="steps" role="group" aria-label="Next steps">
       ${failed.length > 0 ? TO_TIMELINE : nextSteps(verdict, lead, pages)}
       <button type="button" id="copy-command" title="${command}" hidden>Copy command to repeat</button></div>

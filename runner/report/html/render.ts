@@ -9,6 +9,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { APP_WORKLOAD } from '../../store/app-tests.js';
 import { testsBlock } from './app-tests.js';
 import { checkersSection, findingsSection } from './anomalies.js';
+import { coverageTables } from './coverage.js';
 import { faultsSection } from './faults.js';
 import { findingsOf, type Findings, type ReportFinding } from './finding.js';
 import { answerBlock, originLine, setupLine } from './head.js';
@@ -106,10 +107,10 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
   const groups = groupsSection(results, spans);
   const setup = setupLine(setupFacts(plan, run, results, input.logs ?? []));
   const body = html`<header><a class="skip" href="#timeline">Skip to the timeline</a>
-    ${originLine(plan, run)}${setupComesFirst && setup}
-    ${answerBlock(results, plan, lead, { explanation, messages })}
+    ${originLine(plan, run)}
+    ${answerBlock(results, plan, lead, { explanation, messages })}${setupComesFirst && setup}
     ${tests && testsBlock(tests, ofTests, circumstances)}
-    ${results.verdict === 'valid' && figuresLine(results)}
+    ${results.verdict === 'valid' && [figuresLine(results), coverageTables(plan, results)]}
     ${proof}${logsThen}
     ${proof === undefined && progressFigure(history, stuck, long !== undefined)}
     ${results.calls !== undefined && ofTests.length === 0 && html`<p id="calls">${results.calls}</p>`}

@@ -52,7 +52,7 @@ export function symptomOf(
   return last !== undefined && last.index < (heal?.index ?? 0) ? { what: 'last success', time: last.time } : undefined;
 }
 
-/** A line for each round. */
+/** A line for each round. They are folded unless one of them led to a symptom. */
 export function roundsSection(
   rounds: PlayedRounds,
   symptom: Symptom | undefined,
@@ -77,7 +77,9 @@ export function roundsSection(
   ]);
   const table = tableOf('Rounds', ['round', 'start', 'what happened'], rows);
   const fewer = fewerRowsNote(rows.length, rounds.list.length, 'round');
-  return section('rounds', 'Rounds', html`<p>${rounds.summary} ${untestedText(rounds, true)}</p>`, fewer, table);
+  const summary = html`<p>${rounds.summary} ${untestedText(rounds, true)}</p>`;
+  const list = symptom === undefined ? folded('What happened in each round', [fewer, table]) : [fewer, table];
+  return section('rounds', 'Rounds', summary, list);
 }
 
 /** The rounds that get a row. Each lasts until the next one begins. */

@@ -55,6 +55,13 @@ export function leftOutText(table: FaultTable, host: HostReport, verbose: boolea
   return longNote(count, leftOut, host);
 }
 
+/** Says for each nemesis that is not among these why default runs lack it, if they do. */
+export function whyLeftOut(table: FaultTable, planned: readonly string[]): Readonly<Record<string, string>> {
+  const others = countedNemeses().filter(({ name }) => !planned.includes(name));
+  const rules = others.map(({ name }) => table.row(name)).filter((row) => row.use !== 'default');
+  return Object.fromEntries(rules.map(({ fault, why }) => [fault, why]));
+}
+
 /** Returns the nemesis itself if it is left out, and otherwise those of its kinds that are. */
 function leftOutOf(name: string, table: FaultTable): readonly LeftOut[] {
   const row = table.row(name);

@@ -19,6 +19,7 @@ import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
+import { whyLeftOut } from './left-out.js';
 import { planLoad, withEnoughKeys, type Load } from './load.js';
 import { withNumberedNodes } from './named-nodes.js';
 import { chooseNames, meansAll } from './names.js';
@@ -67,7 +68,7 @@ export function planRun(
   const { system, table, provider } = choices;
   const draft = draftPlan(options, choices, (firstSeed + number) % 2 ** 32);
   const scheduled = withStretchedLimits(withEnoughKeys(withSchedule(draft, number), system));
-  const plan = withCrashCheck(withPowerAdvice(scheduled, table, provider), target);
+  const plan = withLeftOut(withCrashCheck(withPowerAdvice(scheduled, table, provider), target), choices);
   if (plan.nemeses.length === 0) return plan;
   const isSwarm = provider.virtual !== undefined && plan.rounds === undefined;
   // This comes last, because a simulation draws the nodes and the options on which the timing depends.
@@ -91,6 +92,13 @@ export function refuseUnknownNames(
   if (promise !== undefined) promiseName(promise);
   for (const name of workloadNames) if (name in workloads) chosenStatements({ statements, workload }, workloads[name]);
   for (const name of schedule) lookUp('schedule', name, SCHEDULES);
+}
+
+/** Keeps the reasons for the report. A simulation draws only some of the faults anyway. */
+function withLeftOut(plan: Plan, { table, provider }: Choices): Plan {
+  if (provider.virtual !== undefined) return plan;
+  const leftOut = whyLeftOut(table, plan.nemeses);
+  return Object.keys(leftOut).length === 0 ? plan : { ...plan, leftOut };
 }
 
 function draftPlan(options: Options, choices: Choices, seed: number): Draft {

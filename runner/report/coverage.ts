@@ -1,0 +1,81 @@
+/** What a run has tested and what it has not, in words that need no manual. */
+import { groupBy } from '../../src/history/group-by.js';
+import { counts } from '../analysis/results.js';
+import { showSpan } from '../analysis/round-words.js';
+import { andList, plural } from '../shared/text.js';
+import type { PlayedRounds } from '../store/rounds.js';
+import type { StoredFault, StoredPlan, StoredResults } from '../store/schema.js';
+import { PLAIN_NAMES, plainName } from './console/plain-faults.js';
+
+export interface Tested {
+  readonly what: string;
+  /** The number of its faults that took effect and could have exposed a bug. */
+  readonly times: number;
+}
+
+export interface Untested {
+  readonly what: string;
+  /** The reason or the remedy, in whole sentences. */
+  readonly why: string;
+}
+
+export interface Coverage {
+  readonly tested: readonly Tested[];
+  readonly untested: readonly Untested[];
+}
+
+/** Faults that were left out for the same reason share an entry. */
+export function coverageOf(plan: StoredPlan, results: StoredResults): Coverage {
+  const counted = groupBy(results.faults.filter(counts), ({ nemesis }) => nemesis);
+  const tested = [...counted].map(([nemesis, { length }]) => ({ what: plainName(nemesis), times: length }));
+  const known = new Set([...PLAIN_NAMES.keys(), ...plan.nemeses, ...Object.keys(plan.leftOut ?? {})]);
+  const missing = [...known].filter((nemesis) => !counted.has(nemesis));
+  const byReason = groupBy(missing, (nemesis) => whyUntested(nemesis, plan, results));
+  const faults = [...byReason].map(([why, alike]) => ({ what: andList(alike.map(plainName)), why }));
+  const gaps = results.rounds === undefined ? [] : gapsIn(results.rounds);
+  return {
+    tested: tested.toSorted((a, b) => b.times - a.times),
+    untested: [...faults, ...gaps],
+  };
+}
+
+function whyUntested(nemesis: string, plan: StoredPlan, { faults, rounds }: StoredResults): string {
+  const injected = faults.filter((fault) => fault.nemesis === nemesis);
+  if (injected.length > 0) return whyUncounted(injected);
+  // The exports `members` and `transfer` have the names of their nemeses.
+  if (plan.missingExports?.includes(nemesis) === true) return `The client file does not export ${nemesis}.`;
+  const racesNote = nemesis === 'race' ? rounds?.racesNote : undefined;
+  const why = racesNote ?? plan.leftOut?.[nemesis];
+  if (why !== undefined) return `Left out because ${why.replace(/\.?$/, '.')}`;
+  return plan.nemeses.includes(nemesis) ? 'The run did not get to this.' : 'This was not planned for the run.';
+}
+
+function whyUncounted(injected: readonly StoredFault[]): string {
+  const why = injected.find(({ uncounted }) => uncounted !== undefined)?.uncounted ?? 'no effect was seen';
+  return `Injected ${plural(injected.length, 'time')}, but not counted: ${why.replace(/\.?$/, '.')}`;
+}
+
+/** What the rounds have left out, apart from whole nemeses. */
+function gapsIn({ untested }: PlayedRounds): readonly Untested[] {
+  if (untested === undefined) return [];
+  const { sequences, allSequences, longestLag, longestPauseMs = 0, leaseMs } = untested;
+  const gaps: Untested[] = [];
+  if (sequences.length > 0) {
+    const what = `${sequences.length} of ${plural(allSequences, 'fault sequence')}`;
+    gaps.push({ what, why: 'The run did not complete these combinations of faults.' });
+  }
+  if (longestLag !== undefined) gaps.push({ what: 'catching up from a snapshot', why: whyNoSnapshot(untested) });
+  if (longestPauseMs > 0) gaps.push({ what: 'longer pauses', why: `The longest lasted ${showSpan(longestPauseMs)}.` });
+  if (leaseMs !== undefined) gaps.push({ what: 'longer leases', why: `No pause outlasted ${showSpan(leaseMs)}.` });
+  return gaps;
+}
+
+function whyNoSnapshot(untested: NonNullable<PlayedRounds['untested']>): string {
+  const { longestLag = 0, missingExports = [], compactFailure } = untested;
+  const lag =
+    longestLag === 0
+      ? 'No node fell behind.'
+      : `A node missed at most ${plural(longestLag, 'write')}, which may be too few to need one.`;
+  if (compactFailure !== undefined) return `${lag} No compaction succeeded (${compactFailure}).`;
+  return missingExports.includes('compact') ? `${lag} The client file does not export compact.` : lag;
+}
