@@ -4,6 +4,8 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { FaultlineError, messageOf } from './errors.js';
 
 export const MEBIBYTE = 2 ** 20;
+/** The default of `maxBytes`. */
+export const MAX_TEXT_BYTES = MEBIBYTE;
 
 export interface TextFileOptions {
   /** Begins every message, such as `--suite `. */
@@ -29,7 +31,7 @@ const BEFORE_COMMENT = /^(?:[^"'#]|"[^"]*"|'[^']*')*(?=(?<!\S)#)/;
  * Throws a usage error that names the file, the line if there is one, and the remedy.
  */
 export function readTextFile(path: string, options: TextFileOptions = {}): string {
-  const bytes = bytesOf(path, options.maxBytes ?? MEBIBYTE, refuserFor(path, options));
+  const bytes = bytesOf(path, options.maxBytes ?? MAX_TEXT_BYTES, refuserFor(path, options));
   return decodeTextFile(bytes, path, options);
 }
 
@@ -39,7 +41,7 @@ function refuserFor(name: string, { label = '', code = 'bad-file', hint: usualHi
 
 /** Like `readTextFile`, for a file that has been downloaded. */
 export function decodeTextFile(bytes: Buffer, name: string, options: TextFileOptions = {}): string {
-  const { maxBytes = MEBIBYTE, lenient } = options;
+  const { maxBytes = MAX_TEXT_BYTES, lenient } = options;
   const refuse = refuserFor(name, options);
   const kind = nonTextKind(bytes);
   if (kind !== undefined) throw refuse(`: this is ${kind}, not plain text`);
@@ -122,7 +124,7 @@ const PROBLEMS: Readonly<Record<string, string>> = {
 const piped = new Map<string, Buffer>();
 const POLL_MS = 10;
 const WRITER_WAIT_MS = 1000;
-const PIPE_WAIT_MS = 60_000;
+export const PIPE_WAIT_MS = 60_000;
 
 /** Stops reading soon after `maxBytes`. Never blocks, because Ctrl-C could not interrupt the read. */
 function bytesOf(path: string, maxBytes: number, refuse: Refuse): Buffer {

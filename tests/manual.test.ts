@@ -1,11 +1,13 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { OTHER_KINDS } from '../commands/cli/reference/other-kinds.js';
 import { faultline } from './command.js';
 import { CASE_PAGES, PAGES, readPage, ROOT, strayCommands, textOf } from './doc-commands.js';
-import { PRODUCT_FOLDERS } from './source-files.js';
+import { PRODUCT_FOLDERS, sourceFiles } from './source-files.js';
 
 const FOR_CONTRIBUTORS = readdirSync(join(ROOT, 'contributing')).map((name) => `contributing/${name}`);
+const REFERENCE_PAGES = readdirSync(join(ROOT, 'docs/reference')).map((name) => basename(name, '.md'));
 const ALL_PAGES = ['README.md', 'CONTRIBUTING.md', ...FOR_CONTRIBUTORS, ...PAGES, ...CASE_PAGES];
 
 const proseOf = (page: string): string => textOf(page).replace(/^```[^]*?^```/gm, '');
@@ -59,10 +61,22 @@ describe('the manual', () => {
     expect(ALL_PAGES.filter((page) => /npm i(nstall)?( -\S+)* faultline\s/.test(textOf(page)))).toEqual([]);
   });
 
-  it.each(['options', 'faults', 'workloads', 'systems', 'plugins', 'exports'])(
-    'has a current %s page (npm run docs)',
-    async (page) => {
-      expect(textOf(`docs/reference/${page}.md`)).toBe(`${(await faultline('reference', page)).stdout}\n`);
-    },
-  );
+  it.each(REFERENCE_PAGES)('has a current %s page (npm run docs)', async (page) => {
+    expect(textOf(`docs/reference/${page}.md`)).toBe(`${(await faultline('reference', page)).stdout}\n`);
+  });
+
+  it('describes every note of the monitor', () => {
+    const notes = textOf('src/history/notes.ts').match(/(?<=isMonitorNote\(op, ')[\w-]+/g) ?? [];
+    expect(notes).toContain('leader');
+    expect(notes.filter((f) => !textOf('docs/reference/results.md').includes(`| \`${f}\` |`))).toEqual([]);
+  });
+
+  it('lists only kinds of finding that a checker has', () => {
+    const files = sourceFiles().filter((name) =>
+      /^(checkers|runner\/run\/judge)\/(?!.*(\.test\.ts|testing))/.test(name),
+    );
+    const source = [...files, 'src/history/answered.ts'].map(textOf).join('');
+    const kinds = Object.values(OTHER_KINDS).flatMap((group) => Object.keys(group));
+    expect(kinds.filter((kind) => !source.includes(`'${kind}'`))).toEqual([]);
+  });
 });

@@ -15,7 +15,7 @@ import { parseKeepingIntegers, stringifyKeepingIntegers } from './large-integers
 import { SKIPPED } from '../round.js';
 
 /** Every result is stored in the history. */
-const MAX_RESULT_LENGTH = 1024 ** 2;
+export const MAX_RESULT_LENGTH = 1024 ** 2;
 
 /** The outcome has no secrets, because findings are made of it. Throws only usage errors. */
 export async function outcomeOf(exchange: Exchange, work: () => Promise<unknown>): Promise<Outcome> {

@@ -19,7 +19,7 @@ import {
 import { reasonOf } from '../shared/figures.js';
 
 /** The writes that must be acknowledged before the last fault ends. A shorter run needs one for each second. */
-const ENOUGH_WRITES = 20;
+export const ENOUGH_WRITES = 20;
 
 /**
  * Reports a run whose faults met so few acknowledged writes that a loss could easily have been missed. `faults` are

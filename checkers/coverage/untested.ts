@@ -11,7 +11,7 @@ import { tookEffect } from './fault-words.js';
  * opportunity (for example, there is no leader to hand over from), and the others still make the run a test. If fewer
  * are requested, each must take effect.
  */
-const TOLERATE_ONE_IN = 5;
+export const TOLERATE_ONE_IN = 5;
 /** A round gives a nemesis one short fault, which may well have no effect. This many without one are suspicious. */
 const FAIR_TRIES = 3;
 const MAX_EVIDENCE = 80;

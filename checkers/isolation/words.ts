@@ -25,7 +25,7 @@ const REAL_TIME: Readonly<Partial<Record<IsolationLevel, string>>> = {
 };
 
 /** For each kind, what every level that forbids it demands, and its plain name if that is not the kind itself. */
-const KINDS: Readonly<Record<Violation['kind'], readonly [demand: string, title?: string]>> = {
+export const KINDS: Readonly<Record<Violation['kind'], readonly [demand: string, title?: string]>> = {
   'never-written': ['a read may return only what some transaction wrote', 'value never written'],
   duplicate: ['an append takes effect at most once', 'duplicate element'],
   'foreign-row': ['a query may return only rows that were written and that meet its condition'],

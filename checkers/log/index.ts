@@ -31,7 +31,7 @@ const ifAtMostOnce = ({ repeatsNothing }: Delivery): boolean => repeatsNothing;
 type Rule = readonly [title: string, noun: string, fate: string, forbids: (promise: Delivery) => boolean];
 
 /** The gravest comes first. */
-const KINDS: Readonly<Record<Kind, Rule>> = {
+export const KINDS: Readonly<Record<Kind, Rule>> = {
   'lost-acknowledged': ['lost records', 'record', 'lost', ifLossless],
   'unexpected-element': ['unexpected records', 'record', 'read but not sent', () => true],
   'torn-transaction': ['torn transactions', 'transaction', 'torn', ifLossless],

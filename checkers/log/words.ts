@@ -40,7 +40,7 @@ interface Telling {
 }
 
 /** What the promises that forbid each kind demand. No promise allows a record that was made up. */
-const RULES: Readonly<Partial<Record<Kind, string>>> = {
+export const RULES: Readonly<Partial<Record<Kind, string>>> = {
   'lost-acknowledged': 'every confirmed record must stay in the log',
   'inconsistent-offsets': 'an offset must hold the same record for good',
   vanished: 'a record that was read must stay in the log',

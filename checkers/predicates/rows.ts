@@ -6,7 +6,7 @@ import { isQuery, matches, type Change, type Query, type RowId, type Statement }
 import { transactionsIn } from './transactions.js';
 
 /** Each query is compared with each row of its group. Beyond this many pairs, the check would need gigabytes. */
-const MAX_PAIRS = 50_000_000;
+export const MAX_PAIRS = 50_000_000;
 
 const NO_WRITES: readonly Write[] = [];
 

@@ -3,10 +3,10 @@ import { plural, showCount } from '../../src/internal.js';
 import { finalPhaseOf } from './final-phase.js';
 
 /** Contention aborts many transactions, but not so many that a share below this is left. */
-const LEAST_SHARE = 0.02;
+export const LEAST_SHARE = 0.02;
 const ENOUGH_ATTEMPTS = 20;
 /** This many commits test something, however many others abort. */
-const ENOUGH_COMMITS = 1000;
+export const ENOUGH_COMMITS = 1000;
 /** How databases and client files say that they refused a transaction, as opposed to being out of reach. */
 const ABORT = /^aborted|serializ|deadlock|conflict|checkread|has changed|\b40(001|P01)\b|insufficient-funds/i;
 

@@ -6,7 +6,7 @@ import { reasonOf, type Operations } from '../shared/figures.js';
 import { listOf } from '../shared/words.js';
 
 /** With fewer attempts, an operation that was never answered may have been unlucky and only causes a warning. */
-const ENOUGH_ATTEMPTS = 5;
+export const ENOUGH_ATTEMPTS = 5;
 /** At most this many operations are searched for the most common error. */
 const MAX_SEARCHED = 1000;
 

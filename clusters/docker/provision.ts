@@ -36,9 +36,9 @@ const FAKETIME_LIBRARY = `${VOLUME_DIR}/clock/libfaketime.so.1`;
 const FAKETIME_FILE = `${VOLUME_DIR}/clock/rc`;
 /** The timeout for copying one node's data. */
 const COLLECT_MS = 60_000;
-const VOLUME_BYTES = 256 * 2 ** 20;
+export const VOLUME_BYTES = 256 * 2 ** 20;
 /** A program's memory limit in runs with out-of-memory faults. */
-const PROGRAM_BYTES = 768 * 2 ** 20;
+export const PROGRAM_BYTES = 768 * 2 ** 20;
 
 /** Settings shared by all holders of a run. */
 interface Site {

@@ -6,7 +6,7 @@ import type { Container, Pod } from './objects.js';
 
 export const HELPER_MEMORY = "faultline's helpers take about 110 MB of the pod's memory";
 /** Helpers start only with this much free memory, which leaves the program more than they take. */
-const TO_START = 256 * MEBIBYTE;
+export const TO_START = 256 * MEBIBYTE;
 /** They leave again if the program grows until only this much is left for them. */
 const TO_STAY = 176 * MEBIBYTE;
 const CHECK_MS = 5000;

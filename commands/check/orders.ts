@@ -8,7 +8,7 @@ import { inputName, type FormatFlags } from './history-input.js';
 import { Replayable } from './replayable.js';
 
 /** Sorting holds a history in memory, so a larger one is only sorted on request. */
-const MAX_BYTES = 128 * 2 ** 20;
+export const MAX_BYTES = 128 * 2 ** 20;
 
 type Judge<T> = (context: CliContext, flags: FormatFlags) => Promise<T>;
 type Verdicts = Partial<Record<Order, Verdict>>;

@@ -4,10 +4,10 @@ import { FaultlineError, messageOf } from '../../src/errors.js';
 import { OutOfTime } from '../../src/time/deadline.js';
 import type { ReadTimer } from './read-timer.js';
 
-const MAX_BYTES = 2 * 2 ** 30;
+export const MAX_BYTES = 2 * 2 ** 30;
 /** Above `ANY_RATIO_BYTES`, a file may grow by this factor. Only a run of a few equal bytes packs better. */
-const MAX_RATIO = 500;
-const ANY_RATIO_BYTES = 64 * 2 ** 20;
+export const MAX_RATIO = 500;
+export const ANY_RATIO_BYTES = 64 * 2 ** 20;
 const CHUNK_BYTES = 1024 * 1024;
 
 /**

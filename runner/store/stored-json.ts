@@ -8,7 +8,7 @@ import { version } from '../shared/version.js';
 
 const CODE = 'stored-file';
 const FORMAT = 1;
-const MAX_BYTES = 256 * MEBIBYTE;
+export const MAX_BYTES = 256 * MEBIBYTE;
 
 /**
  * Reads a JSON file that some version of faultline wrote, even if an editor or Git has saved it since. Throws a usage

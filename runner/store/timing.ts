@@ -33,11 +33,11 @@ const ELECTIONS_IN_LOAD = 150;
 export const LONG_LOAD_MS = 900_000;
 const LIMIT_FACTOR = 3;
 /** The limit for `--schedule complete`, which has room for elections of half a minute. */
-const COMPLETE_LIMIT_MS = 7_200_000;
+export const COMPLETE_LIMIT_MS = 7_200_000;
 /** However long the probe took, the other rounds get this many elections, up to the limit. */
 const AFTER_PROBE = { elections: 6, mostMs: 150_000 };
 /** A correct system may need several attempts to elect a leader after its faults. */
-const ELECTIONS_TO_RECOVER = 5;
+export const ELECTIONS_TO_RECOVER = 5;
 
 interface Lengths {
   readonly schedule?: readonly string[] | undefined;

@@ -1,7 +1,7 @@
 import { exactNumber, ExactNumber } from './exact-number.js';
 
 /** Deeper nesting is rejected to avoid a stack overflow. */
-const MAX_DEPTH = 500;
+export const MAX_DEPTH = 500;
 
 /** Matches numbers that a double might not hold, because they have 16 or more digits or a large exponent. */
 const PERHAPS_INEXACT = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;

@@ -45,6 +45,11 @@ export interface ClaimNote {
   readonly restarts?: number;
 }
 
+/** A node is about to be restarted. Noted only where the claims depend on it. */
+export interface RestartNote {
+  readonly node: string;
+}
+
 /** A node's program has exited, and faultline had neither caused nor allowed that. */
 export interface ExitNote {
   readonly node: string;
@@ -65,7 +70,7 @@ export type GroupDataNote = Readonly<Record<string, boolean>>;
 /** The nodes that led at once when the run began. Noted only if there were several, and the system has no groups. */
 export type SeveralLeadersNote = readonly string[];
 
-/** The shards that hold these keys of transactions from now on, by `stepKeyName`. Null stands for an unknown one. */
+/** The shard that holds each key of the transactions from now on, such as `k1/b`. Null stands for an unknown one. */
 export type ShardsNote = Readonly<Record<string, string | null>>;
 
 /** The pairs of tiers between which traffic has passed so far. The runner notes them whenever there are more. */
@@ -262,8 +267,8 @@ export function claimNote(op: Op): ClaimNote | undefined {
   return typeof node === 'string' && typeof term === 'string' ? (op.value as ClaimNote) : undefined;
 }
 
-/** The node that is about to be restarted. Noted only where the claims depend on it. */
-export function restartNote(op: Op): string | undefined {
+/** The node that is about to be restarted. */
+export function restartNote(op: Op): RestartNote['node'] | undefined {
   const node = isMonitorNote(op, 'restart') ? fieldsOf(op.value)['node'] : undefined;
   return typeof node === 'string' ? node : undefined;
 }

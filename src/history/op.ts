@@ -32,12 +32,15 @@ export interface Op {
   readonly index: number;
   /** Nanoseconds since the start of the run, on the controller's monotonic clock. */
   readonly time: number;
+  /** A number for a client. Otherwise a name, such as `nemesis/partition`, `monitor` or `runner`. */
   readonly process: ProcessId;
+  /** `invoke` starts an operation. `ok`, `fail` or `info` (an unknown outcome) completes it. */
   readonly type: OpType;
   /** The operation's name, such as `read`, `write`, `cas`, `append` or `add`. Nemeses use `start` and `stop`. */
   readonly f: string;
   /** The result for `ok`, and the argument for all other types. The argument of a read is null. */
   readonly value: unknown;
+  /** The key that the operation applies to, if any. */
   readonly key?: Key;
   /** The node that the process was given. For a completion, it is the node that responded. See `answeredBy`. */
   readonly node?: string;
@@ -47,8 +50,12 @@ export interface Op {
   readonly readOnly?: boolean;
   /** Marks a read that was made after the system had time to settle. Maelstrom writes it as `:final? true`. */
   readonly final?: true;
-  /** Marks a long reader: how long its client was to wait after the first step, in milliseconds. */
+  /**
+   * Marks a long reader: how long its client was to wait after the first step, in milliseconds. With `--app`, it is the
+   * lease that a held call outlasts. Latency figures leave such calls out.
+   */
   readonly pauseMs?: number;
+  /** In `fail` and `info` events, an object with a `code` and an optional `message`. */
   readonly error?: OpError;
   /** On a completion, the HTTP requests that the operation made, if its client records them. */
   readonly requests?: readonly RecordedRequest[];

@@ -24,7 +24,7 @@ export interface Quota {
 }
 
 /** What a run leaves free: a share of the limit, within these bounds. */
-const RESERVE = { share: 0.1, least: MEBIBYTE, most: 64 * MEBIBYTE };
+export const RESERVE = { share: 0.1, least: MEBIBYTE, most: 64 * MEBIBYTE };
 const LOOK_MS = 1000;
 const ANSWER_MS = 5000;
 

@@ -13,9 +13,9 @@ import { DurableLog } from './durable-log.js';
 import { refusal, shown, Tree, type Entry, type Place } from './tree.js';
 
 /** Changes of this age have reached the disk without a sync, as on Linux. */
-const WRITE_BACK_MS = 30_000;
+export const WRITE_BACK_MS = 30_000;
 /** With more overwritten data than this, everything is written back, as under memory pressure. */
-const MOST_KEPT_BYTES = 256 * 2 ** 20;
+export const MOST_KEPT_BYTES = 256 * 2 ** 20;
 const MOST_LISTED = 8;
 /** The last sync is remembered for this many paths. A program may make up a new one for every write. */
 const MOST_SYNCED_PATHS = 10_000;

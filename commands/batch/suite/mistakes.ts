@@ -13,9 +13,9 @@ export interface Mistake {
 }
 
 const MAX_MISTAKES = 50;
-const MAX_COMBINATIONS = 10_000;
-const MAX_EXCLUSIONS = 1000;
-const MAX_RUNS = 100_000;
+export const MAX_COMBINATIONS = 10_000;
+export const MAX_EXCLUSIONS = 1000;
+export const MAX_RUNS = 100_000;
 
 /** Validates the structure of a suite. Throws a FaultlineError (usage) that lists all mistakes. */
 export function parseSuite(source: SuiteSource): Suite {

@@ -21,9 +21,9 @@ export interface TextMistake {
   readonly hint: string;
 }
 
-const MAX_DEPTH = 50;
-const MAX_ALIASES = 2000;
-const MAX_TOKENS = 200_000;
+export const MAX_DEPTH = 50;
+export const MAX_ALIASES = 2000;
+export const MAX_TOKENS = 200_000;
 /** When an alias is expanded, this many characters count as one more token. */
 const TOKEN_LENGTH = 20;
 

@@ -6,10 +6,14 @@ import type { CommandRow } from '../command-row.js';
 import { commandWith } from '../options.js';
 import { exportsPage } from './exports.js';
 import { faultsPage } from './faults.js';
+import { findingsPage } from './findings.js';
+import { limitsPage } from './limits.js';
 import { markdownOf, type Blocks } from './markdown.js';
 import { optionsPage } from './options.js';
 import { pluginsPage } from './plugins.js';
+import { resultsPage } from './results.js';
 import { systemsPage } from './systems.js';
+import { thresholdsPage } from './thresholds.js';
 import { workloadsPage } from './workloads.js';
 
 type Page = (context: CliContext, rows: readonly CommandRow[]) => Blocks | Promise<Blocks>;
@@ -21,6 +25,10 @@ const PAGES: Readonly<Record<string, Page>> = {
   systems: systemsPage,
   plugins: pluginsPage,
   exports: exportsPage,
+  findings: findingsPage,
+  thresholds: thresholdsPage,
+  limits: limitsPage,
+  results: resultsPage,
 };
 
 /** `faultline reference` prints the generated pages of the manual. A test fails if the stored ones are stale. */

@@ -8,15 +8,38 @@ import { packageFolder } from '../../../runner/shared/package-folder.js';
  * as `src/plugin/system`. Throws if it has no such interface.
  */
 export function membersOf(module: string, name: string, names?: readonly string[]): Readonly<Record<string, string>> {
-  const text = readFileSync(join(packageFolder(), 'dist', `${module}.d.ts`), 'utf8');
-  const body = new RegExp(`^export interface ${name}\\b.*?\\{\\n(.*?)^\\}`, 'ms').exec(text)?.[1];
+  const body = new RegExp(`^export interface ${name}\\b.*?\\{\\n(.*?)^\\}`, 'ms').exec(declarationsIn(module))?.[1];
   if (body === undefined) throw new Error(`${module} has no interface ${name}`);
   // A member is one line, or continues on lines that are indented further or start with a brace.
   const members = body.matchAll(/^ {4}(?:\/\*\*([^]*?)\*\/\s+)?(\w.*(?:\n {4}[ }].*)*)/gm);
   const rows = [...members].map(
     ([, doc = '', member = '']) => [oneLine(member.replace(/\/\*[^]*?\*\/|readonly |;$/g, '')), oneLine(doc)] as const,
   );
-  return Object.fromEntries(rows.filter(([member]) => names?.includes(member.replace(/\W.*/, '')) ?? true));
+  return Object.fromEntries(rows.filter(([member]) => names?.includes(nameOf(member)) ?? true));
+}
+
+/** The names of the fields of an exported interface, with those that it inherits. Any other type has none. */
+export function fieldsOf(module: string, name: string): readonly string[] {
+  const head = new RegExp(`^export interface ${name}(?: extends (\\w+))? `, 'm').exec(declarationsIn(module));
+  if (head === null) return [];
+  const inherited = head[1] === undefined ? [] : fieldsOf(module, head[1]);
+  return [...inherited, ...Object.keys(membersOf(module, name)).map(nameOf)];
+}
+
+/** The doc comment of an exported type or constant. Throws if it has none. */
+export function docOf(module: string, name: string): string {
+  const comment = String.raw`/\*\*((?:(?!\*/)[^])*)\*/`;
+  const doc = new RegExp(String.raw`^${comment}\nexport [a-z ]+ ${name}\b`, 'm').exec(declarationsIn(module))?.[1];
+  if (doc === undefined) throw new Error(`${module} does not describe ${name}`);
+  return oneLine(doc);
+}
+
+function declarationsIn(module: string): string {
+  return readFileSync(join(packageFolder(), 'dist', `${module}.d.ts`), 'utf8');
+}
+
+function nameOf(member: string): string {
+  return member.replace(/\W.*/, '');
 }
 
 function oneLine(lines: string): string {

@@ -62,6 +62,8 @@ function clientFileBlocks(): Blocks {
       'have its own `connect`, `setup`, `remove` and `close`.',
     '### Settings',
     settingsTable(SETTING_ROWS),
+    '`ready` and `primary` get the nodes that clients connect to, voters such as sentinels, and any other nodes that ' +
+      'the file names. To get the tiers that faultline has only guessed too, export `tiers`.',
     '### Other exports',
     definitions('export', OTHER_EXPORTS),
     'Besides `host` and `port`, a node has these fields:',

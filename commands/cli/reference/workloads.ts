@@ -1,6 +1,13 @@
+import type { Checker } from '../../../src/plugin/checker.js';
 import { checkerOf, checkers, PROMISES, workloads } from '../../../runner/registry/built-ins.js';
 import { MODELS, TRANSACTION_MODELS } from '../../../runner/registry/models.js';
 import { EVENTUAL, isDelivery, isLevel } from '../../../runner/registry/promises.js';
+import { ADMIN_CALLS } from '../../../runner/run/judge/admin-calls.js';
+import { CRASHES } from '../../../runner/run/judge/crashes.js';
+import { LOGS } from '../../../runner/run/judge/log-findings.js';
+import { TERMS } from '../../../runner/run/judge/term-findings.js';
+import { answerChecker } from '../../../runner/run/judge/trusted-client.js';
+import { FINAL_READS } from '../../../runner/run/judge/unread-keys.js';
 import { code, definitions, table, type Blocks } from './markdown.js';
 
 interface WithOperations {
@@ -25,13 +32,9 @@ function operationsTable(parts: readonly WithOperations[]): string {
 }
 
 export function workloadsPage(): Blocks {
-  const checkerRows = Object.keys(checkers).map((name) => {
-    const { judges, description } = checkerOf({
-      checker: name,
-      options: CHECKER_OPTIONS[name] ?? {},
-    });
-    return [code(name), judges, firstSentence(description)];
-  });
+  const checkerRows = Object.keys(checkers).map((name) =>
+    checkerRow({ ...checkerOf({ checker: name, options: CHECKER_OPTIONS[name] ?? {} }), name }),
+  );
   return [
     '# Workloads, checkers, models and promises',
     '## Workloads',
@@ -39,7 +42,12 @@ export function workloadsPage(): Blocks {
     operationsTable(Object.values(workloads)),
     '## Checkers',
     table(['name', 'checks', 'description'], checkerRows),
-    '[The verdict](../guide/reading-a-result.md) says what `stats` and `coverage` require.',
+    'A run adds the following ones where they apply.',
+    table(
+      ['name', 'checks', 'description'],
+      [CRASHES, LOGS, TERMS, answerChecker, ADMIN_CALLS, FINAL_READS].map(checkerRow),
+    ),
+    'See also the [kinds of finding](findings.md), and [what VALID requires](thresholds.md).',
     '## Models',
     'Select one with `faultline check --model`.',
     operationsTable(Object.values(MODELS)),
@@ -54,6 +62,10 @@ export function workloadsPage(): Blocks {
     'This is for sets, lists and counters:',
     promiseTable((name) => name === EVENTUAL),
   ];
+}
+
+function checkerRow({ name, judges, description }: Pick<Checker, 'name' | 'judges' | 'description'>): Blocks {
+  return [code(name), judges, firstSentence(description)];
 }
 
 const firstSentence = (text: string): string => text.replace(/(?<=\.) [A-Z].*/, '');

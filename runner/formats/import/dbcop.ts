@@ -23,7 +23,7 @@ const HINT =
   'A history of dbcop is a list of sessions, and a session is a list of transactions such as ' +
   '{"events":[{"Write":{"variable":7,"version":1}},{"Read":{"variable":8,"version":null}}],"committed":true}.';
 /** The file is parsed as one string. */
-const MAX_MEBIBYTES = 256;
+export const MAX_MEBIBYTES = 256;
 /** `cat` leaves one between two files. */
 const BYTE_ORDER_MARKS = /^\uFEFF/gm;
 

@@ -26,7 +26,7 @@ const OCTAL_CHARACTER = /^o[0-3]?[0-7]{1,2}$/;
 /** 0x1f, 017 and 2r101 */
 const OTHER_BASE = /^([+-]?)(?:0x([\da-f]+)N?|0([0-7]+)N?|([1-9]\d?)r([\da-z]+))$/i;
 /** The longest ratio or number in another base. Converting one takes quadratic time. */
-const MAX_CONVERTED = 2000;
+export const MAX_CONVERTED = 2000;
 const LONG_EXPONENT = /^[+-]?\d+(\.\d*)?[eE][+-]?\d{1001,}M?$/;
 
 const BLANK = 1;

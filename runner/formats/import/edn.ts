@@ -56,7 +56,7 @@ const LEADING_ZERO = /^[+-]?0\d+$/;
 /** Maximum nesting depth. */
 const MAX_DEPTH = 500;
 /** The longest JSON text of a key that is a collection. Its escapes double with each level of nested keys. */
-const MAX_KEY = 2 ** 20;
+export const MAX_KEY = 2 ** 20;
 
 /** Thrown when a chunk ends inside a form and more input may follow. */
 export class EdnIncomplete extends Error {}

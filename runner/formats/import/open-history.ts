@@ -50,7 +50,7 @@ export interface OpenedHistory {
 }
 
 /** A log may print this much before its first event. */
-const MAX_SAMPLE_BYTES = 16 * 1024 * 1024;
+export const MAX_SAMPLE_BYTES = 16 * 1024 * 1024;
 
 /**
  * Opens a history in any supported format as a stream, so memory use does not depend on its length. `source` is a path

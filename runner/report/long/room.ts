@@ -6,7 +6,7 @@ import type { StoredResults } from '../../store/schema.js';
 const MOST_BYTES = 4_900_000;
 
 /** A run with more than this is never shown whole. */
-const WHOLE = { operations: 100_000, faults: 2000, findings: 2000 };
+export const WHOLE = { operations: 100_000, faults: 2000, findings: 2000 };
 
 /** How many of each thing an abridged page holds. */
 export interface Room {

@@ -12,18 +12,22 @@ type PlannedAdmin = NonNullable<Plan['admin']>;
 export const ADMIN_UNTESTED = 'admin-untested';
 
 /** A call that succeeds less often than this was hardly tested, unless faults explain its failures. */
-const MIN_SUCCESS_SHARE = 0.2;
+export const MIN_SUCCESS_SHARE = 0.2;
 /** Fewer failures without a fault may be chance. */
-const MIN_CALM_FAILURES = 5;
+export const MIN_CALM_FAILURES = 5;
 
 const FIX_THE_CALL = 'Fix the call, or raise --admin-timeout if it only needs more time.';
+
+export const ADMIN_CALLS = {
+  name: ADMIN,
+  description: 'Checks that the administrative calls that were requested by name have succeeded often enough.',
+  judges: 'coverage',
+} as const;
 
 /** Counts the administrative calls. Their errors are only noted, unless a named call has hardly anything else. */
 export function adminChecker(admin: PlannedAdmin): Checker {
   return {
-    name: ADMIN,
-    description: 'Checks that the administrative calls that were requested by name have succeeded often enough.',
-    judges: 'coverage',
+    ...ADMIN_CALLS,
     check: async (history) => review(new AnalyzedHistory(history, undefined), admin),
   };
 }

@@ -37,15 +37,20 @@ interface Scene {
   readonly exits: readonly Exit[];
 }
 
+export const CRASHES = {
+  name: 'crashes',
+  description: 'No node ends with an assertion, a stack trace or a fatal signal that faultline did not cause.',
+  judges: 'safety',
+} as const;
+
 export function crashCheckers(plan: Plan): readonly Checker[] {
   if (plan.checksCrashes !== true) return [];
-  const description = 'No node ends with an assertion, a stack trace or a fatal signal that faultline did not cause.';
   const check: Checker['check'] = (history) => {
     const exits = history.notes.flatMap(exitIn);
     if (!exits.some(({ isCrash }) => isCrash)) return Promise.resolve(NO_CRASH);
     return Promise.resolve(checkCrashes({ plan, exits, history: new AnalyzedHistory(history, plan.nemesisTraits) }));
   };
-  return [{ name: 'crashes', description, judges: 'safety', check, stands: () => true, independentKeys: true }];
+  return [{ ...CRASHES, check, stands: () => true, independentKeys: true }];
 }
 
 function exitIn(op: Op): readonly Exit[] {

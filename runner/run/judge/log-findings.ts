@@ -47,14 +47,19 @@ export function isFromLogs({ kind }: Pick<Anomaly, 'kind'>): boolean {
   return kind === LOGGED || kind === CRASH;
 }
 
+export const LOGS = {
+  name: 'logs',
+  description: "No line in the nodes' logs shows a crash or matches the system's logPatterns.",
+  judges: 'safety',
+} as const;
+
 /** Returns the checker for the patterns of a plan, if it has any. Unlike other checkers, it reads files. */
 export function logCheckers(plan: Plan, traits: TargetTraits, facts: LogFacts): readonly Checker[] {
   const { logPatterns } = plan;
   if (logPatterns === undefined) return [];
-  const description = "No line in the nodes' logs shows a crash or matches the system's logPatterns.";
   const check: Checker['check'] = (history) =>
     checkLogs(plan, traits, logPatterns, new AnalyzedHistory(history, plan.nemesisTraits), facts);
-  return [{ name: 'logs', description, judges: 'safety', check }];
+  return [{ ...LOGS, check }];
 }
 
 async function checkLogs(

@@ -32,7 +32,7 @@ interface Rival {
   readonly advice: string;
 }
 
-const STARVED_SHARE = 0.5;
+export const STARVED_SHARE = 0.5;
 
 const OTHER_PROGRAMS: Rival = {
   message: (measured) => `Other programs were busy: ${measured}, and still was after the nodes had been removed.`,

@@ -29,6 +29,12 @@ export function isAboutTerms({ kind, rank }: Pick<Anomaly, 'kind' | 'rank'>): bo
   return (kind === TWO_LEADERS || kind === REUSED_TERM) && rank === RANK;
 }
 
+export const TERMS = {
+  name: NAME,
+  description: 'No term has two leaders, and no node leads a term both before and after a restart.',
+  judges: 'safety',
+} as const;
+
 /** Returns the checker for a plan whose system declares `oneLeaderPerTerm`. Pass the notes once they are complete. */
 export function termCheckers(
   plan: Omit<TermSetting, 'confirmsRemovals'>,
@@ -39,9 +45,7 @@ export function termCheckers(
   const setting = { ...plan, confirmsRemovals };
   if (notes !== undefined && !hasClaims(setting, notes)) return [UNTESTED];
   const checker: Checker = {
-    name: NAME,
-    description: 'No term has two leaders, and no node leads a term both before and after a restart.',
-    judges: 'safety',
+    ...TERMS,
     check: async ({ notes }) => checkTerms(setting, notes),
     stands: () => true,
     independentKeys: true,

@@ -11,7 +11,7 @@ import { clip, plural } from '../../shared/text.js';
 /** A reply that makes no sense may explain the wrong values around it, so it comes before them. */
 const RANK = -1;
 
-const answerChecker: Checker = {
+export const answerChecker: Checker = {
   name: 'answers',
   description: 'Every answer has the form that its operation returns.',
   judges: 'safety',

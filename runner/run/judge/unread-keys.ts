@@ -9,6 +9,12 @@ const IF_STALLED =
   'The final reads stopped reaching new keys, so look at their errors in the report. If the system is only slow, ' +
   'raise --call-timeout and --liveness-bound.';
 
+export const FINAL_READS = {
+  name: 'final-reads',
+  description: 'The final phase reads every key.',
+  judges: 'coverage',
+} as const;
+
 /** Keeps a run from being valid if its final phase ran out of time before it had read every key. */
 export function unreadCheckers(history: History): readonly Checker[] {
   const note = history.notes.map(unreadNote).find((unread) => unread !== undefined);
@@ -24,14 +30,7 @@ export function unreadCheckers(history: History): readonly Checker[] {
       advice: adviceAboutRefusal(history) ?? (note.hasStalled === true ? IF_STALLED : IF_SLOW),
     },
   };
-  return [
-    {
-      name: 'final-reads',
-      description: 'The final phase reads every key.',
-      judges: 'coverage',
-      check: async () => result,
-    },
-  ];
+  return [{ ...FINAL_READS, check: async () => result }];
 }
 
 /** More time does not help a final phase that was retrying a refused operation. */

@@ -6,7 +6,7 @@ import type { RoundDrawer } from './round-drawer.js';
 import type { RunShape } from './run-shape.js';
 
 /** With --time, no budget is more than this share of the load. */
-const BUDGET_SHARE = 0.25;
+export const BUDGET_SHARE = 0.25;
 /** A plan has a repeat for every two seconds of load, up to the limit. A family that runs out starts over. */
 const REPEATS = { everyMs: 2000, most: 120 };
 

@@ -16,7 +16,7 @@ const ATTEMPTS = 3;
 /** The passes between the first and the last read at most this many keys, so that a long wait stays cheap. */
 const WATCHED_KEYS = 20;
 /** A wait is extended by this share of its bound at a time, up to a multiple of the bound. */
-const EXTENSION = { share: 1 / 3, mostBounds: 4 };
+export const EXTENSION = { share: 1 / 3, mostBounds: 4 };
 
 type Place = Pick<Run, 'clock' | 'cluster' | 'concurrency'>;
 

@@ -16,9 +16,9 @@ const INTERVAL_MS = 1000;
 /** An average over this time discounts short bursts, such as an engine's last work on the removed nodes. */
 const SAMPLE_MS = 4000;
 /** With less spare time than this share of one processor, nodes have to queue. */
-const LEAST_SPARE = 0.2;
+export const LEAST_SPARE = 0.2;
 /** Under a container's limit, this process waits for such a share of the time although processors are idle. */
-const MOST_WAITING = 0.25;
+export const MOST_WAITING = 0.25;
 
 /** Measures the machine once a second, and calls `onOverload` with the length of each interval of overload. */
 export class OverloadWatch implements Disposable {

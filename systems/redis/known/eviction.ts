@@ -6,7 +6,7 @@ import { infoOf, type Fields } from './servers.js';
 
 const MIB = 2 ** 20;
 /** The share and amount of memory that a server with other data must have free. A run uses a few megabytes. */
-const ROOM = { start: { share: 0.5, bytes: 64 * MIB }, later: { share: 0.25, bytes: 32 * MIB } };
+export const ROOM = { start: { share: 0.5, bytes: 64 * MIB }, later: { share: 0.25, bytes: 32 * MIB } };
 /** A copy with less free memory could fill up between two looks, so it is asked after every operation. */
 const NEARLY_FULL = 8 * MIB;
 const LOOK_MS = 250;

@@ -17,8 +17,8 @@ import { carryOver } from './carry-over.js';
 import { remedyIfOffline } from './problems.js';
 
 /** How long a command may print nothing, and how long it may take in all. */
-const SILENT_MS = 120_000;
-const TOTAL_MS = 900_000;
+export const SILENT_MS = 120_000;
+export const TOTAL_MS = 900_000;
 const POLL_MS = 200;
 const SHOWN_LINES = 15;
 /** The exit codes for a program that is missing or cannot be executed. */

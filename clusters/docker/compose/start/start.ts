@@ -35,7 +35,7 @@ import { Progress } from './progress.js';
 import { StoreWatcher } from './stores.js';
 
 /** The time for a start, in addition to what the health checks allow. */
-const START_MS = 90_000;
+export const START_MS = 90_000;
 const POLL_MS = 250;
 const SHOWN_LINES = 8;
 /** Enough lines to reach past a stack trace. */

@@ -1,0 +1,97 @@
+import { AUDIT, AUDIT_END, RESOURCES, SHORTAGE, VIOLATED } from '../../../src/history/notes.js';
+import { orList } from '../../../runner/shared/text.js';
+import { FILES } from '../../../runner/store/run-folder.js';
+import { docOf, fieldsOf, membersOf } from './declarations.js';
+import { code, definitions, table, type Blocks } from './markdown.js';
+
+const NOTES = 'src/history/notes';
+
+const RUN_FILES = {
+  [FILES.run]: "The run's ID, start time and arguments, faultline's version, and the revision under test.",
+  [FILES.plan]: 'The seed and all options.',
+  [FILES.results]: "The verdict, its `headline`, each checker's findings, and the faults with their effects.",
+  [FILES.history]: 'One [event](#events) per line.',
+  [FILES.report]: 'The [report](../guide/reading-a-result.md). `explain.html` and the `.svg` files belong to it.',
+  [FILES.log]: "faultline's own log.",
+} satisfies Record<(typeof FILES)[keyof typeof FILES], string>;
+
+const OTHER_FILES = {
+  'timeline.json': 'The summary of a long run, for the results browser. Its format may change.',
+  'messages.html': 'A message diagram, if a simulated run has a finding.',
+  'nodes/<name>/log/': "Each node's output.",
+  'nodes/<name>/log-sizes.jsonl': "How long each log was at the run's events.",
+  'nodes/<name>/data/': "Each node's data, which a valid run removes unless you pass `--keep-data`.",
+  'services/': 'With `--compose`, the output of the services that are not nodes.',
+  'resources.ndjson': 'The processes that the run started, for `faultline clean`.',
+};
+
+/** The type of the value of each note. Its doc comment describes the note. */
+const MONITOR_NOTES = {
+  leader: 'LeaderNote',
+  leading: 'LeadingNote',
+  claim: 'ClaimNote',
+  restart: 'RestartNote',
+  exit: 'ExitNote',
+  groups: 'GroupsNote',
+  'group-data': 'GroupDataNote',
+  shards: 'ShardsNote',
+  'several-leaders': 'SeveralLeadersNote',
+  clocks: 'ClocksNote',
+  overload: 'OverloadNote',
+};
+
+const RUNNER_NOTES = {
+  [AUDIT]: 'The final reads are made in the middle of the load, while no fault is in force.',
+  [AUDIT_END]: 'The load goes on after an audit.',
+  [VIOLATED]: 'The load ends, because the history already shows a violation.',
+  [SHORTAGE]: `The load ends, because ${orList(RESOURCES.map(code))} is running short.`,
+  held: 'In stepping, a repetition has been interrupted. The value has its `key` and the `trace` of its statements.',
+  stepped: 'Stepping has ended.',
+};
+
+export function resultsPage(): Blocks {
+  return [
+    '# Stored runs',
+    'Each run is stored in `results/<suite>/<time>-<seed>/`, and `results/latest` points to the newest one. Results ' +
+      'are never overwritten. `faultline list` lists the runs, and `faultline check results/latest` judges one again.',
+    ...fileBlocks(),
+    ...eventBlocks(),
+    '## Format numbers',
+    "The JSON files, the first event of a history and each run's row in the index have `format: 1`. A history or row " +
+      'without the field has that format too. The number keeps an older faultline from misreading newer files.',
+    'If a file is damaged or too new, the message names the problem, and no command changes the file. `check` and ' +
+      '`replay` need only the plan and the history. Without a readable plan, `check --model` can still judge the history.',
+  ];
+}
+
+function fileBlocks(): Blocks {
+  return [
+    '## Files of a run',
+    definitions('file', { ...RUN_FILES, ...OTHER_FILES }),
+    'JSON schemas list the fields of [`run.json`](../schema/run.schema.json), ' +
+      '[`plan.json`](../schema/plan.schema.json) and [`results.json`](../schema/results.schema.json).',
+    'A run that crashes has no `results.json` or report, and the last entry of `runner.log` gives the error. If its ' +
+      'history is cut off, `check` warns and judges the rest as an interrupted run.',
+    '## Files of the results folder',
+    '`index.ndjson` has one row for each run, and keeps it after the run is deleted. A crashed run has the verdict ' +
+      '`unfinished` and `crashed: true`. The row of an invalid run lists its distinct `findings`, with that of its ' +
+      "headline first. Scripts should skip lines whose `format` is 2 or more, which record a suite's own state.",
+    '`batches/<id>.json` lists the planned and finished runs of a suite or shard, for `collect`.',
+  ];
+}
+
+function eventBlocks(): Blocks {
+  return [
+    '## Events',
+    '```json\n{"index":412,"time":5203345121,"process":7,"type":"ok","f":"cas","value":[17,23],"key":"k2","node":"n3"}\n```',
+    definitions('field', membersOf('src/history/op', 'Op')),
+    'The process `monitor` records what it learns about the nodes:',
+    table(['`f`', 'fields of `value`', 'meaning'], Object.entries(MONITOR_NOTES).map(noteRow)),
+    'The process `runner` records each `phase` of the run, and these events among others:',
+    definitions('`f`', RUNNER_NOTES),
+  ];
+}
+
+function noteRow([f, type]: readonly [string, string]): Blocks {
+  return [code(f), fieldsOf(NOTES, type).map(code).join(', '), docOf(NOTES, type)];
+}
