@@ -57,9 +57,9 @@ function clientFileBlocks(): Blocks {
     'A workload is available if the file exports its operations. `db` is the result of `connect`, and the last ' +
       'argument of every function is an `AbortSignal`. [Workloads](workloads.md#workloads) describes the results.',
     table(['group', 'functions', 'optional functions'], Object.values(workloads).map(operationsRow)),
-    'A _group_ is an object that holds the functions of one workload, as in `export const append = { read, append }`. ' +
-      'You also need one if a function could belong to several workloads, as with `set` and `counter`. A group may ' +
-      'have its own `connect`, `setup`, `remove` and `close`.',
+    'A _group_ is an object that holds the functions of one workload, as in ' +
+      '`export const append = { read, append }`. You also need one if a function could belong to several workloads, ' +
+      'as with `set` and `counter`. A group may have its own `connect`, `setup`, `remove` and `close`.',
     '### Settings',
     settingsTable(SETTING_ROWS),
     '`ready` and `primary` get the nodes that clients connect to, voters such as sentinels, and any other nodes that ' +
@@ -72,8 +72,8 @@ function clientFileBlocks(): Blocks {
     '`via` is the leader, which may be `node` itself. If no leader is known, the other members take turns.',
     definitions('in `members`', membersOf('targets/client-file/controls-export', 'FileMembers')),
     '### Starting nodes',
-    'A file that exports `start(node, run)` starts its own nodes, unless an option names others. `nodes` is then their ' +
-      `number, which defaults to 1. The exports ${andList(['name', 'durable', ...NODE_FIELDS].map(code))} work ` +
+    'A file that exports `start(node, run)` starts its own nodes, unless an option names others. `nodes` is then ' +
+      `their number, which defaults to 1. The exports ${andList(['name', 'durable', ...NODE_FIELDS].map(code))} work ` +
       '[as in `defineSystem`](plugins.md#definesystem).',
     '### Time limits',
     table(
@@ -100,7 +100,7 @@ function testFileBlocks(): Blocks {
     '### Tests',
     'The export `tests` is an object of named tests. Each has these fields:',
     definitions('field', membersOf(APP_TYPES, 'AppTest')),
-    'A rule gets the result of `read`, and the list of calls that began before that read ended. A call has these fields:',
+    'A rule gets the result of `read`, and the calls that began before that read ended. A call has these fields:',
     definitions('field', membersOf(APP_TYPES, 'AppCall')),
     '### `api`',
     definitions('member', membersOf(APP_TYPES, 'AppApi')),
@@ -108,9 +108,9 @@ function testFileBlocks(): Blocks {
     definitions('option', membersOf(APP_TYPES, 'RequestOptions')),
     '### Settings of a test file',
     settingsTable(app.SETTING_ROWS),
-    `\`settleMs\` defaults to ${formatDuration(afterBreaks)} if the faults end processes or connections, and otherwise ` +
-      `to ${formatDuration(otherwise)}. \`leaseMs\` defaults to ${formatDuration(app.COMMON_LEASE_MS)}, and ` +
-      `\`startMs\` to ${formatDuration(APP_START_MS)}.`,
+    `\`settleMs\` defaults to ${formatDuration(afterBreaks)} if the faults end processes or connections, and ` +
+      `otherwise to ${formatDuration(otherwise)}. \`leaseMs\` defaults to ${formatDuration(app.COMMON_LEASE_MS)}, ` +
+      `and \`startMs\` to ${formatDuration(APP_START_MS)}.`,
     'Two more exports hold shell commands. An object gives them for each service.',
     definitions('export', {
       prepare: 'A command or a list of commands that migrate and seed the database, once before the start.',

@@ -1,4 +1,5 @@
 import { AUDIT, AUDIT_END, RESOURCES, SHORTAGE, VIOLATED } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
 import { orList } from '../../../runner/shared/text.js';
 import { FILES } from '../../../runner/store/run-folder.js';
 import { docOf, fieldsOf, membersOf } from './declarations.js';
@@ -23,6 +24,17 @@ const OTHER_FILES = {
   'nodes/<name>/data/': "Each node's data, which a valid run removes unless you pass `--keep-data`.",
   'services/': 'With `--compose`, the output of the services that are not nodes.',
   'resources.ndjson': 'The processes that the run started, for `faultline clean`.',
+};
+
+const EXAMPLE_EVENT: Op = {
+  index: 412,
+  time: 5203345121,
+  process: 7,
+  type: 'ok',
+  f: 'cas',
+  value: [17, 23],
+  key: 'k2',
+  node: 'n3',
 };
 
 /** The type of the value of each note. Its doc comment describes the note. */
@@ -60,7 +72,8 @@ export function resultsPage(): Blocks {
     "The JSON files, the first event of a history and each run's row in the index have `format: 1`. A history or row " +
       'without the field has that format too. The number keeps an older faultline from misreading newer files.',
     'If a file is damaged or too new, the message names the problem, and no command changes the file. `check` and ' +
-      '`replay` need only the plan and the history. Without a readable plan, `check --model` can still judge the history.',
+      '`replay` need only the plan and the history. Without a readable plan, `check --model` can still judge the ' +
+      'history.',
   ];
 }
 
@@ -83,7 +96,7 @@ function fileBlocks(): Blocks {
 function eventBlocks(): Blocks {
   return [
     '## Events',
-    '```json\n{"index":412,"time":5203345121,"process":7,"type":"ok","f":"cas","value":[17,23],"key":"k2","node":"n3"}\n```',
+    ['```json', JSON.stringify(EXAMPLE_EVENT), '```'].join('\n'),
     definitions('field', membersOf('src/history/op', 'Op')),
     'The process `monitor` records what it learns about the nodes:',
     table(['`f`', 'fields of `value`', 'meaning'], Object.entries(MONITOR_NOTES).map(noteRow)),

@@ -64,8 +64,8 @@ function faultBlocks(): Blocks {
       'observed effect, such as a delayed packet, a blocked operation or a shifted clock.',
     "A partition or pause that could cause a failover must also outlast one of the system's timeouts. It has done " +
       'so if it caused a failover, made an operation fail, or lasted as long as the quickest failover of the run. ' +
-      'It also counts if it lasted as long as you specified with `--fault-length`, `detectionMs` or `electionTimeoutMs`, or ' +
-      `${formatDuration(QUIET_MS)} if you set none of them.`,
+      'It also counts if it lasted as long as you specified with `--fault-length`, `detectionMs` or ' +
+      `\`electionTimeoutMs\`, or ${formatDuration(QUIET_MS)} if you set none of them.`,
   ];
 }
 
@@ -74,9 +74,9 @@ function lengthBlocks(): Blocks {
   return [
     '## The length of a run',
     'Rounds of faults come in families. A run _owes_ some rounds to each family that fits its system. Without ' +
-      `\`--time\`, the load goes on until it has played them, but usually for at most ${formatDuration(LONG_LOAD_MS)}. ` +
-      'A family that has used its budget is owed nothing more, so a slow system gets fewer rounds. The verdict names ' +
-      'what was left out.',
+      '`--time`, the load goes on until it has played them, but usually for at most ' +
+      `${formatDuration(LONG_LOAD_MS)}. A family that has used its budget is owed nothing more, so a slow system ` +
+      'gets fewer rounds. The verdict names what was left out.',
     table(['family', 'what it does', 'budget'], FAMILIES.map(familyRow)),
     '`--schedule complete` lifts the budgets, except for `hidden-shards`, and may take ' +
       `${formatDuration(COMPLETE_LIMIT_MS)}.`,
