@@ -3,9 +3,8 @@ import { expect, it } from 'vitest';
 import { systems } from '../runner/registry/built-ins.js';
 import { run } from './command.js';
 
-it('docs/evidence/measurements.md lists every bug and every control in its tables', () => {
-  const listed = readFileSync(new URL('../docs/evidence/measurements.md', import.meta.url), 'utf8')
-    .replace(/.*^## Bugs found$/ms, '')
+it('bench/planted-bugs.md lists every bug and every control in its tables', () => {
+  const listed = readFileSync(new URL('../bench/planted-bugs.md', import.meta.url), 'utf8')
     .split('\n')
     .filter((line) => line.startsWith('|'))
     .flatMap((line) => line.match(/(?<=`)[a-z0-9-]+(?=`)/g) ?? []);

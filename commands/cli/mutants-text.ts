@@ -90,7 +90,7 @@ export function controlText({ system, runs, failures }: Control): string {
   return `The correct ${system}: ${plural(runs, 'run')}, ${outcome}.`;
 }
 
-/** One table for each system. The figures in docs/evidence/measurements.md come from it. */
+/** One table for each system. The tables in bench/planted-bugs.md come from it. */
 export function mutantsMarkdown(rows: readonly MutantScore[], controls: readonly Control[]): string {
   const systems = [...new Set(rows.map(({ system }) => system))];
   return [
