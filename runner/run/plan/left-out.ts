@@ -11,7 +11,7 @@ import type { Cause, Rule } from './fault-rules.js';
 import { FaultTable } from './fault-table.js';
 import { meansAll, withSpace } from './names.js';
 import { countedNemeses, settledNodes } from './nemeses.js';
-import { isDeployment } from './obstacles.js';
+import { isDeployment, obstacleText } from './obstacles.js';
 import { workloadsOf } from './workloads.js';
 
 type Options = Partial<TestOptions>;
@@ -59,7 +59,11 @@ export function leftOutText(table: FaultTable, host: HostReport, verbose: boolea
 export function whyLeftOut(table: FaultTable, planned: readonly string[]): Readonly<Record<string, string>> {
   const others = countedNemeses().filter(({ name }) => !planned.includes(name));
   const rules = others.map(({ name }) => table.row(name)).filter((row) => row.use !== 'default');
-  return Object.fromEntries(rules.map(({ fault, why }) => [fault, why]));
+  return Object.fromEntries(rules.map((rule) => [rule.fault, reasonOf(rule)]));
+}
+
+function reasonOf({ why, obstacles: [obstacle] = [] }: Rule): string {
+  return obstacle === undefined ? why : obstacleText(obstacle);
 }
 
 /** Returns the nemesis itself if it is left out, and otherwise those of its kinds that are. */

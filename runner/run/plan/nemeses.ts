@@ -18,7 +18,7 @@ import type { Plan, StoredPace } from '../../store/schema.js';
 import type { FaultTable } from './fault-table.js';
 import { GROUPS_HINT, kindIn } from './named-nodes.js';
 import { chooseNames, nemesisOfFault } from './names.js';
-import { isDeployment, needOf, type Obstacle, type Reason } from './obstacles.js';
+import { isDeployment, obstacleText, type Reason } from './obstacles.js';
 import type { NodeSources } from './roster.js';
 import { parseScoped, SCOPE_HINT, scopedFault } from './scoped-faults.js';
 
@@ -202,10 +202,6 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
   const [obstacle] = table.obstacles(fault);
   if (obstacle === undefined) return undefined;
   return { why: obstacleText(obstacle), remedy: [obstacle.remedy ?? [], doctorHint(table.host)].flat().join(' ') };
-}
-
-function obstacleText(obstacle: Obstacle): string {
-  return `it needs to ${needOf(obstacle)}, but ${obstacle.why}`;
 }
 
 function doctorHint(host: HostReport | undefined): string {

@@ -31,6 +31,11 @@ export function needOf({ capability, need }: Obstacle): string {
   return need ?? CAPABILITY_TEXTS[capability];
 }
 
+/** "it needs to pause nodes, but …" */
+export function obstacleText(obstacle: Obstacle): string {
+  return `it needs to ${needOf(obstacle)}, but ${obstacle.why}`;
+}
+
 /** The capabilities of the faults that end a node's program. */
 const ENDING_PROGRAM: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'power-loss', 'disk-damage'];
 
