@@ -2,6 +2,7 @@ import { EXIT } from '../../../src/errors.js';
 import { MAX_DEPTH } from '../../../src/history/json.js';
 import { MAX_NAMES } from '../../../src/history/table/builder.js';
 import { MAX_SEARCH_RUNS } from '../../../src/options/test-options.js';
+import { MAX_GROUPS } from '../../../src/plugin/statuses.js';
 import { MAX_TEXT_BYTES, MEBIBYTE, PIPE_WAIT_MS } from '../../../src/text-file.js';
 import * as gzip from '../../../runner/formats/gzip.js';
 import * as dbcop from '../../../runner/formats/import/dbcop.js';
@@ -26,6 +27,7 @@ export function limitsPage(): Blocks {
     ...historyBlocks(),
     ...applicationBlocks(),
     ...suiteBlocks(),
+    ...runBlocks(),
     ...timeBlocks(),
     ...spaceBlocks(),
   ];
@@ -91,8 +93,15 @@ function suiteBlocks(): Blocks {
       'Runs of a search': showCount(MAX_SEARCH_RUNS),
       '`plan.json`, `run.json` or `results.json` of a stored run': showSize(stored.MAX_BYTES),
     }),
-    `A report shows a selection if its run has more than ${showCount(WHOLE.operations)} operations, ` +
-      `${showCount(WHOLE.faults)} faults or ${showCount(WHOLE.findings)} findings.`,
+  ];
+}
+
+function runBlocks(): Blocks {
+  return [
+    '## Large runs',
+    `faultline follows at most ${MAX_GROUPS} of the groups that a system reports. A report shows only a selection if ` +
+      `its run has more than ${showCount(WHOLE.operations)} operations, ${showCount(WHOLE.faults)} faults or ` +
+      `${showCount(WHOLE.findings)} findings.`,
   ];
 }
 

@@ -5,6 +5,7 @@ import { STARVED_SHARE } from '../../../runner/run/judge/starvation.js';
 import { FAMILIES, LEAST_TIME_MS } from '../../../runner/run/plan/families.js';
 import { BUDGET_SHARE, type FamilyRule } from '../../../runner/run/plan/family.js';
 import type { RunShape } from '../../../runner/run/plan/run-shape.js';
+import { MIN_ROUNDS, ROUND_MS } from '../../../runner/run/plan/schedule.js';
 import { EXTENSION } from '../../../runner/run/record/catch-up.js';
 import { LEAST_SPARE, MOST_WAITING } from '../../../runner/run/record/overload-watch.js';
 import { formatDuration, showCount } from '../../../runner/shared/text.js';
@@ -83,6 +84,8 @@ function lengthBlocks(): Blocks {
     `With \`--time\`, no budget is more than ${showShare(BUDGET_SHARE)} of the load. A load of under ` +
       `${formatDuration(usual)} has room for little more than failovers. \`timeouts\` needs ${formatDuration(long)}, ` +
       `and \`leases\` and \`long-partitions\` need at least ${formatDuration(longest)}.`,
+    `A load of under ${formatDuration(MIN_ROUNDS * ROUND_MS)} has independent faults instead of rounds, unless you ` +
+      'name a schedule. The threshold is higher for a single node, a long `detectionMs` or a list of several nemeses.',
   ];
 }
 

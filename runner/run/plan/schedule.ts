@@ -42,8 +42,8 @@ export const SCHEDULES: Readonly<Record<string, { readonly description: string }
 };
 
 /** Rounds are the default only if --time has room for this many, each of `ROUND_MS` or twice `detectionMs`. */
-const MIN_ROUNDS = 4;
-const ROUND_MS = 2500;
+export const MIN_ROUNDS = 4;
+export const ROUND_MS = 2500;
 /** Without --time, rounds get at least this long. */
 const LEAST_LOAD_MS = 30_000;
 /** Without --time, the rounds of a slow system may take this many times its `detectionMs`, up to the limit. */
