@@ -64,7 +64,7 @@ const RUNNER_NOTES = {
 export function resultsPage(): Blocks {
   return [
     '# Stored runs',
-    'Each run is stored in `results/<suite>/<time>-<seed>/`, and `results/latest` points to the newest one. Results ' +
+    'Each run is stored in `results/<suite>/<time>-<seed>/`, and `results/latest` points to the newest one. Runs ' +
       'are never overwritten. `faultline list` lists the runs, and `faultline check results/latest` judges one again.',
     ...fileBlocks(),
     ...eventBlocks(),
@@ -86,6 +86,7 @@ function fileBlocks(): Blocks {
     'A run that crashes has no `results.json` or report, and the last entry of `runner.log` gives the error. If its ' +
       'history is cut off, `check` warns and judges the rest as an interrupted run.',
     '## Files of the results folder',
+    '`index.html` is the page of the latest suite, repeated run or `collect`. The next one replaces it.',
     '`index.ndjson` has one row for each run, and keeps it after the run is deleted. A crashed run has the verdict ' +
       '`unfinished` and `crashed: true`. The row of an invalid run lists its distinct `findings`, with that of its ' +
       "headline first. Scripts should skip lines whose `format` is 2 or more, which record a suite's own state.",
