@@ -55,6 +55,8 @@ interface Item {
   readonly search?: Search;
   /** Whether its schedule moves on through the portfolio from one turn to the next. */
   readonly continues: boolean;
+  /** Whether it takes no turns: it keeps its schedule, and does not wait for other items. */
+  readonly isPinned?: boolean;
   /** Returns the plan of the n-th run, counting from 0. Only a search has more than one. */
   readonly planned: (number: number, turn?: number) => StoredPlan;
 }
@@ -111,7 +113,7 @@ export interface ItemResult extends Pick<
 /** The settings shared by the items that one set of options creates. */
 export interface ItemsRequest extends Pick<
   PlannedItem,
-  'name' | 'entry' | 'target' | 'options' | 'expected' | 'finding'
+  'name' | 'entry' | 'target' | 'options' | 'expected' | 'finding' | 'isPinned'
 > {
   /** Starting seeds. Each starts `--runs` runs with consecutive seeds. */
   readonly seeds: readonly number[];
@@ -122,7 +124,7 @@ export interface ItemsRequest extends Pick<
 
 /** Expands options into one item per run. Simulated runs are combined into a search. */
 export function itemsOf(request: ItemsRequest): readonly PlannedItem[] {
-  const { name, entry, target, options, seeds, expected, finding, host, hasFixedSeeds = false } = request;
+  const { name, entry, target, options, seeds, expected, finding, host, isPinned, hasFixedSeeds = false } = request;
   const runs = options.runs ?? 1;
   const searches = isSearch(options);
   const { system, provider, test } = target;
@@ -144,7 +146,7 @@ export function itemsOf(request: ItemsRequest): readonly PlannedItem[] {
     : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => planner(seed + run, start * runs + run)));
   const asksForPortfolio = options.schedule?.includes('portfolio') ?? !test.hasFixedFaults;
   const usesPortfolio = isReal && asksForPortfolio && each[0]?.(0).schedule !== undefined;
-  const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds;
+  const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds && isPinned !== true;
   // Outside a suite, each run is named after its folder, which tells the workload.
   const names =
     entry === undefined ? each.slice(0, workloadPeriod(target, options)).map((plan) => plan(0).suite) : [name];
@@ -154,7 +156,7 @@ export function itemsOf(request: ItemsRequest): readonly PlannedItem[] {
     expected,
     continues,
     planned,
-    ...defined({ entry, finding, search: searchAt(seeds[index]) }),
+    ...defined({ entry, finding, isPinned, search: searchAt(seeds[index]) }),
     name: runName(names[index % names.length] ?? name, index, each.length),
   }));
 }

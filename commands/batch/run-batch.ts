@@ -66,7 +66,10 @@ class BatchRunner {
   #queue(): readonly BatchItem[] {
     const { isSuite, options, items, name } = this.#batch;
     const takesTurns = isSuite && (options.shard !== undefined || options.budget !== undefined);
-    return takesTurns ? longestWaitingFirst(items, this.#recorder.root, name) : items;
+    if (!takesTurns) return items;
+    const pinned = items.filter(({ isPinned }) => isPinned === true);
+    const others = items.filter(({ isPinned }) => isPinned !== true);
+    return [...pinned, ...longestWaitingFirst(others, this.#recorder.root, name)];
   }
 
   /** Whether an item is a single run in this process. */

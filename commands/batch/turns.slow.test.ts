@@ -52,9 +52,17 @@ it('moves each shard on by itself', async () => {
 it.each([
   ['seeds: [7]', 'mixed'],
   ['seed: 7', 'mixed'],
+  ['pinned: true', 'mixed'],
   ['expect: invalid', 'independent'],
 ])('keeps an entry with %s at %s', async (entry, schedule) => {
   expect((await night(`${suite(entry)} --turn 2`)).schedules).toEqual([[schedule]]);
+});
+
+it('starts a pinned entry first, even if others have waited longer', async () => {
+  const path = file('pinned.yaml', 'name: n\nentries: [{ name: a, nodes: 3 }, { name: b, nodes: 5, pinned: true }]');
+  addTurn(results, 'n', 'b', new Date(1));
+  const { plans } = await night(`--suite ${path} --budget 1h`);
+  expect(plans.map(({ nodes }) => nodes)).toEqual([5, 3]);
 });
 
 it('waits for a run that was left out, whatever the order of the index', () => {

@@ -51,6 +51,10 @@ const entrySchema = optionsWithPlugin.extend({
     .union([z.int(), z.array(z.int())], { error: 'a number of runs, or a list of seeds' })
     .optional()
     .describe('number of runs, each with its own seed, or a list of seeds to run'),
+  pinned: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe('keep the schedules of the first night, and start before the other entries under --budget or --shard'),
   expect: z
     .enum(EXPECTATIONS, { error: `one of ${EXPECTATIONS.join(', ')}` })
     .optional()

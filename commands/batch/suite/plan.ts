@@ -166,7 +166,7 @@ function itemsOfEntry(examined: Entry): readonly BatchItem[] {
     seeds,
     expected: entry.expect ?? 'valid',
     finding: entry.finding,
-    ...defined({ host }),
+    ...defined({ host, isPinned: entry.pinned }),
     hasFixedSeeds: Array.isArray(entry.seeds) || options.seed !== undefined,
   });
 }
