@@ -20,6 +20,8 @@ export interface Batch {
   readonly command: string;
   /** The number of this turn, if it follows from the index. */
   readonly turn?: number;
+  /** What the user should know before it starts. */
+  readonly warning?: string | undefined;
   /** Gets the chunks of its searches done. By default, this process does them. */
   readonly runChunks?: ChunkRunner;
   /** The copy of a compose project that waits for the first run. */

@@ -1,12 +1,13 @@
 import type { Command } from 'commander';
 import type { Layout } from '../../src/control/deployment.js';
+import type { HostReport } from '../../src/control/host-report.js';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { shardRequest, type Shard } from '../../src/options/test-option-values.js';
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { autoShard } from '../batch/auto-shard.js';
-import { isSearch, itemCommand, itemsOf, shardOf, type BatchItem } from '../batch/batch-item.js';
+import { isSearch, itemsOf, shardOf, type BatchItem } from '../batch/batch-item.js';
 import { shardText } from '../batch/batch-report.js';
 import { withTurn, type Batch } from '../batch/batch.js';
 import { isSimulated, parallelOf, refuseSharing } from '../batch/parallel/isolation.js';
@@ -18,19 +19,18 @@ import type { Resolved, TargetOptions } from '../../targets/resolve.js';
 import { examiner } from '../doctor/examiner.js';
 import { targetResolver } from '../open/open-target.js';
 import { replacedParts } from '../../runner/registry/registered.js';
-import { shortLoadText } from '../../runner/run/report.js';
 import { batchCommand } from '../../runner/run/plan/from-options.js';
 import { leftOutNote } from '../../runner/run/plan/left-out.js';
 import { planRun, refuseUnknownNames } from '../../runner/run/plan/plan.js';
-import { columns } from '../../runner/shared/columns.js';
+import type { Target } from '../../runner/run/target.js';
 import { messageWidth, notice, type CliContext } from '../../runner/shared/context.js';
 import { freshSeed } from '../../runner/shared/entropy.js';
-import { runnableCommand } from '../../runner/shared/invocation.js';
 import { loadOptions, type OptionSources } from '../../runner/shared/load-options.js';
-import { plural, showCount } from '../../runner/shared/text.js';
+import { showCount } from '../../runner/shared/text.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 import { unknownVariables } from './options.js';
 import { planText } from './show-plan.js';
+import { suiteText } from './show-suite.js';
 import { commandWithTestOptions } from './test-help.js';
 import { uncheckedNote } from './unchecked-note.js';
 
@@ -49,6 +49,7 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
     await using firstCopy = runsHere ? new FirstCopy(context) : undefined;
     const batch = await batchOf(options, flags, context, firstCopy);
     if (options.dryRun === true) return done(await showBatch(batch, context));
+    warnAbout(batch, context);
     if (!options.queue || !batch.isSuite) return done(await runBatch({ ...batch, firstCopy }, context));
     const { runCampaign } = await import('../batch/queue/campaign.js');
     done(await runCampaign(batch, sourcesOf(flags, context).configFile, context));
@@ -58,8 +59,9 @@ export function testCommand(context: CliContext, done: (code: number) => void): 
 /** `faultline plan`: shows what `test` would do with the same options. */
 export function planCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWithTestOptions('plan', context).action(async (written: Flags) => {
-    const flags = withOwnShard(written, context);
-    done(await showBatch(await batchOf({ ...optionsOf(flags, context), dryRun: true }, flags, context), context));
+    // As a flag, it also reaches the entries of a suite.
+    const flags = { ...withOwnShard(written, context), dryRun: true };
+    done(await showBatch(await batchOf(optionsOf(flags, context), flags, context), context));
   });
 }
 
@@ -113,9 +115,7 @@ async function singleBatch(
   const host = await examine(target, options);
   const items = itemsOf({ name: plan.suite, target, options, seeds: [origin.seed], expected: 'valid', host });
   for (const item of items.slice(0, 64)) item.planned(0);
-  const note =
-    leftOutNote(target, options, host) ??
-    uncheckedNote(target, host, (on) => planRun(target, options, origin.seed, 0, on));
+  const note = faultsNote(target, options, host, origin.seed);
   if (note !== undefined) notice(context, note);
   return withTurn({ ...origin, name: plan.suite, isSuite: false, items: shardOf(items, options.shard) });
 }
@@ -130,7 +130,7 @@ async function suiteBatch(
   const examine = examiner(context);
   const goesOn = (): boolean => options.dryRun !== true && !context.signal.aborted;
   const sources = { ...sourcesOf(flags, context), seed: origin.seed };
-  const { name, items } = await planSuite(options.suite, sources, examine, resolve, goesOn);
+  const { name, items, warning } = await planSuite(options.suite, sources, examine, resolve, goesOn);
   const entries = items.map((item) => item.options);
   refuseIdleParallel(entries, flags);
   if (options.queue && entries.some((each) => parallelOf(each) > 1))
@@ -139,12 +139,21 @@ async function suiteBatch(
       'Run the entries on real nodes as a suite of their own, without --queue.',
     );
   const notes = new Set<string | undefined>();
-  for (const item of items) {
+  // The runs of an entry share their options, and so their notes.
+  for (const item of new Map(items.map((each) => [each.options, each])).values()) {
     if (item.outage !== undefined) continue;
-    notes.add(leftOutNote(item.target, item.options, await examine(item.target, item.options)));
+    notes.add(faultsNote(item.target, item.options, await examine(item.target, item.options), origin.seed));
   }
   for (const note of notes) if (note !== undefined) notice(context, note);
-  return withTurn({ ...origin, name: options.name ?? name, isSuite: true, items: shardOf(items, options.shard) });
+  const shard = shardOf(items, options.shard);
+  return withTurn({ ...origin, name: options.name ?? name, isSuite: true, items: shard, warning });
+}
+
+/** Says which faults the runs with these options lack, or may lack. */
+function faultsNote(target: Target, options: TestOptions, host: HostReport, seed: number): string | undefined {
+  return (
+    leftOutNote(target, options, host) ?? uncheckedNote(target, host, (on) => planRun(target, options, seed, 0, on))
+  );
 }
 
 /** The seed of a batch, and how it was asked for. */
@@ -223,10 +232,8 @@ function* plansOf(items: readonly BatchItem[], isSuite: boolean): Iterable<Store
   }
 }
 
-async function showBatch(
-  { isSuite, name, items, options, seed, command }: Batch,
-  context: CliContext,
-): Promise<number> {
+async function showBatch(batch: Batch, context: CliContext): Promise<number> {
+  const { isSuite, items, options } = batch;
   const plans = plansOf(items, isSuite);
   if (options.json === true) {
     for (const line of replacedParts()) notice(context, `${line}\n`);
@@ -237,19 +244,13 @@ async function showBatch(
     const host = await examiner(context)(first.target, { ...options, dryRun: true });
     for (const plan of plans) context.out(`${planText(first.target, plan, host, messageWidth(context))}\n`);
   } else {
-    const rows = items.map((item) => [item.name, item.expected, runnableCommand(itemCommand(item))]);
-    const mind = items.flatMap((item) => {
-      const short = shortLoadText(item.planned(0));
-      return short === undefined ? [] : [`Warning: in ${item.name}, ${short}.`];
-    });
-    const table = columns([['ENTRY', 'EXPECTED', 'COMMAND'], ...rows]);
-    const head = `${name}: ${plural(items.length, 'run')}, with seeds from ${seed}`;
-    const notes = mind.length === 0 ? [] : ['', ...mind];
-    context.out(
-      [head, ...replacedParts(), '', ...table, ...notes, '', `With these seeds: ${runnableCommand(command)}`, ''].join(
-        '\n',
-      ),
-    );
+    context.out(suiteText(batch, messageWidth(context)));
   }
+  // The list may have thousands of lines, so this comes last.
+  warnAbout(batch, context);
   return EXIT.valid;
+}
+
+function warnAbout({ warning }: Batch, context: CliContext): void {
+  if (warning !== undefined) notice(context, warning);
 }

@@ -7,6 +7,7 @@ import { defined } from '../../../runner/shared/defined.js';
 import { isNamed } from '../../../runner/shared/finding-names.js';
 import { indexRows } from '../../../runner/store/run-index.js';
 import { earlierNames } from './combinations.js';
+import { lostSearchWarning } from './lost-searches.js';
 import { limitRuns, mistaken, parseSuite, type Mistake } from './mistakes.js';
 import { useSuitePlugins } from './plugins.js';
 import { itemsOf, type BatchItem, isSearch } from '../batch-item.js';
@@ -22,6 +23,8 @@ import { andList } from '../../../runner/shared/text.js';
 export interface PlannedSuite {
   readonly name: string;
   readonly items: readonly BatchItem[];
+  /** Set if the command line changes the suite in a way that is probably not intended. */
+  readonly warning: string | undefined;
 }
 
 /** An entry on its way to a plan. */
@@ -88,7 +91,7 @@ export async function planSuite(
   const examined = await examineHosts(resolved, examine, isOutage);
   const hostMistakes = examined.filter(isOpen).flatMap(planMistakes);
   refuse(file, hostMistakes);
-  return { name: suite.name, items: examined.flatMap(itemsOfEntry) };
+  return { name: suite.name, items: examined.flatMap(itemsOfEntry), warning: lostSearchWarning(drafts, suite) };
 }
 
 function refuseTooManyRuns(drafts: readonly Draft[]): void {
