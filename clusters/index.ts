@@ -31,11 +31,12 @@ export { kubeRole } from './kube/index.js';
 
 export { liveNodes, type LiveNode } from './local/namespaces/enter.js';
 
-/** Exports for `faultline init compose`. */
+/** Exports for `faultline init`. */
 export { composeFiles, defaultFile as defaultComposeFile } from './docker/compose/read/files.js';
 export { valuesIn as envFileValues } from './docker/compose/read/env-file.js';
 export { surveyCompose } from './docker/compose/choose/survey.js';
 export { inputsOf as composeInputs } from './docker/compose/read/variables.js';
+export { commandInputs } from './host/variables.js';
 
 /** Exports for `faultline bundle`. */
 export { ingredientsOf } from './docker/compose/copy/ingredients.js';

@@ -5,7 +5,7 @@ import { SCHEMAS, schemaText } from '../commands/cli/schema.js';
 import { run } from './command.js';
 
 describe('the example suite', () => {
-  it('has seven runs that three shards share, and a search that they divide', async () => {
+  it('has ten runs that three shards share, and searches that they divide', async () => {
     const suite = join(import.meta.dirname, '../examples/ci/faultline.suite.yaml');
     const entries: string[] = [];
     for (const shard of ['1/3', '2/3', '3/3']) {
@@ -13,7 +13,9 @@ describe('the example suite', () => {
       expect(code, err).toBe(0);
       entries.push(...out.split('\n').filter((line) => line.includes('faultline test --seed')));
     }
-    expect(entries).toHaveLength(7 + 3);
+    const searches = entries.filter((line) => line.startsWith('simulated (register)'));
+    expect(entries.filter((line) => !line.startsWith('simulated'))).toHaveLength(10);
+    expect(searches).toHaveLength(3);
   });
 });
 
@@ -36,4 +38,9 @@ describe('the jobs for GitHub', () => {
       expect([...new Set(runners)]).toEqual([expect.stringMatching(/^ubuntu-\d\d\.04$/)]);
     },
   );
+});
+
+it('names the version of Debian in the jobs for GitLab', () => {
+  const job = readFileSync(new URL('../examples/ci/gitlab-nightly.yml', import.meta.url), 'utf8');
+  expect([...new Set(job.match(/(?<=image: )\S+/g))]).toEqual([expect.stringMatching(/^node:\d+-[a-z]+$/)]);
 });

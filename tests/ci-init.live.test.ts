@@ -32,26 +32,21 @@ describe('faultline init', () => {
     expect(await cli('init', 254)).toContain(' init --client two/adapter.mjs');
     expect(existsSync(SUITE)).toBe(false);
     expect(await cli('init --system two')).toContain('It tests two (two/adapter.mjs) on the local cluster');
-    expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 2/3`)).toMatch(
+    expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 1/10`)).toMatch(
       /Testing two .*local node.*\sPlanned faults: pause/,
     );
   });
 
-  it('follows faultline.json, and fits workloads, faults and time to the system', async () => {
+  it('follows faultline.json, and leaves the faults and the time to each run', async () => {
     const adapter = textOf(join(import.meta.dirname, '../examples/adapter/kv.mjs'))
       .replace("name: 'kv'", "name: 'store'")
       .replace('nodes: 1', "nodes: 3, ports: ['client', 'peer']")
-      .replace('durable: false', 'detectionMs: 20_000')
-      .replace("['register']", "['append', 'register']");
+      .replace('durable: false', 'detectionMs: 20_000');
     put('store/a #1.mjs', adapter);
     put('faultline.json', '{ "plugin": "store/a #1.mjs" }');
     await cli('init --cluster docker');
-    const nemesis = ['partition', 'kill', 'pause'];
-    expect(parse(textOf(SUITE))).toMatchObject({
-      defaults: { plugin: 'store/a #1.mjs', system: 'store', cluster: 'docker' },
-      entries: [{ nemesis: 'none' }, { matrix: { workload: ['register'], nemesis } }, { nemesis }],
-    });
-    expect(textOf(SUITE)).toMatch(/time: \d{3}s/);
+    const { defaults } = parse(textOf(SUITE)) as { defaults: object };
+    expect(defaults).toEqual({ plugin: 'store/a #1.mjs', system: 'store', cluster: 'docker' });
   });
 
   it.each([

@@ -112,7 +112,7 @@ describe('the suite of an application', () => {
     for (const name of app) put(name, 'export const tests = {};');
     put('db.faultline.mjs', 'export const port = 5432;');
     await init();
-    expect(suite().entries).toMatchObject([{ matrix: { app } }, { matrix: { app } }]);
+    expect(suite().entries).toMatchObject([{ matrix: { app } }, { matrix: { app } }, { matrix: { app } }]);
   });
 
   it('points to init app if there is no test file', async () => {

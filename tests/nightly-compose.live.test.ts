@@ -26,7 +26,7 @@ it.skipIf(obstacle !== undefined)(
     edit('.env', () => `CACHE_PASSWORD=${PASSWORD}\n`);
     for (const what of ['suite', 'github']) await execa(process.execPath, [BIN, 'init', what], { cwd: repository });
     rmSync(join(repository, '.env'));
-    edit(SUITE, (text) => text.replace(/nemesis: none.*/s, 'nemesis: none\n    time: 2s\n'));
+    edit(SUITE, (text) => text.replace(/entries:.*/s, 'entries: [{ name: no faults, nemesis: none, time: 2s }]\n'));
     edit(WORKFLOW, (text) => text.replace('[1, 2, 3]', '[1]'));
     const common = { repository, cache: new Map<string, string>(), secrets: { CACHE_PASSWORD: PASSWORD } };
     const runner = Object.fromEntries(

@@ -16,6 +16,8 @@ const SERVER = 'store/server.mjs';
 const CORRECT = 'answer(200, values.get(key) ?? null)';
 const BROKEN = 'answer(200, -4711)';
 
+const ENTRIES = '  - name: no faults\n  - name: one fault\n    seeds: 1\n';
+
 const SERVICES = [
   { name: 'GitHub', service: github, file: '.github/workflows/faultline.yml', stop: 'SIGINT' },
   { name: 'GitLab', service: gitlab, file: '.gitlab/faultline.yml', stop: 'SIGTERM' },
@@ -43,9 +45,8 @@ function project({ name, service, file }: (typeof SERVICES)[number], shards: rea
     expect(text).toContain(from);
     put(join(repository, path), text.replace(from, to));
   };
-  edit(SUITE, 'time: 60s', 'time: 1s');
-  edit(SUITE, 'seeds: 2', 'seeds: 1');
-  edit(SUITE, '[pause]', '[none]');
+  const [head] = textOf(join(repository, SUITE)).split('\n\nentries:');
+  put(join(repository, SUITE), `${head}\n  time: 1s\n  nemesis: none\n\nentries:\n${ENTRIES}`);
   if (name === 'GitHub') edit(file, '[1, 2, 3]', `[${shards.join()}]`);
   if (name === 'GitLab') edit(file, 'parallel: 3', `parallel: ${shards.length}`);
   const cache = new Map<string, string>();

@@ -1,5 +1,5 @@
 /** The variables that an application gets from its environment and from its `.env` files. */
-import { isAbsolute, join, resolve } from 'node:path';
+import { isAbsolute, join, normalize, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { simpleCommandsIn } from '../../src/internal.js';
 import { textOf } from '../docker/compose/read/env-file.js';
@@ -21,6 +21,10 @@ export interface Setting {
 export const NAMED_FILE = /(?:--env-file(?:-if-exists)?[ =]|dotenv -e )["']?([^\s"';&|]+)/g;
 /** `$NAME`, `${NAME}` or `${NAME:-default}`. */
 const REFERENCE = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g;
+/** A reference without a default. */
+const REQUIRED = /\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?=\}|:?\?))/g;
+/** `NAME=value`, unless the value is that of the same variable. */
+const ASSIGNMENT = /(?<![\w-])(\w+)=(?!"?\$\{?\1\b)/g;
 /** These repeat the command line or describe the machine. */
 const NOT_SETTINGS = /^(npm_|FAULTLINE_|SUDO_|CI_|GITHUB_|(no|https?|all)_proxy$|_$)/i;
 
@@ -55,6 +59,21 @@ export function settingsFor(
   const inFiles = raw.map((setting) => ({ ...setting, value: expanded(setting, raw, environment) }));
   const inherited = Object.entries(environment).map(([name, value]) => ({ name, value, source: ENVIRONMENT }));
   return [...inFiles, ...inherited].filter(({ name, value }) => name !== '' && value !== '');
+}
+
+/** What a command line takes from outside. The paths of files are relative to `folder`. */
+export function commandInputs(line: string, folder: string) {
+  const assigned = [...line.matchAll(ASSIGNMENT)].map(([, name]) => name);
+  const required = [...line.matchAll(REQUIRED)].map(([, bare, braced]) => bare ?? braced ?? '');
+  const files = [...new Set(filesFor(line, 'development'))];
+  const named = [...line.matchAll(NAMED_FILE)].map(([, file = '']) => normalize(file));
+  return {
+    /** The variables for which it has no value of its own. */
+    references: required.filter((name) => !assigned.includes(name)),
+    namedFiles: files.filter((file) => named.some((name) => `/${file}`.endsWith(`/${name}`))),
+    /** Those in the files that it may read. */
+    settings: settingsFor([line], folder, {}),
+  };
 }
 
 /** Reads a file by the rules of dotenv, which differ from those of Compose. */

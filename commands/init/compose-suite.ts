@@ -10,10 +10,7 @@ import type { CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
 import { portablePath } from '../../runner/shared/paths.js';
 import { andList, shellWord } from '../../runner/shared/text.js';
-import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
-
-/** Enough for five workloads to take turns. With the other entries, three shards get about four runs each. */
-const RUNS = 8;
+import type { Subject } from './suite-template.js';
 
 /** What to expect of a cluster that is known to lose writes in a failover. */
 const CAVEATS: Readonly<Record<string, string>> = {
@@ -33,18 +30,20 @@ interface Project {
   readonly containers: number;
 }
 
-/** A suite for a compose project. It starts nothing, so it names only faults that every database should survive. */
-export async function composeSuite(
+/** The database of a compose project, as far as it is known without starting anything. */
+export async function composeSubject(
   options: TestOptions,
   files: readonly string[],
   context: CliContext,
-): Promise<NewFile> {
+): Promise<Subject> {
   const project = await readProject(options, files, context);
+  const { compose, client } = project;
+  const reminder = needsClient(project) && client === undefined ? ['client: client.mjs'] : [];
   return {
-    to: SUITE_FILE,
-    text: suiteText(project, options),
-    about: `It tests a private copy of ${andList(project.compose)}${clientPhrase(project)}.`,
-    next: nextSteps(project).join('\n'),
+    defaults: { plugin: options.plugin, compose, service: options.service, client },
+    comments: [...reminder, ...caveatsOf(project)],
+    about: `It tests a private copy of ${andList(compose)}${clientPhrase(project)}.`,
+    notes: notesAbout(project),
   };
 }
 
@@ -73,39 +72,13 @@ function unreadableSurvey(error: unknown) {
   return { lines, containers: 0, database: undefined };
 }
 
-/** The faults that get a run each. */
-function singleFaults({ containers, clientFile }: Project): readonly string[] {
-  const faults: string[] = [];
-  if (containers > 1) faults.push('partition');
-  if (clientFile?.system !== undefined && clientFile.system.durable !== false) faults.push('kill');
-  return [...faults, 'pause'];
-}
-
-function caveatOf({ containers, database = '' }: Project): string | undefined {
-  return containers > 1 ? CAVEATS[database] : undefined;
+function caveatsOf({ containers, database = '' }: Project): readonly string[] {
+  const caveat = CAVEATS[database];
+  return containers > 1 && caveat !== undefined ? [caveat] : [];
 }
 
 function needsClient({ clientFile, database, containers }: Project): boolean {
   return clientFile?.system === undefined && database === undefined && containers > 0;
-}
-
-function suiteText(project: Project, { plugin, service }: TestOptions): string {
-  const { compose, client } = project;
-  const reminder = needsClient(project) && client === undefined ? ['# client: client.mjs'] : [];
-  const caveat = caveatOf(project);
-  const caveatComment = caveat === undefined ? '' : `  # ${caveat}\n`;
-  return `${suiteHead({ plugin, compose, service, client }, ...reminder)}
-  - name: no faults
-    nemesis: none
-
-  - name: one fault
-    matrix:
-      nemesis: ${inline(singleFaults(project))}
-
-  # Every fault that fits the nodes and their settings. The workloads take turns, and each night has new schedules.
-${caveatComment}  - name: all faults
-    seeds: ${RUNS}
-`;
 }
 
 /** Completes "It tests a private copy of compose.yaml". */
@@ -115,17 +88,10 @@ function clientPhrase({ client, clientFile, database }: Project): string {
   return clientFile === undefined ? builtIn : `${builtIn} and the settings in ${client}`;
 }
 
-function nextSteps(project: Project): readonly string[] {
-  const faults = singleFaults(project);
-  const runs = 1 + faults.length + RUNS;
-  const caveat = caveatOf(project);
+function notesAbout(project: Project): readonly string[] {
   const lines = [...project.choiceLines];
   if (lines.join().includes('--service')) lines.push('For that, delete the suite and run init with the flag.');
-  lines.push(
-    `It has ${runs} runs of one to four minutes: one without faults, ` +
-      `${faults.length === 1 ? 'one with' : 'one each with'} ${andList(faults)}, and ${RUNS} with all faults.`,
-  );
-  if (caveat !== undefined) lines.push(caveat);
+  lines.push(...caveatsOf(project));
   if (needsClient(project)) {
     lines.push(
       'faultline sees no database here that it has a client for. Unless the first run recognizes one, write a ' +
@@ -138,12 +104,7 @@ function nextSteps(project: Project): readonly string[] {
         `    faultline init app --compose ${shellWord(project.compose.join())}`,
     );
   }
-  return [
-    ...lines,
-    'Try its first run (this needs Docker and the passwords):',
-    `    faultline test --suite ${SUITE_FILE} --shard 1/${runs}`,
-    MAKE_NIGHTLY,
-  ];
+  return lines;
 }
 
 /** Reads each file first, because importing an unrelated client.mjs would run it. */

@@ -5,14 +5,35 @@ import type { ApplicationNeeds } from './app-job.js';
 import type { Secret } from './secrets.js';
 
 /*
- * Fits the jobs in examples/ci to a compose project. No step may fail over a missing secret or an image: the test must
- * meet the problem itself, so that the night is recorded with its cause.
+ * Fits the jobs in examples/ci to a suite. No step may fail over a missing secret or an image: the test must meet the
+ * problem itself, so that the night is recorded with its cause.
  */
+
+/** What the entries of a suite need from their job. */
+export interface JobFit extends Pick<ApplicationNeeds, 'installs' | 'builds'> {
+  readonly secrets: readonly Secret[];
+  readonly hasCompose: boolean;
+  /** Whether an entry needs a Docker engine, with Compose or without. */
+  readonly hasContainers: boolean;
+  /** Whether every entry has a compose project or `--start`, so that none has local nodes. */
+  readonly bringsItsNodes: boolean;
+  readonly hasStart: boolean;
+  /** Whether an application runs without a copy, on the databases that its variables name. */
+  readonly usesOwnDatabases: boolean;
+}
 
 const PREPARE = /^ *# Build or install your system here.*\n/m;
 const IMAGES = '# faultline pulls or builds the images that are missing. For private ones, add `docker login` here.';
 const AFTER_FAILED_BUILD = 'the test tries again, and records why it cannot start';
 const NEW_PASSWORDS = "The copy starts with empty volumes, so it needs none of production's passwords.";
+const OWN_DATABASES =
+  'The tests write to the databases that these name, so never use those of production. Start them in the job.';
+const INSTALL_APPLICATION = '# Install your application here, with everything that `start` in the suite needs.';
+const START_DATABASES = '# Start its databases here too.';
+const PRIVILEGED =
+  '# The job needs a privileged runner that shares /certs/client: see node_modules/faultline/docs/use/ci.md.';
+const INSTALL_COMPOSE =
+  '- apt-get update -q && apt-get install -qy --no-install-recommends docker-cli docker-compose docker-buildx';
 
 const block = (indent: number, lines: readonly string[]): string =>
   lines.map((line) => (line === '' ? '\n' : `${' '.repeat(indent)}${line}\n`)).join('');
@@ -28,13 +49,18 @@ function mapping(secret: Secret): string {
   return `${secret.name}: \${{ secrets.${name}${secret.isPassword ? '' : ` || vars.${name}`} }}`;
 }
 
-/** `isOnlyCompose` drops the step that only local nodes need. */
-export function githubJob(
-  template: string,
-  secrets: readonly Secret[],
-  { installs, builds }: ApplicationNeeds,
-  isOnlyCompose: boolean,
-): string {
+/** The comments on what the user may have to add. `original` is the one in the template. */
+function reminders({ hasCompose, bringsItsNodes, hasStart, usesOwnDatabases }: JobFit, original: string): string[] {
+  return [
+    ...(bringsItsNodes ? [] : [original.trim()]),
+    ...(hasStart ? [INSTALL_APPLICATION] : []),
+    ...(usesOwnDatabases ? [START_DATABASES] : []),
+    ...(hasCompose ? [IMAGES] : []),
+  ];
+}
+
+export function githubJob(template: string, fit: JobFit): string {
+  const { secrets, installs, builds } = fit;
   const files = secrets.filter(({ file }) => file !== undefined);
   const variables = secrets.filter(({ file }) => file === undefined);
   const write = [
@@ -57,9 +83,9 @@ export function githubJob(
     '  run: |',
     ...builds.map((command) => `    ${command}`),
   ];
-  const prepare = [
+  const prepare = (comment: string): readonly string[] => [
     ...installs.map((command) => `- run: ${scalar(command)}`),
-    IMAGES,
+    ...reminders(fit, comment),
     ...(files.length === 0 ? [] : write),
     ...(builds.length === 0 ? [] : build),
   ];
@@ -74,13 +100,13 @@ export function githubJob(
       '  done',
     ]) + command.replace(/\n +(?=--)/g, ' \\\n            ');
   return template
-    .replace('has a Docker engine, for a suite with `cluster: docker`', 'has a Docker engine and Compose')
-    .replace(/^ *# Each local node gets.*?\n\n/ms, (step) => (isOnlyCompose ? '' : step))
-    .replace(PREPARE, () => block(6, prepare))
+    .replace(/^ *# Each local node gets.*?\n\n/ms, (step) => (fit.bringsItsNodes ? '' : step))
+    .replace(PREPARE, (comment) => block(6, prepare(comment)))
     .replace(/^ *run: >-\n(.*?\n\n)/ms, (step, command: string) => (variables.length === 0 ? step : test(command)));
 }
 
-export function githubSecrets(secrets: readonly Secret[]): string {
+export function githubSecrets(fit: JobFit): string {
+  const { secrets } = fit;
   const command = (secret: Secret): string =>
     `gh ${secret.isPassword ? 'secret' : 'variable'} set ${githubName(secret)}` +
     (secret.file === undefined ? '' : ` < ${shellWord(secret.file)}`);
@@ -88,71 +114,67 @@ export function githubSecrets(secrets: readonly Secret[]): string {
   return [
     `Create these ${secrets.every(({ isPassword }) => isPassword) ? 'secrets' : 'secrets and variables'} ${where}, ` +
       'or with the commands below.',
-    ...listing(secrets, command),
+    ...listing(fit, command),
   ].join('\n');
 }
 
 /** GitLab puts a project's variables into the environment of every job, so only files need a line. */
-export function gitlabJob(
-  template: string,
-  secrets: readonly Secret[],
-  { installs, builds }: ApplicationNeeds,
-): string {
+export function gitlabJob(template: string, fit: JobFit): string {
+  const { secrets, installs, builds } = fit;
   const names = secrets.map(({ name, file }) => `#   ${name}${file === undefined ? '' : ' (of type File)'}`);
-  const head = [
-    '# The job needs a privileged runner that shares /certs/client.',
-    '# See node_modules/faultline/docs/guide/every-night.md.',
-    ...(names.length === 0 ? [] : ['# It reads these from Settings > CI/CD > Variables:', ...names]),
-  ];
-  const engine = [
-    'DOCKER_HOST: tcp://docker:2376',
-    'DOCKER_TLS_CERTDIR: /certs',
-    'DOCKER_CERT_PATH: /certs/client',
-    "DOCKER_TLS_VERIFY: '1'",
-  ];
-  const prepare = [
-    '- apt-get update -q && apt-get install -qy --no-install-recommends docker-cli docker-compose docker-buildx',
+  const variables = names.length === 0 ? [] : ['# It reads these from Settings > CI/CD > Variables:', ...names];
+  const head = (original: string): string =>
+    (fit.hasContainers ? block(0, [PRIVILEGED]) : original) + block(0, variables);
+  const prepare = (comment: string): readonly string[] => [
+    ...(fit.hasCompose ? [INSTALL_COMPOSE] : []),
     ...secrets.flatMap(({ name, file }) =>
       file === undefined
         ? []
         : ['- |', `  if [ -n "$${name}" ]; then install -D -m 644 "$${name}" ${shellWord(`./${file}`)}; fi`],
     ),
     ...installs.map((command) => `- ${scalar(command)}`),
-    IMAGES,
+    ...reminders(fit, comment),
     ...builds.map((command) => `- ${scalar(`${command} || true`)} # ${AFTER_FAILED_BUILD}`),
   ];
-  return template
-    .replace(/^# A suite with `cluster: docker`.*\n#.*\n/m, () => block(0, head))
-    .replace(
-      '  image: node:22\n',
-      block(2, [
-        'image: node:22-trixie # Debian 13 has Compose 2',
-        "services: [docker:28-dind] # it sees the checkout at the same path, so the project's mounts work",
-      ]),
-    )
-    .replace('  variables:\n', `$&${block(4, engine)}`)
-    .replace(PREPARE, () => block(4, prepare));
+  const job = template
+    .replace(/^# A suite with `cluster: docker`.*\n#.*\n/m, head)
+    .replace(PREPARE, (comment) => block(4, prepare(comment)));
+  return fit.hasContainers ? withEngine(job) : job;
 }
 
-export function gitlabSecrets(secrets: readonly Secret[]): string {
+/** Gives the first job of GitLab a Docker engine. */
+function withEngine(job: string): string {
+  const service = "services: [docker:28-dind] # it sees the checkout at the same path, so the project's mounts work";
+  const variables = [
+    'DOCKER_HOST: tcp://docker:2376',
+    'DOCKER_TLS_CERTDIR: /certs',
+    'DOCKER_CERT_PATH: /certs/client',
+    "DOCKER_TLS_VERIFY: '1'",
+  ];
+  return job
+    .replace(/^ {2}image: .*\n/m, `$&${block(2, [service])}`)
+    .replace('  variables:\n', `$&${block(4, variables)}`);
+}
+
+export function gitlabSecrets(fit: JobFit): string {
   const command = ({ name, file, isPassword }: Secret): string =>
     `glab variable set ${name} --raw ` +
     (file === undefined ? `${isPassword ? '--masked ' : ''}--value VALUE` : `--type file < ${shellWord(file)}`);
   return [
     'Create these variables under Settings > CI/CD > Variables, without "Expand variable reference", or with the ' +
       'commands below. A masked value needs at least 8 characters.',
-    ...listing(secrets, command),
+    ...listing(fit, command),
   ].join('\n');
 }
 
-function listing(secrets: readonly Secret[], command: (secret: Secret) => string): readonly string[] {
+function listing({ secrets, usesOwnDatabases }: JobFit, command: (secret: Secret) => string): readonly string[] {
   const note = ({ file, services }: Secret): string => {
     if (file !== undefined) return '# the whole file';
     return services.length === 0 ? '' : `# for ${services.slice(0, 3).join(', ')}`;
   };
   const rows = columns(secrets.map((secret) => [command(secret), note(secret)]));
   const advice = [
-    NEW_PASSWORDS,
+    usesOwnDatabases ? OWN_DATABASES : NEW_PASSWORDS,
     ...(secrets.some(({ file }) => file !== undefined) ? ['For a file, upload a copy with made-up ones.'] : []),
     ...(secrets.some(({ file }) => file === undefined) ? ['Enter values without the quotes of .env.'] : []),
   ];

@@ -5,52 +5,54 @@ import type { TestOptions } from '../../src/options/test-options.js';
 import { draftsOf } from '../batch/suite/draft.js';
 import { parseSuite } from '../batch/suite/mistakes.js';
 import { readSuiteFile } from '../batch/suite/read-file.js';
-import { defaultComposeFile } from '../../runner/registry/built-ins.js';
+import { clusters, defaultComposeFile } from '../../runner/registry/built-ins.js';
 import { DEFAULT_CONFIG_FILE } from '../../runner/shared/load-options.js';
 import { packageFolder } from '../../runner/shared/package-folder.js';
 import { packageManagerOf, usesPlugAndPlay } from '../../runner/shared/package-manager.js';
 import { andList, shellWord } from '../../runner/shared/text.js';
-import { applicationNeeds } from './app-job.js';
+import { applicationNeeds, type ApplicationNeeds } from './app-job.js';
 import { withPackageManager } from './job-install.js';
-import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './job-text.js';
+import { githubJob, githubSecrets, gitlabJob, gitlabSecrets, type JobFit } from './job-text.js';
 import { gitState } from './project.js';
-import { jobInputs } from './secrets.js';
+import { jobInputs, type Secret } from './secrets.js';
+import { startSecrets } from './start-job.js';
 import { SUITE_FILE, type NewFile } from './file.js';
 
 const INCLUDE = "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml";
 const SCHEDULE = 'add a schedule under Build > Pipeline schedules.';
+const PRIVILEGED = 'Docker needs a privileged runner, such as those of GitLab.com. ';
 const IDLE = 'In a public repository, GitHub disables the schedule after 60 days without activity.';
 
-/** Where each job is written and what to do next, and the same for a suite with a compose project. */
+/** Where each job is written and what to do next, and the same for a job that is fitted to its suite. */
 export const SERVICES = {
   github: {
     to: '.github/workflows/faultline.yml',
     next: (needed: string) =>
       `Commit it to the default branch with ${needed}. It runs every night, and on demand under Actions. ${IDLE}`,
-    compose: {
+    fitted: {
       job: githubJob,
       secrets: githubSecrets,
       commit: 'Commit these files, and push them to the default branch:',
       files: [],
-      start: `Start the first run under Actions > faultline > Run workflow. It then runs every night. ${IDLE}`,
+      start: () => `Start the first run under Actions > faultline > Run workflow. It then runs every night. ${IDLE}`,
     },
   },
   gitlab: {
     to: '.gitlab/faultline.yml',
     next: (needed: string) => `${INCLUDE}. Commit both with ${needed}. Then ${SCHEDULE}`,
-    compose: {
+    fitted: {
       job: gitlabJob,
       secrets: gitlabSecrets,
       commit: `${INCLUDE}, and commit these files:`,
       files: ['.gitlab-ci.yml'],
-      start: `The job needs a privileged runner, such as those of GitLab.com. To run it, ${SCHEDULE}`,
+      start: ({ hasContainers }: JobFit) => `${hasContainers ? PRIVILEGED : ''}To run the job, ${SCHEDULE}`,
     },
   },
 } as const;
 
 /** The nightly job for the suite in the working directory. */
 export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFile> {
-  const { to, compose } = SERVICES[service];
+  const { to } = SERVICES[service];
   const manager = packageManagerOf();
   const template = readFileSync(join(packageFolder(), `examples/ci/${service}-nightly.yml`), 'utf8');
   const text = withPackageManager(template, manager, usesPlugAndPlay('.'));
@@ -67,33 +69,68 @@ export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFil
   const entries = await entryOptions();
   if (entries instanceof FaultlineError)
     return { to, text, about, next: `${next}\nwarning: the job is not fitted to the suite: ${entries.message}` };
-  const projects = entries.flatMap((options) => (options.compose === undefined ? [] : [options.compose]));
-  if (projects.length === 0) return { to, text, about, next };
+  const isPlain = entries.every((options) => !usesContainers(options) && options.start === undefined);
+  return isPlain ? { to, text, about, next } : fittedJob(SERVICES[service], text, entries, manifests);
+}
 
-  const { toCommit, builds, warnings, ...inputs } = jobInputs(projects, gitState);
-  const application = applicationNeeds(entries);
-  const secrets = [...new Map([...application.secrets, ...inputs.secrets].map((one) => [one.name, one])).values()];
+/** The job for a suite that needs Docker or starts an application. `manifests` are the files that install faultline. */
+function fittedJob(
+  { to, fitted }: (typeof SERVICES)[keyof typeof SERVICES],
+  template: string,
+  entries: readonly TestOptions[],
+  manifests: readonly string[],
+): NewFile {
+  const projects = entries.flatMap((options) => (options.compose === undefined ? [] : [options.compose]));
+  const { toCommit, builds, warnings, secrets } = jobInputs(projects, gitState);
+  const fit = fitOf(entries, applicationNeeds(entries), secrets);
   const scripts = entries.flatMap(({ client, app, plugin }) => [client ?? [], app ?? [], plugin ?? []].flat());
   const packed = readdirSync('.').filter((name) => /^faultline.*\.tgz$/.test(name));
   const present = [...scripts, DEFAULT_CONFIG_FILE, ...manifests, ...packed].filter(existsSync);
-  const files = new Set([to, ...compose.files, SUITE_FILE, ...toCommit, ...present, '.gitignore']);
+  const files = new Set([to, ...fitted.files, SUITE_FILE, ...toCommit, ...present, '.gitignore']);
   const force = [...files].some((path) => gitState(path) === 'ignored') ? '--force ' : '';
   const steps = [
-    ...(secrets.length === 0 ? [] : [compose.secrets(secrets)]),
-    `${compose.commit}\n    git add ${force}${[...files].map(shellWord).join(' ')}`,
-    compose.start,
+    ...(fit.hasStart ? [`In ${to}, add the steps that install your application. A comment marks the place.`] : []),
+    ...(fit.secrets.length === 0 ? [] : [fitted.secrets(fit)]),
+    `${fitted.commit}\n    git add ${force}${[...files].map(shellWord).join(' ')}`,
+    fitted.start(fit),
   ];
-  const when = application.builds.length === 0 ? 'only if the database needs that' : 'before the runs';
+  const when = fit.builds.length === 0 ? 'only if the database needs that' : 'before the runs';
   return {
     to,
-    text: compose.job(text, secrets, application, projects.length === entries.length),
+    text: fitted.job(template, fit),
     about: [
-      about,
+      `It runs ${SUITE_FILE}.`,
       ...(builds.length === 0 ? [] : [`It builds ${andList(builds)} ${when}.`]),
-      ...(secrets.length === 0 ? ['The project needs no secrets.'] : []),
+      ...secretsNote(fit),
     ].join(' '),
     next: [...steps.map((step, i) => `${i + 1}. ${step}`), ...warnings.map((each) => `warning: ${each}`)].join('\n'),
   };
+}
+
+function fitOf(entries: readonly TestOptions[], application: ApplicationNeeds, ofProjects: readonly Secret[]): JobFit {
+  const started = entries.filter(({ start }) => start !== undefined);
+  const commands = new Map(started.map((options) => [`${options.startIn} ${options.start}`, options]));
+  const ofCommands = [...commands.values()].flatMap((options) => startSecrets(options, gitState));
+  const secrets = [...ofCommands, ...application.secrets, ...ofProjects];
+  return {
+    ...application,
+    secrets: [...new Map(secrets.map((one) => [one.name, one])).values()],
+    hasCompose: entries.some(({ compose }) => compose !== undefined),
+    hasContainers: entries.some(usesContainers),
+    bringsItsNodes: entries.every(({ compose, start }) => (compose ?? start) !== undefined),
+    hasStart: started.length > 0,
+    usesOwnDatabases: started.some(({ compose }) => compose === undefined),
+  };
+}
+
+function usesContainers({ compose, cluster = 'local' }: TestOptions): boolean {
+  return compose !== undefined || clusters[cluster]?.containers === true;
+}
+
+/** Only a compose file states everything that it needs. */
+function secretsNote({ secrets, hasStart, bringsItsNodes }: JobFit): readonly string[] {
+  if (hasStart) return ['It sets the variables that the command and its .env files name. Add any others yourself.'];
+  return secrets.length === 0 && bringsItsNodes ? ['The project needs no secrets.'] : [];
 }
 
 /** The options of each entry as the job will see them, or why the suite cannot be read. */

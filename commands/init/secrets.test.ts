@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { githubJob, githubSecrets, gitlabJob, gitlabSecrets } from './job-text.js';
+import { githubJob, githubSecrets, gitlabJob, gitlabSecrets, type JobFit } from './job-text.js';
 import { jobInputs, type Secret } from './secrets.js';
 
 /** A file whose name starts with ! is ignored, and one with ? is new. The others are committed. */
@@ -74,12 +74,21 @@ describe('the job for a compose project', () => {
     { name: 'db_user', isPassword: false, services: ['db'] },
     { name: 'FILE_A', file: 'my env/a: #b', isPassword: true, services: [] },
   ];
-  const NO_APP = { installs: [], builds: [], secrets: [] };
+  const compose: JobFit = {
+    installs: [],
+    builds: [],
+    secrets,
+    hasCompose: true,
+    hasContainers: true,
+    bringsItsNodes: true,
+    hasStart: false,
+    usesOwnDatabases: false,
+  };
   const steps = (text: string) =>
     (parse(text) as { jobs: { nightly: { steps: { name?: string; run?: string }[] } } }).jobs.nightly.steps;
 
   it('maps the secrets on GitHub, under names that it allows', () => {
-    const named = steps(githubJob(template('github'), secrets, NO_APP, true)).filter(({ name, run }) => name && run);
+    const named = steps(githubJob(template('github'), compose)).filter(({ name, run }) => name && run);
     expect(named).toMatchObject([
       {
         env: { FILE_A: '${{ secrets.FILE_A }}' },
@@ -88,19 +97,21 @@ describe('the job for a compose project', () => {
       { env: { GITHUB_PW: '${{ secrets.PROJECT_GITHUB_PW }}', db_user: '${{ secrets.DB_USER || vars.DB_USER }}' } },
     ]);
     expect(named[1]?.run).toMatch(/unset.*\nexec .* \\\n +--shard .* \\\n +--results/s);
-    expect(githubSecrets(secrets)).toMatch(/secret set PROJECT_GITHUB_PW.*variable set DB_USER.*FILE_A < 'my env/s);
+    expect(githubSecrets(compose)).toMatch(/secret set PROJECT_GITHUB_PW.*variable set DB_USER.*FILE_A < 'my env/s);
   });
 
   it('keeps the namespaces for other entries', () => {
-    expect(steps(githubJob(template('github'), [], NO_APP, false))).toEqual(steps(template('github')));
+    expect(steps(githubJob(template('github'), { ...compose, secrets: [], bringsItsNodes: false }))).toEqual(
+      steps(template('github')),
+    );
   });
 
   it('has an engine, Compose and the files on GitLab', () => {
-    const text = gitlabJob(template('gitlab'), secrets, NO_APP);
+    const text = gitlabJob(template('gitlab'), compose);
     expect(parse(text)).toMatchObject({
       faultline: { image: 'node:22-trixie', services: [expect.any(String)], variables: { DOCKER_TLS_VERIFY: '1' } },
     });
     expect(text).toMatch(/# +GITHUB_PW.*docker-compose.*"\$FILE_A" '.\/my env\/a: #b'.*exec /s);
-    expect(gitlabSecrets(secrets)).toMatch(/GITHUB_PW --raw --masked.*FILE_A --raw --type file/s);
+    expect(gitlabSecrets(compose)).toMatch(/GITHUB_PW --raw --masked.*FILE_A --raw --type file/s);
   });
 });

@@ -7,7 +7,7 @@ import { isInside, relativePath } from '../../runner/shared/paths.js';
 /** Whether a fresh clone has a file. A `new` one is neither committed nor ignored. */
 export type GitState = 'tracked' | 'new' | 'ignored';
 
-/** Something that a compose project needs and that a CI job gets from a secret. It never holds a value. */
+/** Something that a project needs and that a CI job gets from a secret. It never holds a value. */
 export interface Secret {
   readonly name: string;
   /** The file that the job writes from it. Without one, it is a variable of the project. */
@@ -44,6 +44,11 @@ export function jobInputs(projects: readonly (readonly string[])[], stateOf: (pa
   const needs = new JobNeeds(stateOf);
   for (const project of projects) needs.addProject(composeInputs(project));
   return needs.result();
+}
+
+/** The secret from which a job writes a file. */
+export function fileSecret(file: string): Secret {
+  return { name: `FILE_${file.toUpperCase()}`.replace(/[^A-Z\d]+/g, '_'), file, isPassword: true, services: [] };
 }
 
 /** Collects what a fresh clone lacks, project by project. */
@@ -113,9 +118,10 @@ class JobNeeds {
       );
     const file = shown(path);
     if ([...this.#secrets.values()].some((secret) => secret.file === file)) return;
-    let name = `FILE_${file.toUpperCase()}`.replace(/[^A-Z\d]+/g, '_');
+    const secret = fileSecret(file);
+    let { name } = secret;
     while (this.#secrets.has(name)) name += '_2';
-    this.#secrets.set(name, { name, file, isPassword: true, services: [] });
+    this.#secrets.set(name, { ...secret, name });
   }
 
   #addVariables({ variables, envFiles: [dotenv, ...otherEnvFiles], isDotenvAnEnvFile }: Inputs): void {

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { OPENAPI_OPTIONS } from '../../applications/entries/init.js';
-import type { HostReport } from '../../src/control/host-report.js';
 import { FaultlineError } from '../../src/errors.js';
 import { HOST_OPTIONS } from '../../src/options/host-options.js';
 import { usageError } from '../../src/options/option-spec.js';
@@ -12,15 +11,15 @@ import { openTarget } from '../open/open-target.js';
 import { defaultComposeFile } from '../../runner/registry/built-ins.js';
 import { clientFilesAmongPlugins, usePlugins } from '../../runner/registry/registered.js';
 import { planRun } from '../../runner/run/plan/plan.js';
+import { workloadPeriod } from '../../runner/run/plan/workloads.js';
 import type { Target } from '../../runner/run/target.js';
 import type { CliContext } from '../../runner/shared/context.js';
 import { loadOptions } from '../../runner/shared/load-options.js';
-import { packageFolder } from '../../runner/shared/package-folder.js';
 import { shellWord } from '../../runner/shared/text.js';
-import { applicationSuite } from './app-suite.js';
-import { composeSuite } from './compose-suite.js';
-import { inline, MAKE_NIGHTLY, SUITE_FILE, suiteHead, type NewFile } from './file.js';
-import { examiner } from '../doctor/examiner.js';
+import { applicationSubject } from './app-suite.js';
+import { composeSubject } from './compose-suite.js';
+import type { NewFile } from './file.js';
+import { suiteFile, type Subject } from './suite-template.js';
 import { portablePath, relativePath } from '../../runner/shared/paths.js';
 
 const ADAPTER_OPTIONS = {
@@ -35,15 +34,13 @@ export const INIT_OPTIONS = {
   compose: { ...TEST_OPTIONS.compose, defaultText: 'the compose file in this folder, unless there is an adapter' },
   service: TEST_OPTIONS.service,
   app: { ...TEST_OPTIONS.app, defaultText: 'the files *.faultline.* beside the compose file, if there are any' },
-  at: { ...TEST_OPTIONS.at, help: 'the address of a development server (only for init app)' },
+  start: TEST_OPTIONS.start,
+  startIn: { ...TEST_OPTIONS.startIn, defaultText: 'this folder' },
+  at: { ...TEST_OPTIONS.at, help: 'the address of the application of --start, or for init app of a running one' },
   ...OPENAPI_OPTIONS,
   client: { ...TEST_OPTIONS.client, defaultText: 'client.mjs, if there is one' },
   ...ADAPTER_OPTIONS,
 };
-
-const NEXT = `List its runs (leave out --dry-run to run them):
-    faultline test --suite ${SUITE_FILE} --dry-run
-${MAKE_NIGHTLY}`;
 
 /** Options that ask for nodes that faultline starts itself. A compose file that happens to be there yields to them. */
 const OWN_NODES = ['system', 'cluster', 'hosts', 'nodes', 'image', 'bug'] as const;
@@ -53,37 +50,33 @@ const IMPORTS_FAULTLINE = /['"]faultline['"]/;
 const DEFINES_SYSTEM = /\bdefineSystem\(/;
 const EXPORTS_START = /^export (?:const|(?:async )?function) start\b/m;
 
-/** Faults that need no special promise. A correct system may well rely on its clocks or its disks. */
-const BASIC_FAULTS = ['partition', 'kill', 'pause'];
-
-/** The entry for a system that can be simulated. */
-const SEARCH = `  # Shards divide these short runs. The first failure ends the search, and can be repeated exactly.
-  - name: simulated
-    cluster: sim
-    time: 10s
-    runs: 3000
-    budget: 5m`;
-
-/** The engine is not asked: it may exist only in CI, and until the image is built it reports no partitions. */
-const DOCKER_HOST: HostReport = {
-  provider: 'docker',
-  facts: [],
-  capabilities: new Map((['links', 'kill', 'pause'] as const).map((name) => [name, { ok: true, by: 'Docker' }])),
-};
-
 const BUNDLED =
   'The suite tests the bundled Paxos service, not your system. To test yours, delete the suite and run:\n' +
   '    faultline init --compose FILE\nOr, without a compose file:\n    faultline init adapter NAME\n' +
   '    faultline init\nIf you have an adapter already:\n    faultline init --plugin PATH';
 
+const BUNDLED_COMMENT = [
+  'This is the Paxos service that comes with faultline, not your system. For yours, delete this file',
+  'and run `faultline init --compose FILE`, or `faultline init adapter NAME` and then `faultline init`.',
+];
+
 /** A suite for the system in the working directory, and a message that says what it tests. */
 export async function starterSuite(flags: Readonly<Record<string, unknown>>, context: CliContext): Promise<NewFile> {
-  if (flags['at'] !== undefined)
-    throw usageError('init: a suite starts what it tests, so it takes no --at', 'Use --compose FILE instead.');
+  return suiteFile(await subjectOf(flags, context));
+}
+
+async function subjectOf(flags: Readonly<Record<string, unknown>>, context: CliContext): Promise<Subject> {
   const configured = loadOptions(TEST_OPTIONS, { flags, environment: context.environment });
   const nearby = defaultComposeFile('.');
+  const started = await startedApplication(configured, nearby);
+  if (started !== undefined) return started;
+  if (flags['at'] !== undefined || flags['startIn'] !== undefined)
+    throw usageError(
+      'init: a suite starts what it tests, so --at and --start-in need --start',
+      "Add the command that starts your application, as in --start 'npm start', or use --compose FILE instead.",
+    );
   const own = await chooseOwnNodes(configured, nearby);
-  if (own !== undefined) return adapterSuite({ ...configured, ...own }, nearby, context);
+  if (own !== undefined) return adapterSubject({ ...configured, ...own }, nearby);
   const asksForCompose = (configured.compose ?? configured.app ?? flags['service'] ?? flags['client']) !== undefined;
   const adapter = asksForCompose ? { plugin: portable(configured.plugin) } : await chooseAdapter(configured);
   const options = { ...configured, ...adapter };
@@ -95,27 +88,36 @@ export async function starterSuite(flags: Readonly<Record<string, unknown>>, con
       `Remove --${conflict} to test a compose project, or the others to test an adapter.`,
     );
   const compose = options.compose ?? (nearby === undefined || conflict !== undefined ? undefined : [nearby]);
-  if (compose !== undefined) return applicationSuite(options, compose) ?? composeSuite(options, compose, context);
+  if (compose !== undefined)
+    return applicationSubject({ ...options, at: undefined }, compose) ?? composeSubject(options, compose, context);
   if (asksForCompose) throw usageError('there is no compose file in this folder', 'Add --compose FILE.');
-  return adapterSuite(options, nearby, context);
+  return adapterSubject(options, nearby);
 }
 
-/** A suite for an adapter or a bundled system. `nearby` is a compose file that the user may have meant instead. */
-async function adapterSuite(options: TestOptions, nearby: string | undefined, context: CliContext): Promise<NewFile> {
+/** The application of `--start`, if that is set. With an address, it does not get a compose file unasked. */
+async function startedApplication(options: TestOptions, nearby: string | undefined): Promise<Subject | undefined> {
+  if (options.start === undefined) return undefined;
+  await usePlugins(options.plugin ?? []);
+  const usesNearby = nearby !== undefined && options.at === undefined;
+  const compose = options.compose ?? (usesNearby ? [nearby] : undefined);
+  return applicationSubject({ ...options, plugin: portable(options.plugin) }, compose);
+}
+
+/** An adapter or a bundled system. `nearby` is a compose file that the user may have meant instead. */
+async function adapterSubject(options: TestOptions, nearby: string | undefined): Promise<Subject> {
   const target = await openTarget(options);
   const { system, provider } = target;
   const files = [...(options.plugin ?? []), options.client ?? []].flat();
   const from = files.length === 0 ? '' : ` (${files.join(', ')})`;
   const other = nearby === undefined ? '' : ` To test ${nearby} instead, delete the suite and add --compose ${nearby}.`;
-  const about =
-    options.system === undefined ? BUNDLED : `It tests ${system.name}${from} on the ${provider.name} cluster.${other}`;
-  const file = { to: SUITE_FILE, about, next: NEXT };
-  if (system.name === 'paxos' && options.plugin === undefined && provider.name === 'local')
-    return { ...file, text: readFileSync(join(packageFolder(), 'examples/ci/faultline.suite.yaml'), 'utf8') };
-  return {
-    ...file,
-    text: await suiteText(target, { ...options, system: system.name, cluster: provider.name }, context),
+  const settled = { ...options, system: system.name, cluster: provider.name };
+  const keys = ['client', ...Object.keys(ADAPTER_OPTIONS)] as ('client' | keyof typeof ADAPTER_OPTIONS)[];
+  const subject = {
+    defaults: Object.fromEntries(keys.map((key) => [key, settled[key]])),
+    ...(await workloadsOf(target, { ...settled, time: undefined, nemesis: undefined })),
   };
+  if (options.system === undefined) return { ...subject, about: BUNDLED, comments: BUNDLED_COMMENT };
+  return { ...subject, about: `It tests ${system.name}${from} on the ${provider.name} cluster.${other}` };
 }
 
 /** The options for a client file that starts its own nodes, if they name one, or if one is the adapter nearby. */
@@ -182,49 +184,18 @@ function nearbyAdapters(sign: RegExp): readonly string[] {
     });
 }
 
-async function suiteText(target: Target, options: TestOptions, context: CliContext): Promise<string> {
-  const open = { ...options, time: undefined, nemesis: undefined };
-  const workloads = runnableWorkloads(target, open);
-  const host =
-    options.cluster === 'docker' ? DOCKER_HOST : await examiner(context)(target, { ...options, dryRun: true });
-  const usual = (schedule: string) =>
-    planRun(target, { ...open, workload: workloads, schedule: [schedule] }, 0, 0, host);
-  const { timing, timeMs: roundsMs } = usual('portfolio');
-  const time =
-    timing?.failover === true && timing.declared === undefined
-      ? '# without `time`, each run lasts until the system has failed over'
-      : `time: ${Math.ceil(Math.max(2 * usual('independent').timeMs, roundsMs) / 1000)}s`;
-  const isPossible = (name: string): boolean =>
-    refusal(() => planRun(target, { ...open, workload: workloads, nemesis: [name] }, 0, 0, host)) === undefined;
-  const faults = BASIC_FAULTS.filter(isPossible);
-  const keys = ['client', ...Object.keys(ADAPTER_OPTIONS)] as ('client' | keyof typeof ADAPTER_OPTIONS)[];
-  const defaults = keys.map((key) => [key, options[key]] as const);
-  const matrix = `    matrix:\n      workload: ${inline(workloads)}`;
-  const sections = [
-    `${suiteHead(Object.fromEntries(defaults), time)}
-  - name: no faults
-    nemesis: none
-${matrix}`,
-  ];
-  if (faults.length > 0)
-    sections.push(`  - name: one fault
-    seeds: 2 # two runs of each combination, with new seeds and schedules every night
-${matrix}
-      nemesis: ${inline(faults)}`);
-  if (faults.length > 1) sections.push(`  - name: faults together\n    nemesis: ${inline(faults)}\n${matrix}`);
-  const search = { ...open, workload: workloads, cluster: 'sim' };
-  const simulated = await openTarget(search);
-  if (refusal(() => planRun(simulated, search, 0, 0)) === undefined) sections.push(`${SEARCH}\n${matrix}`);
-  sections.push('  # Add the other faults that the system promises to tolerate. `faultline reference` lists them.');
-  return `${sections.join('\n\n')}\n`;
-}
-
-/** The workloads that the client supports. If there are none, throws the reason. */
-function runnableWorkloads(target: Target, options: TestOptions): readonly string[] {
-  const { workloads } = target.system;
-  const refusals = workloads.map((name) => refusal(() => planRun(target, { ...options, workload: [name] }, 0, 0)));
-  if (refusals[0] !== undefined && !refusals.includes(undefined)) throw refusals[0];
-  return workloads.filter((_, index) => refusals[index] === undefined);
+/** What the entries must know about the workloads. Throws the reason if a default run is not possible. */
+async function workloadsOf(
+  target: Target,
+  options: TestOptions,
+): Promise<Pick<Subject, 'workloadPeriod' | 'simulated'>> {
+  planRun(target, options, 0, 0);
+  const search = { ...options, cluster: 'sim' };
+  const simulation = await openTarget(search);
+  const canSimulate = (name: string): boolean =>
+    refusal(() => planRun(simulation, { ...search, workload: [name] }, 0, 0)) === undefined;
+  const simulated = target.system.workloads.filter(canSimulate);
+  return { workloadPeriod: workloadPeriod(target, options), ...(simulated.length > 0 && { simulated }) };
 }
 
 function refusal(plan: () => unknown): FaultlineError | undefined {

@@ -16,7 +16,7 @@ concurrency: faultline-${{ github.ref }}
 
 jobs:
   nightly:
-    runs-on: ubuntu-24.04 # has a Docker engine, for a suite with `cluster: docker`
+    runs-on: ubuntu-24.04 # has a Docker engine and Compose
     timeout-minutes: 70
     strategy:
       fail-fast: false
@@ -107,6 +107,7 @@ jobs:
           path: results/index.ndjson
           key: faultline-index-${{ github.run_id }}-${{ github.run_attempt }}
 
+      # To read the night, download this artifact and open its index.html.
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -2,7 +2,7 @@
 # A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/guide/every-night.md.
 # Local nodes use relays, unless the runner is privileged and you add the packages named on that page.
 faultline:
-  image: node:22
+  image: node:22-trixie # names its Debian, so that a new one does not change the results
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
   parallel: 3 # the number of shards; 1 works too
@@ -35,8 +35,9 @@ faultline:
       junit: faultline-parts/*/junit.xml
 
 # Merges the shards into one table, artifact and index, even if they failed.
+# To read the night, download its artifact and open results/index.html.
 faultline-collect:
-  image: node:22
+  image: node:22-trixie
   needs: [faultline]
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"

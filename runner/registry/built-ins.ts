@@ -55,6 +55,7 @@ export {
   type Judgement,
 } from '../../checkers/index.js';
 export {
+  commandInputs,
   composeFiles,
   composeInputs,
   connectEngine,
