@@ -3,6 +3,7 @@ import { textWidth } from '../../runner/shared/answer.js';
 import { definition } from '../../runner/shared/columns.js';
 import { messageWidth, type CliContext } from '../../runner/shared/context.js';
 import { wrapMessage } from '../../runner/shared/text.js';
+import { withGuess } from './guesses.js';
 
 const EPILOGUE = `
 Exit codes: 0 valid, 1 invalid, 2 unknown, 254 usage, 255 crash, 130 interrupted.
@@ -26,6 +27,8 @@ export function configureHelp(command: Command, context: CliContext): void {
       boxWrap: (text) => wrapMessage(text, width),
       formatItem: (term, termWidth, text) => definition(term, termWidth, text, width).join('\n'),
     });
+  const fail = command.error.bind(command);
+  command.error = (message, options) => fail(withGuess(message, options?.code, command), options);
   if (command.parent === null) command.addHelpText('after', wrapMessage(EPILOGUE, width));
   for (const subcommand of command.commands) configureHelp(subcommand, context);
 }

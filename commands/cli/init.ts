@@ -14,6 +14,7 @@ import { lookUp } from '../../runner/shared/suggest.js';
 import { messageWidth, notice, type CliContext } from '../../runner/shared/context.js';
 import { orList } from '../../runner/shared/text.js';
 import { createFile } from '../../runner/store/replace-file.js';
+import { meantBy } from './guesses.js';
 import { commandWith } from './options.js';
 import { adapterProject } from '../init/adapter.js';
 import { composeClient } from '../init/compose.js';
@@ -21,6 +22,7 @@ import { nightlyJob, SERVICES } from '../init/job.js';
 import { ignoreResults, projectWarnings } from '../init/project.js';
 import { INIT_OPTIONS, starterSuite } from '../init/suite.js';
 
+const KINDS = ['suite', ...Object.keys(SERVICES), 'app', 'compose', 'adapter'];
 const FROM_DOCUMENT = 'app --openapi';
 
 /** The options that apply to something other than a suite. */
@@ -45,33 +47,42 @@ export function initCommand(context: CliContext, done: (code: number) => void): 
       'compose file or its folder (for init app); compose file or database (for init compose); ' +
         'name of your database (for init adapter)',
     )
-    .action(async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>) => {
-      const isFromDocument = what === 'app' && flags['openapi'] !== undefined;
-      if (!isFromDocument) refuseOpenApiFlags(flags);
-      if (what !== 'suite') refuseSuiteFlags(isFromDocument ? FROM_DOCUMENT : what, Object.keys(flags));
-      const draftApplication = isFromDocument ? await loadOpenApiDraft() : applicationDraft;
-      if (what === 'app' || what === 'adapter' || what === 'compose') {
-        const { files, next } = await {
-          app: () => draftApplication(name, flags, context),
-          adapter: async () => adapterProject(name, messageWidth(context)),
-          compose: () => composeClient(name, flags, context),
-        }[what]();
-        for (const [path, text] of Object.entries(files)) writeNew(path, text);
-        notice(context, [`Wrote ${Object.keys(files).join(', ')}.`, ...ignoreResults(), next].join('\n'));
-        return done(EXIT.valid);
-      }
-      const write = lookUp('file to write', what, {
-        suite: () => starterSuite(flags, context),
-        github: () => nightlyJob('github'),
-        gitlab: () => nightlyJob('gitlab'),
-      });
-      if (name !== undefined)
-        throw usageError(`init ${what} takes no name`, 'To choose the system, run: faultline init --system NAME');
-      const { to, text, about, next } = await write();
-      writeNew(to, text);
-      notice(context, [`Wrote ${to}. ${about}`, ...ignoreResults(), next, ...projectWarnings()].join('\n'));
-      done(EXIT.valid);
-    });
+    .action(
+      async (what: string, name: string | undefined, flags: Readonly<Record<string, unknown>>, command: Command) => {
+        refuseUnknownKind(what, command);
+        const isFromDocument = what === 'app' && flags['openapi'] !== undefined;
+        if (!isFromDocument) refuseOpenApiFlags(flags);
+        if (what !== 'suite') refuseSuiteFlags(isFromDocument ? FROM_DOCUMENT : what, Object.keys(flags));
+        const draftApplication = isFromDocument ? await loadOpenApiDraft() : applicationDraft;
+        if (what === 'app' || what === 'adapter' || what === 'compose') {
+          const { files, next } = await {
+            app: () => draftApplication(name, flags, context),
+            adapter: async () => adapterProject(name, messageWidth(context)),
+            compose: () => composeClient(name, flags, context),
+          }[what]();
+          for (const [path, text] of Object.entries(files)) writeNew(path, text);
+          notice(context, [`Wrote ${Object.keys(files).join(', ')}.`, ...ignoreResults(), next].join('\n'));
+          return done(EXIT.valid);
+        }
+        const write = lookUp('file to write', what, {
+          suite: () => starterSuite(flags, context),
+          github: () => nightlyJob('github'),
+          gitlab: () => nightlyJob('gitlab'),
+        });
+        if (name !== undefined)
+          throw usageError(`init ${what} takes no name`, 'To choose the system, run: faultline init --system NAME');
+        const { to, text, about, next } = await write();
+        writeNew(to, text);
+        notice(context, [`Wrote ${to}. ${about}`, ...ignoreResults(), next, ...projectWarnings()].join('\n'));
+        done(EXIT.valid);
+      },
+    );
+}
+
+function refuseUnknownKind(what: string, command: Command): void {
+  const meant = meantBy(what, command);
+  if (meant !== undefined) throw usageError('init: that is not a kind of file to write', `Did you mean ${meant}?`);
+  lookUp('file to write', what, Object.fromEntries(KINDS.map((kind) => [kind, kind])));
 }
 
 function refuseSuiteFlags(what: string, flags: readonly string[]): void {
