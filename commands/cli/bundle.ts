@@ -27,7 +27,7 @@ const OPTIONS = {
 /** `faultline bundle`: packs a bug report, and prints its text. */
 export function bundleCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('bundle', OPTIONS)
-    .argument('<run>', 'the folder of a stored run, such as results/latest')
+    .argument('[run]', 'the folder of a stored run', 'results/latest')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const { suite, seed } = folder.fullPlan();

@@ -1,4 +1,5 @@
 import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { withReplayedHolds, withStartCommand, withTestFile } from '../../applications/entries/stored-run.js';
 import { EXIT } from '../../src/errors.js';
@@ -68,9 +69,10 @@ const OPTIONS = {
  */
 export function replayCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('replay', OPTIONS)
-    .argument('<run>', 'the folder of a stored run, such as results/latest')
-    .action(async (path: string, flags: Record<string, unknown>) => {
+    .argument('[run]', 'the folder of a stored run (default: latest in the results folder)')
+    .action(async (named: string | undefined, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
+      const path = named ?? join(options.results ?? 'results', 'latest');
       // The path may be `latest`, which will point at the replay.
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const earlier = earlierRun(folder, context);

@@ -50,7 +50,7 @@ type ShrinkOptions = OptionValues<typeof OPTIONS>;
 /** `faultline shrink`: reduces a failing run and stores the smaller run with its report. */
 export function shrinkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('shrink', OPTIONS)
-    .argument('<run>', 'the folder of a stored run, such as results/latest')
+    .argument('[run]', 'the folder of a stored run', 'results/latest')
     .action(async (path: string, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
       // The path may be `latest`, which will point at the result.
