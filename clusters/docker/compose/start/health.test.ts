@@ -77,3 +77,33 @@ it('repeats a failing check less and less often', async () => {
   expect(exec).toHaveBeenCalledTimes(4);
   expect(checks.amend(container()).State.Health?.Status).toBe('starting');
 });
+
+const NOT_IN_PATH = 'OCI runtime exec failed: exec: "etcdctl": executable file not found in $PATH: unknown';
+
+it.each([
+  [['CMD', 'etcdctl', 'endpoint', 'health'], NOT_IN_PATH, 'etcdctl'],
+  [['CMD-SHELL', 'curl -f localhost || exit 1'], '/bin/sh: 1: curl: not found\n', 'curl'],
+  [['CMD', 'bash', '-c', 'curl localhost'], 'bash: line 1: curl: command not found\n', 'curl'],
+  [['CMD-SHELL', 'curl localhost || wget -q localhost'], '/bin/sh: curl: not found\n', undefined],
+  [['CMD', '/health.sh'], '/health.sh: 3: curl: not found\n', undefined],
+  [['CMD', 'ping'], 'leader: not found\n', undefined],
+])('knows whether %j lacks its program after "%s"', async (test, stdout, program) => {
+  exec.mockResolvedValue({ exitCode: 1, stdout, stderr: '' });
+  const checks = checksAt();
+  await checks.run(container({}, test), open);
+  expect(checks.missingIn(container())).toBe(program);
+});
+
+it('believes the engine about a missing program only if that is still missing once the node listens', async () => {
+  const Health = { Status: 'unhealthy', FailingStreak: 3, Log: [{ Output: NOT_IN_PATH }] };
+  const info = container({ Health }, ['CMD', 'etcdctl']);
+  const missingAfter = async (exitCode: number, isListening = open) => {
+    exec.mockResolvedValue({ exitCode, stdout: exitCode === 0 ? '' : NOT_IN_PATH, stderr: '' });
+    const checks = checksAt();
+    await checks.run(info, isListening);
+    return checks.missingIn(info);
+  };
+  expect(await missingAfter(127)).toBe('etcdctl');
+  expect(await missingAfter(127, async () => false)).toBeUndefined();
+  expect(await missingAfter(0)).toBeUndefined();
+});

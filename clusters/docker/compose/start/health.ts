@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import { NS_PER_MS, type Clock } from '../../../../src/index.js';
 import { lastCheckOf, type Inspected } from '../../inspect.js';
 import { execIn, type ExecRequest } from '../../program/exec.js';
+import { missingProgram } from './check-program.js';
 
 /** The pause between two looks at a node. It doubles whenever the check has failed, because some are expensive. */
 const PAUSE_MS = 1000;
@@ -15,6 +16,8 @@ const CHECK_MS = 5000;
 export class EarlyChecks {
   /** The states in which a container has passed. */
   readonly #passed = new Set<string>();
+  /** The programs that a check could not find although its node was listening, by container. */
+  readonly #missing = new Map<string, string>();
   /** By state. */
   readonly #turns = new Map<string, { readonly dueNs: number; readonly pauseMs: number }>();
 
@@ -30,16 +33,25 @@ export class EarlyChecks {
     return { ...info, State: { ...info.State, Health: { ...Health, Status: 'healthy' } } };
   }
 
-  /** Runs the check if the engine has no result yet, and it is time for another try. */
+  /** The program that a node's check lacks. One that the node installs before it listens does not count. */
+  missingIn({ Id }: Inspected): string | undefined {
+    return this.#missing.get(Id);
+  }
+
+  /** Runs the check if the engine has no result yet or has missed its program, and it is time for another try. */
   async run(info: Inspected, isListening: () => Promise<boolean>): Promise<void> {
     const argv = commandOf(info);
     const { dueNs = 0, pauseMs = PAUSE_MS } = this.#turns.get(stateOf(info)) ?? {};
-    if (!awaitsCheck(this.amend(info)) || argv === undefined || this.clock.now() < dueNs) return;
+    const isDoubtful = info.State.Running && missingProgram(info) !== undefined;
+    const isDue = (awaitsCheck(info) || isDoubtful) && !this.#passed.has(stateOf(info));
+    if (!isDue || argv === undefined || this.clock.now() < dueNs) return;
     if (!(await isListening())) return this.#pause(info, pauseMs);
     const container = this.docker.getContainer(info.Id);
     const result = await execIn(container, { argv, timeoutMs: CHECK_MS }).catch(() => undefined);
-    if (result?.exitCode === 0) this.#passed.add(stateOf(info));
-    else this.#pause(info, 2 * pauseMs);
+    if (result?.exitCode === 0) return void this.#passed.add(stateOf(info));
+    this.#pause(info, 2 * pauseMs);
+    const program = result && missingProgram(info, result.stdout + result.stderr);
+    if (program !== undefined) this.#missing.set(info.Id, program);
   }
 
   #pause(info: Inspected, pauseMs: number): void {

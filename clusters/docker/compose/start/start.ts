@@ -25,6 +25,7 @@ import { containerName, projectName } from '../copy/draft.js';
 import { withSubnets } from '../copy/subnets.js';
 import { alwaysRestarts, dependenciesOf, withDependencies, type ComposeFile, type Service } from '../read/project.js';
 import { Bystanders, hintWithout } from './bystander.js';
+import { missingProgram, missingProgramError } from './check-program.js';
 import { EarlyChecks } from './health.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
 import { hasEndedWell, hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
@@ -213,11 +214,15 @@ export class CopyStarter {
     }
   }
 
-  /** The containers, with the results of the health checks that need not wait for the engine. */
+  /** The containers, with the results of the health checks that precede the engine's. Throws if one cannot pass. */
   async #checked(containers: readonly Inspected[]): Promise<Inspected[]> {
     const check = async (info: Inspected): Promise<Inspected> => {
       const node = this.#copy.nodes.find(({ program }) => program === serviceOf(info));
-      return node === undefined ? info : this.withHealth(node, info);
+      if (node === undefined) return info;
+      const checked = await this.withHealth(node, info);
+      const program = this.#checks.missingIn(info);
+      if (program !== undefined) throw missingProgramError(node.service, program);
+      return checked;
     };
     return Promise.all(containers.map(check));
   }
@@ -415,6 +420,10 @@ export class CopyStarter {
 
   /** `failedJob` comes first in the message, as the likely cause. */
   async #failure(info: Inspected, problem: string, failedJob?: string): Promise<FaultlineError> {
+    // A node's check is tried once it listens. Before that, its output says more about why it does not start.
+    const isHelper = info.State.Running && info.Config.Labels[LABEL.node] === undefined;
+    const program = isHelper ? missingProgram(info) : undefined;
+    if (program !== undefined) return missingProgramError(serviceOf(info), program);
     const { isApplication = false, prepare } = this.#source.deployment;
     const log = await this.#logOf(info);
     const output = isApplication ? quoteOfServer(log, SHOWN_LINES) : quoteOfOutput(log, SHOWN_LINES);
