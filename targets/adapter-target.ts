@@ -4,6 +4,7 @@ import type { System } from '../src/plugin/system.js';
 import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
 import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
 import { lookUp } from '../runner/shared/suggest.js';
+import { withProgramStatus } from './adapter/program-status.js';
 import { withUsersRules } from './adapter/system.js';
 import { ownSystemOf } from './own-nodes.js';
 import { usualFootprint, withClientFile } from './system.js';
@@ -40,5 +41,5 @@ function systemOf(name: string, provider: ClusterProvider, code: UserCode | unde
   const system = ownSystemOf(name, code) ?? lookUp('system', name, systems);
   if (code !== undefined) return withClientFile(system, code);
   const staysExact = isBuiltInSystem(system.name) || provider.virtual !== undefined;
-  return staysExact ? system : withUsersRules(system);
+  return staysExact ? system : withProgramStatus(withUsersRules(system));
 }

@@ -11,7 +11,10 @@ import { stretched } from '../time/timeout-factor.js';
 export interface CommandClientParts {
   /** The command line. One process is started for each client. */
   readonly command: CommandLine;
-  /** The operations that the program supports. Defaults to all operations of the system's workloads. */
+  /**
+   * The operations that the program supports. Defaults to all operations of the system's workloads. List `status` too
+   * if the program can tell its node's role and term.
+   */
   readonly operations?: readonly string[];
   /** Whether the program picks its nodes by itself. If so, findings name a node only if its response does. */
   readonly routes?: boolean;
@@ -39,6 +42,7 @@ export function defineCommandClient({ command, operations, routes = false }: Com
     open: async ({ node }, run, signal) => programsOf(run).open(node, signal),
     startMs: (run) => programsOf(run).startMs,
     isProgram: true,
+    command,
     routes: () => routes,
     teardown: async (run) => programsOf(run).end(),
   };

@@ -360,6 +360,8 @@ export interface ClientAdapter<Options = unknown> {
   startMs?(run: Run<Options>): number;
   /** Set if each client is a program of its own. Runs then add no spare clients. */
   readonly isProgram?: boolean;
+  /** The command line of that program. If `operations` lists `status`, the program also tells the nodes' roles. */
+  readonly command?: readonly [program: string, ...rest: string[]];
   /**
    * Returns whether the clients pick their nodes by themselves, as drivers for clusters do. If so, findings name a node
    * only if the outcome does. It is called for every event, so the answer may change. Defaults to false.

@@ -37,8 +37,7 @@ export function statusExport(
   isAlone: boolean,
 ): StatusExport {
   const { status, operations, oneLeaderPerTerm } = exports;
-  const isOperation = Object.values(workloads).some((workload) => 'status' in workload.operations);
-  if (isOperation && oneLeaderPerTerm === undefined) return {};
+  if (isWorkloadOperation('status') && oneLeaderPerTerm === undefined) return {};
   const tiered = Object.values(tiersExport(exports) ?? {}).flat();
   const declared = { oneLeaderPerTerm: oneLeaderPerTerm === true, tiered };
   const isListed = Array.isArray(operations) && operations.includes('status');
@@ -47,6 +46,11 @@ export function statusExport(
   const isCertain = isAlone || oneLeaderPerTerm !== undefined;
   if (isCertain || takesNode(status)) return { source: { ask: status as Ask, isCertain, ...declared } };
   return { warning: `ignoring status, because it does not take a node; for leaders and terms, write ${SIGNATURE}` };
+}
+
+/** Whether a workload has an operation of this name. A client that has it then means that operation. */
+export function isWorkloadOperation(name: string): boolean {
+  return Object.values(workloads).some((workload) => name in workload.operations);
 }
 
 /** For a file without the function, warns of a likely typo. Throws if the file's `oneLeaderPerTerm` needs it. */

@@ -1,5 +1,15 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { EXIT, realClock, within, type Node, type Run, type System } from '../../src/index.js';
+import {
+  defineCommandClient,
+  defineSystem,
+  EXIT,
+  realClock,
+  within,
+  type Node,
+  type Run,
+  type System,
+} from '../../src/index.js';
+import { withProgramStatus } from '../adapter/program-status.js';
 import { readExports } from './exports.js';
 import type { FileNode } from './nodes.js';
 import { FileStatus } from './status.js';
@@ -234,5 +244,31 @@ describe('a client program', () => {
     await expect(ask()).rejects.toThrow('status failed at db1: lost');
     expect((await ask())?.gauges).toEqual({ commit: 1 });
     expect(await leaders()).toEqual(['n2']);
+  });
+
+  const adapter = (listed: readonly string[], more: object = {}): System =>
+    withProgramStatus(
+      defineSystem({
+        name: 'db',
+        workloads: ['register'],
+        start: () => ['db'],
+        client: defineCommandClient({ command: [process.execPath, '-e', PROGRAM], operations: listed }),
+        ...more,
+      }),
+    );
+
+  it('answers for an adapter too', async () => {
+    const system = adapter(['read', 'write', 'status'], { oneLeaderPerTerm: true });
+    const run = { system, cluster: { nodes }, clock: realClock(), log: () => undefined } as unknown as Run;
+    onTestFinished(async () => system.client.teardown?.(run));
+    expect(await system.primaries?.(run, soon())).toEqual(['n2']);
+    expect(system).toMatchObject({ oneLeaderPerTerm: true, client: { operations: ['read', 'write'] } });
+  });
+
+  it('is not asked if an adapter does not list status, or has its own', async () => {
+    expect(adapter(['read', 'write'])).not.toHaveProperty('status');
+    expect(() => adapter(['read', 'write'], { oneLeaderPerTerm: true })).toThrow('it needs status');
+    const own = adapter(['read', 'write', 'status'], { status: () => ({ role: 'own' }) });
+    expect(await own.status?.(nodes[0], {} as Run, soon())).toEqual({ role: 'own' });
   });
 });
