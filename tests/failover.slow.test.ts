@@ -92,7 +92,7 @@ describe('a store that names no leader and reacts after 12 s', () => {
   it.each([true, false])('is unknown after 10 s, with the remedy (broken: %s)', async (broken) => {
     const { verdict, headline, advice } = await play({ kind: 'routed', broken }, { time: 10_000 });
     expect([verdict, headline]).toEqual(['unknown', expect.stringContaining('No failover was seen during a cut')]);
-    expect(advice).toMatch(/without --time.*--fault-length.*detectionMs.*failover: false/);
+    expect(advice).toMatch(/^Add status to the adapter.*without --time.*--fault-length.*detectionMs.*failover: false/);
   });
 
   it.each(['lonely', 'wary'])(
@@ -162,7 +162,8 @@ describe('a store that names its leader', () => {
   });
 
   it('is unknown if the leader was cut off too briefly', async () => {
-    const { verdict, cause } = await play({ kind: 'routed', broken: true }, { ...named, time: 12_000 });
+    const { verdict, cause, advice } = await play({ kind: 'routed', broken: true }, { ...named, time: 12_000 });
+    expect(advice).not.toContain('Add status');
     expect([verdict, cause]).toEqual(['unknown', expect.stringMatching(/The leader was cut off for at most [89]/)]);
   });
 

@@ -44,6 +44,14 @@ export async function cas(db, key, from, to, signal) {
   return response.ok;
 }
 
+// Returns the node's own role and term. With several nodes, faults then aim at the leader, and runs end sooner.
+// Remove it if your system has no leader.
+export async function status({ host, port }, signal) {
+  const response = await fetch(`http://${host}:${port}/status`, { signal });
+  const { role, term } = await response.json();
+  return { role, term };
+}
+
 // With a driver, open a connection here. The other functions then get it as `db`, instead of { host, port }.
 // export const connect = ({ host, port }) => driver.connect({ host, port });
 

@@ -1,5 +1,5 @@
 // A minimal single-node register service to test. PUT /key writes, GET /key reads, and POST /key does a
-// compare-and-set.
+// compare-and-set. GET /status tells the node's role.
 import { createServer } from 'node:http';
 
 const values = new Map();
@@ -17,6 +17,7 @@ createServer(async (request, response) => {
     return response.destroy(); // The client disconnected.
   }
   const answer = (status, value) => response.writeHead(status).end(JSON.stringify(value));
+  if (key === '/status') return answer(200, { role: 'leader', term: 1 });
   if (request.method === 'GET') return answer(200, values.get(key) ?? null);
   const { value, from } = JSON.parse(body);
   if (request.method === 'POST' && (values.get(key) ?? null) !== from) return answer(409, values.get(key) ?? null);

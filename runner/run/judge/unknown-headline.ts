@@ -126,7 +126,7 @@ function remedyForNoFailover({ settingsFile }: Remedies): string {
 }
 
 /** For faults that ended before the system could react. */
-function remedyForShortFaults(gap: string, plan: Plan, { settingsFile }: Remedies): string {
+function remedyForShortFaults(gap: string, plan: Plan, { settingsFile, addStatus }: Remedies): string {
   const { timing, rounds, leastTimeMs } = plan;
   if (timing?.failover !== true) return runLonger(plan);
   const { declared, needsLeaderCut } = timing;
@@ -141,11 +141,13 @@ function remedyForShortFaults(gap: string, plan: Plan, { settingsFile }: Remedie
     return 'Say how long the cut must last for the system to react: repeat it with, for example, --fault-length 30s.';
   const missedLeaderCut = gap === 'failover-untested' && needsLeaderCut === true && rounds === undefined;
   if (missedLeaderCut) return 'Repeat it without --time, or with --nemesis partition/leader.';
-  if (declared !== undefined || leastTimeMs !== undefined) return runLonger(plan);
+  if (declared !== undefined) return runLonger(plan);
+  const findLeader = timing.namesLeader ? '' : `${addStatus}, so that faults can aim at the leader. `;
+  if (leastTimeMs !== undefined) return findLeader + runLonger(plan);
   const openEnded =
     rounds === undefined ? 'without --time, --schedule and single kinds of fault' : 'without --time (or with 3m)';
   return (
-    `Repeat it ${openEnded}, so that it lasts until the system fails over. Or say what is long enough: ` +
+    `${findLeader}Repeat it ${openEnded}, so that it lasts until the system fails over. Or say what is long enough: ` +
     `with --fault-length, or with detectionMs in ${settingsFile}. ` +
     'If no node can replace the primary, set failover: false.'
   );
