@@ -236,7 +236,10 @@ export interface System<Options = unknown> extends LogPatterns {
    * return `wallMs`.
    */
   readonly readsClockFile?: boolean;
-  /** The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. */
+  /**
+   * The container image for the nodes. Defaults to faultline's own image, which is Debian with Node.js. Its Python is
+   * `python3-minimal`, which lacks much of the standard library, such as asyncio. The package `python3` has it all.
+   */
   readonly image?: string;
   /**
    * Debian packages to add to faultline's own image. On other nodes, the system's programs must already be installed.
