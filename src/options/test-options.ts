@@ -131,7 +131,8 @@ export const TEST_OPTIONS = {
     flag: '--time <duration>',
     group: 'Load',
     help: 'how long the clients run while faults are injected',
-    defaultText: 'one to four minutes, or until a violation; longer if a failover is slow or no leader is known',
+    defaultText:
+      'until the planned faults are over, or until a violation; faultline plan estimates how long that takes',
     ...timeSpan(1000),
     plan: planField('timeMs', z.number()),
   },
