@@ -4,14 +4,17 @@ import { faultsOf, type RecordedFault } from '../../src/history/faults.js';
 import { groupBy } from '../../src/history/group-by.js';
 import type { TraitsByNemesis } from '../../src/history/harm.js';
 import { History } from '../../src/history/history.js';
+import type { RoleChange } from '../../src/history/notes.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';
 import { firstPosition, type OperationList } from '../../src/history/operation-list.js';
 import { SpanIndex } from '../../src/history/spans.js';
 import { OUTCOME } from '../../src/history/table/index.js';
+import type { TraceEvent } from '../../src/history/trace.js';
 import { NodeNames, PLAIN_NAMES } from '../store/node-names.js';
 import type { StoredPlan } from '../store/schema.js';
 import { clockReadings, type Reading } from './notes.js';
 import { powerCutsOf, type NodeCut } from './power-cuts.js';
+import { notedRoles, roleSpans, tracedRoles, type RoleSpan } from './roles.js';
 import { spansOf, type Spans } from './spans.js';
 import { writesOf, type Writes } from './writes.js';
 
@@ -28,6 +31,8 @@ export class AnalyzedHistory {
   #writes: Writes | undefined;
   #clocks: ReadonlyMap<string, readonly Reading[]> | undefined;
   #spans: Spans | undefined;
+  #roleChanges: readonly RoleChange[] | undefined;
+  #roles: ReadonlyMap<string, readonly RoleSpan[]> | undefined;
   #powerCuts: readonly NodeCut[] | undefined;
 
   /** `traits` comes from the run's plan. Reports pass `names` for the labels of the spans. */
@@ -42,9 +47,11 @@ export class AnalyzedHistory {
     return new AnalyzedHistory(History.from(ops), traits);
   }
 
-  /** The history of a run for a report, which calls the nodes by the user's names. */
-  static forReport(history: History, plan: StoredPlan): AnalyzedHistory {
-    return new AnalyzedHistory(history, plan.nemesisTraits, NodeNames.ofPlan(plan));
+  /** The history of a run for a report, which calls the nodes by the user's names. Only a simulation has a `trace`. */
+  static forReport(history: History, plan: StoredPlan, trace: readonly TraceEvent[] = []): AnalyzedHistory {
+    const analyzed = new AnalyzedHistory(history, plan.nemesisTraits, NodeNames.ofPlan(plan));
+    if (trace.length > 0) analyzed.#roleChanges = tracedRoles(trace, history.notes);
+    return analyzed;
   }
 
   /** The events of the nemeses, the monitor and the runner. */
@@ -91,6 +98,18 @@ export class AnalyzedHistory {
   get spans(): Spans {
     this.#spans ??= spansOf(this.recorded, this.faults, this.#names);
     return this.#spans;
+  }
+
+  /** Each change of a node's own role or term, in order. */
+  get roleChanges(): readonly RoleChange[] {
+    this.#roleChanges ??= notedRoles(this.notes);
+    return this.#roleChanges;
+  }
+
+  /** The roles in which each node was seen. */
+  get roles(): ReadonlyMap<string, readonly RoleSpan[]> {
+    this.#roles ??= roleSpans(this.roleChanges, this.spans.end);
+    return this.#roles;
   }
 
   /** The readings of each node's clock. */

@@ -8,6 +8,7 @@ import {
   leadingNote,
   phaseOf,
   phaseStart,
+  rolesNote,
   roundEndNote,
   roundStartNote,
 } from './notes.js';
@@ -25,6 +26,7 @@ const NOTES = [
   ['runner', 'round-end', END, roundEndNote],
   ['monitor', 'leader', LEADER, leaderNote],
   ['monitor', 'leading', { ...LEADER, leads: false }, leadingNote],
+  ['monitor', 'roles', [{ node: 'n1', after: 1, seen: 2, leads: true, role: 'leader', term: '3' }], rolesNote],
   ['monitor', 'groups', { a: ['n1', 'n2'] }, groupsNote],
   ['monitor', 'group-data', { a: true, b: false }, groupDataNote],
   ['monitor', 'clocks', { n1: -20, n2: 0 }, clocksNote],

@@ -50,6 +50,28 @@ export interface RestartNote {
   readonly node: string;
 }
 
+/** What a node says of itself in one poll. */
+export interface Role {
+  /** Absent if the node gave no answer. */
+  readonly leads?: boolean;
+  /** The system's own word for the role. */
+  readonly role?: string;
+  readonly term?: string;
+  /** The group in which the node has this role, unless that is the whole system. */
+  readonly group?: string;
+  /** Set if all that is known is whether the system's `primaries` named the node. */
+  readonly listed?: true;
+}
+
+/** A node's role has changed between two polls. Times are in nanoseconds. */
+export interface RoleChange extends Role {
+  readonly node: string;
+  /** When the last poll began that still found the previous role. */
+  readonly after: number;
+  /** When the new role was seen. */
+  readonly seen: number;
+}
+
 /** A node's program has exited, and faultline had neither caused nor allowed that. */
 export interface ExitNote {
   readonly node: string;
@@ -267,6 +289,12 @@ export function claimNote(op: Op): ClaimNote | undefined {
   return typeof node === 'string' && typeof term === 'string' ? (op.value as ClaimNote) : undefined;
 }
 
+/** The changes that one poll has found. */
+export function rolesNote(op: Op): readonly RoleChange[] | undefined {
+  if (!isMonitorNote(op, 'roles') || !Array.isArray(op.value)) return undefined;
+  return op.value.every(isRoleChange) ? op.value : undefined;
+}
+
 /** The node that is about to be restarted. */
 export function restartNote(op: Op): RestartNote['node'] | undefined {
   const node = isMonitorNote(op, 'restart') ? fieldsOf(op.value)['node'] : undefined;
@@ -316,6 +344,12 @@ function leaderIn(value: unknown): LeaderNote | undefined {
     ...(counted === true && { counted }),
     ...(typeof since === 'number' && { since }),
   };
+}
+
+function isRoleChange(value: unknown): value is RoleChange {
+  const { node, after, seen, role = '', term = '', group = '' } = fieldsOf(value);
+  const hasTimes = typeof after === 'number' && typeof seen === 'number';
+  return hasTimes && [node, role, term, group].every((text) => typeof text === 'string');
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

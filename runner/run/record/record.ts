@@ -229,6 +229,7 @@ function startMonitor({ plan, run, parts, sinks, recorder }: Recording): Monitor
       rememberGroups(run, members);
       note('groups')(members);
     },
+    roles: note('roles'),
     groupData: note('group-data'),
     severalLeaders: note('several-leaders'),
     ...defined({ clocks, state: sinks.state }),

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../../../src/errors.js';
-import type { ClocksNote, GroupDataNote, SeveralLeadersNote } from '../../../../src/history/notes.js';
+import type { ClocksNote, GroupDataNote, RoleChange, SeveralLeadersNote } from '../../../../src/history/notes.js';
 import { leaderLimitMs } from '../../../../src/plugin/limits.js';
 import type { Node } from '../../../../src/control/cluster.js';
 import type { NodeStatus, System, Run } from '../../../../src/plugin/system.js';
@@ -11,6 +11,7 @@ import { CounterTotals } from './counter-totals.js';
 import { fingerprintOf } from './fingerprint.js';
 import { GroupWatch, type GroupNotes } from './group-watch.js';
 import { Leadership } from './leadership.js';
+import { RoleWatch, type RolePoll } from './role-watch.js';
 import { SeveralLeaders } from './several-leaders.js';
 
 /** The polling interval and the default status timeout, in milliseconds. */
@@ -29,13 +30,14 @@ interface Punctuality {
 export interface MonitorNotes extends GroupNotes {
   groupData?(note: GroupDataNote): void;
   severalLeaders?(note: SeveralLeadersNote): void;
+  roles?(changes: readonly RoleChange[]): void;
   /** If omitted, clocks are not monitored. */
   clocks?(note: ClocksNote): void;
   /** An abstract state of the cluster, as a hash. */
   state?(fingerprint: number): void;
 }
 
-/** Polls the nodes for their leaders, clocks and counters. Only `ClaimWatch` turns the answers into evidence. */
+/** Polls the nodes for their roles, leaders, clocks and counters. Only `ClaimWatch` turns the answers into evidence. */
 export class Monitor implements AsyncDisposable {
   readonly #run: Run;
   readonly #notes: MonitorNotes;
@@ -44,6 +46,7 @@ export class Monitor implements AsyncDisposable {
   readonly #latest = new Map<string, NodeStatus>();
   readonly #whole: Leadership;
   readonly #groups: GroupWatch;
+  readonly #roles: RoleWatch;
   readonly #several = new SeveralLeaders((leaders) => this.#noteSeveralLeaders(leaders));
   readonly #totals = new CounterTotals();
   readonly #punctuality = new Map<string, Punctuality>();
@@ -56,6 +59,7 @@ export class Monitor implements AsyncDisposable {
     this.#notes = notes;
     this.#whole = new Leadership(run.clock, notes);
     this.#groups = new GroupWatch(run.clock, notes);
+    this.#roles = new RoleWatch(run.clock);
   }
 
   /**
@@ -82,12 +86,13 @@ export class Monitor implements AsyncDisposable {
   async poll(): Promise<void> {
     const { system, cluster } = this.#run;
     const ask = system.status?.bind(system);
-    if (ask !== undefined) await this.#askAll(ask);
-    // In simulation, every extra request changes the run, and the status is sufficient.
-    if (cluster.exchange !== undefined || this.#whole.isKnownFromStatus) return;
-    // With groups, `primaries` names their leaders, and none of those leads the whole system.
-    if (this.#groups.hasSeenGroups) this.#whole.observePrimaries([], undefined);
-    else await this.#askPrimaries();
+    const roles = this.#roles.beginPoll();
+    if (ask !== undefined) await this.#askAll(ask, roles);
+    // In simulation, every extra request changes the run, and the status is sufficient. The trace has the roles.
+    if (cluster.exchange !== undefined) return;
+    if (!this.#whole.isKnownFromStatus) await this.#askPrimaries(roles);
+    const changes = this.#roles.endPoll(roles);
+    if (changes.length > 0) this.#notes.roles?.(changes);
   }
 
   endLoad(): void {
@@ -101,7 +106,7 @@ export class Monitor implements AsyncDisposable {
     if (data !== undefined) this.#notes.groupData?.(data);
   }
 
-  async #askAll(ask: NonNullable<System['status']>): Promise<void> {
+  async #askAll(ask: NonNullable<System['status']>, roles: RolePoll): Promise<void> {
     const { cluster } = this.#run;
     const answers = new Map<string, NodeStatus>();
     // Share one deadline and cancel it afterward. Letting it expire costs more than the rest of the poll.
@@ -116,6 +121,7 @@ export class Monitor implements AsyncDisposable {
         if (status !== undefined) {
           answers.set(node.name, status);
           this.#note(node.name, status);
+          roles.status(node.name, status);
         }
         return status === undefined ? undefined : await this.#clockOf(node, status, askedMs);
       }),
@@ -196,11 +202,14 @@ export class Monitor implements AsyncDisposable {
   }
 
   /** Finds the leader through `primaries` while no status reports one. */
-  async #askPrimaries(): Promise<void> {
+  async #askPrimaries(roles: RolePoll): Promise<void> {
     const { system, clock, cluster } = this.#run;
+    // With groups, `primaries` names their leaders, and none of those leads the whole system.
+    if (this.#groups.hasSeenGroups) return this.#whole.observePrimaries([], undefined);
     if (system.primaries === undefined) return;
     const inTime = clock.within(leaderLimitMs(system), this.#stop.signal);
     const leading = await heeding(inTime, system.primaries(this.#run, inTime)).catch(() => undefined);
+    if (leading !== undefined) for (const { name } of cluster.nodes) roles.listed(name, leading.includes(name));
     const node = leading?.find((name) => cluster.nodes.some((known) => known.name === name));
     this.#whole.observePrimaries(leading, node);
     this.#several.observe([...new Set(leading)]);
