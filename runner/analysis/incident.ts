@@ -1,4 +1,4 @@
-/** Where and when a finding went wrong. Its cause and the logs in its report both start from that. */
+/** Where and when a finding went wrong. Its cause and its view in the report both start from that. */
 import { changesData } from '../../src/history/changes.js';
 import { claimNote } from '../../src/history/notes.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';
@@ -11,7 +11,7 @@ import { LOST, missOf, precedes, type Miss } from './lost-write.js';
 import { decisiveFindings } from './results.js';
 
 /** The monitor may see a leader this long after its election. */
-const POLL_NS = 350 * NS_PER_MS;
+export const POLL_NS = 350 * NS_PER_MS;
 
 /** A node, if it is known, at a time in nanoseconds. */
 export interface Place {

@@ -1,14 +1,12 @@
 /** What changed at the nodes of an incident and at their leaders. It lists observations, and blames none of them. */
-import { abandonsWrites } from '../../../src/history/abandoned.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { compactionNote, exitNote } from '../../../src/history/notes.js';
-import { isRace } from '../../../src/history/race-scenes.js';
-import { NS_PER_S } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import type { Election } from '../../analysis/elections.js';
 import { lastBegun } from '../../analysis/in-order.js';
-import { placeOf, type Incident } from '../../analysis/incident.js';
-import { stateUnder, type FaultSpan } from '../../analysis/spans.js';
+import { faultsNear, nodesNear, onsetOf, RECENT_NS, startOf } from '../../analysis/incident-faults.js';
+import type { Incident } from '../../analysis/incident.js';
+import type { FaultSpan } from '../../analysis/spans.js';
 import { andList, clip, plural } from '../../shared/text.js';
 import { diskErrorsBefore } from './disk-errors.js';
 import type { Evidence } from './evidence.js';
@@ -16,10 +14,6 @@ import { faultSentence, moment } from './fault-phrase.js';
 
 const MAX_CHANGES = 4;
 const MAX_NAME = 40;
-/** A change in the last second before the wrong answer counts, even if another node then answered correctly. */
-const RECENT_NS = NS_PER_S;
-/** A failure has no last right answer, so its changes are those of this time before it. */
-const BEFORE_FAILURE_NS = 5 * NS_PER_S;
 
 /** The sorts of change, the most telling first. */
 const SORTS = [
@@ -66,12 +60,6 @@ export function electionsDuring(incident: Incident, evidence: Evidence): readonl
   return incident.elections.filter((election) => election.time >= since && !isFirst(election));
 }
 
-function startOf({ sign, from, at, miss }: Incident): number {
-  if (sign === 'failure') return at.time - BEFORE_FAILURE_NS;
-  const wasRightThere = miss !== undefined && from.node === at.node;
-  return wasRightThere ? from.time : Math.min(from.time, at.time - RECENT_NS);
-}
-
 function changesOf(incident: Incident, evidence: Evidence): readonly Change[] {
   const { sign, at } = incident;
   // The finding of a failure names the faults before it, and that of two claims tells both elections.
@@ -99,39 +87,6 @@ function mostTelling(changes: readonly Change[], incident: Incident): readonly C
   const nearest = SORTS.flatMap((sort) => byDistance.find((change) => change.sort === sort) ?? []);
   const distinct = [...groupBy(byDistance, ({ sort, subject }) => `${sort} ${subject}`).values()].map(([one]) => one);
   return [...new Set([...nearest, ...distinct])].slice(0, MAX_CHANGES);
-}
-
-/** The faults that were in force during an incident, and that hit one of its nodes or a leader of that time. */
-function faultsNear(incident: Incident, evidence: Evidence): readonly FaultSpan[] {
-  const { history, results } = evidence;
-  const all = results.nodes.map(({ name }) => name);
-  const near = nodesNear(incident);
-  // Without one leader for all, any node may have had a part in an answer.
-  const isAnyNear =
-    history.spans.leaders.length === 0 || history.spans.groups.length > 0 || results.tiers !== undefined;
-  const isAboutQuorum = incident.lost !== undefined || incident.sign === 'claim';
-  return history.spans.faults.filter((fault) => {
-    const { note, harm, nemesis } = fault;
-    if (onsetOf(fault, evidence) > incident.at.time || fault.to < startOf(incident)) return false;
-    if (isRace(note) || nemesis === 'members') return true;
-    if (abandonsWrites(note) || note.effect?.observed === false) return false;
-    if (isAnyNear || (isAboutQuorum && harm.losesData)) return true;
-    const isBetweenThem = near.some((to = '') => near.some((from = '') => note.grudge?.[to]?.includes(from)));
-    if (isBetweenThem) return true;
-    return near.some((node) => !node || note.targets.includes(node) || stateUnder(fault, node, all) === 'cut off');
-  });
-}
-
-/** A fault may have its effect before its start is complete. */
-function onsetOf({ note }: FaultSpan, { history }: Evidence): number {
-  return note.scene?.timeNs ?? history.onsetOf(note);
-}
-
-function nodesNear(incident: Incident): readonly (string | undefined)[] {
-  const { from, at, lost, elections } = incident;
-  const inOffice = elections.filter((_, i) => (elections[i + 1]?.time ?? Infinity) >= startOf(incident));
-  const places = [from, at, ...(lost ? [placeOf(lost)] : []), ...inOffice];
-  return [...new Set(places.map(({ node }) => node))];
 }
 
 function faultChanges(faults: readonly FaultSpan[], incident: Incident, evidence: Evidence): readonly Change[] {

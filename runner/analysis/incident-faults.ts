@@ -1,0 +1,59 @@
+/** The faults around an incident. Its cause tells of them, and its view in the report begins with the first. */
+import { abandonsWrites } from '../../src/history/abandoned.js';
+import { isRace } from '../../src/history/race-scenes.js';
+import { NS_PER_S } from '../../src/time/clock.js';
+import type { StoredResults } from '../store/schema.js';
+import type { AnalyzedHistory } from './analyzed-history.js';
+import { placeOf, type Incident } from './incident.js';
+import { stateUnder, type FaultSpan } from './spans.js';
+
+/** A change in the last second before the wrong answer counts, even if another node then answered correctly. */
+export const RECENT_NS = NS_PER_S;
+/** A failure has no last right answer, so its changes are those of this time before it. */
+const BEFORE_FAILURE_NS = 5 * NS_PER_S;
+
+interface CheckedRun {
+  readonly history: AnalyzedHistory;
+  readonly results: Pick<StoredResults, 'nodes' | 'tiers'>;
+}
+
+/** The faults that were in force during an incident, and that hit one of its nodes or a leader of that time. */
+export function faultsNear(incident: Incident, run: CheckedRun): readonly FaultSpan[] {
+  const { history, results } = run;
+  const all = results.nodes.map(({ name }) => name);
+  const near = nodesNear(incident);
+  // Without one leader for all, any node may have had a part in an answer.
+  const isAnyNear =
+    history.spans.leaders.length === 0 || history.spans.groups.length > 0 || results.tiers !== undefined;
+  const isAboutQuorum = incident.lost !== undefined || incident.sign === 'claim';
+  return history.spans.faults.filter((fault) => {
+    const { note, harm, nemesis } = fault;
+    if (onsetOf(fault, run) > incident.at.time || fault.to < startOf(incident)) return false;
+    if (isRace(note) || nemesis === 'members') return true;
+    if (abandonsWrites(note) || note.effect?.observed === false) return false;
+    if (isAnyNear || (isAboutQuorum && harm.losesData)) return true;
+    const isBetweenThem = near.some((to = '') => near.some((from = '') => note.grudge?.[to]?.includes(from)));
+    if (isBetweenThem) return true;
+    return near.some((node) => !node || note.targets.includes(node) || stateUnder(fault, node, all) === 'cut off');
+  });
+}
+
+/** A fault may have its effect before its start is complete. */
+export function onsetOf({ note }: FaultSpan, { history }: CheckedRun): number {
+  return note.scene?.timeNs ?? history.onsetOf(note);
+}
+
+/** The nodes of an incident, and the leaders of that time. */
+export function nodesNear(incident: Incident): readonly (string | undefined)[] {
+  const { from, at, lost, elections } = incident;
+  const inOffice = elections.filter((_, i) => (elections[i + 1]?.time ?? Infinity) >= startOf(incident));
+  const places = [from, at, ...(lost ? [placeOf(lost)] : []), ...inOffice];
+  return [...new Set(places.map(({ node }) => node))];
+}
+
+/** From when on a change may bear on an incident. */
+export function startOf({ sign, from, at, miss }: Incident): number {
+  if (sign === 'failure') return at.time - BEFORE_FAILURE_NS;
+  const wasRightThere = miss !== undefined && from.node === at.node;
+  return wasRightThere ? from.time : Math.min(from.time, at.time - RECENT_NS);
+}
