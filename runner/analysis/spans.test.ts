@@ -70,7 +70,7 @@ describe('the leaders of several groups', () => {
     for (const note of notes) tally.add(note);
     expect([tally.leader, tally.ledGroups]).toEqual([undefined, 'leaders in 1 of 2 groups']);
     expect(tally.recent(4).map(({ words }) => words)).toEqual([
-      'n3 no longer leads rs1',
+      'n3 is no longer seen to lead rs1',
       'n3 leads rs1 (term 2)',
       'n2 leads rs1 (term 1)',
       'n1 leads shard a (term 1)',

@@ -90,7 +90,7 @@ export class Tally {
     const leading = leadingNote(op);
     if (leading !== undefined) {
       this.#lead(leading, leading.leads);
-      const words = this.#leaderWords(leading, leading.leads ? 'leads' : 'no longer leads');
+      const words = this.#leaderWords(leading, leading.leads ? 'leads' : 'is no longer seen to lead');
       this.#remember(op, leading.leads ? `${words} again` : words);
     }
     const nemesis = nemesisIn(op);

@@ -212,3 +212,33 @@ it.each([
     `found stale read: 1 key stuck: ${what} succeeded after 12.10 s. All nodes were killed at 12.20 s`,
   );
 });
+
+describe('a stale read at a former leader', () => {
+  const role = (second: number, node: string, more: object) =>
+    note(second, 'roles', [{ node, after: (second - 0.2) * 1e9, seen: second * 1e9, ...more }]);
+  const stale = [FAILOVER, call(13, 'n2', 'write', 7), call(14, 'n1', 'read', null)];
+  const leads = role(0.2, 'n1', { leads: true, term: '1' });
+  const follows = { leads: false, term: '2' };
+
+  it('says that it had not stepped down', async () => {
+    const { cause } = await judged([...stale, leads, role(15.2, 'n1', follows)]);
+    expect(cause).toContain('n1 still took itself for the leader at 15.00 s, 3 s after n2 had taken over.');
+  });
+
+  it('does not say what a node thought if only `primaries` has named it', async () => {
+    const { cause } = await judged([...stale, role(0.2, 'n1', { leads: true, listed: true })]);
+    expect(cause).toContain('n1 was still reported as the leader');
+  });
+
+  it.each([
+    ['had stepped down', [leads, role(13.5, 'n1', follows)]],
+    ['gave no answer', [leads, role(13.5, 'n1', {}), role(15, 'n1', { leads: true, term: '1' })]],
+    ['led a newer term', [role(13.5, 'n1', { leads: true, term: '3' })]],
+    ['may lead a shard of its own', [leads, note(1, 'several-leaders', ['n1', 'n2'])]],
+    ['has no recorded roles', []],
+  ])('says nothing of the kind about a node that %s', async (_, roles) => {
+    const { cause } = await judged([...stale, ...roles]);
+    expect(cause).toContain('n1 answered without it');
+    expect(cause).not.toContain('taken over');
+  });
+});

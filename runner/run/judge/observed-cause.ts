@@ -11,6 +11,7 @@ import { clip, formatDuration, showValue } from '../../shared/text.js';
 import { changeSentences, electionsDuring } from './changes.js';
 import type { Diagnosis, Evidence, Violation } from './evidence.js';
 import { moment } from './fault-phrase.js';
+import { oldLeaderSentence } from './old-leader.js';
 
 const MAX_VALUE = 30;
 const STORE_THE_TERM = 'Check that a node stores its term and its vote, and reads both back when it starts.';
@@ -27,6 +28,7 @@ export function observedCause(violation: Violation): Partial<Diagnosis> | undefi
     ...changes,
     changes.length === 0 && calmSentence(incident, violation),
     elections.length === 0 && leaderSentence(incident, violation),
+    oldLeaderSentence(incident, history),
     lead.kind === 'double-grant' && refusalSentence(incident, ofKey),
     miss ? fateSentence(miss) : wrong && totalSentence(wrong, ofKey),
   ].filter(Boolean);
