@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
-import { restCommand, untestedText } from './rounds.js';
+import { earlyEndText, restCommand, untestedText } from './rounds.js';
 
 const untested = { sequences: ['late', 'bridge'], allSequences: 30, longestPauseMs: 22_000, longestLag: 510 };
 const rounds = { unreached: ['disk', 'members'], untested: { ...untested, membership: true } } as PlayedRounds;
@@ -49,4 +49,12 @@ it.each([
   [{ compactFailure: 'compact failed at db: no' }, /No compaction succeeded \(compact failed at db: no\)/],
 ])('says why %j left something untested', (more, text) => {
   expect(untestedText({ ...rounds, untested: { ...untested, ...more } })).toMatch(text);
+});
+
+it.each([
+  [undefined, 'after 7.6 s because'],
+  [70, 'after 7.6 s because'],
+  [8900, 'after 7.6 s of load (from 8.9 s to 16.5 s) because'],
+])('says when a shortened load ended on the clock of the findings, if it began at %s ms', (began, words) => {
+  expect(earlyEndText({ shortenedToMs: 7600, shortenedLoadBeganMs: began } as StoredResults)).toContain(words);
 });

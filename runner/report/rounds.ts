@@ -1,5 +1,6 @@
+import { NS_PER_MS } from '../../src/time/clock.js';
 import { showSpan } from '../analysis/round-words.js';
-import { andList, plural, showCount } from '../shared/text.js';
+import { andList, plural, showCount, showTime } from '../shared/text.js';
 import { COMPLETE } from '../store/families.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -7,6 +8,7 @@ import { isOpenEnded } from '../store/timing.js';
 
 /** At a higher rate than this, the history of a complete run may not fit into memory. */
 const LONG_RUN_RATE = 200;
+const NOTABLE_START_MS = 1000;
 
 /** What the rounds achieved, in one line. It gives the length of an election only if that was measured. */
 export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {
@@ -22,7 +24,15 @@ export function earlyEndText(results: StoredResults): string | undefined {
   if (endedEarly !== undefined) return `Ended early by --fail-fast, at event #${endedEarly.event}.`;
   const loadMs = results.shortenedToMs ?? (rounds?.shortened && rounds.loadMs);
   if (loadMs === undefined) return undefined;
-  return `The test stopped after ${showSpan(loadMs)} because it found a violation. Set --time to keep going.`;
+  const length = loadWords(loadMs, results.shortenedLoadBeganMs);
+  return `The test stopped after ${length} because it found a violation. Set --time to keep going.`;
+}
+
+/** The times of findings include the start of the nodes. If that took long, a length alone would contradict them. */
+function loadWords(loadMs: number, beganMs = 0): string {
+  if (beganMs < NOTABLE_START_MS) return showSpan(loadMs);
+  const [from, to] = [beganMs, beganMs + loadMs].map((ms) => showTime(ms * NS_PER_MS, 1));
+  return `${showSpan(loadMs)} of load (from ${from} to ${to})`;
 }
 
 /** Says what is left for other runs, if anything. Only the full text says how to get steered elections. */

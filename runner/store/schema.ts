@@ -355,6 +355,8 @@ export const resultsSchema = z.object({
   endedEarly: z.object({ event: z.int(), message: z.string() }).exactOptional(),
   /** The length of the load in milliseconds, if a check during the run found a violation and ended it. */
   shortenedToMs: z.number().exactOptional(),
+  /** When that load began, in milliseconds since the run's time zero. */
+  shortenedLoadBeganMs: z.number().exactOptional(),
   /** What ran short, if the load was ended so that its history could still be judged. */
   shortage: z.enum(RESOURCES).exactOptional(),
   /** The wall-clock duration of the whole run and of its check, in milliseconds. */

@@ -74,6 +74,11 @@ export function shortenedLoadMs(notes: readonly Op[]): number | undefined {
   return Math.round((end.time - (phaseStart(notes, 'load')?.time ?? 0)) / NS_PER_MS);
 }
 
+/** When the load began, on the clock of all other times in a report. */
+export function loadBeganMs(notes: readonly Op[]): number {
+  return Math.round((phaseStart(notes, 'load')?.time ?? 0) / NS_PER_MS);
+}
+
 /** Returns the latencies of completed operations in milliseconds, in ascending order. */
 function latenciesOf({ rows }: OperationList, history: History): Float64Array {
   const latencies = new Float64Array(rows.length);

@@ -23,7 +23,7 @@ import { adminChecker } from './admin-calls.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { preferFaultFree } from './fault-free.js';
-import { coverageOf, faultsIn, figuresOf, operationCounts, shortenedLoadMs } from './figures.js';
+import { coverageOf, faultsIn, figuresOf, operationCounts, loadBeganMs, shortenedLoadMs } from './figures.js';
 import { headlineOf } from './headline.js';
 import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
@@ -209,6 +209,7 @@ function resultsOf(
       wasBusyWithoutNodes: facts.wasBusyWithoutNodes,
       endedEarly,
       shortenedToMs,
+      shortenedLoadBeganMs: shortenedToMs === undefined ? undefined : loadBeganMs(notes),
       shortage: shortageIn(history.notes)?.resource,
     }),
     durationMs: Math.round(facts.durationMs),
