@@ -49,7 +49,7 @@ export interface Trace {
  * The last messages of a log: at least `count`, and as many as fill `height` lines. A stack trace counts as part of its
  * message, and is shortened if long.
  */
-export function lastMessages<T extends Line>(lines: readonly T[], count: number, height = 0): readonly T[] {
+function lastMessages<T extends Line>(lines: readonly T[], count: number, height = 0): readonly T[] {
   const messages = messagesIn(lines);
   const shown: T[] = [];
   let from = messages.length;

@@ -5,7 +5,7 @@ import { ok } from '../commands/doctor/finding.js';
 import { racesFinding } from '../commands/doctor/races.js';
 import { systems } from '../runner/registry/built-ins.js';
 import { summaryText } from '../runner/report/console/summary.js';
-import { faultsDuring, meanwhile, meanwhileWords } from '../runner/report/html/meanwhile.js';
+import { faultsAt, faultsDuring } from '../runner/report/html/circumstances.js';
 import { roundsPointer, roundsSection } from '../runner/report/html/rounds.js';
 import { stateUnder } from '../runner/analysis/spans.js';
 import { LogExcuses } from '../runner/run/judge/log-excuses.js';
@@ -29,7 +29,7 @@ const plan: StoredPlan = {
 const { ops, results } = await runInMemory(plan, new AbortController().signal);
 const race = ops.flatMap(({ value }) => raceIn(value) ?? [])[0] as RaceRecord;
 const spans = AnalyzedHistory.from(ops, plan.nemesisTraits).spans;
-const circumstances = { spans, nodes: NODES, log: [] };
+const circumstances = { spans, nodes: NODES };
 const restart = race.scenes.find(({ text }) => text.includes('restarted')) as RaceScene;
 const finale = race.scenes.at(-1) as RaceScene;
 
@@ -94,9 +94,7 @@ describe('a steered round', () => {
 
   it('explains an operation and a lost write by their scene', () => {
     const add = operationAt(finale.timeNs + 1, race.roles['voters']?.[0] ?? '');
-    const words = meanwhileWords(meanwhile(add, circumstances)).text;
-    expect(words).toContain(`<b>steered election: ${finale.text}</b>`);
-    expect(words).not.toContain('recovered');
+    expect(faultsAt(add, circumstances).map(({ words }) => words)).toContain(`steered election: ${finale.text}`);
     const earlier = operationAt(restart.timeNs, 'n1');
     expect(faultsDuring([earlier, add], add, circumstances)[0]?.note.scene).toBe(finale);
     const history = History.from(ops);

@@ -67,7 +67,7 @@ describe('the report of a run with rounds', () => {
   it('marks the round of the wrong answer', () => {
     const played = results.rounds as PlayedRounds;
     const symptom = { what: 'wrong answer', time: 7e9 } as const;
-    const run = { spans: AnalyzedHistory.from(ops).spans, nodes: [], log: [] };
+    const run = { spans: AnalyzedHistory.from(ops).spans, nodes: [] };
     expect(roundsSection(played, symptom, run).text).toMatch(/^[^✗]*id="round-2".*✗ wrong answer at 7.0 s/s);
     expect(roundsPointer(played, symptom, run)?.text).toContain('href="#round-2"');
     expect(roundsPointer(played, { ...symptom, time: 0 }, run)?.text).toContain('before the first round');

@@ -103,7 +103,6 @@ describe('a compose project with tiers', async () => {
   it('shows an administrative call beside the proof and in the timeline, and not as a fault', () => {
     const words = 'admin move: moved k to shard 2';
     expect(textOf(page.slice(0, page.indexOf('<main>')))).toContain(words);
-    expect(textOf(page, 'findings')).toContain(`An administrative call had been running since 6.500 s ( ${words} )`);
     const tracks = dataOf(page).tracks.filter(({ spans }) => JSON.stringify(spans).includes('admin'));
     expect(tracks).toEqual([{ label: 'admin', group: 'admin', spans: [[6.5e6, 8e6, words, 'admin']] }]);
     expect(textOf(page, 'faults')).not.toContain('admin');

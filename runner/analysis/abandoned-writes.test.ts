@@ -65,7 +65,6 @@ it('blames the abandoned write, and not the partition under which the lost one w
   const proof = /<figure class="lanes proof.*?<\/figure>/s.exec(page)?.[0];
   expect(proof).toMatch(/write 2<\/code> <span class="mark unknown">abandoned.*at the time: abandon writes/s);
   expect(proof).not.toContain('partition');
-  expect(/<p class="meanwhile">.*?<\/p>/s.exec(page)?.[0]).not.toContain('partition');
 });
 
 it('marks a lost write that is shown only because the damage was done after it', async () => {

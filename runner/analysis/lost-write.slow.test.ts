@@ -58,7 +58,6 @@ async function pagesOf(model: 'set' | 'cas-register', events: readonly Event[], 
   return {
     headline: results.headline,
     header: part(/<header>.*?<\/header>/s),
-    meanwhile: part(/<p class="meanwhile">.*?<\/p>/s),
     explained: part(/<h1 id="heading">.*?<\/h1>/s, explain).trim(),
     explain,
     data: inflateSync(Buffer.from(part(/(?<=id="data">)[^<]*/), 'base64')).toString(),
@@ -70,18 +69,17 @@ describe('a lost write', () => {
 
   it('is shown under the fault of its acknowledgment', async () => {
     const events = [...op(15, 'n1', 'write', 2), ...op(55, 'n3', 'read', 1), ...op(61, 'n1', 'read', 1)];
-    const { header, meanwhile, explain } = await pagesOf('cas-register', [...old, ...events]);
+    const { header, explain } = await pagesOf('cas-register', [...old, ...events]);
     expect(header).toMatch(/write 2 lost .*at the time: partition of-n1.*was acknowledged in or after round 1/);
-    expect(meanwhile).toMatch(/15\.000 s.*partition of-n1/);
-    expect(header + meanwhile).not.toContain('of-n3');
+    expect(header).not.toContain('of-n3');
     expect(explain).toContain('"loss":{"time":15001000000,"node":"n1"}');
   });
 
   it('is not what a lagging node has merely missed', async () => {
     const events = [...op(52, 'n1', 'write', 2), ...op(55, 'n3', 'read', 1), ...op(61, 'n3', 'read', 2)];
-    const { header, meanwhile } = await pagesOf('cas-register', [...old, ...events]);
+    const { header } = await pagesOf('cas-register', [...old, ...events]);
     expect(header).toContain('The wrong answer came in or after round 2');
-    expect(meanwhile).toMatch(/55\.000 s.*partition of-n3/);
+    expect(header).toContain('at the time: partition of-n3');
   });
 
   it.each([
@@ -90,19 +88,19 @@ describe('a lost write', () => {
     ['is overwritten before another read', [...op(61, 'n3', 'write', 3), ...op(62, 'n3', 'read', 3)]],
   ])('is not one that %s, even if a node that was cut off acknowledged it', async (_, later) => {
     const events = [...op(15, 'n1', 'write', 2), ...op(55, 'n3', 'read', 1), ...later];
-    const { header, meanwhile, explain } = await pagesOf('cas-register', [...old, ...events]);
-    expect(header + meanwhile).not.toContain('lost');
+    const { header, explain } = await pagesOf('cas-register', [...old, ...events]);
+    expect(header).not.toContain('lost');
     expect(explain).not.toContain('"loss":{');
   });
 
   it('is shown with the next fault if none was active', async () => {
-    const { meanwhile } = await pagesOf('cas-register', [
+    const { header } = await pagesOf('cas-register', [
       ...old,
       ...op(9, 'n1', 'write', 2),
       ...op(69, 'n1', 'read', 1),
       ...op(70, 'n2', 'read', 1),
     ]);
-    expect(meanwhile).toContain('no fault was active. 999 ms later came partition of-n1');
+    expect(header).toMatch(/write 2 lost .*partition of-n1/);
   });
 
   it('leads every page, and is not blamed on the node that its client was given', async () => {
@@ -113,7 +111,6 @@ describe('a lost write', () => {
     expect(pages.explained).toBe(pages.headline);
     expect(pages.explain).toContain('"nodes":["given n2"]');
     expect(pages.header).toMatch(/given n2 add 7 lost .*given n5 read.*at the time: partition of-n1/);
-    expect(pages.meanwhile).toContain('not known which node answered: the client was given n2');
   });
 
   it('keeps the lines of a long log around its acknowledgment and the healing', async () => {

@@ -12,6 +12,7 @@ import { drawnKeys, parseExplained, type Explained } from '../report/explain/exp
 import { EXPLAIN_FILE, explainHtml, walkHtml } from '../report/explain/render.js';
 import { remarksOf, walkedOf } from '../report/explain/walked.js';
 import { findingsOf, type ReportFinding } from '../report/html/finding.js';
+import { incidentTimes } from '../report/html/incident-view.js';
 import { renderReport, type ReportInput } from '../report/html/render.js';
 import { landmarksOf, timesOf } from '../report/long/moments.js';
 import { isLong } from '../report/long/room.js';
@@ -48,7 +49,7 @@ export async function writePages(folder: RunFolder, stored: JudgedRun): Promise<
     results: namedResults(stored.results),
   };
   const { plan, run, results } = judged;
-  const history = AnalyzedHistory.forReport(judged.history, plan);
+  const history = AnalyzedHistory.forReport(judged.history, plan, judged.trace);
   writeCharts(folder, history);
   const explained = parseExplained(results);
   const findings = decisiveReportFindings(results, history, explained);
@@ -117,7 +118,7 @@ function writeExplanation(
     return EXPLAIN_FILE;
   }
   if (walked.length === 0) return undefined;
-  const circumstances = { spans: history.spans, nodes: nodeNames(results), log: [] };
+  const circumstances = { spans: history.spans, nodes: nodeNames(results) };
   writeIfMissing(folder, EXPLAIN_FILE, walkHtml(walked, { ...options, circumstances, remarks: remarksOf(results) }));
   return EXPLAIN_FILE;
 }
@@ -150,7 +151,8 @@ async function logsAround(
 ): Promise<readonly LogFile[]> {
   const zeroWallMs = results.zeroWallMs ?? Date.parse(run.started);
   const incident = leadingIncident(results, history);
-  const moments = finding ? [...momentsOf(finding, history.spans), ...(incident ? [incident.at.time] : [])] : [];
+  const ofIncident = incident ? incidentTimes(incident, history, results) : [];
+  const moments = finding ? [...momentsOf(finding, history.spans), ...ofIncident] : [];
   if (isLong(history.recorded, results)) {
     moments.push(...others.slice(0, LOGGED_FINDINGS - 1).flatMap((other) => timesOf(other).slice(-1)));
     moments.push(...landmarksOf(history).map(({ time }) => time));

@@ -35,10 +35,12 @@ describe.skipIf(chromiumPath === undefined)(`a long run in a browser${skipReason
     return page;
   }
 
-  it('opens on the whole night, and leads to the operations near its finding', async () => {
+  it('opens on its incident, shows the whole night, and leads to the operations near its finding', async () => {
     const page = await newPage();
     const errors = watchErrors(page);
     await page.goto(pathToFileURL(`${folder.root}/${RUN}/report.html`).href);
+    await expect.poll(() => textsOf(page), POLL).toContain('proof');
+    await page.locator('#zoom-all').click();
     await expect.poll(() => textsOf(page), POLL).toEqual(expect.arrayContaining(['4 h', 'kill', 'in full']));
     await screenshot(page, 'long-run');
     expect(await axeSerious(page)).toEqual([]);

@@ -91,6 +91,7 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       );
       expect(await page.title()).toContain('INVALID');
       expect(await page.locator('img').count()).toBe(0);
+      await page.locator('#show-operations').check();
       await page.locator('#events [data-operation]').first().click();
       await expect.poll(() => page.locator('#said').textContent()).toContain('</script><img');
       expect(errors).toEqual([]);
@@ -147,12 +148,11 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const [, node = '?', value = '?'] = /(n\d) returned (\S+) for k\d+, although/.exec(headline) ?? [];
       expect(await page.locator('header .wrong').textContent()).toContain(`${node} read → ${value} ✗`);
       expect(await page.locator('.steps a').first().getAttribute('href')).toBe('explain.html#key=0');
-      expect(await page.locator('.meanwhile').first().textContent()).toMatch(
-        /Meanwhile \([\d.]+ s – [\d.]+ s\): .+ lead/,
-      );
 
       await page.locator('.jump').first().click();
-      await expect.poll(() => said.textContent()).toMatch(/^Finding 1 of \d+: .+\nread → \w+/);
+      await expect.poll(() => said.textContent()).toMatch(/^Finding 1 of \d+: /);
+      await page.keyboard.press('f');
+      await expect.poll(() => said.textContent()).toMatch(/\nread → \w+/);
       const all = await page.locator('#events-count').textContent();
       // The address lags behind the view: wait for that of the finding, then for the next one.
       await page.waitForURL(/&op=\d+/);
@@ -165,10 +165,8 @@ describe.skipIf(chromiumPath === undefined)(`the report in a browser${skipReason
       const address = page.url();
       const words = await said.textContent();
 
-      await page.getByRole('button', { name: 'Whole run' }).click();
+      await page.getByRole('button', { name: 'Whole run', exact: true }).click();
       await expect.poll(() => page.locator('#events-count').textContent()).not.toBe(all);
-      await expect.poll(() => page.locator('#filter-key').inputValue()).toMatch(/^k\d$/);
-      await page.locator('#filter-key').fill('');
       await page.locator('#filter-f').selectOption('write');
       await expect.poll(() => matched.textContent()).toMatch(/^[\d,]+ of [\d,]+ operations match/);
       await page.locator('#filter-words').fill('timeout');

@@ -68,7 +68,7 @@ describe.skipIf(chromiumPath === undefined)(`the timeline in a browser${skipReas
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function open(size = DESKTOP, fragment = '#by=client'): Promise<void> {
+  async function open(size = DESKTOP, fragment = '#at=0-99'): Promise<void> {
     await page.goto('about:blank');
     await page.setViewportSize(size);
     await page.goto(pathToFileURL(join(folder, 'report.html')).href + fragment);
@@ -106,6 +106,7 @@ describe.skipIf(chromiumPath === undefined)(`the timeline in a browser${skipReas
   it.each([DESKTOP, PHONE])('shows the whole proof of the simplest finding first at $width pixels', async (size) => {
     await open(size);
     await press('a');
+    await press('f');
     expect(await said()).toContain('Finding 1 of 2: Stale on x.');
     expect(await labels()).toEqual(expect.arrayContaining(['folded', '5.00 s', '7.00 s']));
     const proof = (await canvasText(page, TIMELINE)).filter(({ text }) => PROOF.includes(text));
@@ -123,7 +124,8 @@ describe.skipIf(chromiumPath === undefined)(`the timeline in a browser${skipReas
   it('jumps from a finding, keeps its folds in the address, and unfolds on request', async () => {
     await open();
     await page.locator('.jump').first().click();
-    await page.waitForURL(/finding=1/);
+    await press('f');
+    await page.waitForURL(/op=\d+&finding=1$/);
     const folded = await labels();
     await open(DESKTOP, new URL(page.url()).hash);
     expect(await labels()).toEqual(folded);
@@ -138,6 +140,7 @@ describe.skipIf(chromiumPath === undefined)(`the timeline in a browser${skipReas
 
   it.each(['overview', TIMELINE, 'latency-canvas'])('selects a time range by dragging on #%s', async (id) => {
     await open();
+    await page.locator(`#${id}`).scrollIntoViewIfNeeded();
     await drag((await find('15 s')).x, (await find('5 s')).x, (await topOf(id)) + 28);
     await expectRange(5, 15);
   });

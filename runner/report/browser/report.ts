@@ -29,8 +29,7 @@ async function start(): Promise<void> {
     });
   }
   new ResizeObserver(() => view.changed()).observe(byId('stage'));
-  const { opening } = view.run;
-  if (opening !== undefined) view.show(opening.from, opening.to);
+  view.showOpening();
   goTo(view, location.hash);
   window.addEventListener('hashchange', () => {
     goTo(view, location.hash);

@@ -1,7 +1,7 @@
 import type { Operation } from '../../../src/history/op.js';
 import { briefOf, examplesFirst, keyToName, titleOf, type Anomaly } from '../../shared/findings.js';
 import { culpritOf } from '../html/finding.js';
-import type { Circumstances } from '../html/meanwhile.js';
+import type { Circumstances } from '../html/circumstances.js';
 import { proofFigure } from '../html/proof.js';
 import { otherKinds } from '../html/story.js';
 import { namedBy } from '../messages/cast.js';

@@ -8,7 +8,7 @@ import { moreNote } from '../long/omissions.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding, Findings } from './finding.js';
 import { hitsTable } from './hits.js';
-import { meanwhile, meanwhileWords, type Circumstances } from './meanwhile.js';
+import type { Circumstances } from './circumstances.js';
 import { nodeLabel, outcomeOf, resultOf } from './operations.js';
 import { checkerMark, folded, jumpButton, link, outcomeMark, section, tableOf } from './parts.js';
 import { abridged, proofFigure } from './proof.js';
@@ -82,22 +82,16 @@ function description(finding: ReportFinding, details: Part): Markup {
     ${details}<p>${jumpButton(finding)} ${finding.explanation && link(finding.explanation, 'Why this is wrong')}</p>`;
 }
 
-/** What else went on at the time, and the operations in full. */
+/** The messages that were cut or held at the time, and the operations in full. */
 function evidence(finding: ReportFinding, circumstances: Circumstances): Part {
-  const { anomaly, operations, culprit, lost, abandonment } = finding;
+  const { anomaly, operations, culprit } = finding;
+  if (operations.length === 0) return undefined;
   const actors = new Map(anomaly.cast?.map(({ event, name }) => [operationAt(operations, event), name]));
-  const last = lost ?? culprit ?? [...actors.keys()][0] ?? operations.at(-1);
-  if (last === undefined) return undefined;
   const { names } = circumstances.spans;
   const rows = abridged(finding, MAX_TABLE_ROWS).map((one) => row(one, one === culprit, names, actors.get(one)));
   const head = ['operation', 'key', 'result', 'node', 'outcome', 'began', 'ended', 'process', 'events'];
   const count = (rows.length < operations.length ? `${rows.length} of ` : '') + plural(operations.length, 'operation');
-  const then =
-    abandonment?.isOnlyFault === true
-      ? { ...meanwhile(abandonment.suspect, circumstances), lately: undefined }
-      : meanwhile(last, circumstances, lost !== undefined);
   return [
-    meanwhileWords(then, anomaly.story && 'it was confirmed'),
     hitsTable(anomaly, operations, circumstances),
     folded(`Values and times of ${count}`, tableOf('Operations of the finding', head, rows, 5)),
   ];

@@ -12,7 +12,7 @@ import { html, type Markup, type Part } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { bar, lane } from './lanes.js';
-import { faultsDuring, type Circumstances } from './meanwhile.js';
+import { faultsDuring, type Circumstances } from './circumstances.js';
 import { outcomeOf } from './operations.js';
 import { folded, jumpButton, link, scrolling } from './parts.js';
 

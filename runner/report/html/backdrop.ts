@@ -8,7 +8,7 @@ import { PLAIN_NAMES } from '../../store/node-names.js';
 import type { Markup } from './escape.js';
 import type { FoldedTime } from './folded-time.js';
 import { axis, band, bar, caption, lane, middle } from './lanes.js';
-import type { FaultThen } from './meanwhile.js';
+import type { FaultThen } from './circumstances.js';
 
 /** The part of a track that a caption needs on a wide screen, and the smallest bar that can be seen. */
 export const CAPTION_WIDTH = 0.18;

@@ -9,7 +9,7 @@ import { html, type Markup, type Part } from './escape.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { hitRows } from './hits.js';
 import { band, middle, percent, track, type Stretch } from './lanes.js';
-import { callsDuring, faultsDuring, type Circumstances } from './meanwhile.js';
+import { callsDuring, faultsDuring, type Circumstances } from './circumstances.js';
 import { nodeLabel, outcomeOf } from './operations.js';
 
 type Actor = NonNullable<Anomaly['cast']>[number];

@@ -27,9 +27,10 @@ const OPS = [
   { ...FAULT, type: 'info', f: 'stop' },
 ].map((event, index) => ({ index, time: 10 * index, ...event }) as Op);
 
-const { spans, clients } = new AnalyzedHistory(History.from(OPS), undefined, new NodeNames({ nodes: NODES }));
+const history = new AnalyzedHistory(History.from(OPS), undefined, new NodeNames({ nodes: NODES }));
+const { spans, clients } = history;
 const operations = [...clients];
-const circumstances = { spans, nodes: ['n1', 'n2'], log: [] };
+const circumstances = { spans, nodes: ['n1', 'n2'] };
 const anomaly = { kind: 'lost', message: 'lost', ops: [2, 3] };
 
 it.each([
@@ -42,7 +43,7 @@ it.each([
 });
 
 it('shows all hits in the timeline', () => {
-  const track = tracksOf(spans, circumstances.nodes).find(({ group }) => group === 'hit');
+  const track = tracksOf(history, circumstances.nodes).find(({ group }) => group === 'hit');
   expect(track?.spans.map(([, , label]) => label)).toEqual([
     'cut: reply from db to api (<COMMIT>)',
     'cut: request from api to db (BEGIN)',

@@ -9,7 +9,7 @@ import { foldBands, spanBar } from './backdrop.js';
 import { html, type Markup, type Part } from './escape.js';
 import type { FoldedTime } from './folded-time.js';
 import { lane } from './lanes.js';
-import type { Circumstances } from './meanwhile.js';
+import type { Circumstances } from './circumstances.js';
 import { nodeLabel, outcomeOf } from './operations.js';
 import { outcomeMark, tableOf } from './parts.js';
 

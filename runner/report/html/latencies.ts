@@ -18,15 +18,15 @@ interface Group {
   readonly latencies: Float64Array;
 }
 
-/** Operation counts and latencies by function and outcome, with a summary of availability. */
-export function latenciesSection(history: History, { figures }: StoredResults): Markup {
+/** Operation counts and latencies by function and outcome, with a summary of availability and the charts. */
+export function latenciesSection(history: History, { figures }: StoredResults, charts: Markup): Markup {
   const groups = groupsOf(history).filter(({ latencies }) => latencies.length > 0);
   const names = [...new Set(groups.map(({ f }) => f))].sort();
   const rows = names.flatMap((name) => groups.filter(({ f }) => f === name)).map(rowOf);
   const head = ['operation', 'outcome', 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'];
   const table = tableOf('Operations by function and outcome', head, rows, 2);
   const content = rows.length === 0 ? html`<p>No operation was recorded.</p>` : [serviceWords(figures), table];
-  return section('latencies', 'Operations and latencies', content);
+  return section('latencies', 'Operations and latencies', content, charts);
 }
 
 function groupsOf(history: History): readonly Group[] {

@@ -10,8 +10,16 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { culpritOf } from '../messages/cast.js';
 import type { Abridgement } from '../long/abridgement.js';
 import { thinnedLogs, thinnedReadings, thinnedTrack } from '../long/thinned.js';
-import { OUTCOMES, type Abridged, type ClockLine, type LogColumns, type RunData } from '../browser/viewer/format.js';
+import {
+  OUTCOMES,
+  type Abridged,
+  type ClockLine,
+  type IncidentData,
+  type LogColumns,
+  type RunData,
+} from '../browser/viewer/format.js';
 import type { NodeNames } from '../../store/node-names.js';
+import { linesAtTurns, type IncidentView } from './incident-view.js';
 import { nodeLabel, operationsAt, operationsOf, outcomeOf, resultOf, type Operations } from './operations.js';
 import type { PlacedLogs } from './placed-logs.js';
 import { micros, tracksOf } from './tracks.js';
@@ -31,19 +39,25 @@ export interface PageContent {
   readonly logs: PlacedLogs;
   /** Set if the page has only a part of the run. */
   readonly abridgement?: Abridgement | undefined;
+  readonly incident?: LeadingIncident | undefined;
+}
+
+interface LeadingIncident extends IncidentView {
+  /** The position of its finding among the anomalies. */
+  readonly anomaly: number | undefined;
 }
 
 /** Collects the data for the page's charts and lists. */
 export function pageData(history: AnalyzedHistory, results: TimelineResults, content: PageContent): RunData {
   const { spans } = history;
-  const { abridgement } = content;
+  const { abridgement, incident } = content;
   const operations = operationsOf(history.recorded, content.operations);
   const logs = abridgement ? thinnedLogs(content.logs, abridgement, spans.names) : content.logs;
   const strings = new Strings();
   const { list } = operations;
   const nodes = results.nodes.map(({ name }) => name);
   const start = list.map(({ invoke }) => micros(invoke.time));
-  const log = logColumns(logs, strings, spans.names);
+  const log = logColumns(logs, strings, history);
   const request = list.map(({ invoke }) => strings.id(callText({ invoke }, CALL_CHARS)));
   // Formatting and interning take most of the time, so a call that equals its request shares its text.
   const callId = (operation: Operation, i: number): number => {
@@ -67,13 +81,27 @@ export function pageData(history: AnalyzedHistory, results: TimelineResults, con
     node: list.map((operation) => strings.id(nodeLabel(operation, spans.names) ?? '')),
     request,
     call: list.map(callId),
-    tracks: tracksOf(spans, nodes).map((track) => (abridgement ? thinnedTrack(track, abridgement) : track)),
+    tracks: tracksOf(history, nodes).map((track) => (abridgement ? thinnedTrack(track, abridgement) : track)),
     ...findingsOf(content.anomalies, results, operations),
     clocks: clockLines(history, abridgement),
     log,
     strings: strings.list,
     ...(abridgement && { abridged: abridgedOf(abridgement) }),
+    ...(incident && incidentOf(incident, spans.names)),
   };
+}
+
+function incidentOf(view: LeadingIncident, names: NodeNames): Pick<RunData, 'opening' | 'incident'> {
+  const { from, to, event, focus, anomaly = -1 } = view;
+  const source = event.node === undefined ? '' : names.source(event.node);
+  const incident: IncidentData = {
+    anomaly,
+    time: micros(event.time),
+    source,
+    words: event.words,
+    focus: micros(focus),
+  };
+  return { opening: { from: micros(from), to: micros(to) }, incident };
 }
 
 function abridgedOf({ summary, stretches }: Abridgement): Abridged {
@@ -131,11 +159,13 @@ function clockLines({ clocks, spans }: AnalyzedHistory, abridgement: Abridgement
   });
 }
 
-function logColumns({ lines, omitted }: PlacedLogs, strings: Strings, names: NodeNames): LogColumns {
+function logColumns({ lines, omitted }: PlacedLogs, strings: Strings, history: AnalyzedHistory): LogColumns {
+  const { names } = history.spans;
   return {
     time: differences(lines.map(({ time }) => micros(time))),
     source: lines.map(({ source }) => strings.id(names.source(source))),
     text: lines.map(({ text }) => text),
+    atTurns: linesAtTurns(lines, history),
     omitted,
   };
 }

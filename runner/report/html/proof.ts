@@ -23,7 +23,7 @@ import type { ReportFinding } from './finding.js';
 import { foldTime, type FoldedTime } from './folded-time.js';
 import { hitRows } from './hits.js';
 import { bar, caption, lane, middle } from './lanes.js';
-import { callsDuring, faultsAt, faultsDuring, type Circumstances, type FaultThen } from './meanwhile.js';
+import { callsDuring, faultsAt, faultsDuring, type Circumstances, type FaultThen } from './circumstances.js';
 import { nodeLabel, outcomeOf } from './operations.js';
 import { mark, outcomeMark } from './parts.js';
 import { storyFigure } from './story.js';

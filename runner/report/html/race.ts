@@ -6,7 +6,7 @@ import { votersIn, type FaultSpan } from '../../analysis/spans.js';
 import { shorten } from '../../../src/history/call-text.js';
 import { html, type Markup } from './escape.js';
 import { axis, caption, percent, track } from './lanes.js';
-import type { Circumstances } from './meanwhile.js';
+import type { Circumstances } from './circumstances.js';
 
 /** Pixels from one line of open links to the next. */
 const LINE = 14;

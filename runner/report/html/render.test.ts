@@ -98,7 +98,6 @@ describe('renderHtml', () => {
       '<summary>The log of n1 has no timestamps: 2 lines, in file order</summary>' +
         '<pre>serving &#60;here&#62;\nserving &#60;here&#62;</pre>',
     );
-    expect(undated).not.toContain('Last log messages');
     expect(dataOf(undated).log.text).toEqual([]);
   });
 

@@ -10,10 +10,11 @@ import { APP_WORKLOAD } from '../../store/app-tests.js';
 import { testsBlock } from './app-tests.js';
 import { checkersSection, findingsSection } from './anomalies.js';
 import { coverageTables } from './coverage.js';
+import { chartsBlock } from './charts.js';
 import { faultsSection } from './faults.js';
 import { findingsOf, type Findings, type ReportFinding } from './finding.js';
 import { answerBlock, originLine, setupLine } from './head.js';
-import { incidentLogs } from './incident-logs.js';
+import { incidentTimes, incidentView } from './incident-view.js';
 import { levelsSection } from './levels.js';
 import { exercisedSection, nodesSection, servicesSection } from './nodes.js';
 import { progressFigure } from './progress.js';
@@ -84,7 +85,7 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
   const only = long && chosenFindings(results, long.room.findings);
   const findings = findingsOf(results, history, { only, page: explanation });
   // Only findings need the operations by key.
-  const circumstances = { spans, nodes, log: logs.lines, ...(findings.size > 0 && { byKey: history.clientsByKey }) };
+  const circumstances = { spans, nodes, ...(findings.size > 0 && { byKey: history.clientsByKey }) };
   const { tests, rounds } = results;
   const [ofTests, besidesTests] = splitFindings(results, findings);
   const decisive = decisiveFindings(besidesTests);
@@ -92,12 +93,17 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
   const lead = simplest && findings.get(simplest);
   const proof = results.kind === 'safety' && lead !== undefined ? proofFigure(lead, circumstances) : undefined;
   const incident = leadingIncident(besidesTests, history);
-  const logsThen = incident && incidentLogs(incident, circumstances);
   const symptom = symptomOf(lead, incident, history.recorded);
-  const leadTimes = [incident?.at.time, symptom?.time].filter((time) => time !== undefined);
+  const leadTimes = [
+    ...(incident ? incidentTimes(incident, history, results) : []),
+    ...(symptom ? [symptom.time] : []),
+  ];
   const abridged = long && abridge(history, { findings, total: findingCount(results), lead, leadTimes }, long);
   const { abridgement, operations = history.clients, note } = abridged ?? {};
-  const data = pageData(history, results, { operations, anomalies: [...findings.keys()], logs, abridgement });
+  const opening = incident && { ...incidentView(incident, history, results, logs.lines), anomaly: lead?.number };
+  const anomalies = [...findings.keys()];
+  const data = pageData(history, results, { operations, anomalies, logs, abridgement, incident: opening });
+  const timeline = timelineSection(data, logs.undated, spans, tests === undefined, note);
   const troubles = troublesOf(results);
   const stuck = results.kind === 'liveness' ? simplest : undefined;
   const extent = long ? 'a summary of the run and parts of its history,' : 'the whole history';
@@ -111,21 +117,22 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
     ${answerBlock(results, plan, lead, { explanation, messages })}${setupComesFirst && setup}
     ${tests && testsBlock(tests, ofTests, circumstances)}
     ${results.verdict === 'valid' && [figuresLine(results), coverageTables(plan, results)]}
-    ${proof}${logsThen}
+    ${proof}
     ${proof === undefined && progressFigure(history, stuck, long !== undefined)}
     ${results.calls !== undefined && ofTests.length === 0 && html`<p id="calls">${results.calls}</p>`}
     ${otherKinds(decisive, (example) => anchorOf(findings.get(example)))}
     ${tests === undefined && roundsPointer(rounds, symptom, circumstances)}
     ${aboutRun(input)}${!setupComesFirst && setup}
-    ${contents({ lead, levels, tiers, groups }, results)}</header><main>
+    ${contents({ incident, lead, levels, tiers, groups }, results)}</header><main>
+    ${incident && timeline}
     ${troubles.length > 0 && section('troubles', 'Warnings', listOf(troubles, 'warning', abridgement))}
     ${findingsSection(besidesTests, findings, lead, circumstances)}
     ${levels}${tiers}${groups}
     ${rounds && tests && scheduleSection(rounds, abridgement)}
     ${rounds && !tests && roundsSection(rounds, symptom, circumstances, abridgement)}
     ${checkersSection(results, findings)}${figuresSection(results)}
-    ${timelineSection(data, logs.undated, spans, tests === undefined, note)}
-    ${latenciesSection(history.recorded, results)}
+    ${incident === undefined && timeline}
+    ${latenciesSection(history.recorded, results, chartsBlock(data))}
     ${faultsSection(results, history.powerCuts, spans.names, abridgement)}
     ${tests ? servicesSection(results, abridgement) : nodesSection(results, abridgement)}
     ${exercisedSection(results)}
@@ -152,17 +159,18 @@ function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
 }
 
 function contents(
-  parts: Record<'lead' | 'levels' | 'tiers' | 'groups', object | undefined>,
+  parts: Record<'incident' | 'lead' | 'levels' | 'tiers' | 'groups', object | undefined>,
   { rounds, tests }: StoredResults,
 ): Markup {
   const links = [
+    ...(parts.incident ? [['timeline', 'Incident'] as const] : []),
     ...(parts.lead ? [['findings', 'Findings'] as const] : []),
     ...(parts.levels ? [['levels', 'Isolation levels'] as const] : []),
     ...(parts.tiers ? [['tiers', 'Tiers'] as const] : []),
     ...(parts.groups ? [['groups', 'Groups'] as const] : []),
     ...(rounds === undefined ? [] : [['rounds', tests ? 'Schedule' : 'Rounds'] as const]),
     ['checkers', 'Checkers'],
-    ['timeline', 'Timeline'],
+    ...(parts.incident ? [] : [['timeline', 'Timeline'] as const]),
     ['latencies', 'Latencies'],
     ['faults', 'Faults'],
     ['nodes', tests ? 'Services' : 'Nodes'],

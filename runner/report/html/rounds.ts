@@ -12,7 +12,7 @@ import { untestedText } from '../rounds.js';
 import { html, type Markup } from './escape.js';
 import type { ReportFinding } from './finding.js';
 import { folded, link, mark, section, tableOf } from './parts.js';
-import type { Circumstances } from './meanwhile.js';
+import type { Circumstances } from './circumstances.js';
 import { raceFigure, racesIn, type Flag } from './race.js';
 
 /** This many rounds get a picture. The round of the headline's finding always does. */

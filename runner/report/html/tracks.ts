@@ -1,6 +1,8 @@
-/** The rows at the top of the timeline: phases, leaders, administrative calls, faults and the states of the nodes. */
+/** The rows at the top of the timeline: phases, leaders, administrative calls, faults, and the nodes' roles and states. */
+import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { fateWords, messageWords } from '../../analysis/hits.js';
+import type { RoleSpan } from '../../analysis/roles.js';
 import {
   NODE_STATES,
   stateUnder,
@@ -9,6 +11,7 @@ import {
   type Span,
   type Spans,
 } from '../../analysis/spans.js';
+import { clip } from '../../shared/text.js';
 import type { Track } from '../browser/viewer/format.js';
 
 /** The maximum number of groups whose leaders get a row. The rows of the nodes show all. */
@@ -17,18 +20,28 @@ export const MAX_GROUP_TRACKS = 12;
 /** The page's data counts in microseconds. */
 export const NS_PER_MICRO = 1000;
 
-export function tracksOf(spans: Spans, nodes: readonly string[]): readonly Track[] {
+/** The maximum length of the name of a role or a term. */
+const MAX_NAME = 60;
+
+export function tracksOf({ spans, roles }: AnalyzedHistory, nodes: readonly string[]): readonly Track[] {
+  // One row for the leader cannot show two at once, so it is only for runs in which the nodes' own roles are unknown.
+  const showsLeaders = [...roles.values()].some((own) => own.some(({ leads, group }) => leads && group === undefined));
+  const hasRoles = [...roles.values()].some((own) => own.length > 0);
   const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
   const tracks: Track[] = [
     trackOf('phase', 'phase', spans.phases),
-    trackOf('leader', 'leader', spans.leaders),
+    trackOf('leader', 'leader', showsLeaders ? [] : spans.leaders),
     ...busiest(spans.groups).map(({ name, leaders }) => trackOf(groupWords(name), 'leader', leaders)),
     trackOf('admin', 'admin', spans.calls),
     ...nemeses.map((name) => faultTrack(name, spans)),
     hitTrack(spans),
-    ...nodes.map((name) => nodeTrack(name, nodes, spans)),
+    ...nodes.flatMap((name) => {
+      const own = roles.get(name) ?? [];
+      const faults = nodeTrack(name, nodes, spans, own);
+      return hasRoles ? [roleTrack(faults.label, own), faults] : [faults];
+    }),
   ];
-  return tracks.filter((track) => track.group === 'node' || track.spans.length > 0);
+  return tracks.filter(({ group, spans }) => group === 'node' || group === 'role' || spans.length > 0);
 }
 
 /** Converts nanoseconds to the unit of the page's data. */
@@ -61,8 +74,26 @@ function hitTrack({ hits, names }: Spans): Track {
   return trackOf('messages', 'hit', spans);
 }
 
-/** A node's leaderships and fault states. Milder states come first, so that more severe ones are drawn over them. */
-function nodeTrack(node: string, nodes: readonly string[], { faults, leaders, groups, names }: Spans): Track {
+function roleTrack(label: string, roles: readonly RoleSpan[]): Track {
+  const spans = roles.map(
+    (role) => [micros(role.from), micros(role.to), roleWords(role), role.leads ? 'leads' : 'follows'] as const,
+  );
+  return { label, group: 'role', spans };
+}
+
+/** For example "leader", "follower, term 7" or "primary in rs1, term 2". */
+function roleWords({ leads, role, term, group }: RoleSpan): string {
+  const name = clip(role || (leads ? 'leader' : 'not leading'), MAX_NAME);
+  const place = group === undefined ? '' : ` in ${groupWords(group)}`;
+  return term ? `${name}${place}, term ${clip(term, MAX_NAME)}` : name + place;
+}
+
+/**
+ * A node's fault states, and the leaderships that its roles do not show. Milder states come first, so that more severe
+ * ones are drawn over them.
+ */
+function nodeTrack(node: string, nodes: readonly string[], spans: Spans, roles: readonly RoleSpan[]): Track {
+  const { faults, leaders, groups, names } = spans;
   const hits = faults.flatMap((fault) => {
     const state = stateUnder(fault, node, nodes);
     return state === undefined ? [] : [{ state, fault }];
@@ -79,7 +110,10 @@ function nodeTrack(node: string, nodes: readonly string[], { faults, leaders, gr
         [micros(ending), micros(to), `starting (${label})`, 'starting'],
       ];
     });
-  const reigns = [...leaders, ...groups.flatMap((group) => group.leaders)].filter((leader) => leader.node === node);
+  const shown = new Set(roles.map(({ group }) => group));
+  const reigns = [...leaders, ...groups.flatMap((group) => group.leaders)].filter(
+    (leader) => leader.node === node && !shown.has(leader.group),
+  );
   return { label: names.title(node), group: 'node', spans: [...reigns.map(leadingSpan), ...states] };
 }
 

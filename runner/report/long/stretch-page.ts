@@ -5,10 +5,11 @@ import { plural } from '../../shared/text.js';
 import type { StoredAnomaly, StoredResults } from '../../store/schema.js';
 import type { Summary } from '../browser/viewer/format.js';
 import type { Stretch } from '../charts/shares.js';
+import { chartsBlock } from '../html/charts.js';
 import { html, Markup } from '../html/escape.js';
 import { packed, pageData, type TimelineResults } from '../html/page-data.js';
 import { standalonePage } from '../html/page.js';
-import { link, planSentence } from '../html/parts.js';
+import { link, planSentence, section } from '../html/parts.js';
 import { placeLogs } from '../html/placed-logs.js';
 import type { ReportInput } from '../html/render.js';
 import { timelineSection } from '../html/timeline.js';
@@ -45,7 +46,8 @@ export function renderStretch(input: StretchInput, history: AnalyzedHistory): st
     <p>This page has the ${plural(history.clients.length, 'operation')} that began in this stretch, and the rest of the
       run in summary. ${isCutShort && 'The range that you chose has more than fits on one page, so it ends earlier. '}
       ${link('report.html', 'Back to the report')}</p></header>
-    <main>${timelineSection(data, logs.undated, history.spans, results.tests === undefined)}</main>
+    <main>${timelineSection(data, logs.undated, history.spans, results.tests === undefined)}
+      ${section('latencies', 'Latencies', chartsBlock(data))}</main>
     <script type="text/plain" id="data">${new Markup(packed(data))}</script>`;
   return standalonePage({ title, body, script: 'report.js', styles: ['report.css'] });
 }

@@ -15,8 +15,10 @@ const CLOCK_COLUMNS = 300;
 export function thinnedTrack(track: Track, abridgement: Abridgement): Track {
   if (track.spans.length <= MOST_SPANS) return track;
   const { summary, room } = abridgement;
-  // The row of a node shows how much it suffered, not how long it led.
-  const counted = track.spans.filter(([, , , kind]) => kind !== 'leading').map(([from, to]) => ({ from, to }));
+  // The row of a node's faults shows how much it suffered, and that of its roles how long it led.
+  const counted = track.spans
+    .filter(([, , , kind]) => kind !== 'leading' && kind !== 'follows')
+    .map(([from, to]) => ({ from, to }));
   const inNs = ([from, to]: Track['spans'][number]) => ({ from: from * NS_PER_MICRO, to: to * NS_PER_MICRO });
   return {
     ...track,

@@ -3,6 +3,7 @@ import { byId } from '../dom.js';
 import { clocksPanel } from './clocks.js';
 import { latencyPanel } from './latency.js';
 import { readColors, timeScale, wholeRun, type Colors, type Hit, type Panel, type Plot } from './plot.js';
+import { rulerPanel } from './ruler.js';
 import { timelinePanel } from './timeline.js';
 import type { View } from './view.js';
 
@@ -23,6 +24,7 @@ export class Charts {
     this.#view = view;
     const panels = {
       'timeline-canvas': timelinePanel(),
+      'ruler-canvas': rulerPanel(),
       'latency-canvas': latencyPanel(view),
       'availability-canvas': availabilityPanel(),
       'throughput-canvas': throughputPanel(),

@@ -1,7 +1,8 @@
 import { plural, showCount } from '../../../shared/text.js';
 import { byId } from '../dom.js';
 import { NO_FILTER, type Filter } from './filter.js';
-import { describe, textOf, type TimelineFinding } from './load.js';
+import { roleChanges } from './happenings.js';
+import { describe, seconds, textOf, type TimelineFinding } from './load.js';
 import { GROUPINGS } from './rows.js';
 import type { View } from './view.js';
 
@@ -23,6 +24,8 @@ export function connectControls(view: View): void {
   byId('zoom-in').addEventListener('click', () => view.zoom(0.5));
   byId('zoom-out').addEventListener('click', () => view.zoom(2));
   byId('zoom-all').addEventListener('click', () => showWholeRun(view));
+  byId('charts-all').addEventListener('click', () => showWholeRun(view));
+  document.getElementById('show-incident')?.addEventListener('click', () => jumpToIncident(view));
   for (const button of document.querySelectorAll<HTMLElement>('.jump'))
     button.addEventListener('click', () =>
       jumpTo(
@@ -50,6 +53,8 @@ const KEYS: Readonly<Record<string, (view: View) => void>> = {
   End: (view) => view.move(Infinity),
   n: (view) => view.step(1),
   p: (view) => view.step(-1),
+  r: (view) => stepRole(view, 1),
+  R: (view) => stepRole(view, -1),
   a: (view) => stepFinding(view, 1),
   A: (view) => stepFinding(view, -1),
   f: (view) => view.toggleFolds(),
@@ -71,31 +76,69 @@ function stepFinding(view: View, direction: 1 | -1): void {
   jumpTo(view, findings.at(next % findings.length));
 }
 
-/** Scrolls past the filter fields, which fill half the screen of a phone. */
-export function scrollToTimeline(): void {
-  byId('timeline-buttons').scrollIntoView();
+/** Brings the log to the next or the previous change of a node's role, and says what changed. */
+function stepRole(view: View, direction: 1 | -1): void {
+  const { tracks, end } = view.run;
+  const now = view.focus?.time ?? view.from;
+  const changes = tracks
+    .flatMap((track) => (track.group === 'role' ? roleChanges(track, end) : []))
+    .sort((a, b) => (a.time - b.time) * direction);
+  const next = changes.find(({ time }) => (time - now) * direction > 0);
+  if (next === undefined) return;
+  const told = changes.filter(({ time }) => time === next.time).map(({ source, words }) => `${source} · ${words}`);
+  view.revealTime(next.time);
+  view.focusOn(next.time);
+  view.select(-1, [seconds(next.time), ...told].join(' · '));
 }
 
-/** Shows a finding's operations among those of their key. */
+/** Scrolls past the notes under the heading, so that the lanes and the log fit on the screen. */
+export function scrollToTimeline(): void {
+  byId('timeline-controls').scrollIntoView();
+}
+
+/** Shows a finding's operations among those of their key. The finding in the headline is shown as the incident. */
 function jumpTo(view: View, finding: TimelineFinding | undefined): void {
   if (finding === undefined) return;
+  if (finding.anomaly === view.run.incident?.anomaly) return jumpToIncident(view);
   const keys = new Set(finding.operations.map((i) => textOf(view.run, view.run.key[i])));
   const filter = { ...NO_FILTER, key: keys.size === 1 ? ([...keys][0] ?? '') : '' };
   writeFilter(filter);
   view.setFilter(filter);
   view.showFinding(finding);
+  enterTimeline();
+}
+
+function jumpToIncident(view: View): void {
+  writeFilter(NO_FILTER);
+  view.setFilter(NO_FILTER);
+  view.showOpening();
+  enterTimeline();
+}
+
+function enterTimeline(): void {
   scrollToTimeline();
   byId('timeline-canvas').focus({ preventScroll: true });
 }
 
-/** Describes the selection and shows how many operations match the filter. */
+/** Describes the selection and shows how many operations and log lines match the filter. */
 export function tellState(view: View): void {
-  const { run, selected, finding, matched, arrangement, note } = view;
+  const { run, selected, finding, arrangement, note, zoomed } = view;
   const heading = finding === undefined ? '' : `Finding ${finding.number} of ${run.findings.length}: ${finding.brief}`;
   setText('said', `${heading}\n${selected >= 0 ? describe(run, selected).replaceAll('\n', ' · ') : note}`.trim());
-  const total = plural(run.total, 'operation') + (run.abridged === undefined ? '' : ' in this page');
-  const count = matched === run.total ? total : `${showCount(matched)} of ${total} match`;
-  setText('matched', count + (arrangement.more === 0 ? '' : `; filter to see ${plural(arrangement.more, 'more row')}`));
+  const more = arrangement.more === 0 ? '' : `; filter to see ${plural(arrangement.more, 'more row')}`;
+  setText('matched', matchWords(view) + more);
+  byId('charts-all').hidden = !zoomed;
+}
+
+function matchWords({ run, filter, matched, logMatches }: View): string {
+  const operations = plural(run.total, 'operation');
+  const scope = run.abridged === undefined ? '' : ' in this page';
+  const some = `${showCount(matched)} of ${operations}`;
+  if (filter.words !== '' && logMatches.length > 0) {
+    const lines = logMatches.reduce((sum, match) => sum + match, 0);
+    return `${some} and ${showCount(lines)} of ${plural(logMatches.length, 'log line')}${scope} match`;
+  }
+  return matched === run.total ? operations + scope : `${some}${scope} match`;
 }
 
 /** Reads the filter from its fields. */

@@ -1,24 +1,19 @@
-import { isEmpty } from './filter.js';
+import { searchFor } from './filter.js';
 import { OUTCOME_LABELS, OUTCOMES } from './format.js';
+import { happeningsOf, type Happening } from './happenings.js';
 import { atNode, firstFrom, milliseconds, textOf, type Run } from './load.js';
 import type { View } from './view.js';
 
 /** The kinds of list entry. */
-const KINDS = { invoke: 0, completion: 1, log: 2, begins: 3, ends: 4 } as const;
+const KINDS = { invoke: 0, completion: 1, log: 2, happening: 3 } as const;
 
-/** The tracks whose spans get only one entry. The next phase ends a phase, and a hit says how long it lasts. */
-const WITHOUT_END: readonly string[] = ['phase', 'hit'];
-
-/**
- * All events in time order: invocations, completions, log lines, and the starts and ends of faults, leaderships and
- * phases.
- */
+/** All events in time order: invocations, completions, log lines, and what happened to the system. */
 export interface Events {
   readonly time: Float64Array;
   readonly kind: Uint8Array;
-  /** The index of an operation, a log line or an element of `spans`, depending on the kind. */
+  /** The index of an operation, a log line or an element of `happenings`, depending on the kind. */
   readonly of: Int32Array;
-  readonly spans: readonly { readonly label: string; readonly group: string; readonly words: string }[];
+  readonly happenings: readonly Happening[];
 }
 
 /** An event that is not an invocation or a completion. Its fields are those of `Events`. */
@@ -29,35 +24,22 @@ interface OtherEvent {
 }
 
 /** An entry as it is shown. */
-export interface Entry {
-  readonly time: number;
-  readonly source: string;
-  readonly words: string;
-  /** The CSS class: an outcome, `fault`, `leader`, `admin`, `phase` or `log`. */
-  readonly look: string;
+export interface Entry extends Happening {
   readonly operation?: number;
 }
 
 /** Collects the events of a run. Invocations and completions keep their history order, which is also time order. */
 export function eventsOf(run: Run): Events {
-  const spans: { readonly label: string; readonly group: string; readonly words: string }[] = [];
-  const others: OtherEvent[] = [];
-  for (const { label, group, spans: trackSpans } of run.tracks) {
-    if (group === 'node') continue;
-    for (const [from, to, words] of trackSpans) {
-      others.push({ time: from, kind: KINDS.begins, of: spans.length });
-      if (!WITHOUT_END.includes(group) && to < run.end) others.push({ time: to, kind: KINDS.ends, of: spans.length });
-      spans.push({ label, group, words });
-    }
-  }
+  const happenings = happeningsOf(run);
+  const others = happenings.map(({ time }, of): OtherEvent => ({ time, kind: KINDS.happening, of }));
   for (let line = 0; line < run.log.time.length; line++)
     others.push({ time: run.log.time[line] ?? 0, kind: KINDS.log, of: line });
   others.sort((a, b) => a.time - b.time);
-  return { ...merged(run, others), spans };
+  return { ...merged(run, others), happenings };
 }
 
 /** Merges the other events, which are sorted by time, into those of the operations. In a tie, they come first. */
-function merged(run: Run, others: readonly OtherEvent[]): Omit<Events, 'spans'> {
+function merged(run: Run, others: readonly OtherEvent[]): Omit<Events, 'happenings'> {
   const ofOperations = operationEvents(run);
   const count = ofOperations.length + others.length;
   const events = { time: new Float64Array(count), kind: new Uint8Array(count), of: new Int32Array(count) };
@@ -104,21 +86,19 @@ export interface Shown {
 
 /**
  * Returns the indices of the events in the visible range that match the filter. Search words apply to all events; the
- * other filter fields apply only to operations.
+ * other filter fields apply only to operations. Those that are searched for, selected or in the proof are always shown.
  */
-export function visibleEvents(events: Events, { run, matches, filter, from, to }: View, shown: Shown): Int32Array {
+export function visibleEvents(events: Events, view: View, shown: Shown): Int32Array {
+  const { matches, logMatches, filter, finding, selected, from, to } = view;
   const visible = new Int32Array(events.time.length);
-  const words = filter.words
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((word) => word !== '');
-  const has = (text: string): boolean => words.every((word) => text.toLowerCase().includes(word));
-  const everything = isEmpty(filter);
+  const has = searchFor(filter.words);
+  const showsAll = shown.operations || filter.words !== '';
+  const named = new Set([selected, ...(finding?.operations ?? [])]);
   const isVisible = (kind: number, of: number): boolean => {
-    if (kind === KINDS.invoke || kind === KINDS.completion) return shown.operations && matches[of] === 1;
-    if (kind === KINDS.log)
-      return shown.logs && (everything || has(`${textOf(run, run.log.source[of])} ${run.log.text[of]}`));
-    return shown.faults && (everything || has(events.spans[of]?.words ?? ''));
+    if (kind === KINDS.invoke || kind === KINDS.completion) return matches[of] === 1 && (showsAll || named.has(of));
+    if (kind === KINDS.log) return shown.logs && logMatches[of] === 1;
+    const { source = '', words = '' } = events.happenings[of] ?? {};
+    return shown.faults && has(`${source} ${words}`);
   };
   let count = 0;
   for (let n = firstFrom(events.time, from); n < events.time.length && (events.time[n] ?? 0) <= to; n++)
@@ -138,23 +118,13 @@ export function entryOf(run: Run, events: Events, n: number): Entry {
       const ending = `${OUTCOME_LABELS[run.outcome[of] ?? 0]} after ${milliseconds(time - (run.start[of] ?? 0))}`;
       return operationEntry(run, of, time, outcome, `#${run.completion[of]} ${textOf(run, run.call[of])}: ${ending}`);
     }
-    case KINDS.log:
-      return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look: 'log' };
+    case KINDS.log: {
+      const look = run.log.atTurns.has(of) ? 'log turn' : 'log';
+      return { time, source: textOf(run, run.log.source[of]), words: run.log.text[of] ?? '', look };
+    }
     default:
-      return spanEntry(events.spans[of], time, events.kind[n] === KINDS.ends);
+      return events.happenings[of] ?? { time, source: '', words: '', look: 'log' };
   }
-}
-
-function spanEntry(span: Events['spans'][number] | undefined, time: number, isEnd: boolean): Entry {
-  const { label = '', group = 'fault', words = '' } = span ?? {};
-  if (group === 'hit') return { time, source: label, words, look: 'fault' };
-  return { time, source: label, words: `${changeWords(group, isEnd)}: ${words}`, look: group };
-}
-
-function changeWords(group: string, isEnd: boolean): string {
-  if (group === 'phase') return 'phase';
-  if (group === 'leader') return isEnd ? 'no longer leads' : 'leads';
-  return isEnd ? 'ended' : 'began';
 }
 
 function operationEntry(run: Run, operation: number, time: number, look: string, words: string): Entry {

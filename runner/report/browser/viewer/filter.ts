@@ -7,7 +7,7 @@ export interface Filter {
   readonly outcome: string;
   readonly key: string;
   readonly process: string;
-  /** Matched anywhere in an operation's text, including its values and errors, ignoring case. */
+  /** Matched anywhere in an operation's text, including its values and errors, and in log lines. */
   readonly words: string;
 }
 
@@ -46,12 +46,30 @@ export function matchesOf(run: Run, filter: Filter): Uint8Array {
   return matches;
 }
 
-/** Returns a test for whether an operation contains all the typed words. `#123` matches an event index. */
-function wordsOf(run: Run, typed: string): (i: number) => boolean {
-  const words = typed
+/** Returns 1 for each log line that contains all the typed words. The other fields apply only to operations. */
+export function logMatchesOf(run: Run, { words }: Filter): Uint8Array {
+  const { source, text } = run.log;
+  if (words === '') return new Uint8Array(text.length).fill(1);
+  const has = searchFor(words);
+  return Uint8Array.from(text, (line, n) => Number(has(`${textOf(run, source[n])} ${line}`)));
+}
+
+/** Returns a test for whether a text contains all the typed words, ignoring case. */
+export function searchFor(typed: string): (text: string) => boolean {
+  const words = wordsIn(typed);
+  return (text) => words.every((word) => text.toLowerCase().includes(word));
+}
+
+function wordsIn(typed: string): readonly string[] {
+  return typed
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
+}
+
+/** Returns a test for whether an operation contains all the typed words. `#123` matches an event index. */
+function wordsOf(run: Run, typed: string): (i: number) => boolean {
+  const words = wordsIn(typed);
   if (words.length === 0) return () => true;
   const tests = words.map((word) => {
     const event = /^#(\d+)$/.exec(word)?.[1];

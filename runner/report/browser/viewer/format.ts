@@ -47,6 +47,19 @@ export interface RunData {
   readonly abridged?: Abridged;
   /** The range to show at first. Defaults to the whole run. */
   readonly opening?: Range;
+  /** Set if that range is the incident of the finding in the headline. */
+  readonly incident?: IncidentData;
+}
+
+export interface IncidentData {
+  /** The position of its finding in `anomalies`, or -1. */
+  readonly anomaly: number;
+  /** When and where it went wrong, and what happened then. `source` is empty if the node is not known. */
+  readonly time: number;
+  readonly source: string;
+  readonly words: string;
+  /** The time at which the log opens. */
+  readonly focus: number;
 }
 
 export interface Abridged {
@@ -92,7 +105,8 @@ export const OUTCOME_LABELS = ['ok', 'failed', 'unknown', 'never completed'] as 
 /** A timeline row of consecutive states. `kind` selects the style. */
 export interface Track {
   readonly label: string;
-  readonly group: 'phase' | 'leader' | 'admin' | 'fault' | 'hit' | 'node';
+  /** A node has a `node` row for its faults. If roles are known, a `role` row with the same label precedes it. */
+  readonly group: 'phase' | 'leader' | 'admin' | 'fault' | 'hit' | 'role' | 'node';
   readonly spans: readonly (readonly [from: number, to: number, label: string, kind: string])[];
   /**
    * Set if `spans` has only those in the stretches of an abridged page. For each interval of its summary, this is the
@@ -112,6 +126,8 @@ export interface LogColumns {
   /** The name of the log, as an index into `strings`. */
   readonly source: readonly number[];
   readonly text: readonly string[];
+  /** The positions of the lines that a node wrote as its role changed. */
+  readonly atTurns: readonly number[];
   /** Lines that were left out to keep the page small, by source. */
   readonly omitted: Readonly<Record<string, number>>;
 }

@@ -13,6 +13,7 @@ export interface TimelineFinding extends FindingData {
 export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks' | 'anomalies' | 'clocks'> {
   readonly abridged: Abridged | undefined;
   readonly opening: RunData['opening'];
+  readonly incident: RunData['incident'];
   /** The number of operations in the page. */
   readonly total: number;
   readonly findings: readonly TimelineFinding[];
@@ -39,6 +40,7 @@ export interface Run extends Pick<RunData, 'end' | 'strings' | 'nodes' | 'tracks
     readonly time: Float64Array;
     readonly source: Int32Array;
     readonly text: readonly string[];
+    readonly atTurns: ReadonlySet<number>;
     readonly omitted: Readonly<Record<string, number>>;
   };
 }
@@ -75,6 +77,7 @@ export function runOf(data: RunData): Run {
     clocks: data.clocks,
     abridged: data.abridged,
     opening: data.opening,
+    incident: data.incident,
     total,
     invoke,
     completion: invoke.map((index, i) => (data.span[i] === 0 ? -1 : index + (data.span[i] ?? 0))),
@@ -95,6 +98,7 @@ export function runOf(data: RunData): Run {
       time: summed(data.log.time),
       source: Int32Array.from(data.log.source),
       text: data.log.text,
+      atTurns: new Set(data.log.atTurns),
       omitted: data.log.omitted,
     },
   };

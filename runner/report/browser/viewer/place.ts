@@ -35,7 +35,9 @@ export function fragmentOf({
   axis,
 }: Pick<View, 'from' | 'to' | 'run' | 'filter' | 'grouping' | 'selected' | 'finding' | 'axis'>): string {
   const parts = new URLSearchParams();
-  if (from > 0 || to < run.end) parts.set('at', `${+(from / 1e6).toFixed(6)}-${+(to / 1e6).toFixed(6)}`);
+  // Without a range, the page would open on its incident.
+  if (from > 0 || to < run.end || run.incident !== undefined)
+    parts.set('at', `${+(from / 1e6).toFixed(6)}-${+(to / 1e6).toFixed(6)}`);
   if (selected >= 0) parts.set('op', String(run.invoke[selected]));
   if (finding !== undefined) parts.set('finding', String(finding.number));
   if (finding !== undefined && axis.folds.length === 0) parts.set('fold', '0');
@@ -57,6 +59,7 @@ export function goTo(view: View, fragment: string): boolean {
   }
   if (finding === undefined) view.leaveFinding();
   else view.showFinding(finding);
+  if (range !== undefined && operation < 0) view.select(-1);
   showRange(view, place);
   if (operation >= 0) {
     if (range === undefined) view.reveal(operation);

@@ -18,7 +18,8 @@ export function followPointer(view: View, charts: Charts): void {
   followOverview(view, charts.overview);
   hideTipOnMove(view);
   // On the whole stage: as fault rows come and go, a heading may slide under the pointer.
-  byId('stage').addEventListener('wheel', (event) => wheel(event, view, charts.overview), { passive: false });
+  for (const id of ['stage', 'charts'])
+    byId(id).addEventListener('wheel', (event) => wheel(event, view, byId(id)), { passive: false });
 }
 
 function followChart(chart: Chart, view: View, charts: Charts): void {
@@ -26,7 +27,7 @@ function followChart(chart: Chart, view: View, charts: Charts): void {
   const scale = (): TimeScale => timeScale(view, canvas.clientWidth);
   recognize(canvas, {
     drag: ({ offsetX, offsetY, shiftKey, pointerType }) => {
-      const onRuler = canvas.id === 'timeline-canvas' && offsetY < rulerHeight(view);
+      const onRuler = ['timeline-canvas', 'ruler-canvas'].includes(canvas.id) && offsetY < rulerHeight(view);
       return view.zoomed && (shiftKey || onRuler || pointerType === 'touch')
         ? pan(view, offsetX, (pixels) => view.move(-pixels / innerWidth(scale())))
         : selectRange(view, scale(), offsetX);
@@ -35,7 +36,11 @@ function followChart(chart: Chart, view: View, charts: Charts): void {
       const hit = charts.at(chart, offsetX, offsetY);
       if (hit?.isFold === true) view.toggleFolds();
       else if (hit?.range !== undefined) view.show(hit.range.from, hit.range.to);
-      else view.select(hit?.operation ?? -1, hit?.operation === undefined ? hit?.words : '');
+      else if (hit?.operation !== undefined) view.select(hit.operation);
+      else {
+        view.select(-1, hit?.words);
+        view.focusOn(scale().time(offsetX));
+      }
     },
     hover: (event) => {
       view.cursor = scale().time(event.offsetX);
@@ -101,12 +106,12 @@ function pan(view: View, start: number, moveBy: (pixels: number) => void): Drag 
 }
 
 /** The wheel alone scrolls the page; with Ctrl it zooms, sideways it pans. */
-function wheel(event: WheelEvent, view: View, canvas: HTMLCanvasElement): void {
+function wheel(event: WheelEvent, view: View, stage: HTMLElement): void {
   const sideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
   const zooms = event.ctrlKey || event.metaKey;
   if (!zooms && !sideways) return;
   event.preventDefault();
-  const time = timeScale(view, canvas.clientWidth).time(event.clientX - canvas.getBoundingClientRect().left);
+  const time = timeScale(view, stage.clientWidth).time(event.clientX - stage.getBoundingClientRect().left);
   if (zooms) view.zoom(Math.exp(Math.max(-60, Math.min(60, event.deltaY)) * 0.01), time);
   else view.move((event.deltaX === 0 ? event.deltaY : event.deltaX) / 1000);
 }

@@ -1,7 +1,7 @@
 import { showMs, showTime } from '../../../shared/text.js';
 import { showClock } from '../../charts/clock-time.js';
 import { nameRow } from './labels.js';
-import { isInMinutes, ticksOf, visibleFolds, type Plot, type Seen } from './plot.js';
+import { isInMinutes, ticksOf, visibleFolds, type Panel, type Plot, type Seen } from './plot.js';
 
 const HEIGHT = 24;
 /** The extra line that says how long each fold is. */
@@ -11,6 +11,11 @@ const SPACE = 6;
 /** The height of the labels of the time axis, in pixels. */
 export function rulerHeight({ axis }: Seen): number {
   return HEIGHT + (axis.folds.length > 0 ? FOLD_LINE : 0);
+}
+
+/** The time axis by itself, for the charts that are not below the timeline. */
+export function rulerPanel(): Panel {
+  return { height: rulerHeight, draw: drawRuler, at: () => undefined };
 }
 
 /** Labels the time axis and its folds. A label that has no room is left out. */

@@ -1,12 +1,14 @@
 import { drawMarks, drawRow, hatchOf } from './bars.js';
 import { isEmpty } from './filter.js';
 import { nameRow } from './labels.js';
+import { drawLane, lanesOf, laneWords } from './lanes.js';
 import { describe, seconds } from './load.js';
 import {
   clipped,
   drawCursor,
   drawFaultBands,
   drawFolds,
+  drawLine,
   drawTimeGrid,
   type Hit,
   type Panel,
@@ -18,12 +20,12 @@ import { firstAt, processesOf, type Row } from './rows.js';
 import { drawRuler, rulerHeight } from './ruler.js';
 import { fullParts } from './stretches.js';
 import { markStretches, shadeGaps, stretchAt } from './summary.js';
-import { drawTrack, summaryWords, TRACK, trackWords } from './tracks.js';
+import { TRACK } from './tracks.js';
 
 /** Pixels: how far the pointer may miss a bar, the gap below the tracks, and all rows of operations together. */
 const REACH = 4;
 const GAP = 8;
-const ROWS = 560;
+const ROWS = 130;
 /** A narrower margin, in pixels, has no room for the word "process". */
 const WIDE_MARGIN = 100;
 /** Nor has any margin beside a number with more characters than this. */
@@ -44,7 +46,7 @@ function showsRows(view: Seen): boolean {
 }
 
 function rowHeight({ arrangement }: Seen): number {
-  return Math.max(7, Math.min(22, Math.floor(ROWS / Math.max(1, arrangement.rows.length))));
+  return Math.max(7, Math.min(18, Math.floor(ROWS / Math.max(1, arrangement.rows.length))));
 }
 
 function tracksTop(view: Seen): number {
@@ -52,7 +54,7 @@ function tracksTop(view: Seen): number {
 }
 
 function rowsTop(view: Seen): number {
-  return tracksTop(view) + view.tracks.length * TRACK + GAP;
+  return tracksTop(view) + (lanesOf(view.tracks).at(-1)?.bottom ?? 0) + GAP;
 }
 
 function draw(plot: Plot): void {
@@ -68,14 +70,24 @@ function draw(plot: Plot): void {
     drawFaultBands(plot, top);
     drawTimeGrid(plot, rulerHeight(view) - 6);
     drawFolds(plot, rulerHeight(view) - 6);
+    drawIncident(plot);
     drawProof(plot, rulerHeight(view), hatch);
-    view.tracks.forEach((track, n) => drawTrack(plot, track, tracksTop(view) + n * TRACK));
+    for (const lane of lanesOf(view.tracks)) drawLane(plot, lane, tracksTop(view));
     rows.forEach((row, n) => drawRow(plot, row, top + n * height, height, hatch));
     rows.forEach((row, n) => drawMarks(plot, row, top + n * height, height, proof));
     drawCursor(plot);
   });
   drawRuler(plot);
   nameRows(plot);
+}
+
+/** A line through all lanes at the moment when it went wrong. */
+function drawIncident(plot: Plot): void {
+  const { view, colors, x, height } = plot;
+  const time = view.run.incident?.time;
+  if (time === undefined) return;
+  const ends = [tracksTop(view), height].map((y) => ({ x: Math.round(x(time)) + 0.5, y }));
+  drawLine(plot, ends, colors.bad, [3, 3], 1);
 }
 
 function nameRows(plot: Plot): void {
@@ -85,7 +97,8 @@ function nameRows(plot: Plot): void {
     pen.fillStyle = colors.rule;
     pen.fillRect(0, tracksTop(view) - 3, plot.width, 1);
   }
-  view.tracks.forEach(({ label }, n) => nameRow(plot, label, tracksTop(view) + (n + 0.5) * TRACK, colors.ink));
+  for (const { track, top } of lanesOf(view.tracks))
+    nameRow(plot, track.label, tracksTop(view) + top + TRACK / 2, colors.ink);
   if (!showsRows(view)) return nameRow(plot, 'in full', rowsTop(view) + TRACK / 2, colors.ink);
   let free = 0;
   view.arrangement.rows.forEach((row, n) => {
@@ -109,9 +122,9 @@ function at(x: number, y: number, plot: Plot): Hit | undefined {
     const fold = view.axis.folds.find(({ from, to }) => from <= time(x + REACH) && time(x - REACH) <= to);
     return fold && { words: `Folded: ${seconds(fold.from)} – ${seconds(fold.to)}\nClick to unfold`, isFold: true };
   }
-  const track = view.tracks[Math.floor((y - tracksTop(view)) / TRACK)];
-  if (track !== undefined)
-    return { words: summaryWords(plot, track, x) ?? trackWords(track, time(x - REACH), time(x + REACH)) };
+  const depth = y - tracksTop(view);
+  const lane = lanesOf(view.tracks).find(({ top, bottom }) => top <= depth && depth < bottom);
+  if (lane !== undefined) return { words: laneWords(plot, lane, x, REACH) };
   if (!showsRows(view)) return stretchAt(plot, x);
   const row = view.arrangement.rows[Math.floor((y - rowsTop(view)) / rowHeight(view))];
   const operation = row === undefined ? proofAt(plot, x, y - rulerHeight(view)) : nearest(plot, row, x);

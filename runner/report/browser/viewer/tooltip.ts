@@ -1,16 +1,16 @@
 import { byId } from '../dom.js';
 import type { View } from './view.js';
 
-/** Shows a text beside the pointer, within the charts and the window. */
+/** Shows a text beside the pointer, within the window. */
 export function showTip(text: string | undefined, { clientX, clientY }: MouseEvent): void {
   const tip = byId('tip');
   tip.hidden = text === undefined;
   if (text === undefined) return;
   tip.textContent = text;
-  const stage = byId('stage').getBoundingClientRect();
-  const fitsBelow = clientY + 20 + tip.offsetHeight < Math.min(stage.bottom, innerHeight);
-  tip.style.left = `${Math.max(0, Math.min(clientX - stage.left + 14, stage.width - tip.offsetWidth - 6))}px`;
-  tip.style.top = `${Math.max(0, clientY - stage.top + (fitsBelow ? 18 : -10 - tip.offsetHeight))}px`;
+  const fitsBelow = clientY + 20 + tip.offsetHeight < innerHeight;
+  const right = document.documentElement.clientWidth - tip.offsetWidth - 6;
+  tip.style.left = `${Math.max(0, Math.min(clientX + 14, right))}px`;
+  tip.style.top = `${Math.max(0, clientY + (fitsBelow ? 18 : -10 - tip.offsetHeight))}px`;
 }
 
 export function hideTip(): void {

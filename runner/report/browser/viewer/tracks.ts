@@ -8,11 +8,14 @@ import { drawShares, shareWords } from './summary.js';
 /** The height of a track in pixels, and of its bars. */
 export const TRACK = 20;
 const BAR = 16;
+const THIN_BAR = 4;
 
 /** The colors of a bar and of its label, by the kind of span. */
 const LOOKS: Readonly<Record<string, readonly [keyof Colors, keyof Colors]>> = {
   phase: ['phase', 'ink'],
   leader: ['leader', 'ink'],
+  leads: ['link', 'paper'],
+  follows: ['panel', 'soft'],
   admin: ['admin', 'ink'],
   hit: ['cutoff', 'ink'],
   killed: ['killed', 'on-killed'],
@@ -29,6 +32,7 @@ const EMPTY: Readonly<Record<Track['group'], string>> = {
   admin: 'no call',
   fault: 'none',
   hit: 'none cut or held',
+  role: 'no role was seen',
   node: 'no fault aimed at it',
 };
 
@@ -39,6 +43,7 @@ const SHARES: Readonly<Record<Track['group'], readonly [string, keyof Colors]>> 
   admin: ['a call was running', 'admin'],
   fault: ['active', 'cutoff'],
   hit: ['cut or held', 'cutoff'],
+  role: ['led', 'link'],
   node: ['under a fault', 'paused'],
 };
 
@@ -49,7 +54,7 @@ interface Piece {
   readonly span: Track['spans'][number] | undefined;
 }
 
-/** Draws a row of phases, leaders or faults, or the states of a node. */
+/** Draws a row of phases, leaders or faults, or the roles or states of a node. */
 export function drawTrack(plot: Plot, track: Track, rowTop: number): void {
   const { pen, colors, view } = plot;
   const { shares, group } = track;
@@ -61,20 +66,39 @@ export function drawTrack(plot: Plot, track: Track, rowTop: number): void {
   drawWithin(plot, fullParts(view), () => drawSpans(plot, track, top));
 }
 
+/** The line that shows through wherever a node's row is empty. */
+export function drawBaseline(plot: Plot, rowTop: number): void {
+  plot.pen.fillStyle = plot.colors.rule;
+  plot.pen.fillRect(plot.left, rowTop + TRACK / 2 - 1, innerWidth(plot), 2);
+}
+
+/** Draws the states of a node as thin bars without labels. */
+export function drawStrip(plot: Plot, track: Track, top: number): void {
+  const { pen, colors, view } = plot;
+  const { shares } = track;
+  pen.fillStyle = colors.paused;
+  if (shares !== undefined) drawWithin(plot, summaryParts(view), () => drawShares(plot, shares, top, THIN_BAR));
+  drawWithin(plot, shares === undefined ? [view] : fullParts(view), () => {
+    for (const { left, width, span } of piecesOf(plot, track)) {
+      const [fill] = LOOKS[span?.[3] ?? ''] ?? [];
+      if (fill === undefined) continue;
+      pen.fillStyle = colors[fill];
+      pen.fillRect(left, top, width, THIN_BAR);
+    }
+    drawLeading(plot, track, top);
+  });
+}
+
 function drawSpans(plot: Plot, track: Track, top: number): void {
-  const { pen, colors, view, x } = plot;
+  const { pen, colors } = plot;
   const y = top + BAR / 2;
-  if (track.group === 'node') {
-    pen.fillStyle = colors.rule;
-    pen.fillRect(plot.left, y - 1, innerWidth(plot), 2);
-  }
   for (const { left, width, span } of piecesOf(plot, track)) {
     if (span !== undefined) {
       const [, , label, kind] = span;
       const [fill, ink] = LOOKS[kind] ?? ['fault', 'ink'];
       pen.fillStyle = colors[fill];
       pen.fillRect(left, top, width, BAR);
-      pen.strokeStyle = colors.soft;
+      pen.strokeStyle = track.group === 'role' ? colors.rule : colors.soft;
       pen.lineWidth = 0.7;
       pen.strokeRect(left + 0.5, top + 0.5, width - 1, BAR - 1);
       pen.fillStyle = colors[ink];
@@ -91,11 +115,15 @@ function drawSpans(plot: Plot, track: Track, top: number): void {
       writeOnPaper(plot, text, left + (width - pen.measureText(text).width) / 2, y, colors.soft);
     }
   }
-  // The leader's line stays visible whatever else happens to the node.
+  drawLeading(plot, track, top + BAR - 2);
+}
+
+/** The leader's line stays visible whatever else happens to the node. */
+function drawLeading({ pen, colors, view, x }: Plot, { spans }: Track, top: number): void {
   pen.fillStyle = colors.link;
-  for (const [from, to, , kind] of track.spans)
+  for (const [from, to, , kind] of spans)
     if (kind === 'leading' && to >= view.from && from <= view.to)
-      pen.fillRect(x(from), top + BAR - 2, Math.max(2, x(to) - x(from)), 3);
+      pen.fillRect(x(from), top, Math.max(2, x(to) - x(from)), 3);
 }
 
 /** Later spans cover earlier ones. Only the uncovered parts are drawn, so no label is half hidden. */
@@ -117,6 +145,7 @@ function piecesOf({ view, x, left, right }: Plot, { spans }: Track): readonly Pi
 
 /** For example "bridge: n1, n2 (stall)", "bridge: n1, n2" and "bridge". */
 function wordingsOf({ label: name, group }: Track, label: string): readonly string[] {
+  if (group === 'role') return [label, label.replace(/, term .*/, ''), label.replace(/(,| in ).*/, '')];
   const full = group === 'node' ? label.replace(/ \(.*/, '') : withoutName(label, name);
   const [, side] = /^(.*) cut off from /.exec(full) ?? [];
   if (side !== undefined) return [full, full.replaceAll(/ \(.*?\)/g, ''), side, side.replace(/ \(.*/, '')];

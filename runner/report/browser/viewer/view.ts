@@ -1,6 +1,6 @@
 import { fitAll, LINEAR, type Range } from './axis.js';
 import type { Track } from './format.js';
-import { matchesOf, NO_FILTER, type Filter } from './filter.js';
+import { logMatchesOf, matchesOf, NO_FILTER, type Filter } from './filter.js';
 import type { TimelineFinding, Run } from './load.js';
 import { arrange, type Arrangement, type Grouping } from './rows.js';
 import { stretchAround } from './stretches.js';
@@ -28,10 +28,13 @@ export class View {
   tracks: readonly Track[];
   /** The time under the pointer, in microseconds. Undefined if the pointer is not over a chart. */
   cursor: number | undefined;
+  /** The time that the log keeps in view while its range or its filter changes. */
+  focus: { readonly time: number } | undefined;
   grouping: Grouping = 'client';
   filter: Filter = NO_FILTER;
   matches: Uint8Array;
   matched: number;
+  logMatches: Uint8Array;
   arrangement: Arrangement;
   readonly #listeners: (() => void)[] = [];
   #due = false;
@@ -43,6 +46,7 @@ export class View {
     this.tracks = run.tracks;
     this.matches = matchesOf(run, this.filter);
     this.matched = run.total;
+    this.logMatches = logMatchesOf(run, this.filter);
     this.arrangement = arrange(run, this.grouping, this.matches);
   }
 
@@ -129,23 +133,43 @@ export class View {
     this.changed();
   }
 
+  /** Brings the log to a time. */
+  focusOn(time: number): void {
+    this.focus = { time };
+    this.changed();
+  }
+
   /** Pans to an operation if it is out of view. */
   reveal(operation: number): void {
-    const start = this.run.start[operation] ?? 0;
+    this.revealTime(this.run.start[operation] ?? 0);
+  }
+
+  revealTime(time: number): void {
     const length = this.axis.length(this);
-    if (start < this.from || start > this.to) this.#place(this.axis.position(start) - length / 2, length);
+    if (time < this.from || time > this.to) this.#place(this.axis.position(time) - length / 2, length);
   }
 
   setFilter(filter: Filter): void {
     this.filter = filter;
     this.matches = matchesOf(this.run, filter);
     this.matched = this.matches.reduce((sum, match) => sum + match, 0);
+    this.logMatches = logMatchesOf(this.run, filter);
     this.#arrange();
   }
 
   setGrouping(grouping: Grouping): void {
     this.grouping = grouping;
     this.#arrange();
+  }
+
+  /** Shows what the page opens with: the incident and its proof, or else a range. */
+  showOpening(): void {
+    const { opening, incident, findings } = this.run;
+    if (opening !== undefined) this.show(opening.from, opening.to);
+    if (incident === undefined) return;
+    this.finding = findings.find(({ anomaly }) => anomaly === incident.anomaly);
+    this.select(-1);
+    this.focusOn(incident.focus);
   }
 
   /** Shows all operations of a finding, with the time between them folded, and selects the one that reveals it. */

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LINEAR } from './axis.js';
 import { eventsOf, visibleEvents } from './events.js';
-import { matchesOf, NO_FILTER, type Filter } from './filter.js';
+import { logMatchesOf, matchesOf, NO_FILTER, type Filter } from './filter.js';
 import { OUTCOMES, type RunData } from './format.js';
 import { runOf, textOf, type Run } from './load.js';
 import { fragmentOf } from './place.js';
@@ -67,7 +67,7 @@ const runs = fc
         { label: 'kill', group: 'fault', spans: [[10, 60, 'kill one: n1', 'fault']] },
         { label: 'n1', group: 'node', spans: [[10, 60, 'killed (kill one: n1)', 'killed']] },
       ],
-      log: { time: [5, 20], source: [4, 5], text: ['recovered', 'role=leader'], omitted: {} },
+      log: { time: [5, 20], source: [4, 5], text: ['recovered', 'role=leader'], atTurns: [], omitted: {} },
     };
     return runOf(data);
   });
@@ -155,7 +155,14 @@ describe('rows', () => {
 
 describe('events', () => {
   const seen = (run: Run, filter = NO_FILTER): View =>
-    ({ run, filter, matches: matchesOf(run, filter), from: 0, to: Infinity }) as unknown as View;
+    ({
+      run,
+      filter,
+      matches: matchesOf(run, filter),
+      logMatches: logMatchesOf(run, filter),
+      from: 0,
+      to: Infinity,
+    }) as unknown as View;
 
   it('are complete and in time order, with each invocation before its completion', () => {
     fc.assert(
