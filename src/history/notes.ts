@@ -72,6 +72,13 @@ export interface RoleChange extends Role {
   readonly seen: number;
 }
 
+/**
+ * The changes of the nodes' own roles that one poll has found. Each has the `node`, and the times `after` and `seen`
+ * between which it came. The new role has `leads`, and `role`, `term` and `group` if they are known. Without `leads`,
+ * the node gave no answer. With `listed`, only `primaries` was asked. A simulation has no such notes.
+ */
+export type RolesNote = readonly RoleChange[];
+
 /** A node's program has exited, and faultline had neither caused nor allowed that. */
 export interface ExitNote {
   readonly node: string;
@@ -289,8 +296,7 @@ export function claimNote(op: Op): ClaimNote | undefined {
   return typeof node === 'string' && typeof term === 'string' ? (op.value as ClaimNote) : undefined;
 }
 
-/** The changes that one poll has found. */
-export function rolesNote(op: Op): readonly RoleChange[] | undefined {
+export function rolesNote(op: Op): RolesNote | undefined {
   if (!isMonitorNote(op, 'roles') || !Array.isArray(op.value)) return undefined;
   return op.value.every(isRoleChange) ? op.value : undefined;
 }

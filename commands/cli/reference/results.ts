@@ -41,6 +41,7 @@ const EXAMPLE_EVENT: Op = {
 const MONITOR_NOTES = {
   leader: 'LeaderNote',
   leading: 'LeadingNote',
+  roles: 'RolesNote',
   claim: 'ClaimNote',
   restart: 'RestartNote',
   exit: 'ExitNote',
