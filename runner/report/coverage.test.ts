@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { coverageOf } from './coverage.js';
+import { syntheticRun } from './testing/synthetic-run.js';
 
 const SEEN = { observed: true, evidence: '' };
 
 function coverage(plan: object, results: object) {
-  return coverageOf({ nemeses: [], ...plan } as StoredPlan, { faults: [], ...results } as StoredResults);
+  const run = syntheticRun({ seed: 1, operations: 10 });
+  return coverageOf({ ...run.plan, nemeses: [], ...plan }, { ...run.results, faults: [], ...results });
 }
 
 function whyNot(what: string, plan: object, results: object = {}): string | undefined {
