@@ -21,7 +21,7 @@ import type { CliContext } from '../../runner/shared/context.js';
 import { defined } from '../../runner/shared/defined.js';
 import { hasFailedOnlyAtHolds } from '../../runner/store/failed-holds.js';
 import { runFindings } from '../../runner/store/run-findings.js';
-import type { RunRow } from '../../runner/store/run-row.js';
+import { playedFaults, type RunRow } from '../../runner/store/run-row.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 import type { Tally } from '../../runner/store/searches.js';
 import { namedResults } from '../../runner/report/named-results.js';
@@ -95,6 +95,7 @@ export interface ItemResult extends Pick<
   | 'proof'
   | 'evidence'
   | 'caveat'
+  | 'played'
   | 'cause'
   | 'advice'
   | 'named'
@@ -211,7 +212,8 @@ export function shardOf(items: readonly BatchItem[], shard: Shard | undefined): 
 }
 
 /** The result of a stored run. A folder inside the working directory is given as a relative path. */
-export function resultOf({ folder, plan: { seed, command }, results }: FinishedRun): ItemResult {
+export function resultOf({ folder, plan, results }: FinishedRun): ItemResult {
+  const { seed, command } = plan;
   const code = batchCodeOf(results);
   const besidesKnown = code === EXIT.crash ? undefined : results.besidesKnown;
   const verdict = code === EXIT.crash ? 'crashed' : verdictOf(results);
@@ -222,7 +224,7 @@ export function resultOf({ folder, plan: { seed, command }, results }: FinishedR
     verdict,
     ...textsOf(results),
     ...defined({ found: foundText(results), evidence, caveat, tests: reportedTests(results) }),
-    ...defined({ findings: runFindings(results), besidesKnown }),
+    ...defined({ findings: runFindings(results), besidesKnown, played: playedFaults(plan, results) }),
     ...(shown !== results && { named: textsOf(shown) }),
     seed,
     dir: shortPath(folder.dir),

@@ -47,6 +47,8 @@ export interface ReportedRun {
   readonly evidence?: string;
   /** For a valid run, the services that its verdict does not cover. */
   readonly caveat?: string;
+  /** For a run on real nodes, the nemeses whose faults took effect. */
+  readonly played?: readonly string[];
   /** When the verdict of its entry last changed: "valid until REVISION, invalid since REVISION". */
   readonly since?: string;
   /** For a search: its totals and its groups of failures. */
@@ -80,6 +82,10 @@ export interface ReportedBatch {
   /** The results folder, written like the folders of the runs, and the CI artifact that holds it. */
   readonly root?: string;
   readonly artifact?: string;
+  /** The path of `index.html`, if it was written. */
+  readonly page?: string;
+  /** The values of `batch` in the rows of its runs: one for each shard. */
+  readonly ids?: readonly string[];
   /** "2/3" if this is one shard. */
   readonly shard?: string;
   /** Only for collected results. Each shard has its seed and command, which are shown instead of the batch's. */

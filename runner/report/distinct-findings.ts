@@ -4,7 +4,7 @@ import { guess } from '../shared/suggest.js';
 import { andList, plural, printable, shellWord } from '../shared/text.js';
 import type { RunFinding } from '../store/run-findings.js';
 import type { Tally } from '../store/searches.js';
-import type { ReportedBatch } from './batch.js';
+import type { ReportedBatch, ReportedRun } from './batch.js';
 
 export const HOW_TO_SET_ASIDE = 'To let runs go on past a finding, add its --known options to the command.';
 
@@ -77,6 +77,11 @@ export function storedRunsOf({ runs }: Pick<ReportedBatch, 'runs'>): readonly Ru
   return runs
     .filter(({ expected }) => expected === 'valid')
     .flatMap((run) => (run.search === undefined ? run : storedRunsOfSearch(run.search)));
+}
+
+/** Whether the findings of a batch account for the failure of this run. */
+export function failsWithFindings({ outcome, expected, findings = [] }: ReportedRun): boolean {
+  return outcome === 'failed' && expected === 'valid' && findings.length > 0;
 }
 
 function storedRunsOfSearch({ groups }: Tally): readonly RunWithFindings[] {

@@ -46,6 +46,7 @@ const recordedRunSchema = z.object({
   findings: runFindingsSchema.exactOptional(),
   /** The values of --known. */
   known: z.array(z.string()).readonly().exactOptional(),
+  played: runRowSchema.shape.played,
   caveat: z.string().exactOptional(),
   tests: z.array(testSchema).readonly().exactOptional(),
   seed: z.number(),

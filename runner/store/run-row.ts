@@ -32,15 +32,21 @@ export const runRowSchema = z.object({
   nodes: z.number(),
   workload: z.string(),
   nemeses: z.array(z.string()),
+  /** Set if the user left the choice of faults open, so that `nemeses` varies from one run of a command to the next. */
+  hasDefaultFaults: z.literal(true).exactOptional(),
   bugs: z.array(z.string()),
   /** The number of client operations. */
   operations: z.number(),
   /** The number of injected faults. `bit` is the number that took effect. */
   faults: z.number(),
   bit: z.number(),
+  /** See `playedFaults`. */
+  played: z.array(z.string()).readonly().exactOptional(),
   durationMs: z.number(),
   /** The length of the load phase, if it lasted for its planned time. */
   loadMs: z.number().exactOptional(),
+  /** The length that the plan gives it. Rounds make the load a little shorter, or much longer. */
+  plannedMs: z.number().exactOptional(),
   okPerSecond: z.number().nullable(),
   p50Ms: z.number().nullable(),
   p99Ms: z.number().nullable(),
@@ -122,6 +128,7 @@ export function runRow(
     nodes: plan.unstarted === true ? 0 : nodes,
     workload,
     nemeses,
+    ...(plan.sequences !== undefined && plan.namesNemeses !== true && { hasDefaultFaults: true }),
     bugs,
     ...(results === undefined ? NO_MEASUREMENTS : measurementsOf(results, plan)),
     ...defined({ revision: run?.revision, entry: run?.entry, batch: run?.batch, expected: run?.expected }),
@@ -141,13 +148,21 @@ function measurementsOf(results: StoredResults, plan: StoredPlan) {
     operations: operations.reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0),
     faults: faults.length,
     bit: faults.filter(({ effect }) => effect?.observed === true).length,
+    ...defined({ played: playedFaults(plan, results) }),
     durationMs,
-    ...(hasFullLoad && { loadMs: rounds?.loadMs ?? plan.timeMs }),
+    ...(hasFullLoad && { loadMs: rounds?.loadMs ?? plan.timeMs, plannedMs: plan.timeMs }),
     okPerSecond: figures?.okPerSecond ?? null,
     p50Ms: figures?.p50Ms ?? null,
     p99Ms: figures?.p99Ms ?? null,
     recoveryMs: figures?.recoveryMs ?? null,
   };
+}
+
+/** The nemeses whose faults took effect and could have exposed a bug. Undefined for a simulated run. */
+export function playedFaults({ world }: StoredPlan, { faults }: StoredResults): readonly string[] | undefined {
+  if (world !== undefined) return undefined;
+  const counted = faults.filter(({ effect, uncounted }) => effect?.observed === true && uncounted === undefined);
+  return [...new Set(counted.map(({ nemesis }) => nemesis))];
 }
 
 function startedOf(dir: string): string {
