@@ -13,6 +13,7 @@ import { reportOf, shardText, withPlaces } from './batch-report.js';
 import { seriesOf, type Batch } from './batch.js';
 import { pipelineIn, revisionIn } from './ci-environment.js';
 import { optionsDigest } from './kept-runs.js';
+import { NightPage } from './night-page.js';
 import { ReportFiles } from './report-files.js';
 import { relativePath } from '../../runner/shared/paths.js';
 
@@ -23,6 +24,8 @@ export class BatchRecorder {
   readonly history: SuiteHistory;
   readonly #batch: Batch;
   readonly #files: ReportFiles;
+  /** A single run has its report instead. */
+  readonly #page: NightPage | undefined;
   readonly #clock = realClock();
   /** The names of the runs in progress, the oldest first. */
   readonly #running = new Set<string>();
@@ -35,6 +38,8 @@ export class BatchRecorder {
     this.record = newRecord(batch, context);
     this.history = new SuiteHistory(this.record, batch.isSuite ? indexRows(this.root) : []);
     this.#files = new ReportFiles(batch.options.junit, context);
+    const hasPage = batch.isSuite || (batch.options.runs ?? 1) > 1;
+    this.#page = hasPage ? new NightPage(this.root) : undefined;
   }
 
   get elapsedMs(): number {
@@ -82,8 +87,9 @@ export class BatchRecorder {
       ...defined({ shard: shard && shardText(shard) }),
     };
     if (this.#batch.isSuite || shard !== undefined) this.#files.writeRecord(root, now);
-    this.#files.writeReport(report, exitCode !== undefined);
-    return report;
+    const shown = this.#page === undefined ? report : this.#files.writePage(this.#page, report);
+    this.#files.writeReport(shown, exitCode !== undefined);
+    return shown;
   }
 }
 

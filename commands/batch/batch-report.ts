@@ -41,6 +41,7 @@ export function reportOf(records: readonly [BatchRecord, ...BatchRecord[]], sour
   const leftOut = slots.filter(({ run }) => run === undefined);
   return {
     name: suite,
+    ids: records.map(({ id }) => id),
     root,
     runs,
     seed,

@@ -1,13 +1,16 @@
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { hideInRecord } from '../../src/secrets/hide.js';
 import type { ReportedBatch } from '../../runner/report/batch.js';
 import { junitXml } from '../../runner/report/ci/junit.js';
 import { stepSummary } from '../../runner/report/ci/step-summary.js';
+import { shortPath } from '../../runner/run/report.js';
 import type { CliContext } from '../../runner/shared/context.js';
 import { reportUnwritten } from '../../runner/shared/failure.js';
 import { writeRecord, type BatchRecord } from '../../runner/store/batch-record.js';
 import { replaceFile } from '../../runner/store/replace-file.js';
 import { isGithub } from './ci-environment.js';
+import type { NightPage } from './night-page.js';
 
 /** Keeps a batch's report files up to date. An unwritable file causes one warning and does not change the verdict. */
 export class ReportFiles {
@@ -26,10 +29,17 @@ export class ReportFiles {
     this.#orWarn(`the record of this batch in ${root}`, () => writeRecord(root, record));
   }
 
+  /** Returns the batch with the path of its page, unless that could not be written. */
+  writePage(page: NightPage, batch: ReportedBatch): ReportedBatch {
+    const path = shortPath(resolve(page.path));
+    const isWritten = this.#orWarn(path, () => page.write(hideInRecord(batch)));
+    return isWritten ? { ...batch, page: path } : batch;
+  }
+
   /** Writes GitHub's summary and the JUnit file. A pipe or device cannot be rewritten, and gets the final text only. */
   writeReport(batch: ReportedBatch, isFinal: boolean): void {
     const report = hideInRecord(batch);
-    const write = (what: string, path: string, text: string, replace: typeof replaceFile): void =>
+    const write = (what: string, path: string, text: string, replace: typeof replaceFile): boolean =>
       this.#orWarn(what, () => {
         if (!isStream(path)) replace(path, text);
         else if (isFinal) appendFileSync(path, text);
@@ -49,12 +59,15 @@ export class ReportFiles {
     this.#section = Buffer.from(section).toString();
   }
 
-  #orWarn(what: string, write: () => void): void {
+  /** Returns whether the file was written. */
+  #orWarn(what: string, write: () => void): boolean {
     try {
       write();
+      return true;
     } catch (error) {
       if (!this.#warned.has(what)) reportUnwritten(what, error, this.#context);
       this.#warned.add(what);
+      return false;
     }
   }
 }

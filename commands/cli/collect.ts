@@ -3,6 +3,7 @@ import { TEST_OPTIONS } from '../../src/options/test-options.js';
 import { closingJson } from '../batch/batch-report.js';
 import { ciPipelineIn, isGithub } from '../batch/ci-environment.js';
 import { collect } from '../batch/collect/collect.js';
+import { NightPage } from '../batch/night-page.js';
 import { ReportFiles } from '../batch/report-files.js';
 import { githubAnnotator } from '../../runner/report/ci/log.js';
 import { batchSummaryText } from '../../runner/report/console/batch-summary.js';
@@ -25,8 +26,10 @@ export function collectCommand(context: CliContext, done: (code: number) => void
     .action((paths: readonly string[], flags: Record<string, unknown>) => {
       const options = layeredOptions(OPTIONS, commandLineLayers({ flags, environment: context.environment }));
       const { results: root = 'results', artifact } = options;
-      const { report, code } = collect(paths, { root, artifact, pipeline: ciPipelineIn(context) });
-      new ReportFiles(options.junit, context).writeReport(report, true);
+      const { report: collected, code } = collect(paths, { root, artifact, pipeline: ciPipelineIn(context) });
+      const files = new ReportFiles(options.junit, context);
+      const report = files.writePage(new NightPage(root), collected);
+      files.writeReport(report, true);
       if (isGithub(context)) {
         const annotate = githubAnnotator();
         context.err([...report.runs.map((run) => annotate.run(run, report)), annotate.end(report)].join(''));

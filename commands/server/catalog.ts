@@ -133,7 +133,7 @@ export class RunCatalog {
       const end = text.lastIndexOf(0x0a) + 1;
       for (const row of parseRows(text.subarray(0, end))) {
         this.#add(row);
-        if (row.entry !== undefined) this.#remembered.add(row.dir);
+        if ((row.entry ?? row.foundBy) !== undefined) this.#remembered.add(row.dir);
       }
       this.#indexed += end;
     } catch {

@@ -1,7 +1,7 @@
 import { html, type Markup } from '../../runner/report/html/escape.js';
 import { plural, showCount, showMs } from '../../runner/shared/text.js';
+import { runLink, type Site } from './site.js';
 import { RUN_STATES, stateMark, type ListedRun } from './state.js';
-import { runUrl } from './urls.js';
 
 type Field<T> = (run: ListedRun) => T;
 
@@ -12,7 +12,7 @@ export interface RunColumn {
   readonly title: string;
   /** The sort key. Runs with null come last. */
   readonly value: Field<string | number | null>;
-  readonly cell: Field<Markup | string>;
+  readonly cell: (run: ListedRun, site: Site) => Markup | string;
   /** Whether the column holds numbers. */
   readonly numeric?: boolean;
   /** Whether long texts may take several lines. */
@@ -45,6 +45,12 @@ export const RUN_COLUMNS: readonly RunColumn[] = [
   figure('recovery', 'Recovery', ({ recoveryMs }) => recoveryMs, showMs),
 ];
 
+/** The runs of a night share their suite, so their entries take its place. */
+export const NIGHT_COLUMNS: readonly RunColumn[] = RUN_COLUMNS.flatMap((column) => {
+  if (column.id === 'suite') return text('entry', 'Entry', ({ foundBy = '', entry = foundBy }) => entry, true);
+  return ['ok', 'p99', 'recovery'].includes(column.id) ? [] : column;
+});
+
 function text(id: string, title: string, value: Field<string>, wraps = false): RunColumn {
   return { id, title, value: (run) => value(run) || null, cell: (run) => value(run) || '–', wraps };
 }
@@ -64,8 +70,8 @@ function faultsCell({ nemeses }: ListedRun): Markup | string {
   return html`<details><summary title="${names}">${plural(nemeses.length, 'kind')}</summary>${names}</details>`;
 }
 
-function startLink({ dir, started }: ListedRun): Markup {
-  return html`<a href="${runUrl(dir)}"><time datetime="${started}">${showStarted(started)}</time></a>`;
+function startLink({ dir, started }: ListedRun, site: Site): Markup {
+  return runLink(site, dir, html`<time datetime="${started}">${showStarted(started)}</time>`);
 }
 
 /** `2026-12-18 00:40`; seconds are in the run's folder. */

@@ -28,11 +28,17 @@ export function compareUrl(...dirs: readonly string[]): string {
   return `/compare?${new URLSearchParams(dirs.map((dir): [string, string] => ['run', dir])).toString()}`;
 }
 
+/** The latest night of a suite. */
+export function nightUrl(suite: string): string {
+  return `/night?${new URLSearchParams({ suite }).toString()}`;
+}
+
 /** The trends of a suite, or of one series of its runs. */
 export function trendsUrl(suite: string, series?: string): string {
   return `/trends?${new URLSearchParams({ suite, ...(series === undefined ? {} : { series }) }).toString()}`;
 }
 
-function pathOf(path: string): string {
+/** A path with slashes as a part of a URL. */
+export function pathOf(path: string): string {
   return path.split('/').map(encodeURIComponent).join('/');
 }

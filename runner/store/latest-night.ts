@@ -1,10 +1,13 @@
 import { EXIT } from '../../src/errors.js';
+import { groupBy } from '../../src/history/group-by.js';
 import { defined } from '../shared/defined.js';
 import { readRecord, recordFiles, type BatchRecord } from './batch-record.js';
 import { byStart, type RunRow } from './run-row.js';
 
 /** Shards that are further apart than this belong to different nights, unless a pipeline number connects them. */
 export const MAX_GAP_MS = 12 * 3600 * 1000;
+
+type BatchRun = Pick<RunRow, 'batch' | 'revision' | 'started'>;
 
 /** The id of a batch. It ends with the shard's number, because shards in containers may have the same process id. */
 export function batchId(started: Date, pid: number, shard: number | undefined): string {
@@ -15,15 +18,35 @@ export function batchId(started: Date, pid: number, shard: number | undefined): 
  * Takes runs, oldest first, and returns those of the latest command. If that was a shard, the latest attempts of the
  * night's other shards are included.
  */
-export function latestNight<Run extends Pick<RunRow, 'batch' | 'revision' | 'started'>>(runs: readonly Run[]): Run[] {
+export function latestNight<Run extends BatchRun>(runs: readonly Run[]): Run[] {
   const last = runs.at(-1);
   if (last?.batch === undefined) return runs.slice(-1);
-  const shardOf = ({ batch }: Run): string | undefined => batch?.split('-')[3];
   const isTonight = ({ revision, started }: Run): boolean =>
     revision === last.revision && Date.parse(last.started) - Date.parse(started) < MAX_GAP_MS;
   const shards = shardOf(last) === undefined ? [] : runs.filter((run) => shardOf(run) !== undefined && isTonight(run));
   const batches = new Set(new Map([...shards, last].map((run) => [shardOf(run), run.batch])).values());
   return runs.filter(({ batch }) => batches.has(batch));
+}
+
+/** Divides runs, oldest first, into nights: single commands, or the shards of one. A repeated shard starts a night. */
+export function nightsOf<Run extends BatchRun>(runs: readonly Run[]): readonly (readonly Run[])[] {
+  const nights: (readonly [Run, ...Run[]])[][] = [];
+  for (const command of groupBy(runs, (run) => run.batch ?? run).values()) {
+    const night = nights.at(-1);
+    if (night?.every(([other]) => areFellowShards(other, command[0])) === true) night.push(command);
+    else nights.push([command]);
+  }
+  return nights.map((commands) => commands.flat());
+}
+
+function areFellowShards(earlier: BatchRun, later: BatchRun): boolean {
+  const [first, second] = [shardOf(earlier), shardOf(later)];
+  if (first === undefined || second === undefined || first === second) return false;
+  return earlier.revision === later.revision && Date.parse(later.started) - Date.parse(earlier.started) < MAX_GAP_MS;
+}
+
+function shardOf({ batch }: BatchRun): string | undefined {
+  return batch?.split('-')[3];
 }
 
 /** What a record says about its night. */

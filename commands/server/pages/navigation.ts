@@ -2,7 +2,7 @@ import { html, type Markup } from '../../../runner/report/html/escape.js';
 import { asset } from '../../../runner/report/html/page.js';
 import { seriesName } from '../series.js';
 import type { ListedRun } from '../state.js';
-import { compareUrl, runFilesUrl, runUrl, trendsUrl } from '../urls.js';
+import { compareUrl, nightUrl, runFilesUrl, runUrl, trendsUrl } from '../urls.js';
 
 /** A run and its neighbors in its series. */
 export interface RunContext {
@@ -16,18 +16,19 @@ export interface RunContext {
 }
 
 /** The entry of the navigation that a page belongs to. */
-export type Tab = 'Runs' | 'Trends' | 'Report' | 'Files';
+export type Tab = 'Runs' | 'Night' | 'Trends' | 'Report' | 'Files';
 
 /** The bar at the top of every page. On the pages of a run it also has the links of that run. */
 export function navigation(current: Tab | undefined, run?: RunContext): Markup {
   const tab = (name: Tab, url: string): Markup =>
     html`<a href="${url}"${name === current && html` aria-current="page"`}>${name}</a>`;
   const trends = run?.listed ? trendsUrl(run.listed.suite, seriesName(run.listed)) : '/trends';
+  const night = run?.listed ? nightUrl(run.listed.suite) : '/night';
   const ofRun =
     run &&
     html`<span>${tab('Report', runUrl(run.dir))}${tab('Files', runFilesUrl(run.dir))}${neighbourLinks(run)}</span>`;
   return html`<nav id="site" aria-label="Results browser">
-    <b>faultline</b>${tab('Runs', '/')}${tab('Trends', trends)}${ofRun}</nav>`;
+    <b>faultline</b>${tab('Runs', '/')}${tab('Night', night)}${tab('Trends', trends)}${ofRun}</nav>`;
 }
 
 /** The start of a link to a file next to the page. Text on a page has its `<` and `"` escaped, so it cannot match. */

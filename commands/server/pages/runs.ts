@@ -1,22 +1,20 @@
 import { html, type Markup } from '../../../runner/report/html/escape.js';
-import { capitalized, clip, plural, showCount } from '../../../runner/shared/text.js';
+import { capitalized, plural, showCount } from '../../../runner/shared/text.js';
 import type { Listing } from '../catalog.js';
-import { RUN_COLUMNS, showStarted, type RunColumn } from '../run-columns.js';
+import { RUN_COLUMNS, type RunColumn } from '../run-columns.js';
 import { CHOICE_NAMES, CHOICES, queryUrl, select, type Choice, type RunQuery } from '../run-query.js';
 import { countStates } from '../series.js';
 import type { DamagedRun } from '../../../runner/store/run-index.js';
-import { sinceMatching, sinceTextsAt } from '../../../runner/store/since.js';
 import { hasFailed, type ListedRun } from '../state.js';
 import { fileUrl, runUrl } from '../urls.js';
 import { findingsSection } from './findings.js';
 import { action, pageHtml } from './layout.js';
 import { paged } from './paged.js';
-import { link, scrolling } from '../../../runner/report/html/parts.js';
+import { sortableRunTable } from './run-table.js';
+import { link } from '../../../runner/report/html/parts.js';
 
 /** The number of runs per page. */
 const PAGE_ROWS = 50;
-/** The maximum length of a headline, in characters. */
-const MAX_HEADLINE = 180;
 /** The maximum number of values in a filter menu. */
 const MAX_CHOICES = 500;
 
@@ -30,7 +28,7 @@ export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): 
   const listed = select(runs, query);
   const { shown, links } = paged(listed, PAGE_ROWS, query.page, (page) => queryUrl({ ...query, page }));
   const list = html`${filters(runs, query)}
-    <div id="list">${findingsSection(listed)}${listed.length > 0 && table(shown, query, history)}${links}</div>
+    <div id="list">${findingsSection(listed)}${listed.length > 0 && sortableRunTable(shown, history, query)}${links}</div>
     <form id="compare" action="/compare" method="get" class="choice">
       <span class="meta" role="status">Select two runs to compare them.</span> <button>Compare</button></form>`;
   const gone = history.length - runs.length;
@@ -114,43 +112,6 @@ function valuesOf(name: Choice, runs: readonly ListedRun[]): readonly string[] {
     knownValues.set(runs, known);
   }
   return known.get(name) ?? [];
-}
-
-function table(rows: readonly ListedRun[], query: RunQuery, history: readonly ListedRun[]): Markup {
-  const since = sinceTextsAt(rows.filter(hasFailed), history);
-  const body = rows.map((run) => row(run, sinceMatching(run.state, since.get(run))));
-  const head = html`<tr><th scope="col"><span class="spoken">Compare</span></th>
-    ${RUN_COLUMNS.map((column) => heading(column, query))}</tr>`;
-  return scrolling('Runs', html`<table class="runs"><thead>${head}</thead>${body}</table>`);
-}
-
-function heading({ id, title, numeric }: RunColumn, query: RunQuery): Markup {
-  const sorted = query.sort === id;
-  // Numbers and times sort in descending order first, and text in ascending order.
-  const descending = sorted ? !query.descending : numeric === true || id === 'started';
-  const arrow = sorted ? html`<span aria-hidden="true">${query.descending ? ' ↓' : ' ↑'}</span>` : undefined;
-  const order = sorted && html` aria-sort="${query.descending ? 'descending' : 'ascending'}"`;
-  return html`<th scope="col" class="${numeric && 'n'}"${order}>
-    ${link(queryUrl({ ...query, sort: id, descending, page: 1 }), [title, arrow])}</th>`;
-}
-
-/** The row of a run. If the run is not valid, a second row gives the reason. */
-function row(run: ListedRun, since: string | undefined): Markup {
-  const note = expectationOf(run) ?? since;
-  const why = html`<tr class="why"><td></td>
-    <td colspan="${RUN_COLUMNS.length}" title="${run.headline}">${clip(run.headline, MAX_HEADLINE)}
-      ${note !== undefined && ` (${note})`}</td></tr>`;
-  const cellOf = ({ id, title, value, cell, numeric, wraps }: RunColumn): Markup =>
-    html`<td class="${numeric ? 'n' : wraps && 'wraps'}${value(run) === null && ' blank'}" data-column="${id}"
-      data-title="${title}">${cell(run)}</td>`;
-  return html`<tbody><tr><td><input type="checkbox" name="run" value="${run.dir}" form="compare"
-    aria-label="Compare the run of ${showStarted(run.started)}, seed ${run.seed}"></td>${RUN_COLUMNS.map(cellOf)}</tr>
-    ${run.headline !== '' && (run.state !== 'valid' || hasFailed(run)) && why}</tbody>`;
-}
-
-function expectationOf({ expected, besidesKnown }: ListedRun): string | undefined {
-  if (expected !== undefined) return `expected: ${expected}`;
-  return besidesKnown === undefined ? undefined : 'known';
 }
 
 /** Names the runs that no list or trend can show, each with its problem. */

@@ -6,13 +6,20 @@ import { showStarted } from '../run-columns.js';
 import type { ListedRun } from '../state.js';
 import type { Trend, TrendGroup } from '../trend.js';
 
-/** The charts of runs of one length. The figures of a single run are written out instead. */
-export function trendCharts({ lengthMs, runs, trends }: TrendGroup): Markup {
-  const heading = html`<h3>${plural(runs.length, 'run')} of ${showLength(lengthMs)}</h3>`;
+/** The charts of comparable runs, below a heading of this level. The figures of a single run are written out. */
+export function trendCharts({ runs, trends }: TrendGroup, level: number): Markup {
+  const heading = html`<h${level}>${plural(runs.length, 'run')} of ${lengthsText(runs)}</h${level}>`;
   if (runs.length > 1) return html`${heading}<div class="plots">${trends.map((trend) => chart(trend, runs))}</div>`;
   const figures = trends.map(({ figure: { title, show, field } }) => `${title}: ${show(runs[0]?.[field] ?? null)}`);
   return html`${heading}<p>${figures.join(' · ')}</p>
-    <p class="meta">Charts appear after a second run of this length.</p>`;
+    <p class="meta">Charts appear after a second run like this one.</p>`;
+}
+
+/** "30 s", or "28 s to 41 s" */
+function lengthsText(runs: readonly ListedRun[]): string {
+  const lengths = runs.map(({ loadMs = 0 }) => (loadMs < 1000 ? loadMs : Math.round(loadMs / 1000) * 1000));
+  const bounds = new Set([Math.min(...lengths), Math.max(...lengths)]);
+  return [...bounds].map(showLength).join(' to ');
 }
 
 function chart({ figure, usual, outliers }: Trend, runs: readonly ListedRun[]): Markup {

@@ -5,6 +5,10 @@ import type { RunCatalog } from '../catalog.js';
 import { liveEvents } from '../live/events.js';
 import type { LiveRuns } from '../live/live-run.js';
 import { chooseTwoPage, comparePage } from '../pages/compare.js';
+import { latestNightOf } from '../night.js';
+import { servedNightPage } from '../pages/night.js';
+import { suiteLinks } from '../pages/suite-links.js';
+import { nightUrl } from '../urls.js';
 import { runsPage } from '../pages/runs.js';
 import { trendsPage } from '../pages/trends.js';
 import { readRunFiles, readSummary } from '../run-files.js';
@@ -36,6 +40,12 @@ export function addPages(router: Hono, sources: PageSources): void {
   router.get('/trends', (c) =>
     c.html(trendsPage(catalog.list(), c.req.query(), (suite) => records.isIncomplete(suite))),
   );
+  router.get('/night', (c) => {
+    const { history } = catalog.list();
+    const suite = c.req.query('suite') ?? history.at(-1)?.suite ?? '';
+    const night = latestNightOf(suite, history, records.isIncomplete(suite));
+    return c.html(servedNightPage(night, suiteLinks(history, suite, nightUrl)));
+  });
   router.get('/compare', async (c) => {
     const chosen = c.req.queries('run') ?? [];
     if (chosen.length !== 2) return c.html(chooseTwoPage(chosen, catalog.list().runs));
