@@ -19,13 +19,14 @@ export interface Flaky {
 }
 
 /** The name of a run's series: its entry, or a description of its settings. */
-export function seriesName({ entry, foundBy, system, cluster, workload, nemeses, bugs }: ListedRun): string {
-  return (
-    entry ??
-    foundBy ??
-    `${workload} on ${system}, ${cluster}, faults: ` +
-      `${nemeses.join(', ') || 'none'}${bugs.length === 0 ? '' : `, bugs: ${bugs.join(', ')}`}`
-  );
+export function seriesName(run: ListedRun): string {
+  return run.entry ?? run.foundBy ?? settingsText(run);
+}
+
+function settingsText({ system, cluster, workload, nemeses, hasDefaultFaults, bugs }: ListedRun): string {
+  const faults = hasDefaultFaults === true ? 'default' : nemeses.join(', ') || 'none';
+  const planted = bugs.length === 0 ? '' : `, bugs: ${bugs.join(', ')}`;
+  return `${workload} on ${system}, ${cluster}, faults: ${faults}${planted}`;
 }
 
 /** All series, in order of suite and name. A search counts once, however many runs it has stored. */

@@ -36,7 +36,18 @@ it.each([
   expect(page).toContain(`<h1>${sentence}`);
 });
 
-it('never puts runs of different length on one line', async () => {
+it('draws one line for the runs of a command, although their rounds differ in length and faults', async () => {
+  using folder = new TestResults();
+  const rounds = { unitMs: 1, aimed: 0, replaced: 0, summary: '', list: [] };
+  for (const [i, nemesis] of ['kill', 'pause'].entries()) {
+    folder.write(`s/${i}/plan.json`, { ...plan, sequences: [], nemeses: [nemesis] });
+    folder.write(`s/${i}/results.json`, { ...results, rounds: { ...rounds, loadMs: 15_141 + 2000 * i } });
+  }
+  const page = await (await folder.app().request('/trends')).text();
+  expect(page.match(/(?<=<h3>)[^<]+/g)).toEqual(['2 runs of 15 s to 17 s']);
+});
+
+it('never puts runs outside a suite on one line if they were planned with different lengths', async () => {
   const endedEarly = { event: 1, message: '' };
   const page = await trendsAfter(
     [5000, 20],

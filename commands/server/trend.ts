@@ -25,21 +25,28 @@ export interface Trend {
   readonly outliers: readonly ('better' | 'worse' | undefined)[];
 }
 
-/** Runs of the same length, whose figures can be compared. */
+/** Runs whose figures can be compared. */
 export interface TrendGroup {
-  readonly lengthMs: number;
   /** Oldest first. */
   readonly runs: readonly ListedRun[];
   readonly trends: readonly Trend[];
 }
 
-/** Groups runs by their length. The group with the latest run comes first. */
+/** Groups the runs of one series that completed their load. The group with the latest run comes first. */
 export function trendGroups(runs: readonly ListedRun[]): readonly TrendGroup[] {
-  return [...groupBy(runs.toReversed(), ({ loadMs }) => loadMs)].flatMap(([lengthMs, latestFirst]) => {
-    if (lengthMs === undefined) return [];
+  const complete = runs.filter(({ loadMs }) => loadMs !== undefined);
+  return [...groupBy(complete.toReversed(), groupOf).values()].map((latestFirst) => {
     const group = latestFirst.toReversed();
-    return { lengthMs, runs: group, trends: Object.values(FIGURES).map((figure) => trendOf(figure, group)) };
+    return { runs: group, trends: Object.values(FIGURES).map((figure) => trendOf(figure, group)) };
   });
+}
+
+/**
+ * All runs of a suite's entry belong together. Other runs do if they were planned with the same length. The measured
+ * length serves only for the rows of older versions, because it differs between any two runs with rounds.
+ */
+function groupOf({ entry, plannedMs, loadMs }: ListedRun): string | number | undefined {
+  return entry ?? plannedMs ?? loadMs;
 }
 
 function trendOf(figure: Figure, runs: readonly ListedRun[]): Trend {
