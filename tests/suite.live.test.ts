@@ -110,7 +110,7 @@ describe('faultline test --suite', () => {
 
   it('marks an entry as flaky if it had another verdict at the same revision', () => {
     expect(closing.flaky).toEqual([{ entry: 'fine', revision: 'abc', verdicts: ['invalid', 'valid', 'valid'] }]);
-    expect(ran.stderr).toMatch(/✓ valid, flaky/);
+    expect(ran.stderr).toMatch(/✓ valid in 2 of 3 runs.*fine: invalid in 1 of 3 runs/s);
   });
 
   it('reports to GitHub and writes JUnit XML', () => {

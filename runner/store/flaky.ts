@@ -23,6 +23,18 @@ export function flakyEntries(rows: Iterable<RunRow>, suite: string, revision: st
   });
 }
 
+/** `in 2 of 7 runs`: how often the entry had this verdict. Undefined if it never did. */
+export function shareWords({ verdicts }: FlakyEntry, verdict: string): string | undefined {
+  const { length } = verdicts.filter((other) => other === verdict);
+  return length === 0 ? undefined : `in ${length} of ${verdicts.length} runs`;
+}
+
+/** `invalid in 2 of 7 runs`. It does not say "flaky", because one violation is a proof that no retry undoes. */
+export function failureShareWords(entry: FlakyEntry): string {
+  const failures = [...new Set(entry.verdicts)].filter((verdict) => verdict !== 'valid');
+  return failures.map((verdict) => `${verdict} ${shareWords(entry, verdict)}`).join(', ');
+}
+
 /** `5 valid, 2 invalid of 7 runs; latest: valid` */
 export function flakyWords({ verdicts }: FlakyEntry): string {
   const counts = [...groupBy(verdicts, (verdict) => verdict)].map(([verdict, { length }]) => `${length} ${verdict}`);

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { batchSummaryText } from '../console/batch-summary.js';
+import { PLAIN_NAMES } from '../console/plain-faults.js';
 import { githubAnnotator, githubLog, gitlabLog } from './log.js';
 import { junitXml } from './junit.js';
 import { stepSummary } from './step-summary.js';
@@ -69,7 +70,7 @@ describe('GitHub', () => {
     expect(text).toContain('### ❌ a \\| \\<b\\>\n\n**invalid**: x \\`y\\` \\[z\\](q)\n');
     expect(text).toContain('```sh\nfaultline test --seed 7\n```');
     expect(text.indexOf('### ❌')).toBeLessThan(text.indexOf('| entry |'));
-    expect(text).toContain('- **registers**: 2 valid, 1 invalid of 3 runs; latest: valid');
+    expect(text).toContain('- **registers**: invalid in 1 of 3 runs');
     expect(text).toContain('Left out because the budget was used up: late.');
   });
 });
@@ -161,10 +162,30 @@ describe('the end of a batch on the console', () => {
 
   it('is a table of all runs with whole folders, however narrow the terminal', () => {
     expect(lines.slice(1, 4)).toEqual([
-      'entry         verdict               seed    took  folder',
-      'registers #2  ✓ valid, flaky           7  1.50 s  results/nightly/x',
-      'stale         ✗ invalid                7  1.50 s  results/nightly/x',
+      'entry         verdict                 seed    took  folder',
+      'registers #2  ✓ valid in 2 of 3 runs     7  1.50 s  results/nightly/x',
+      'stale         ✗ invalid                  7  1.50 s  results/nightly/x',
     ]);
+  });
+
+  it('describes one bug once, by its clearest run, and ends with the faults that no run played', () => {
+    const stale = (faults: number): ReportedRun => ({
+      ...STALE,
+      dir: `results/nightly/${faults}`,
+      findings: [{ name: 'stale read', kind: 'stale-read', brief: 'A stale read.', faults }],
+      played: ['kill'],
+    });
+    const played = [...PLAIN_NAMES.keys()].filter((name) => !['kill', 'clock', 'disk'].includes(name));
+    const planted = { ...STALE, expected: 'invalid', outcome: 'passed', played: ['clock'] } as const;
+    const runs = [stale(3), stale(1), { ...RUN, entry: 'stale', played }, planted];
+    const batch = { ...BATCH, runs, page: 'results/index.html' };
+    const text = batchSummaryText(batch, { columns: 100, color: false });
+    expect(text.match(/A stale read/g)).toHaveLength(1);
+    expect(text).toMatch(/seen +in 2 of 3 runs of "stale"\n +report +results\/nightly\/1\/report.html\n +repeat /);
+    expect(text).toMatch(/\nreport +results\/index.html\n.*\nnot tested +wrong clocks, disk faults\n$/s);
+    expect(stepSummary({ ...batch, artifact: 'all' })).toMatch(
+      /`index.html` in the artifact `all`.*Not tested: wrong/s,
+    );
   });
 
   it('shows each finding with its command, then the command for the whole batch', () => {

@@ -2,7 +2,7 @@ import { basename, relative, resolve } from 'node:path';
 import { runnable, runnableCommand } from '../../shared/invocation.js';
 import { isInside } from '../../shared/paths.js';
 import { clip, plural, printable, printableLines } from '../../shared/text.js';
-import { flakyWords } from '../../store/flaky.js';
+import { failureShareWords, shareWords } from '../../store/flaky.js';
 import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
 import { fixedText, groupText, hasGroupNotes } from '../search-notes.js';
 
@@ -87,7 +87,7 @@ function notesOf(run: ReportedRun, { flaky = [], revision }: Surroundings, locat
     ['earlier', search && fixedText(search, revision)],
     ['missing', search?.groups[0] && search.lost],
     ['history', run.since],
-    ['flaky', flakiness && flakyWords(flakiness)],
+    ['so far', flakiness && `${failureShareWords(flakiness)} at this revision`],
     ['note', mustUnpack ? `To repeat it, first unpack the artifact into ${packed.root}.` : undefined],
   ];
 }
@@ -184,6 +184,13 @@ export function verdictText({
   if (expected === 'valid') return verdict;
   if (verdict !== expected) return `${verdict}, not ${expected}`;
   return outcome === 'failed' ? `${verdict}, another finding` : `${verdict}, as expected`;
+}
+
+/** The verdict in a table of runs. If its entry had others at this revision, it says how often it had this one. */
+export function verdictWithShare(run: ReportedRun, batch: Pick<ReportedBatch, 'flaky'>): string {
+  const flakiness = run.besidesKnown === undefined ? flakinessOf(run, batch) : undefined;
+  const share = flakiness && shareWords(flakiness, run.verdict);
+  return share === undefined ? verdictText(run) : `${verdictText(run)} ${share}`;
 }
 
 /** The command of a run or a batch, ready to be copied. */

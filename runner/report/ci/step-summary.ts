@@ -1,5 +1,6 @@
-import { flakyWords } from '../../store/flaky.js';
-import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { basename } from 'node:path';
+import { failureShareWords } from '../../store/flaky.js';
+import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { countsOf, historyLines, notPassed, testedIn } from '../console/batch-summary.js';
 import {
   distinctFindings,
@@ -12,9 +13,19 @@ import {
   type DistinctFinding,
 } from '../distinct-findings.js';
 import { code, fenced, inline } from '../markdown.js';
+import { unplayedText } from '../unplayed-faults.js';
 import { clip, plural, printableLines, showCount, showMs } from '../../shared/text.js';
 import { casesOf, testTallies } from './app-tests.js';
-import { commandText, findingsOf, fitting, leftOutText, locationOf, verdictText, type CiFinding } from './finding.js';
+import {
+  commandText,
+  findingsOf,
+  fitting,
+  leftOutText,
+  locationOf,
+  verdictText,
+  verdictWithShare,
+  type CiFinding,
+} from './finding.js';
 
 const MARKS: Readonly<Record<ReportedRun['outcome'], string>> = {
   passed: '✅',
@@ -39,11 +50,12 @@ export function stepSummary(batch: ReportedBatch): string {
   const tests = testTallies(runs).map(({ outcome, text }) => `- ${MARKS[outcome]} ${inline(text)}`);
   const subjects = testedIn(batch).map((text) => `Tested: ${inline(text)}.\n`);
   const history = historyLines(batch).map((line) => `- ✅ ${inline(line)}`);
-  const flaky = batch.flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(flakyWords(entry))}`);
+  const flaky = batch.flaky.map((entry) => `- **${inline(entry.entry)}**: ${inline(failureShareWords(entry))}`);
   const rows = runs.map((run) => row(run, batch));
   const commands = (batch.shards ?? [batch]).map((part) => fenced(commandText(part), 'sh'));
   const serve = code(commandText({ command: 'faultline serve --results FOLDER' }));
-  const browse = `To browse them and see the trends, unpack it and run ${serve}.`;
+  const browse = `To filter and compare the runs, unpack it and run ${serve}.`;
+  const unplayed = unplayedText(runs);
   const facts = [
     ...(revision === undefined ? [] : [`Revision ${code(revision)}.`]),
     `Took ${showMs(batch.durationMs)}.`,
@@ -51,6 +63,7 @@ export function stepSummary(batch: ReportedBatch): string {
   ];
   return [
     `## ${inline(name)}${shard === undefined ? '' : `, shard ${shard}`}: ${countsOf(batch)}\n`,
+    ...section([], pageLines(batch)),
     ...section([], subjects),
     ...section([], incomplete),
     ...(leftOut === undefined ? [] : [`⚠️ ${clip(inline(leftOut), ROOM.list)}\n`]),
@@ -58,12 +71,19 @@ export function stepSummary(batch: ReportedBatch): string {
     ...distinctSection(batch),
     ...section([], findings, ROOM.findings),
     ...section(['### History\n'], history),
-    ...section(['### Flaky\n', 'Different verdicts at the same revision:\n'], flaky),
+    ...section(['### Different verdicts at the same revision\n'], flaky),
     ...section(['### All runs\n', '| | entry | verdict | seed | took |', '|---|---|---|---:|---:|'], rows, ROOM.table),
+    ...(unplayed === undefined ? [] : [`Not tested: ${unplayed}.\n`]),
     `${facts.join(' ')}\n`,
     ...section(['To repeat all runs:\n'], commands),
     '',
   ].join('\n');
+}
+
+function pageLines({ page, artifact }: ReportedBatch): readonly string[] {
+  if (page === undefined) return [];
+  const place = artifact === undefined ? code(page) : `${code(basename(page))} in the artifact ${code(artifact)}`;
+  return [`For the findings, trends and runs on one page, open ${place}.\n`];
 }
 
 /** The summary of a command that failed before its first run. */
@@ -101,8 +121,7 @@ function distinctItem(distinct: DistinctFinding, batch: ReportedBatch): string {
 
 function row(run: ReportedRun, batch: ReportedBatch): string {
   const { outcome, name, seed, durationMs } = run;
-  const verdict = verdictText(run) + (flakinessOf(run, batch) === undefined ? '' : ', flaky');
-  return `| ${MARKS[outcome]} | ${inline(name)} | ${verdict} | ${seed} | ${showMs(durationMs)} |`;
+  return `| ${MARKS[outcome]} | ${inline(name)} | ${verdictWithShare(run, batch)} | ${seed} | ${showMs(durationMs)} |`;
 }
 
 function finding(run: ReportedRun, { sentence, quote, notes, place, command }: CiFinding): string {

@@ -1,14 +1,17 @@
+import { groupBy } from '../../../src/history/group-by.js';
 import { textWidth, type Layout } from '../../shared/answer.js';
-import { flakyWords } from '../../store/flaky.js';
-import { flakinessOf, type ReportedBatch, type ReportedRun } from '../batch.js';
+import { failureShareWords } from '../../store/flaky.js';
+import type { ReportedBatch, ReportedRun } from '../batch.js';
 import { hang, hangCommand, inert, plural, printable, showMs, wrap, wrapLines } from '../../shared/text.js';
 import { defined } from '../../shared/defined.js';
 import { painter, type Paint, type Style } from '../../shared/style.js';
 import { casesOf, testTallies } from '../ci/app-tests.js';
-import { findingsOf, leftOutText, verdictText, type CiFinding } from '../ci/finding.js';
+import { findingsOf, leftOutText, verdictText, verdictWithShare } from '../ci/finding.js';
 import { distinctFindings, storedRunsOf, unmatchedNotes } from '../distinct-findings.js';
 import { cutShortText, fixedText } from '../search-notes.js';
-import { distinctFindingLines } from './distinct-findings.js';
+import { unplayedText } from '../unplayed-faults.js';
+import { distinctFindingLines, isToldByFindings } from './distinct-findings.js';
+import { failureLines } from './failure-lines.js';
 import { table } from './table.js';
 
 const LOOKS: Readonly<Record<ReportedRun['outcome'], { readonly mark: string; readonly style: Style }>> = {
@@ -29,23 +32,24 @@ export function runLine(run: ReportedRun, color: boolean): string {
 }
 
 /**
- * The console summary of a batch: a table of all runs, each failure with the command that repeats it, the distinct
- * findings, and the totals. Paths and commands are never truncated.
+ * The console summary of a batch: a table of all runs, each failure or distinct finding with the command that repeats
+ * it, the totals, and the faults that no run played. Paths and commands are never truncated.
  */
 export function batchSummaryText(batch: ReportedBatch, { columns, color }: Layout): string {
   const paint = painter(color);
   const width = Math.max(40, columns) - 1;
   const sections = [
     runTable(batch, paint),
-    ...findingsOf(notPassed(batch.runs.flatMap(casesOf)), defined({ revision: batch.revision })).map(([run, finding]) =>
-      findingLines(run, finding, width, paint),
-    ),
+    ...findingsOf(ownCases(batch), defined({ revision: batch.revision })).map(([run, finding]) => [
+      paint('bold', printable(run.name)),
+      ...failureLines(finding, 2, width),
+    ]),
     testTallies(batch.runs).flatMap(({ outcome, text }) => hang(`${LOOKS[outcome].mark} `, printable(text), width)),
     historyLines(batch).flatMap((line) => wrap(printable(line), width)),
     flaky(batch, width, paint),
     wrap(leftOutText(batch) ?? '', width),
     (batch.problems ?? []).flatMap(({ name, message }) => wrapLines(`${name}: ${message}`, width)),
-    distinctFindingLines(distinctFindings(storedRunsOf(batch)), width, paint),
+    distinctFindingLines(distinctFindings(storedRunsOf(batch)), width, paint, batch.runs),
     unmatchedNotes(batch).flatMap((note) => wrap(note, width)),
     closing(batch, width, paint),
   ];
@@ -59,6 +63,7 @@ export function loneSummaryText(batch: ReportedBatch, { columns, color }: Layout
   return sectionsText([
     distinctFindingLines(findings, width, painter(color)),
     unmatchedNotes(batch).flatMap((note) => wrap(note, width)),
+    batch.page === undefined ? [] : [`All findings and stored runs: ${printable(batch.page)}`],
   ]);
 }
 
@@ -72,7 +77,7 @@ function runTable(batch: ReportedBatch, paint: Paint): readonly string[] {
   if (runs.length === 0) return [];
   const rows = runs.map((run) => [
     printable(run.name),
-    `${LOOKS[run.outcome].mark} ${verdictText(run)}${flakinessOf(run, batch) === undefined ? '' : ', flaky'}`,
+    `${LOOKS[run.outcome].mark} ${verdictWithShare(run, batch)}`,
     String(run.seed),
     showMs(run.durationMs),
     printable(run.dir ?? '-'),
@@ -110,24 +115,20 @@ export function historyLines({ name, runs, revision }: ReportedBatch): readonly 
   return [...new Set([...turns, ...caveats]), ...searches];
 }
 
-function findingLines(run: ReportedRun, finding: CiFinding, width: number, paint: Paint): readonly string[] {
-  const { sentence, quote, notes, place, command } = finding;
-  const head = (label: string): string => `  ${label}`.padEnd(11);
-  return [
-    paint('bold', printable(run.name)),
-    ...wrapLines([sentence, ...quote].join('\n'), width - 2).map((line) => `  ${line}`),
-    ...notes.flatMap(([label, text]) => wrapLines(text, width - 11).map((line, i) => head(i > 0 ? '' : label) + line)),
-    ...(place === undefined ? [] : [head(place.label) + place.path]),
-    ...hangCommand(head('repeat'), command, width),
-  ];
+/** The failures that the list of findings does not describe. A test of an application is described once. */
+function ownCases({ runs }: ReportedBatch): readonly ReportedRun[] {
+  const cases = notPassed(runs.filter((run) => !isToldByFindings(run)).flatMap(casesOf));
+  const failedTestOf = ({ tests = [], outcome, expected }: ReportedRun): string | undefined =>
+    outcome === 'failed' && expected === 'valid' && tests.length === 1 ? tests[0]?.name : undefined;
+  return [...groupBy(cases, (run) => failedTestOf(run) ?? run).values()].map(([first]) => first);
 }
 
 function flaky({ flaky: entries }: ReportedBatch, width: number, paint: Paint): readonly string[] {
   if (entries.length === 0) return [];
   return [
-    paint('yellow', 'Flaky: different verdicts at the same revision'),
+    paint('yellow', 'Different verdicts at the same revision'),
     ...entries.flatMap((entry) =>
-      wrap(printable(`${entry.entry}: ${flakyWords(entry)}`), width - 2).map((line) => `  ${line}`),
+      wrap(printable(`${entry.entry}: ${failureShareWords(entry)}`), width - 2).map((line) => `  ${line}`),
     ),
   ];
 }
@@ -135,18 +136,21 @@ function flaky({ flaky: entries }: ReportedBatch, width: number, paint: Paint): 
 function closing(batch: ReportedBatch, width: number, paint: Paint): readonly string[] {
   const { problems = [], artifact, root = batch.dir } = batch;
   const worst = WORST_FIRST.find((outcome) => batch.runs.some((run) => run.outcome === outcome)) ?? 'unknown';
+  const unplayed = unplayedText(batch.runs);
   const row = (label: string, text: string): string => `${paint('dim', label.padEnd(12))}${printable(text)}`;
   return [
     row('verdict', '') + paint('bold', paint(problems.length > 0 ? 'red' : LOOKS[worst].style, countsOf(batch))),
     ...testedIn(batch).flatMap((text) => hang('tested'.padEnd(12), printable(text), width)),
     row('took', showMs(batch.durationMs)),
     row('folder', batch.dir),
+    ...(batch.page === undefined ? [] : [row('report', batch.page)]),
     ...(artifact === undefined ? [] : [row('artifact', `${artifact} (the contents of ${root})`)]),
     ...(batch.shards === undefined ? [row('seed', String(batch.seed))] : []),
     ...(batch.shards ?? [batch]).map(
       ({ command }) =>
         row('run again', '') + hangCommand(' '.repeat(12), printable(command), width).join('\n').trimStart(),
     ),
+    ...(unplayed === undefined ? [] : hang('not tested'.padEnd(12), unplayed, width)),
   ];
 }
 
