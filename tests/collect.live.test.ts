@@ -125,7 +125,7 @@ describe('faultline collect', { timeout: 100_000 }, () => {
     expect(code).toBe(1);
     expect(runs.map(({ since }) => since)).toEqual([undefined, 'valid until old, invalid since new', undefined]);
     expect(runs[1]?.found).toContain('stale read');
-    expect(shard.log).toMatch(/\na #2\n.*found +stale read/s);
+    expect(shard.log).toMatch(/\n1 distinct finding\n.*found +stale read.*seen +in 1 run of .a.; valid until old/s);
     expect(shard.runs[0]?.since).toBe(runs[1]?.since);
     expect(flaky).toMatchObject([{ verdicts: ['valid', 'valid', 'invalid'] }]);
     expect([indexRows(at('second')).length, runFolders(at('second')).length]).toEqual([6, 6]);

@@ -46,14 +46,14 @@ function entryLines(finding: DistinctFinding, all: readonly ReportedRun[], width
   const title = hang(head, printable(isKnown ? `${name} (known)` : name), width);
   const symptoms = hang(indent, printable(symptomsText(finding) ?? ''), width);
   const report = dir === undefined ? [] : [`${indent}${printable(dir)}/report.html`];
+  const options = isKnown ? [] : hangCommand(indent, knownOptions(finding), width);
   const described = isKnown ? undefined : descriptionOf(finding, all);
-  return [
-    ...title.map((line) => paint(isKnown ? 'dim' : 'red', line)),
-    ...(described === undefined
-      ? [...hang(indent, printable(brief), width), ...symptoms, ...report]
-      : [...failureLines(described, head.length, width), ...symptoms]),
-    ...(isKnown ? [] : hangCommand(indent, knownOptions(finding), width)),
-  ];
+  // Directly below the command that repeats the run, the options would look like a part of it.
+  const body =
+    described === undefined
+      ? [...hang(indent, printable(brief), width), ...symptoms, ...report, ...options]
+      : [...failureLines(described, head.length, width), '', ...symptoms, ...options];
+  return [...title.map((line) => paint(isKnown ? 'dim' : 'red', line)), ...body];
 }
 
 /** The clearest run of a finding, with a note on each entry that shows it. Undefined if another finding leads there. */
@@ -74,5 +74,6 @@ function shareText(name: string, runs: readonly ReportedRun[]): string | undefin
   const [first] = showing;
   if (first === undefined) return undefined;
   const since = first.since === undefined ? '' : `; ${first.since}`;
-  return printable(`in ${showing.length} of ${plural(runs.length, 'run')} of "${first.entry}"${since}`);
+  const share = runs.length === 1 ? '1 run' : `${showing.length} of ${runs.length} runs`;
+  return printable(`in ${share} of "${first.entry}"${since}`);
 }
