@@ -27,8 +27,9 @@ const NO_MATCH = html`<h1>No run matches these filters</h1><p class="actions">${
 export function runsPage({ runs, history, damaged }: Listing, query: RunQuery): string {
   const listed = select(runs, query);
   const { shown, links } = paged(listed, PAGE_ROWS, query.page, (page) => queryUrl({ ...query, page }));
+  const table = listed.length > 0 && sortableRunTable(shown, history, query);
   const list = html`${filters(runs, query)}
-    <div id="list">${findingsSection(listed)}${listed.length > 0 && sortableRunTable(shown, history, query)}${links}</div>
+    <div id="list">${findingsSection(listed)}${table}${links}</div>
     <form id="compare" action="/compare" method="get" class="choice">
       <span class="meta" role="status">Select two runs to compare them.</span> <button>Compare</button></form>`;
   const gone = history.length - runs.length;
