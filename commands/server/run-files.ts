@@ -1,5 +1,4 @@
-import { lstatSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { messageOf } from '../../src/errors.js';
 import { defined } from '../../runner/shared/defined.js';
 import { FILES, RunFolder } from '../../runner/store/run-folder.js';
@@ -8,7 +7,6 @@ import { namedResults } from '../../runner/report/named-results.js';
 import type { Summary } from '../../runner/report/browser/viewer/format.js';
 import { SUMMARY_FILE, summarySchema } from '../../runner/report/long/summary.js';
 import { findInside, type RunPlace } from './inside.js';
-import { filesBelow } from './stored-file.js';
 
 /** The parsed files of a run. Unreadable files are omitted, and `troubles` has the reasons. */
 export interface RunFiles {
@@ -17,12 +15,6 @@ export interface RunFiles {
   /** With the user's names for the nodes. */
   readonly results?: StoredResults;
   readonly troubles: readonly string[];
-}
-
-export interface FileEntry {
-  /** The path relative to the run's folder, with forward slashes. */
-  readonly name: string;
-  readonly bytes: number;
 }
 
 /** Reads plan.json, run.json and results.json. An unfinished run has no results, which is not an error. */
@@ -51,27 +43,4 @@ export function readSummary(root: string, { dir }: RunPlace): Summary | undefine
   } catch {
     return undefined;
   }
-}
-
-/** All files of a run with their sizes. */
-export async function fileEntries(path: string): Promise<readonly FileEntry[]> {
-  return withSizes(path, await filesBelow(path));
-}
-
-/** The files directly in a folder, sorted by name, with their sizes. */
-export function topLevelFiles(path: string): readonly FileEntry[] {
-  return withSizes(
-    path,
-    readdirSync(path, { withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ name }) => name)
-      .sort(),
-  );
-}
-
-function withSizes(path: string, names: readonly string[]): readonly FileEntry[] {
-  return names.flatMap((name) => {
-    const stats = lstatSync(join(path, name), { throwIfNoEntry: false });
-    return stats === undefined ? [] : [{ name, bytes: stats.size }];
-  });
 }

@@ -1,6 +1,6 @@
 import { html, type Markup } from '../../../runner/report/html/escape.js';
 import { plural, showBytes } from '../../../runner/shared/text.js';
-import type { FileEntry } from '../run-files.js';
+import type { FileEntry } from '../file-entries.js';
 import { fileUrl } from '../urls.js';
 import { pageHtml } from './layout.js';
 import { paged } from './paged.js';

@@ -3,7 +3,7 @@ import type { Hono } from 'hono';
 import { archiveOf, fileResponse } from '../stored-file.js';
 import { findInside, namesOf, runAt } from '../inside.js';
 import { folderPage } from '../pages/files.js';
-import { topLevelFiles } from '../run-files.js';
+import { topLevelFiles } from '../file-entries.js';
 import { parseQuery } from '../run-query.js';
 import type { PageSources } from './pages.js';
 
