@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { listen } from '../../commands/server/listen.js';
+import { RunFolder } from '../../runner/store/run-folder.js';
 import { indexRows } from '../../runner/store/run-index.js';
 import { BIN, scratchFolder } from '../command.js';
 import { github } from '../nightly/github.js';
@@ -17,7 +18,7 @@ const STORE = { client: 'store/adapter.mjs', workload: 'register', nodes: 1 };
 /** The second entry has rounds, so its runs differ in their measured length. Its verdict does not matter. */
 const ENTRIES = [
   { ...STORE, name: HOSTILE, nemesis: 'none', time: '1s' },
-  { name: 'rounds', nodes: 3, nemesis: 'kill', time: '6s' },
+  { name: 'rounds', nodes: 3, nemesis: 'kill', schedule: 'mixed', time: '6s' },
 ];
 
 const { folder } = scratchFolder();
@@ -112,8 +113,9 @@ describe.skipIf(chromiumPath === undefined)(`the page of a night${skipReason}`, 
       expect(await page.locator(part).innerText()).toContain(HOSTILE);
     expect(await page.locator('#untested').innerText()).toContain('wrong clocks');
     const rounds = page.locator('.series', { has: page.getByRole('heading', { name: 'rounds' }) });
-    const rows = JSON.stringify(indexRows(artifact));
-    expect(await rounds.getByRole('img', { name: /^Ok per second/ }).count(), rows).toBe(1);
+    const { dir = '' } = indexRows(artifact).findLast(({ entry }) => entry === 'rounds') ?? {};
+    expect(RunFolder.open(join(artifact, dir)).results().rounds).toBeDefined();
+    expect(await rounds.getByRole('img', { name: /^Ok per second/ }).count()).toBe(1);
   });
 
   it('has the same findings in the results browser', async () => {
