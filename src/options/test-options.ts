@@ -398,7 +398,7 @@ export const TEST_OPTIONS = {
   revision: {
     flag: '--revision <text>',
     group: 'Several runs and CI',
-    help: 'revision under test; runs of the same revision with different verdicts are reported as flaky',
+    help: 'revision under test; reports name the revisions between which a finding came',
     defaultText: 'the commit reported by the CI service',
     parse: text,
     repeatIn: 'none',
