@@ -42,7 +42,8 @@ export function nightOfBatch(batch: ReportedBatch, root: string, history: readon
   const inRoot = (dir: string | undefined): string | undefined => dir && relativePath(root, dir);
   const runs = history.filter((run) => ids.includes(run.batch ?? ''));
   const started = batch.started.toISOString();
-  const earlier = nightsBefore(runs, started, history, batch.runs.some(hasEntry) ? name : undefined);
+  // A batch that has not completed a run may be a suite too.
+  const earlier = nightsBefore(runs, started, history, batch.runs.every(hasEntry) ? name : undefined);
   const findings = distinctFindings(storedRunsOf(batch)).map((finding) => ({ ...finding, dir: inRoot(finding.dir) }));
   const unexplained = notPassed(batch.runs).filter((run) => !failsWithFindings(run));
   const leftOut = leftOutText(batch);
