@@ -222,7 +222,7 @@ describe('a stale read at a former leader', () => {
 
   it('says that it had not stepped down', async () => {
     const { cause } = await judged([...stale, leads, role(15.2, 'n1', follows)]);
-    expect(cause).toContain('n1 still took itself for the leader at 15.00 s, 3 s after n2 had taken over.');
+    expect(cause).toContain('n1 still took itself for the leader at 15.00 s, after n2 had taken over.');
   });
 
   it('does not say what a node thought if only `primaries` has named it', async () => {

@@ -1,14 +1,12 @@
 /** Tells that a node of an incident went on leading after another had taken over. */
 import { severalLeadersNote } from '../../../src/history/notes.js';
 import { compareTerms } from '../../../src/history/terms.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { lastBegun } from '../../analysis/in-order.js';
 import { placeOf, POLL_NS, type Incident, type Place } from '../../analysis/incident.js';
 import type { RoleSpan } from '../../analysis/roles.js';
 import { leadersOf, type LeaderSpan } from '../../analysis/spans.js';
-import { formatDuration } from '../../shared/text.js';
 import { moment } from './fault-phrase.js';
 
 /** It is about the node that gave the wrong answer, or that acknowledged the lost write. */
@@ -19,11 +17,9 @@ export function oldLeaderSentence({ sign, at, lost }: Incident, history: Analyze
   const successor = office && successorOf(office, history);
   if (office === undefined || successor === undefined || successor.from > at.time + POLL_NS) return undefined;
   const leader = office.group === undefined ? 'the leader' : `the leader of ${groupWords(office.group)}`;
-  const overlap = formatDuration(Math.ceil((office.to - successor.from) / NS_PER_MS));
-  const when = `at ${moment(office.to)}, ${overlap} after ${successor.node} had taken over`;
   // Only a node's own status shows what it took itself for.
   const verb = office.listed === true ? 'was still reported as' : 'still took itself for';
-  return `${office.node} ${verb} ${leader} ${when}.`;
+  return `${office.node} ${verb} ${leader} at ${moment(office.to)}, after ${successor.node} had taken over.`;
 }
 
 /** The span in which a node was seen to lead both before and after a time. */
