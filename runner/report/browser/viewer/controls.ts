@@ -117,6 +117,7 @@ function jumpToIncident(view: View): void {
 
 function enterTimeline(): void {
   scrollToTimeline();
+  byId('stage').scrollTop = 0;
   byId('timeline-canvas').focus({ preventScroll: true });
 }
 

@@ -25,7 +25,7 @@ import { TRACK } from './tracks.js';
 /** Pixels: how far the pointer may miss a bar, the gap below the tracks, and all rows of operations together. */
 const REACH = 4;
 const GAP = 8;
-const ROWS = 130;
+const ROWS = 400;
 /** A narrower margin, in pixels, has no room for the word "process". */
 const WIDE_MARGIN = 100;
 /** Nor has any margin beside a number with more characters than this. */
@@ -46,7 +46,7 @@ function showsRows(view: Seen): boolean {
 }
 
 function rowHeight({ arrangement }: Seen): number {
-  return Math.max(7, Math.min(18, Math.floor(ROWS / Math.max(1, arrangement.rows.length))));
+  return Math.max(7, Math.min(16, Math.floor(ROWS / Math.max(1, arrangement.rows.length))));
 }
 
 function tracksTop(view: Seen): number {

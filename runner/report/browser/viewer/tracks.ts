@@ -15,7 +15,7 @@ const LOOKS: Readonly<Record<string, readonly [keyof Colors, keyof Colors]>> = {
   phase: ['phase', 'ink'],
   leader: ['leader', 'ink'],
   leads: ['link', 'paper'],
-  follows: ['panel', 'soft'],
+  follows: ['phase', 'ink'],
   admin: ['admin', 'ink'],
   hit: ['cutoff', 'ink'],
   killed: ['killed', 'on-killed'],
