@@ -10,7 +10,7 @@ import { isClientOp, type Op } from '../../src/history/op.js';
 import type { TraceEvent } from '../../src/history/trace.js';
 import { hide, hideInRecord } from '../../src/secrets/hide.js';
 import { knownSecrets } from '../../src/secrets/known.js';
-import { NS_PER_MS, realClock, wallClock } from '../../src/time/clock.js';
+import { NS_PER_MS, realClock, wallClock, type Clock } from '../../src/time/clock.js';
 import { tooLongText } from '../analysis/room-words.js';
 import { JournalWriter } from '../formats/journal.js';
 import { clusters } from '../registry/built-ins.js';
@@ -122,6 +122,7 @@ export async function runAndStore(
   const { revealsSecrets } = target.test;
   const { folder, plan, run, log, finish, crash } = createRun(draft, options, {
     id: started?.runId,
+    clock,
     revealsSecrets,
     ...setup,
   });
@@ -262,6 +263,8 @@ export function storeCrash(draft: StoredPlan, message: string, options: StoreOpt
 interface RunSetup extends Pick<StoredRun, 'sources' | 'conditions'> {
   /** The ID that the run's nodes have, if they are up already. */
   readonly id?: string | undefined;
+  /** Stamps the runner's log. For nodes that are up already, it must be theirs, which the history also uses. */
+  readonly clock?: Clock;
   readonly revealsSecrets?: boolean;
 }
 
@@ -269,7 +272,7 @@ interface RunSetup extends Pick<StoredRun, 'sources' | 'conditions'> {
 function createRun(
   draft: StoredPlan,
   options: StoreOptions,
-  { id = runIdOf(draft), revealsSecrets, ...setup }: RunSetup = {},
+  { id = runIdOf(draft), clock = realClock(), revealsSecrets, ...setup }: RunSetup = {},
 ) {
   const { root = 'results', argv, batch, revision, entry, expected } = options;
   const started = wallClock();
@@ -285,7 +288,6 @@ function createRun(
   folder.writeJson(FILES.plan, publicPlan(plan));
 
   const dir = relative(resolve(root), folder.dir);
-  const clock = realClock();
   const log = (message: string): void =>
     appendFileSync(folder.path(FILES.log), `${(clock.now() / 1e9).toFixed(3).padStart(9)} ${hide(message)}\n`);
   const index = (row: RunRow): void => {
