@@ -86,6 +86,8 @@ describe.skipIf(chromiumPath === undefined)(`the incident in a browser${skipReas
     expect(await page.locator('#said').textContent()).toContain('22.0000 s · n1 · role: replica, term 2');
     await page.keyboard.press('End');
     await expectLine('n1 tick 293');
+    const labels = await canvasText(page, 'timeline-canvas');
+    expect(labels.map(({ text }) => text)).toContain('earlier, at 19.00 s · k1 at n2: write 22');
     await page.locator('#show-incident').press('Enter');
     await expectLine('n2 promoted to primary');
   });

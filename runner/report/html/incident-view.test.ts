@@ -17,7 +17,7 @@ describe('the view of an incident', () => {
   it('goes from the first fault to the wrong answer', () => {
     expect(opening?.from).toBeCloseTo(9.6e6, -4);
     expect(opening?.to).toBeCloseTo(20.405e6, -4);
-    expect(incident).toMatchObject({ time: 20.005e6, source: 'n1', words: 'the wrong answer' });
+    expect(incident).toMatchObject({ time: 20.005e6, source: 'n1', answer: 1, words: 'the wrong answer' });
   });
 
   it("has each node's own roles in place of a row for the leader", () => {

@@ -31,6 +31,8 @@ export interface IncidentView {
   readonly to: number;
   /** What went wrong, where and when. */
   readonly event: { readonly words: string; readonly node: string | undefined; readonly time: number };
+  /** The invocation of the operation with the first wrong answer. The proof may have a later one instead. */
+  readonly answer: number | undefined;
   /** The time at which the log opens. */
   readonly focus: number;
 }
@@ -42,7 +44,7 @@ export function incidentView(
   results: Results,
   log: readonly LogLine[],
 ): IncidentView {
-  const { sign, at } = incident;
+  const { sign, at, miss } = incident;
   const from = firstTimeOf(incident, history, results);
   const margin = Math.max(SLACK_NS, (at.time - from) * MARGIN);
   const takeover = takeoverIn(incident, history, results);
@@ -51,6 +53,7 @@ export function incidentView(
     from: Math.max(0, from - margin),
     to: Math.max(at.time + margin, (takeover?.seen ?? -Infinity) + TAKEOVER_MARGINS * margin),
     event: { ...at, words: EVENTS[sign] },
+    answer: miss?.firstWrong.invoke.index,
     focus: line?.time ?? takeover?.seen ?? at.time,
   };
 }

@@ -87,15 +87,20 @@ export function pageData(history: AnalyzedHistory, results: TimelineResults, con
     log,
     strings: strings.list,
     ...(abridgement && { abridged: abridgedOf(abridgement) }),
-    ...(incident && incidentOf(incident, spans.names)),
+    ...(incident && incidentOf(incident, operations, spans.names)),
   };
 }
 
-function incidentOf(view: LeadingIncident, names: NodeNames): Pick<RunData, 'opening' | 'incident'> {
-  const { from, to, event, focus, anomaly = -1 } = view;
+function incidentOf(
+  view: LeadingIncident,
+  operations: Operations,
+  names: NodeNames,
+): Pick<RunData, 'opening' | 'incident'> {
+  const { from, to, event, focus, anomaly = -1, answer = -1 } = view;
   const source = event.node === undefined ? '' : names.source(event.node);
   const incident: IncidentData = {
     anomaly,
+    answer: operations.positionOf(answer) ?? -1,
     time: micros(event.time),
     source,
     words: event.words,

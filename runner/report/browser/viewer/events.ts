@@ -89,11 +89,11 @@ export interface Shown {
  * other filter fields apply only to operations. Those that are searched for, selected or in the proof are always shown.
  */
 export function visibleEvents(events: Events, view: View, shown: Shown): Int32Array {
-  const { matches, logMatches, filter, finding, selected, from, to } = view;
+  const { run, matches, logMatches, filter, finding, selected, from, to } = view;
   const visible = new Int32Array(events.time.length);
   const has = searchFor(filter.words);
   const showsAll = shown.operations || filter.words !== '';
-  const named = new Set([selected, ...(finding?.operations ?? [])]);
+  const named = new Set([selected, run.incident?.answer, ...(finding?.operations ?? [])]);
   const isVisible = (kind: number, of: number): boolean => {
     if (kind === KINDS.invoke || kind === KINDS.completion) return matches[of] === 1 && (showsAll || named.has(of));
     if (kind === KINDS.log) return shown.logs && logMatches[of] === 1;

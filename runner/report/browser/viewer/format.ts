@@ -54,6 +54,8 @@ export interface RunData {
 export interface IncidentData {
   /** The position of its finding in `anomalies`, or -1. */
   readonly anomaly: number;
+  /** The position of the operation with the first wrong answer, or -1. */
+  readonly answer: number;
   /** When and where it went wrong, and what happened then. `source` is empty if the node is not known. */
   readonly time: number;
   readonly source: string;

@@ -1,4 +1,4 @@
-import { clip } from '../../../shared/text.js';
+import { clip, showTime } from '../../../shared/text.js';
 import { outline, paint, type Hatch } from './bars.js';
 import { shortened, writeOnPaper } from './labels.js';
 import { atNode, textOf, type Run } from './load.js';
@@ -30,6 +30,23 @@ export function drawProof(plot: Plot, top: number, hatch: Hatch): void {
     if (label !== undefined)
       writeOnPaper(plot, label.text, label.left, y + LABEL / 2 - 1, isCulprit ? colors.bad : colors.ink);
   }
+  nameAbsent(plot, top);
+}
+
+/** An operation outside the visible range leaves its row empty, so a label at the edge says where it is. */
+function nameAbsent(plot: Plot, top: number): void {
+  const { run, finding, from, to } = plot.view;
+  if (finding === undefined || finding.operations.length > MAX_ROWS) return;
+  finding.operations.forEach((operation, row) => {
+    const start = run.start[operation] ?? 0;
+    const isLater = start > to;
+    if (!isLater && (run.stop[operation] ?? 0) >= from) return;
+    const when = `${isLater ? 'later' : 'earlier'}, at ${showTime(start * 1000, 2)}`;
+    const label = labelOf(run, operation, finding.names?.[operation]);
+    const text = shortened(plot, `${when} · ${label}`, innerWidth(plot) - 4);
+    const left = isLater ? plot.right - 2 - plot.pen.measureText(text).width : plot.left + 2;
+    writeOnPaper(plot, text, left, top + (row + 0.5) * ROW, plot.colors.soft);
+  });
 }
 
 /** The operation whose bar or label is at a point; `y` counts from the first row of the proof. */
