@@ -3,7 +3,6 @@ import { groupBy } from '../../src/history/group-by.js';
 import { claimNote, rolesNote, type ClaimNote, type Role, type RoleChange } from '../../src/history/notes.js';
 import type { Op } from '../../src/history/op.js';
 import type { TracedState, TraceEvent } from '../../src/history/trace.js';
-import { claimsToLead } from '../../src/plugin/leaders.js';
 import { defined } from '../shared/defined.js';
 import { lastBegun } from './in-order.js';
 
@@ -21,7 +20,7 @@ export function notedRoles(notes: readonly Op[]): readonly RoleChange[] {
     const claim = claimNote(op);
     if (claim !== undefined) claims.set(claim.node, { ...claim, time: op.time });
     return (rolesNote(op) ?? []).map((change) => {
-      // A nemesis that waits for an election asks more often than the monitor, and may have had the same answer earlier.
+      // A nemesis that waits for an election asks more often, and may have had the same answer earlier.
       const { term, group, time = -1 } = claims.get(change.node) ?? {};
       const isSame = change.leads === true && term === change.term && group === change.group;
       return isSame && change.after < time && time < change.seen ? { ...change, seen: time } : change;
@@ -37,7 +36,7 @@ export function tracedRoles(trace: readonly TraceEvent[], notes: readonly Op[]):
   return states.map((state) => {
     const { node, atNs, aspect, value } = state;
     if (aspect === 'role') {
-      const leads = claimsToLead(node, { role: value });
+      const leads = value === 'leader';
       roles.set(node, { role: value, leads, ...defined({ term: leads ? terms.get(state) : undefined }) });
     } else if (value === 'stopped') roles.delete(node);
     const isPaused = aspect === 'process' && value === 'paused';

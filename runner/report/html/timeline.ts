@@ -44,7 +44,8 @@ export function timelineSection(
       Keys in the timeline: ← → pan, + − zoom, 0 whole run, n / p next and previous operation,
       ${mayHaveLeader && 'r / R next and previous change of role, '}a / A next and previous finding,
       f fold or unfold its proof, Esc clear. The page's address keeps the view, so you can share it.
-      A search for #123 finds that event. A + after a process means that later processes share its row.${fewerGroups}</p>
+      A search for #123 finds that event.
+      A + after a process means that later processes share its row.${fewerGroups}</p>
     ${undated.map(({ source, lines }) => undatedLog(names.source(source), lines))}
     <noscript><p>The timeline, the log and the charts need JavaScript; the rest of the page works without it.</p>
     </noscript></section>`;
@@ -82,11 +83,13 @@ function operationFilters(data: RunData): Markup {
 function legend({ tracks, log }: RunData): Markup {
   const has = (kind: string): boolean => tracks.some(({ spans }) => spans.some((span) => span[3] === kind));
   const hasRoles = tracks.some(({ group }) => group === 'role');
-  return html`<div class="key">${OUTCOMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`)}
+  const outcomes = OUTCOMES.map((name) => html`<span><i class="${name}"></i>${OUTCOME_KEYS[name]}</span>`);
+  const strip = (state: string): Markup => html`<span><i class="strip ${state.replace(' ', '-')}"></i>${state}</span>`;
+  return html`<div class="key">${outcomes}
     <span><b class="bad">▼</b> part of a finding</span>
     ${has('leading') && html`<span><i class="leads"></i>known leader</span>`}
     ${hasRoles && html`<span><i class="role"></i>leader (a gap: no role was seen)</span>`}
-    ${hasRoles && STRIPS.filter(has).map((state) => html`<span><i class="strip ${state.replace(' ', '-')}"></i>${state}</span>`)}
+    ${hasRoles && STRIPS.filter(has).map(strip)}
     ${log.atTurns.length > 0 && html`<span><i class="turn"></i>logged as the node's role changed</span>`}</div>`;
 }
 

@@ -1,4 +1,4 @@
-/** The rows at the top of the timeline: phases, leaders, administrative calls, faults, and the nodes' roles and states. */
+/** The rows of the timeline: phases, leaders, administrative calls, faults, and the nodes' roles and states. */
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { fateWords, messageWords } from '../../analysis/hits.js';
