@@ -95,5 +95,5 @@ describe('a finding', () => {
 
 it('does not look green if a run has crashed', async () => {
   const page = await pageAfter(['a', { ...VALID, verdict: 'unfinished', crashed: true, headline: 'No port.' }]);
-  expect(page).toMatch(/some results are missing or unexpected.*e \(crashed\) No port/);
+  expect(page).toMatch(/Some results are missing or unexpected.*e \(crashed\) No port/);
 });

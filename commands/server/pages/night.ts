@@ -62,7 +62,7 @@ function headline({ findings, troubles }: Night): string {
   if (open('new').length > 0) return withNames(open('new'), 'new finding');
   if (open('first').length > 0) return withNames(open('first'), 'finding');
   if (open('ongoing').length > 0) return withNames(open('ongoing'), 'ongoing finding');
-  if (troubles.length > 0) return 'No new finding, but some results are missing or unexpected';
+  if (troubles.length > 0) return 'Some results are missing or unexpected';
   if (open('unchecked').length > 0) return 'No new finding, but an earlier one was not tested again';
   const hasKnown = findings.some(({ history }) => history.status !== 'gone' && history.status !== 'unchecked');
   return hasKnown ? 'Only known findings' : 'No findings';
