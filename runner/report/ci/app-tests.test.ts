@@ -82,6 +82,12 @@ describe('the tests of an application in a batch', () => {
     }
   });
 
+  it('are described once on the console, however many runs they failed in', () => {
+    const text = batchSummaryText(batchOf(runOf('invalid'), runOf('invalid')), { columns: 100, color: false });
+    expect(text.match(/^shop: stock$/gm)).toHaveLength(1);
+    expect(text).toContain('shop: stock failed in 2 of 2 runs');
+  });
+
   it('get an annotation if they failed', () => {
     expect(githubAnnotator().run(runOf('invalid'), {})).toMatch(/^::error title=shop%3A stock%3A invalid::read .*\n$/);
   });
