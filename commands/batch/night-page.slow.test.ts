@@ -15,7 +15,7 @@ it('is written and named by a repeated run, but not by a single one', async () =
   const page = join(folder.root, 'index.html');
   await test(folder);
   expect(existsSync(page)).toBe(false);
-  const { err } = await test(folder, '--runs', '2', '--jobs', '1', '--bug', 'local-read');
+  const { err } = await test(folder, '--runs', '2', '--jobs', '1', '--bug', 'local-read', '--keep-going');
   expect(err).toContain(page);
   const text = readFileSync(page, 'utf8');
   const [, report = 'none'] = /href="([^"]*)">Open its clearest run/.exec(text) ?? [];

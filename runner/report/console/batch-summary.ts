@@ -63,7 +63,7 @@ export function loneSummaryText(batch: ReportedBatch, { columns, color }: Layout
   return sectionsText([
     distinctFindingLines(findings, width, painter(color)),
     unmatchedNotes(batch).flatMap((note) => wrap(note, width)),
-    batch.page === undefined ? [] : [`All findings and stored runs: ${printable(batch.page)}`],
+    batch.page === undefined || findings.length === 0 ? [] : [`All findings and stored runs: ${printable(batch.page)}`],
   ]);
 }
 
