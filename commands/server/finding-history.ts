@@ -48,8 +48,9 @@ function historyOf(name: string, tonight: Runs, earlier: readonly Runs[]): Findi
   const sightings = earlier.map((night) => showingIn(night, name)[0]);
   // A night without the finding does not clear a revision that has shown it on another night.
   const affected = new Set(sightings.flatMap((run) => run?.revision ?? []));
+  const loads = new Set(showing.map(loadOf));
   const clears = (run: ListedRun): boolean =>
-    isThorough(run) && tests.includes(seriesName(run)) && !affected.has(run.revision ?? '');
+    isThorough(run) && loads.has(loadOf(run)) && !affected.has(run.revision ?? '');
   const lastClear = earlier.findLastIndex((night, i) => sightings[i] === undefined && night.some(clears));
   const since = sightings.slice(lastClear + 1).find((run) => run !== undefined);
   return {
@@ -70,9 +71,9 @@ function absentFindings(shown: ReadonlySet<string>, tonight: Runs, earlier: read
     for (const finding of distinctFindings(night.filter(isMeantToPass))) {
       const showing = showingIn(night, finding.name);
       const tests = testsOf(showing);
-      if (handled.has(finding.name) || completesAll(laterRuns, tests)) continue;
+      if (handled.has(finding.name) || completesAll(laterRuns, showing)) continue;
       handled.add(finding.name);
-      const isGone = completesAll([...laterRuns, ...tonight], tests);
+      const isGone = completesAll([...laterRuns, ...tonight], showing);
       absent.push({ ...finding, history: { status: isGone ? 'gone' : 'unchecked', tests, lastWith: showing.at(-1) } });
     }
     for (const { name } of findingsIn(night)) handled.add(name);
@@ -81,9 +82,14 @@ function absentFindings(shown: ReadonlySet<string>, tonight: Runs, earlier: read
   return absent;
 }
 
-function completesAll(runs: Runs, tests: readonly string[]): boolean {
-  const completed = testsOf(runs.filter(isThorough));
-  return tests.every((test) => completed.includes(test));
+function completesAll(runs: Runs, showing: Runs): boolean {
+  const completed = new Set(runs.filter(isThorough).map(loadOf));
+  return showing.every((run) => completed.has(loadOf(run)));
+}
+
+/** The workloads of an entry take turns, and one of them says nothing about the findings of another. */
+function loadOf(run: ListedRun): string {
+  return JSON.stringify([seriesName(run), run.workload]);
 }
 
 /** Whether it means something if a run lacks a finding. Another violation may have ended its load too early. */

@@ -57,6 +57,7 @@ describe('a finding', () => {
 
   it.each<[string, readonly Night[]]>([
     ['No earlier night completed a test that shows it', [['a', { ...VALID, entry: 'other' }]]],
+    ['No earlier night completed a test that shows it', [['a', { ...VALID, workload: 'other' }]]],
     ['The same revision did not show it before', [['z', VALID]]],
     [
       'It was also seen at a ',
@@ -76,6 +77,7 @@ describe('a finding', () => {
 
   it.each<[string, RunRow]>([
     ['did not run', { ...VALID, entry: 'other' }],
+    ['ran only with another workload', { ...VALID, workload: 'other' }],
     ['crashed', { ...VALID, verdict: 'unfinished', crashed: true }],
     ['was interrupted', { ...VALID, interrupted: true }],
     ['tested too little', { ...VALID, verdict: 'unknown' }],
