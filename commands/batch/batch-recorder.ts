@@ -48,14 +48,13 @@ export class BatchRecorder {
 
   /** `number` counts the items in the order in which they start, from 0. */
   begin(item: BatchItem, number: number): void {
-    // A run that is cut off keeps its place in the queue, unless it came first: it might never finish.
-    if (number === 0) this.#noteTurn(item);
+    if (this.#comesFirst(number)) this.#noteTurn(item);
     this.#running.add(item.name);
     this.#save();
   }
 
   end(item: BatchItem, number: number, run: ReportedRun): ReportedBatch {
-    if (number > 0 && run.outcome !== 'interrupted') this.#noteTurn(item);
+    if (!this.#comesFirst(number) && run.outcome !== 'interrupted') this.#noteTurn(item);
     this.#running.delete(item.name);
     this.#ended[number] = [withPlaces(run, (dir) => relativePath(this.root, dir))];
     this.record.runs = this.#ended.flat();
@@ -69,6 +68,14 @@ export class BatchRecorder {
 
   finish(exitCode: number): ReportedBatch {
     return this.#save(exitCode);
+  }
+
+  /**
+   * A run that is cut off keeps its place in the queue, unless it came first: it might never finish. Pinned runs start
+   * ahead of the queue.
+   */
+  #comesFirst(number: number): boolean {
+    return number <= this.#batch.items.filter(({ isPinned }) => isPinned === true).length;
   }
 
   #noteTurn({ name }: BatchItem): void {
