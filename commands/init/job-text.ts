@@ -30,8 +30,10 @@ const OWN_DATABASES =
   'The tests write to the databases that these name, so never use those of production. Start them in the job.';
 const INSTALL_APPLICATION = '# Install your application here, with everything that `start` in the suite needs.';
 const START_DATABASES = '# Start its databases here too.';
-const PRIVILEGED =
-  '# The job needs a privileged runner that shares /certs/client: see node_modules/faultline/docs/use/ci.md.';
+const PRIVILEGED = [
+  '# The job needs a privileged runner that shares /certs/client.',
+  '# See node_modules/faultline/docs/guide/every-night.md.',
+];
 const INSTALL_COMPOSE =
   '- apt-get update -q && apt-get install -qy --no-install-recommends docker-cli docker-compose docker-buildx';
 
@@ -124,7 +126,7 @@ export function gitlabJob(template: string, fit: JobFit): string {
   const names = secrets.map(({ name, file }) => `#   ${name}${file === undefined ? '' : ' (of type File)'}`);
   const variables = names.length === 0 ? [] : ['# It reads these from Settings > CI/CD > Variables:', ...names];
   const head = (original: string): string =>
-    (fit.hasContainers ? block(0, [PRIVILEGED]) : original) + block(0, variables);
+    (fit.hasContainers ? block(0, PRIVILEGED) : original) + block(0, variables);
   const prepare = (comment: string): readonly string[] => [
     ...(fit.hasCompose ? [INSTALL_COMPOSE] : []),
     ...secrets.flatMap(({ name, file }) =>
