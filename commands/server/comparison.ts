@@ -33,6 +33,7 @@ const NOT_COMPARED = [
   'command',
   'origin',
   'nemesisTraits',
+  'leftOut',
   'timing',
   'systemOptions.bugs',
 ];
