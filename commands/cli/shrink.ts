@@ -1,4 +1,5 @@
 import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
@@ -50,9 +51,10 @@ type ShrinkOptions = OptionValues<typeof OPTIONS>;
 /** `faultline shrink`: reduces a failing run and stores the smaller run with its report. */
 export function shrinkCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('shrink', OPTIONS)
-    .argument('[run]', 'the folder of a stored run', 'results/latest')
-    .action(async (path: string, flags: Record<string, unknown>) => {
+    .argument('[run]', 'the folder of a stored run (default: latest in the results folder)')
+    .action(async (named: string | undefined, flags: Record<string, unknown>) => {
       const options = parseFlags(OPTIONS, flags);
+      const path = named ?? join(options.results ?? 'results', 'latest');
       // The path may be `latest`, which will point at the result.
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const stored = withSecretOptions(folder.fullPlan(), context);
