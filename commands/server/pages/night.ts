@@ -105,6 +105,7 @@ function untested(runs: readonly ListedRun[]): Part {
   const missed = unplayed.filter(({ nemesis }) => planned.has(nemesis));
   const unplanned = unplayed.filter(({ nemesis }) => !planned.has(nemesis));
   return [
+    runs.some(({ played }) => played === undefined) && html`<p class="meta">Only runs on real nodes count here.</p>`,
     group('These faults were planned, but no run got to them, or they had no effect:', missed),
     group('These faults were not planned, because the options, the schedule or the setup left them out:', unplanned),
   ];
