@@ -25,12 +25,14 @@ const MAX_NAME = 60;
 
 export function tracksOf({ spans, roles }: AnalyzedHistory, nodes: readonly string[]): readonly Track[] {
   // One row for the leader cannot show two at once, so it is only for runs in which the nodes' own roles are unknown.
-  const showsLeaders = [...roles.values()].some((own) => own.some(({ leads, group }) => leads && group === undefined));
+  const rolesShowLeaders = [...roles.values()].some((own) =>
+    own.some(({ leads, group }) => leads && group === undefined),
+  );
   const hasRoles = [...roles.values()].some((own) => own.length > 0);
   const nemeses = [...new Set(spans.faults.map(({ nemesis }) => nemesis))].sort();
   const tracks: Track[] = [
     trackOf('phase', 'phase', spans.phases),
-    trackOf('leader', 'leader', showsLeaders ? [] : spans.leaders),
+    trackOf('leader', 'leader', rolesShowLeaders ? [] : spans.leaders),
     ...busiest(spans.groups).map(({ name, leaders }) => trackOf(groupWords(name), 'leader', leaders)),
     trackOf('admin', 'admin', spans.calls),
     ...nemeses.map((name) => faultTrack(name, spans)),
