@@ -1,7 +1,7 @@
 /** All that applications/ may use of the runner. */
 export { fateWords, hitSpans, messageWords, type HitSpan } from './analysis/hits.js';
 export { holdsText } from './analysis/hold-words.js';
-export { counts, decisiveFindings, operationCount } from './analysis/results.js';
+export { decisiveFindings, operationCount } from './analysis/results.js';
 export { showSpan } from './analysis/round-words.js';
 export {
   checkOperations,
@@ -52,6 +52,7 @@ export {
   showValue,
   wrap,
 } from './shared/text.js';
+export { counts } from './store/counted-faults.js';
 export {
   APP_WORKLOAD,
   hasEarlierRead,

@@ -1,7 +1,7 @@
 /** `faultline shrink` on real nodes: shows each attempt, and says how the search ended. */
 import { EXIT, messageOf } from '../../src/errors.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { counts, operationCount } from '../../runner/analysis/results.js';
+import { operationCount } from '../../runner/analysis/results.js';
 import { runSummary, shortPath, summaryOptions } from '../../runner/run/report.js';
 import { runAttempt, witnessOf, type RecordedRun } from '../search/shrink/real/attempt.js';
 import { headlineName, shows } from '../search/shrink/real/finding.js';
@@ -11,6 +11,7 @@ import type { PlanSize } from '../search/shrink/shrink.js';
 import { notice, showProgress, type CliContext } from '../../runner/shared/context.js';
 import { reportFailure } from '../../runner/shared/failure.js';
 import { formatDuration, plural, printable, shellWord } from '../../runner/shared/text.js';
+import { counts } from '../../runner/store/counted-faults.js';
 
 interface Options {
   readonly timeLimit: number;

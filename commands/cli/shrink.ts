@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { EXIT } from '../../src/errors.js';
 import { duration, flag, integer, option, usageError, type OptionValues } from '../../src/options/option-spec.js';

@@ -1,7 +1,7 @@
 /** What both the verdict and the reports read from the results of a run. */
 import { isKnown, simplestFirst } from '../shared/findings.js';
 import { APP_WORKLOAD } from '../store/app-tests.js';
-import type { StoredAnomaly, StoredChecker, StoredFault, StoredResults } from '../store/schema.js';
+import type { StoredAnomaly, StoredChecker, StoredResults } from '../store/schema.js';
 
 type Judged = Pick<StoredResults, 'checkers' | 'kind'>;
 
@@ -31,11 +31,6 @@ export function decisiveChecker({ checkers, kind }: Judged): StoredChecker | und
   const hasKnown = knownFindings({ checkers }).length > 0;
   const withNews = hasKnown ? failed.find(({ anomalies }) => !anomalies.every(isKnown)) : undefined;
   return withNews ?? failed[0] ?? ofKind.find(({ valid }) => valid === 'unknown');
-}
-
-/** Whether a fault took effect and could have exposed a bug. */
-export function counts({ effect, uncounted }: StoredFault): boolean {
-  return effect?.observed === true && uncounted === undefined;
 }
 
 /**

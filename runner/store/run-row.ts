@@ -1,6 +1,7 @@
 import { basename, relative } from 'node:path';
 import { z } from 'zod';
 import { defined } from '../shared/defined.js';
+import { counts } from './counted-faults.js';
 import { runFindings, runFindingsSchema } from './run-findings.js';
 import { FILES, type RunFolder } from './run-folder.js';
 import { resultsSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';
@@ -161,8 +162,7 @@ function measurementsOf(results: StoredResults, plan: StoredPlan) {
 /** The nemeses whose faults took effect and could have exposed a bug. Undefined for a simulated run. */
 export function playedFaults({ world }: StoredPlan, { faults }: StoredResults): readonly string[] | undefined {
   if (world !== undefined) return undefined;
-  const counted = faults.filter(({ effect, uncounted }) => effect?.observed === true && uncounted === undefined);
-  return [...new Set(counted.map(({ nemesis }) => nemesis))];
+  return [...new Set(faults.filter(counts).map(({ nemesis }) => nemesis))];
 }
 
 function startedOf(dir: string): string {
