@@ -113,8 +113,10 @@ async function treatmentOf(cluster: string, like: Name) {
   const unnamed = (text = ''): string => text.replaceAll(`the ${OTHER_NAME} cluster`, `the ${like} cluster`);
   const refusal = ({ message }: Error): string => unnamed(message);
   const command = plan.command.replace(/ --cluster \S+/, '');
+  // The reasons name the cluster.
+  const leftOut = Object.keys(plan.leftOut ?? {});
   return {
-    plan: { ...plan, cluster: undefined, command, racesNote: unnamed(plan.racesNote) },
+    plan: { ...plan, cluster: undefined, command, racesNote: unnamed(plan.racesNote), leftOut },
     controls: (['members', 'compact', 'transfer'] as const).filter((name) => system[name] !== undefined),
     warnings: plan.client === undefined ? [] : warningsAbout(await useCode(plan), undefined, cluster),
     eviction: await planOn(cluster, like, { nemesis: ['terminate/evict'] }).then(() => 'allowed', refusal),

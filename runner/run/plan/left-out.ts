@@ -59,11 +59,13 @@ export function leftOutText(table: FaultTable, host: HostReport, verbose: boolea
 export function whyLeftOut(table: FaultTable, planned: readonly string[]): Readonly<Record<string, string>> {
   const others = countedNemeses().filter(({ name }) => !planned.includes(name));
   const rules = others.map(({ name }) => table.row(name)).filter((row) => row.use !== 'default');
-  return Object.fromEntries(rules.map((rule) => [rule.fault, reasonOf(rule)]));
+  return Object.fromEntries(rules.map((rule) => [rule.fault, reasonOf(rule, table)]));
 }
 
-function reasonOf({ why, obstacles: [obstacle] = [] }: Rule): string {
-  return obstacle === undefined ? why : obstacleText(obstacle);
+function reasonOf({ why, obstacles: [obstacle] = [] }: Rule, { run }: FaultTable): string {
+  if (obstacle === undefined) return why;
+  const { processes } = run.ownership ?? ownershipOn(run.cluster);
+  return processes === 'out-of-reach' ? 'faultline has only the addresses of the nodes' : obstacleText(obstacle);
 }
 
 /** Returns the nemesis itself if it is left out, and otherwise those of its kinds that are. */
