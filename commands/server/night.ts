@@ -34,6 +34,8 @@ export interface Trouble {
   readonly text: string;
   /** The folder of the run, if it is about one. */
   readonly dir?: string | undefined;
+  /** Set if it is only about runs that never started, as is normal under a budget. */
+  readonly isLeftOut?: true;
 }
 
 /** The night of a command that has just run. `history` is the listing of the results folder `root`. */
@@ -46,7 +48,6 @@ export function nightOfBatch(batch: ReportedBatch, root: string, history: readon
   const earlier = nightsBefore(runs, started, history, batch.runs.every(hasEntry) ? name : undefined);
   const findings = distinctFindings(storedRunsOf(batch)).map((finding) => ({ ...finding, dir: inRoot(finding.dir) }));
   const unexplained = notPassed(batch.runs).filter((run) => !failsWithFindings(run));
-  const leftOut = leftOutText(batch);
   return {
     name: shard === undefined ? name : `${name}, shard ${shard}`,
     revision,
@@ -62,11 +63,16 @@ export function nightOfBatch(batch: ReportedBatch, root: string, history: readon
         text: findingOf(run, batch).sentence,
         dir: inRoot(run.dir),
       })),
-      ...(leftOut === undefined ? [] : [{ subject: plural(batch.leftOut.length, 'run'), text: leftOut }]),
+      ...leftOutRuns(batch),
     ],
     caveats: [...new Set(batch.runs.flatMap(({ caveat }) => caveat ?? []))],
     searches: batch.runs.filter(({ search }) => search !== undefined).map((run) => `${run.name}: ${run.headline}`),
   };
+}
+
+function leftOutRuns(batch: ReportedBatch): readonly Trouble[] {
+  const text = leftOutText(batch);
+  return text === undefined ? [] : [{ subject: plural(batch.leftOut.length, 'run'), text, isLeftOut: true }];
 }
 
 /** The latest night of a suite, as far as its runs tell. Undefined if it has none. */

@@ -4,7 +4,7 @@ import { standalonePage } from '../../../runner/report/html/page.js';
 import { section } from '../../../runner/report/html/parts.js';
 import { unplayedFaults, type UnplayedFault } from '../../../runner/report/unplayed-faults.js';
 import { MAX_SENTENCE } from '../../../runner/shared/findings.js';
-import { andList, capitalized, clip, plural } from '../../../runner/shared/text.js';
+import { andList, capitalized, clipWords, plural } from '../../../runner/shared/text.js';
 import { revisionOf } from '../../../runner/store/since.js';
 import type { Status, TrackedFinding } from '../finding-history.js';
 import type { Night, Trouble } from '../night.js';
@@ -62,8 +62,9 @@ function headline({ findings, troubles }: Night): string {
   if (open('new').length > 0) return withNames(open('new'), 'new finding');
   if (open('first').length > 0) return withNames(open('first'), 'finding');
   if (open('ongoing').length > 0) return withNames(open('ongoing'), 'ongoing finding');
-  if (troubles.length > 0) return 'Some results are missing or unexpected';
+  if (troubles.some(({ isLeftOut }) => isLeftOut !== true)) return 'Some results are missing or unexpected';
   if (open('unchecked').length > 0) return 'No new finding, but an earlier one was not tested again';
+  if (troubles.length > 0) return 'No new finding, but some runs were left out';
   const hasKnown = findings.some(({ history }) => history.status !== 'gone' && history.status !== 'unchecked');
   return hasKnown ? 'Only known findings' : 'No findings';
 }
@@ -87,7 +88,7 @@ function findingsOf({ findings }: Night, site: Site): Markup | false {
 
 function troubleList(troubles: readonly Trouble[], site: Site): Markup | false {
   const item = ({ subject, text, dir }: Trouble): Markup =>
-    html`<li><b>${runLink(site, dir, subject)}</b> ${clip(text, 2 * MAX_SENTENCE)}</li>`;
+    html`<li><b>${runLink(site, dir, subject)}</b> ${clipWords(text, 2 * MAX_SENTENCE)}</li>`;
   const shown = troubles.slice(0, MOST.troubles);
   const list = html`<ul class="plain">${shown.map(item)}</ul>${notShown(troubles.length - shown.length, 'problem')}`;
   return shown.length > 0 && html`<div class="card troubles"><h2>Missing or unexpected results</h2>${list}</div>`;
