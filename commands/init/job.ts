@@ -92,6 +92,9 @@ function fittedJob(
     ...(fit.hasStart ? [`In ${to}, add the steps that install your application. A comment marks the place.`] : []),
     ...(fit.secrets.length === 0 ? [] : [fitted.secrets(fit)]),
     `${fitted.commit}\n    git add ${force}${[...files].map(shellWord).join(' ')}`,
+    ...(scripts.length === 0
+      ? []
+      : [`Also commit the files that ${andList([...new Set(scripts)])} may start or import.`]),
     fitted.start(fit),
   ];
   const when = fit.builds.length === 0 ? 'only if the database needs that' : 'before the runs';
