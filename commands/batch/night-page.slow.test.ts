@@ -35,14 +35,3 @@ it('has plain words for every built-in fault', () => {
   const faults = Object.keys(nemeses).filter((name) => name !== 'admin');
   expect([...PLAIN_NAMES.keys()].sort()).toEqual(faults.sort());
 });
-
-it('does not sound like a failure if only the budget has left runs out', async () => {
-  using folder = new TestResults();
-  const suite = join(folder.root, 'suite.yaml');
-  writeFileSync(suite, 'name: n\nentries: [{ name: a }, { name: b, nodes: 5 }]');
-  const { code } = await test(folder, '--suite', suite, '--budget', '1ms');
-  expect(code).toBe(0);
-  expect(readFileSync(join(folder.root, 'index.html'), 'utf8')).toContain(
-    'No new finding, but some runs were left out',
-  );
-});

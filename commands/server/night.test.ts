@@ -3,6 +3,7 @@ import { syntheticRun } from '../../runner/report/testing/synthetic-run.js';
 import { batchId } from '../../runner/store/latest-night.js';
 import { addToIndex } from '../../runner/store/run-index.js';
 import { runRow, withoutEntry, type RunRow } from '../../runner/store/run-row.js';
+import { servedNightPage } from './pages/night.js';
 import { TestResults } from './testing/results-folder.js';
 
 const { plan, run, results } = syntheticRun({ seed: 1, operations: 10 });
@@ -98,4 +99,11 @@ describe('a finding', () => {
 it('does not look green if a run has crashed', async () => {
   const page = await pageAfter(['a', { ...VALID, verdict: 'unfinished', crashed: true, headline: 'No port.' }]);
   expect(page).toMatch(/Some results are missing or unexpected.*e \(crashed\) No port/);
+});
+
+it('does not sound like a failure if only a budget has left runs out', () => {
+  const empty = { runs: [], earlier: [], findings: [], caveats: [], searches: [] };
+  const night = { ...empty, name: 's', revision: 'a', started: VALID.started, counts: '1 run: 1 passed' };
+  const troubles = [{ subject: '2 runs', text: 'Left out.', isLeftOut: true as const }];
+  expect(servedNightPage({ ...night, troubles }, false)).toContain('<h1>No new finding, but some runs were left out');
 });
