@@ -28,6 +28,7 @@ export { mayKeepObjects } from './run/read-run.js';
 export { wholeReplayCommand } from './run/report.js';
 export { copiesOf, digestOf } from './run/sources/sources.js';
 export type { PlannedSchedule, ScheduleSetting, Target, TargetTest } from './run/target.js';
+export { counts } from './shared/counted-faults.js';
 export { notice, showProgress, type CliContext } from './shared/context.js';
 export { defined } from './shared/defined.js';
 export { MAX_SENTENCE } from './shared/findings.js';
@@ -52,7 +53,6 @@ export {
   showValue,
   wrap,
 } from './shared/text.js';
-export { counts } from './store/counted-faults.js';
 export {
   APP_WORKLOAD,
   hasEarlierRead,

@@ -8,10 +8,10 @@ import { headlineName, shows } from '../search/shrink/real/finding.js';
 import type { Candidate } from '../search/shrink/real/schedule.js';
 import { FaultSearch, type Witness } from '../search/shrink/real/search.js';
 import type { PlanSize } from '../search/shrink/shrink.js';
+import { counts } from '../../runner/shared/counted-faults.js';
 import { notice, showProgress, type CliContext } from '../../runner/shared/context.js';
 import { reportFailure } from '../../runner/shared/failure.js';
 import { formatDuration, plural, printable, shellWord } from '../../runner/shared/text.js';
-import { counts } from '../../runner/store/counted-faults.js';
 
 interface Options {
   readonly timeLimit: number;

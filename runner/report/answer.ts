@@ -1,9 +1,9 @@
 import { decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../analysis/results.js';
+import { counts } from '../shared/counted-faults.js';
 import type { Answer } from '../shared/answer.js';
 import { MAX_SENTENCE } from '../shared/findings.js';
 import { resultAnswer } from '../shared/result-answer.js';
 import { clip, plural, showCount, showMs } from '../shared/text.js';
-import { counts } from '../store/counted-faults.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
 import { MARKED_LABEL, NodeNames } from '../store/node-names.js';
 import { untestedText } from './rounds.js';

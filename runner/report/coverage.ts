@@ -1,8 +1,8 @@
 /** What a run has tested and what it has not, in words that need no manual. */
 import { groupBy } from '../../src/history/group-by.js';
 import { showSpan } from '../analysis/round-words.js';
+import { counts } from '../shared/counted-faults.js';
 import { andList, plural } from '../shared/text.js';
-import { counts } from '../store/counted-faults.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredFault, StoredPlan, StoredResults } from '../store/schema.js';
 import { PLAIN_NAMES, plainName } from './console/plain-faults.js';

@@ -1,7 +1,7 @@
 import { basename, relative } from 'node:path';
 import { z } from 'zod';
+import { counts } from '../shared/counted-faults.js';
 import { defined } from '../shared/defined.js';
-import { counts } from './counted-faults.js';
 import { runFindings, runFindingsSchema } from './run-findings.js';
 import { FILES, type RunFolder } from './run-folder.js';
 import { resultsSchema, type StoredPlan, type StoredResults, type StoredRun } from './schema.js';

@@ -7,11 +7,11 @@ import { abandonmentOf, abandonmentWords, type Abandonment } from '../../analysi
 import { hitsText } from '../../analysis/hits.js';
 import { decisiveChecker, decisiveFindings, operationCount, UNDER_FAULTS } from '../../analysis/results.js';
 import { callsText } from '../../analysis/unsuccessful-calls.js';
+import { counts } from '../../shared/counted-faults.js';
 import { defined } from '../../shared/defined.js';
 import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
-import { counts } from '../../store/counted-faults.js';
 import { ownershipIn, type Plan, type StoredAnomaly } from '../../store/schema.js';
 import { goneIn } from '../record/gone-servers.js';
 import { isUsersSystem } from '../target-traits.js';
