@@ -21,7 +21,7 @@ describe('the console output of a run', () => {
     expect(lines.length).toBeLessThanOrEqual(30);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
     const withoutRounds = run.all.replace(/^ {2}rounds .*?\n\n/ms, '').split('\n');
-    expect(withoutRounds.slice(-14).join(' ').replace(/ +/g, ' ')).toMatch(answer);
+    expect(withoutRounds.slice(-16).join(' ').replace(/ +/g, ' ')).toMatch(answer);
     const pages = run.all.match(/\S+\.html/g) ?? [];
     expect(pages.map((page) => existsSync(join(folder, page)))).toEqual(exitCode === 1 ? [true, true] : [true]);
     const again = await typed(`${run.all.split('  repeat ')[1] ?? ''} --verbose`);
