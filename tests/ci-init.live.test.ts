@@ -41,12 +41,13 @@ describe('faultline init', () => {
     const adapter = textOf(join(import.meta.dirname, '../examples/adapter/kv.mjs'))
       .replace("name: 'kv'", "name: 'store'")
       .replace('nodes: 1', "nodes: 3, ports: ['client', 'peer']")
-      .replace('durable: false', 'detectionMs: 20_000');
+      .replace('durable: false', 'detectionMs: 20_000')
+      .replace("['register']", "['append', 'register']");
     put('store/a #1.mjs', adapter);
     put('faultline.json', '{ "plugin": "store/a #1.mjs" }');
     await cli('init --cluster docker');
     const { defaults } = parse(textOf(SUITE)) as { defaults: object };
-    expect(defaults).toEqual({ plugin: 'store/a #1.mjs', system: 'store', cluster: 'docker' });
+    expect(defaults).toEqual({ plugin: 'store/a #1.mjs', system: 'store', cluster: 'docker', workload: 'register' });
   });
 
   it.each([

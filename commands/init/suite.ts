@@ -112,9 +112,11 @@ async function adapterSubject(options: TestOptions, nearby: string | undefined):
   const other = nearby === undefined ? '' : ` To test ${nearby} instead, delete the suite and add --compose ${nearby}.`;
   const settled = { ...options, system: system.name, cluster: provider.name };
   const keys = ['client', ...Object.keys(ADAPTER_OPTIONS)] as ('client' | keyof typeof ADAPTER_OPTIONS)[];
+  const open = { ...settled, time: undefined, nemesis: undefined };
+  const workload = workloadsToName(target, open);
   const subject = {
-    defaults: Object.fromEntries(keys.map((key) => [key, settled[key]])),
-    ...(await workloadsOf(target, { ...settled, time: undefined, nemesis: undefined })),
+    defaults: { ...Object.fromEntries(keys.map((key) => [key, settled[key]])), workload },
+    ...(await workloadsOf(target, { ...open, workload: workload ?? open.workload })),
   };
   if (options.system === undefined) return { ...subject, about: BUNDLED, comments: BUNDLED_COMMENT };
   return { ...subject, about: `It tests ${system.name}${from} on the ${provider.name} cluster.${other}` };
@@ -184,12 +186,22 @@ function nearbyAdapters(sign: RegExp): readonly string[] {
     });
 }
 
-/** What the entries must know about the workloads. Throws the reason if a default run is not possible. */
+/** The workloads that the client supports, if the default one is not among them. Throws the reason if there is none. */
+function workloadsToName(target: Target, options: TestOptions): readonly string[] | undefined {
+  const reason = refusal(() => planRun(target, options, 0, 0));
+  if (reason === undefined) return undefined;
+  const canRun = (name: string): boolean =>
+    refusal(() => planRun(target, { ...options, workload: [name] }, 0, 0)) === undefined;
+  const runnable = target.system.workloads.filter(canRun);
+  if (runnable.length === 0) throw reason;
+  return runnable;
+}
+
+/** What the entries must know about the workloads. */
 async function workloadsOf(
   target: Target,
   options: TestOptions,
 ): Promise<Pick<Subject, 'workloadPeriod' | 'simulated'>> {
-  planRun(target, options, 0, 0);
   const search = { ...options, cluster: 'sim' };
   const simulation = await openTarget(search);
   const canSimulate = (name: string): boolean =>
