@@ -40,7 +40,8 @@ export function suiteFile(subject: Subject): NewFile {
 function head({ defaults, comments = [] }: Subject): string {
   const options = Object.entries(defaults).flatMap(([key, value]) => {
     const values = [value ?? []].flat();
-    return values.length === 0 ? [] : `${key}: ${inline(values.length === 1 ? values[0] : values)}`;
+    if (values.length === 0) return [];
+    return `${key}: ${inline(values.length === 1 ? values[0] : values)}`;
   });
   // With Plug'n'Play, the schema has no lasting path.
   const schema = usesPlugAndPlay('.') ? '' : `# yaml-language-server: $schema=${SCHEMA}\n#\n`;

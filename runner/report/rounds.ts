@@ -31,7 +31,8 @@ export function earlyEndText(results: StoredResults): string | undefined {
 /** The times of findings include the start of the nodes. If that took long, a length alone would contradict them. */
 function loadWords(loadMs: number, beganMs = 0): string {
   if (beganMs < NOTABLE_START_MS) return showSpan(loadMs);
-  const [from, to] = [beganMs, beganMs + loadMs].map((ms) => showTime(ms * NS_PER_MS, 1));
+  const from = showTime(beganMs * NS_PER_MS, 1);
+  const to = showTime((beganMs + loadMs) * NS_PER_MS, 1);
   return `${showSpan(loadMs)} of load (from ${from} to ${to})`;
 }
 

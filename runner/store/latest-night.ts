@@ -40,7 +40,8 @@ export function nightsOf<Run extends BatchRun>(runs: readonly Run[]): readonly (
 }
 
 function areFellowShards(earlier: BatchRun, later: BatchRun): boolean {
-  const [first, second] = [shardOf(earlier), shardOf(later)];
+  const first = shardOf(earlier);
+  const second = shardOf(later);
   if (first === undefined || second === undefined || first === second) return false;
   return earlier.revision === later.revision && Date.parse(later.started) - Date.parse(earlier.started) < MAX_GAP_MS;
 }
