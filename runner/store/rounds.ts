@@ -86,6 +86,8 @@ export const roundSchema = z.object({
   patient: z.boolean().exactOptional(),
   /** Marks a steered round that is skipped if the system names no leader, or if its elections take too long. */
   optional: z.literal(true).exactOptional(),
+  /** Set if the first fault meets the highest load that the system and the machine allow. */
+  burst: z.literal(true).exactOptional(),
   /** The pause after the service has recovered from the round, in elections. */
   calm: z.number().min(0),
 });

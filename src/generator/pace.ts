@@ -16,19 +16,18 @@ const APART_NS = 1000;
  * `together`, operations start in groups of that size at the same overall rate.
  */
 export function stagger(meanGapMs: number, source: Source, together = 1): Generator {
-  return staggerWithBurst(undefined, meanGapMs, source, together);
+  return staggerWithBurst(() => undefined, meanGapMs, source, together);
 }
 
-/** A shorter mean gap, which applies until a time on the run's clock. */
-interface Burst {
-  readonly meanGapMs: number;
-  readonly untilNs: number;
-}
+/** Returns the higher rate that applies at a time on the run's clock, if any, in operations a second. */
+export type BurstRate = (timeNs: number) => number | undefined;
 
-export function staggerWithBurst(burst: Burst | undefined, meanGapMs: number, source: Source, together = 1): Generator {
+export function staggerWithBurst(burstRate: BurstRate, meanGapMs: number, source: Source, together = 1): Generator {
   const mean = positive('stagger', meanGapMs) * NS_PER_MS * together;
-  const meanAt = (timeNs: number): number =>
-    burst !== undefined && timeNs < burst.untilNs ? burst.meanGapMs * NS_PER_MS * together : mean;
+  const meanAt = (timeNs: number): number => {
+    const rate = burstRate(timeNs);
+    return rate === undefined ? mean : (1000 / rate) * NS_PER_MS * together;
+  };
   const gap = (context: GeneratorContext, k: number): number =>
     k % together === 0 ? -Math.log(1 - context.draw(k)) * meanAt(context.time) : APART_NS;
   return new Paced({ gap, first: gap, catchUpNs: Math.max(MIN_CATCH_UP_NS, mean) }, undefined, 0, lift(source));

@@ -1,6 +1,6 @@
 import { widened, withBusy } from '../../../src/generator/context.js';
 import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
-import { staggerWithBurst } from '../../../src/generator/pace.js';
+import { staggerWithBurst, type BurstRate } from '../../../src/generator/pace.js';
 import type { ThreadId } from '../../../src/generator/types.js';
 import { NEWS, VIOLATED } from '../../../src/history/notes.js';
 import { knownGroups } from '../../../src/plugin/known-groups.js';
@@ -18,6 +18,7 @@ import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
 import { regularRun } from './regular-clients.js';
 import { restartExitedDuring } from './restart-exited.js';
+import { Bursts } from './rounds/bursts.js';
 import { Conductor } from './rounds/conductor.js';
 import { timedFaults, timedOps } from './script.js';
 
@@ -43,7 +44,15 @@ export async function loadPhase(recording: Recording): Promise<void> {
       ? whenLoadIsReady(name, ownFaults(name, nemesis), recording)
       : timedFaults(name, plan.script.faults, startNs),
   );
-  const work = plan.script?.load === undefined ? unscripted(recording, startNs) : timedOps(plan.script.load, startNs);
+  const bursts = new Bursts({
+    clock: run.clock,
+    recorder: recording.recorder,
+    usualRate: plan.rate,
+    callTimeoutMs: recording.answerMs,
+  });
+  const openingRate = openingBurst(plan, startNs);
+  const burstRate: BurstRate = (timeNs) => bursts.rate ?? openingRate(timeNs);
+  const work = plan.script?.load === undefined ? unscripted(recording, burstRate) : timedOps(plan.script.load, startNs);
   const all = any(sparing(clients(widening(work, recording)), recording), ...faults);
   const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinTime(all, recording, startNs);
   using _notices = giveNotice(recording, startNs);
@@ -53,7 +62,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
     const finished = finish(intervals.betweenIndependentFaults(), recording, load);
     await (plan.checksCrashes === true ? restartExitedDuring(finished, run) : finished);
   } else {
-    const conductor = new Conductor(recording, intervals);
+    const conductor = new Conductor(recording, intervals, bursts);
     load.start(conductor.steer(limited));
     await finish(conductor.conduct(), recording, load);
   }
@@ -69,13 +78,13 @@ function withinTime(load: Generator, { plan, parts: { workload }, run }: Recordi
 }
 
 /** The workload's own load. If it steers itself, its end is also that of the faults. */
-function unscripted(recording: Recording, startNs: number): Generator {
+function unscripted(recording: Recording, burstRate: BurstRate): Generator {
   const { plan, parts, workloadRun: run, recorder, endedParts } = recording;
-  if (parts.workload.parts !== undefined) return clientSchedule(plan, parts, { ...run, endedParts }, startNs);
-  if (parts.workload.steersItself !== true) return clientSchedule(plan, parts, run, startNs);
+  if (parts.workload.parts !== undefined) return clientSchedule(plan, parts, { ...run, endedParts }, burstRate);
+  if (parts.workload.steersItself !== true) return clientSchedule(plan, parts, run, burstRate);
   const announce = (line: string): void => void recorder.note('runner', NEWS, line);
   const showProgress = (words: string): void => recording.showProgress(words);
-  return gated(clientSchedule(plan, parts, { ...run, announce, showProgress }, startNs), (rest, context) => {
+  return gated(clientSchedule(plan, parts, { ...run, announce, showProgress }), (rest, context) => {
     const next = rest.next(context);
     if (next.kind !== 'done' || recording.hasProof) return next;
     recorder.note('runner', VIOLATED, 'the workload has nothing more to look for');
@@ -116,12 +125,21 @@ export function faultSchedule(name: string, nemesis: RunningNemesis, run: Run): 
 }
 
 /** The operations of the workload, at the planned rate. */
-export function clientSchedule(plan: Plan, { workload }: RunParts, run: Run, startNs = 0): Generator {
-  const { rate, burst, together } = plan;
+export function clientSchedule(
+  plan: Plan,
+  { workload }: RunParts,
+  run: Run,
+  burstRate = openingBurst(plan, 0),
+): Generator {
+  const { rate, together } = plan;
   const work = workload.generator(withKeysForShards(regularRun(plan, run), workload));
   if (rate === 0 || workload.steersItself === true) return work;
-  const first = burst && { meanGapMs: 1000 / burst.rate, untilNs: startNs + burst.ms * NS_PER_MS };
-  return staggerWithBurst(first, 1000 / rate, work, together);
+  return staggerWithBurst(burstRate, 1000 / rate, work, together);
+}
+
+/** The burst with which a load begins at `startNs`. */
+function openingBurst({ burst }: Plan, startNs: number): BurstRate {
+  return (timeNs) => (burst !== undefined && timeNs < startNs + burst.ms * NS_PER_MS ? burst.rate : undefined);
 }
 
 /** Rounds use few keys, so most failovers would hit an idle shard. Transactions touch several keys anyway. */

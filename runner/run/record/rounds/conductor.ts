@@ -13,6 +13,7 @@ import type { Intervals } from '../intervals.js';
 import type { Recording } from '../recording.js';
 import { reviveNodes } from '../run-nodes.js';
 import { AdminWatch } from './admin-watch.js';
+import type { Bursts } from './bursts.js';
 import { Effects } from './effects.js';
 import { Placement } from './placement.js';
 import { Places } from './places.js';
@@ -56,6 +57,7 @@ export class Conductor {
   constructor(
     private readonly recording: Recording,
     private readonly intervals: Intervals,
+    private readonly bursts: Bursts,
   ) {
     const { run, plan, loadOver } = recording;
     const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, loadOver]));
@@ -101,6 +103,7 @@ export class Conductor {
     this.recording.observer = (op) => {
       progress.observe(op);
       admin.observe(op);
+      this.bursts.observe(op);
       this.#effects.observe(op);
       this.#places.observe(op);
     };
@@ -170,7 +173,8 @@ export class Conductor {
     const earlierEffects = this.#effects.count;
     recorder.note('runner', 'round', start);
     const running = new RunningRound(this.#context, round, place, run.random.fork(`round ${number}`), probe);
-    await running.play().finally(() => {
+    const playing = this.bursts.during(round, timer.signal, () => running.play());
+    await playing.finally(() => {
       running.learnLate();
       const { elections, reactions } = running;
       const { unitMs, unitFrom } = timer;
