@@ -77,7 +77,7 @@ export function adviceAfterValid({ advice, faults, rounds }: StoredResults): str
 }
 
 function validExtent(results: StoredResults): readonly string[] {
-  const { operations, leaderChanges, failoverEvidence, figures, faults } = results;
+  const { operations, leaderChanges, failoverEvidence, figures, faults, bursts } = results;
   const failover = failoverEvidence ?? (leaderChanges === 0 ? undefined : plural(leaderChanges, 'leader change'));
   const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
   return [
@@ -86,6 +86,7 @@ function validExtent(results: StoredResults): readonly string[] {
     ...(results.reachEvidence ?? []),
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...writesOf(results),
+    ...(bursts === undefined ? [] : [`bursts of ${plural(bursts.medianOkPerSecond, 'operation')} a second`]),
     ...(recoveryMs === null ? [] : [`recovered in ${showMs(recoveryMs)}`]),
   ];
 }

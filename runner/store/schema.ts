@@ -288,6 +288,8 @@ export const resultsSchema = z.object({
       recoveryMs: z.number().nullable(),
     })
     .exactOptional(),
+  /** How many rounds began with a burst of load, and the rates of successful operations that their faults met. */
+  bursts: z.object({ count: z.int(), medianOkPerSecond: z.number(), mostOkPerSecond: z.number() }).exactOptional(),
   /** The time after healing within which the system had to recover. Absent in runs of older versions. */
   livenessBoundMs: z.number().exactOptional(),
   /** Number of events in the history. */

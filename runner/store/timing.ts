@@ -27,6 +27,8 @@ export const GUESSED_ELECTION_MS = 1000;
 export const CALM_MS = 3000;
 /** Without --time and --rate, the calm has this many operations a second, because some replicas lag only under load. */
 export const BURST_RATE = 1000;
+/** Without --rate, a run with rounds has this many operations a second, unless its workload has a rate of its own. */
+export const ROUNDS_RATE = 200;
 /** Without --time, the load lasts this many elections, within the bounds of the plan. */
 const ELECTIONS_IN_LOAD = 150;
 /** Without --time, the load ends after this long, or this multiple of its usual length, whatever it still owes. */

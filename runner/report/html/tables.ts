@@ -17,6 +17,7 @@ const MAX_FIGURES = 240;
 /** The settings of the run, and the command that repeats it. */
 export function planSection(plan: StoredPlan, run: StoredRun, results: StoredResults): Markup {
   const rate = plan.rate === 0 ? 'as fast as possible' : `${plan.rate} operations per second`;
+  const bursts = results.bursts === undefined ? '' : `, and more in ${plural(results.bursts.count, 'burst')}`;
   const boundMs = results.livenessBoundMs ?? plan.livenessBoundMs;
   const ofSystem = [
     ['system options', JSON.stringify(plan.systemOptions)],
@@ -30,7 +31,7 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
         (plan.links === undefined ? '' : `, with ${plan.links}`),
     ],
     ...(plan.app === undefined ? ofSystem : []),
-    ['workload', `${plan.app ?? plan.workload}, ${clientsOf(plan)}, ${rate}`],
+    ['workload', `${plan.app ?? plan.workload}, ${clientsOf(plan)}, ${rate}${bursts}`],
     ['faults', faultNames(plan).join(', ') || 'none'],
     ['load phase', `${(results.rounds?.loadMs ?? plan.timeMs) / 1000} s`],
     ['limits', `call timeout ${plan.callTimeoutMs} ms, recovery within ${boundMs} ms after healing`],

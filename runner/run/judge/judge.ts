@@ -29,6 +29,7 @@ import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
+import { burstsIn, missedRateWarnings } from './rates.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, stuckOverloadWarnings, unlessStarved } from './starvation.js';
 import type { Evidence } from './evidence.js';
@@ -189,7 +190,7 @@ function resultsOf(
     checkers: judgement.outcomes.map(storedChecker),
     operations: operationCounts(recorded),
     acknowledgedWrites: history.writes.acknowledged,
-    ...defined({ figures }),
+    ...defined({ figures, bursts: burstsIn(notes) }),
     livenessBoundMs,
     events: recorded.length,
     faults: [...faultsIn(history, coverage)],
@@ -201,6 +202,7 @@ function resultsOf(
     troubles: [
       ...facts.troubles,
       ...shortageWarnings(history.notes, plan),
+      ...missedRateWarnings(plan, test.workload(plan.workload), recorded),
       ...checkWarnings(judgement, recorded, endedEarly, isShortInVain),
     ],
     interrupted: facts.interrupted,

@@ -25,6 +25,7 @@ import { tiersOf } from '../../store/tiers.js';
 import type { TargetTest } from '../target.js';
 import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
+import { burstSentences } from './rates.js';
 import { sidesText, splitsCluster, writesMissedIn, writesText } from './round-writes.js';
 import { untestedIn } from './untested.js';
 
@@ -188,6 +189,7 @@ function roundText(round: Played, plan: Plan, history: AnalyzedHistory): string 
   const lastMentioned = elections.at(-1)?.to ?? round.leader;
   const led = group === undefined ? 'led' : `led ${groupWords(group)}`;
   if (finalLeader !== undefined && finalLeader !== lastMentioned) sentences.push(`Afterward, ${finalLeader} ${led}.`);
+  if (faults.length > 0) sentences.push(...burstSentences(round.events));
   if (cutShort) sentences.push('The load ended during this round.');
   return sentences.join(' ') || 'No fault could be injected.';
 }

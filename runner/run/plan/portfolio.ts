@@ -3,6 +3,7 @@ import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
 import { COMPLETE } from '../../store/families.js';
 import type { Plan } from '../../store/schema.js';
+import { ROUNDS_RATE } from '../../store/timing.js';
 import type { TargetTraits } from '../target-traits.js';
 
 /** A schedule that concentrates on one subject. */
@@ -85,7 +86,7 @@ function withSkips(position: number, entries: number, cycle: number): number {
 
 /** Draws the load of a run with rounds. Their decisive moments are short, so many clients compete for few keys. */
 export function loadOf(random: Random) {
-  return { perNode: 4, rate: 200, keys: 2, together: random.pick([1, 3]), rereads: true as const };
+  return { perNode: 4, rate: ROUNDS_RATE, keys: 2, together: random.pick([1, 3]), rereads: true as const };
 }
 
 /** The load of a run with rounds in which `served` nodes have clients. `isAsked` means that --concurrency is set. */
