@@ -36,11 +36,12 @@ function familyText({ name, priority, budgetMs }: Family): string {
 }
 
 function roundLines(round: Round, electionMs: number, width: number): readonly string[] {
-  const { sequence, steps, between, patient, optional } = round;
+  const { sequence, steps, between, patient, optional, burst } = round;
   const seconds = Math.round(roundMs(round, electionMs) / 1000);
   return [
     `  ${sequence}, about ${formatDuration(1000 * seconds)}`,
     ...steps.flatMap((step, i) => hang(`    ${i + 1}. `, stepText(step), width)),
+    ...(burst === true ? ['    It begins with a burst of load.'] : []),
     ...(between === undefined ? [] : [`    It is skipped unless ${between.join(' and ')} talk to each other.`]),
     ...(optional === true ? ['    It is skipped if no leader is known, or if elections are too slow.'] : []),
     ...(patient === true ? ['    The next round waits until every node serves again.'] : []),

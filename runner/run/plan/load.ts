@@ -47,6 +47,8 @@ export interface Load {
   readonly rateFor: (timeMs: number) => number | undefined;
   /** The fields of the plan that say how the load begins and ends. */
   readonly startAndEnd: Pick<Plan, 'stopsEarly' | 'calmMs' | 'burst'>;
+  /** Whether rounds may raise the rate as far as the system allows. */
+  readonly allowsBursts: boolean;
 }
 
 /** Settles what the options leave open about the load. */
@@ -59,6 +61,7 @@ export function planLoad(options: Options, setting: LoadSetting): Load {
     ...lengthsOf(options, setting),
     rateFor: (timeMs) => options.rate ?? rateOf(preferred, timeMs),
     startAndEnd: startAndEndOf(options, setting),
+    allowsBursts: allowsBursts(options, setting),
   };
 }
 
@@ -102,11 +105,20 @@ function startAndEndOf(options: Options, setting: LoadSetting): Load['startAndEn
   if (setting.isSimulated) return {};
   const calm = defined({ calmMs: calmMsOf(options, setting) });
   if (options.time !== undefined) return calm;
-  const { workload } = setting;
-  const hasOwnRate = options.rate !== undefined || workload.rate !== undefined;
   // Servers that may have other users get no burst.
-  const hasBurst = !hasOwnRate && setting.ownership.processes !== 'out-of-reach';
+  const hasBurst = !hasOwnRate(options, setting) && setting.ownership.processes !== 'out-of-reach';
   return { stopsEarly: true, ...calm, ...defined({ burst: hasBurst ? { rate: BURST_RATE, ms: CALM_MS } : undefined }) };
+}
+
+/** Simulated time has no highest rate. Nodes that outlast the run may have other users, and keep what it writes. */
+function allowsBursts(options: Options, setting: LoadSetting): boolean {
+  const { isSimulated, ownership, workload } = setting;
+  const arePrivate = ownership.processes === 'ours' && ownership.data === 'disposable';
+  return arePrivate && !isSimulated && workload.steersItself !== true && !hasOwnRate(options, setting);
+}
+
+function hasOwnRate({ rate }: Options, { workload }: LoadSetting): boolean {
+  return rate !== undefined || workload.rate !== undefined;
 }
 
 function calmMsOf(options: Options, setting: LoadSetting): number | undefined {

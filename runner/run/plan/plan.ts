@@ -17,6 +17,7 @@ import { LONG_LOAD_MS } from '../../store/timing.js';
 import type { PlannedSchedule, Target } from '../target.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
+import { withBursts } from './bursts.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
 import { whyLeftOut } from './left-out.js';
@@ -194,15 +195,15 @@ function timeoutOf({ callTimeout }: Options, { callTimeoutMs }: Choices['workloa
 
 /** The options that repeat a run with independent faults. */
 function repeatOptions({ options, settled, load }: Pick<Draft, 'options' | 'settled' | 'load'>): Options {
-  const repeated = keepingBurst(settled, load);
+  const repeated = keepingBurst(settled, load.startAndEnd.burst !== undefined);
   if (load.startAndEnd.stopsEarly !== true) return repeated;
   // With --time in its command, a repeat would not stop early. Without it, the repeat derives the same length.
   return { ...repeated, time: undefined, faultLength: options.faultLength };
 }
 
 /** With --rate in its command, a repeat would have no burst. */
-function keepingBurst(options: Options, { startAndEnd }: Load): Options {
-  return startAndEnd.burst === undefined ? options : { ...options, rate: undefined };
+function keepingBurst(options: Options, hasBurst: boolean): Options {
+  return hasBurst ? { ...options, rate: undefined } : options;
 }
 
 /** Completes a draft with its schedule: none, independent faults, those that a simulation draws, or rounds. */
@@ -235,20 +236,22 @@ function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, s
     concurrency: { count: contended.concurrency, perNode: false },
     rate: load.rateFor(loadMs) ?? rate,
   };
+  const repeated = keepingBurst(reopened, load.allowsBursts || load.startAndEnd.burst !== undefined);
   const calmWorld = choices.provider.virtual?.setting.parse({});
   const regular: Plan = {
     format: 1,
     ...planFields(reopened),
     ...derived,
     ...scheduled,
+    ...(load.allowsBursts && { rounds: withBursts(scheduled.rounds ?? [], plan.seed) }),
     ...contended,
     ...defined({ world: calmWorld }),
-    command: runCommand(keepingBurst(reopened, load), impliedOptions),
+    command: runCommand(repeated, impliedOptions),
   };
   const full = options.concurrency === undefined ? withSpareClients(regular, choices, load.served) : regular;
   if (full === regular) return regular;
   // With --concurrency in its command, a repeat would have no spare clients.
-  return { ...full, command: runCommand(keepingBurst({ ...reopened, concurrency: undefined }, load), impliedOptions) };
+  return { ...full, command: runCommand({ ...repeated, concurrency: undefined }, impliedOptions) };
 }
 
 function independentPlan(draft: Draft, scheduled: PlannedSchedule): Plan {

@@ -1,0 +1,37 @@
+/** Chooses the rounds whose first fault meets a burst of load. `record/rounds/bursts.ts` plays the bursts. */
+import { Random } from '../../../src/random/random.js';
+import { isRace, PROBE, type Round, type Step } from '../../store/rounds.js';
+import { nemesisOfFault } from './names.js';
+
+const SHARE = 1 / 3;
+const CRASHES: readonly string[] = ['kill', 'power'];
+
+/**
+ * Gives a burst to about a third of the rounds that can have one. Load matters most to a crash, so the first round of
+ * each family that begins with one always gets it. The choice does not change the seed's other draws.
+ */
+export function withBursts(rounds: readonly Round[], seed: number): Round[] {
+  const random = Random.fromSeed(seed).fork('bursts');
+  const crashes = rounds.filter((round) => canBurst(round) && beginsWithCrash(round));
+  const isFirstCrash = (round: Round): boolean => crashes.find(({ family }) => family === round.family) === round;
+  const getsBurst = (round: Round): boolean => canBurst(round) && (isFirstCrash(round) || random.float() < SHARE);
+  return rounds.map((round) => (getsBurst(round) ? { ...round, burst: true } : round));
+}
+
+/** The probe measures an election. Races and steps that hold clients back depend on which few writes get through. */
+function canBurst(round: Round): boolean {
+  return round.sequence !== PROBE && !isRace(round) && !round.steps.some(holdsClients) && round.steps.some(isOpening);
+}
+
+function holdsClients({ standby, onlyReads, writesAtSuccessor, idle }: Step): boolean {
+  return [standby, onlyReads, writesAtSuccessor, idle].includes(true);
+}
+
+/** Whether a step waits for no event, which might come only after the burst. */
+function isOpening({ from }: Step): boolean {
+  return from?.after === undefined;
+}
+
+function beginsWithCrash({ steps }: Round): boolean {
+  return steps.some((step) => isOpening(step) && CRASHES.includes(nemesisOfFault(step.fault)));
+}
