@@ -108,7 +108,7 @@ describe('the sequences that a default run leaves out', () => {
     expect(leftOut(planOf(), complete.sequences)).toEqual([]);
   });
 
-  it.each([500, 3000])('are played by the next three of --runs if an election takes %i ms', async (electionMs) => {
+  it.each([500, 3000])('are played by four runs together if an election takes %i ms', async (electionMs) => {
     const { system } = adapter({ status: () => ({}), survivesPower: true });
     const plans = [0, 1, 2, 3].map((number) => planOf({ system, cluster: 'local', runs: 4 }, 1, number));
     const runs = await Promise.all(plans.map((plan) => dryRun(plan, { electionMs })));

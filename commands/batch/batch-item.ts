@@ -96,6 +96,7 @@ export interface ItemResult extends Pick<
   | 'evidence'
   | 'caveat'
   | 'played'
+  | 'portion'
   | 'cause'
   | 'advice'
   | 'named'
@@ -147,7 +148,8 @@ export function itemsOf(request: ItemsRequest): readonly PlannedItem[] {
     : seeds.flatMap((seed, start) => Array.from({ length: runs }, (_, run) => planner(seed + run, start * runs + run)));
   const asksForPortfolio = options.schedule?.includes('portfolio') ?? !test.hasFixedFaults;
   const usesPortfolio = isReal && asksForPortfolio && each[0]?.(0).schedule !== undefined;
-  const continues = usesPortfolio && expected === 'valid' && !hasFixedSeeds && isPinned !== true;
+  const isFixed = hasFixedSeeds || isPinned === true || options.part !== undefined;
+  const continues = usesPortfolio && expected === 'valid' && !isFixed;
   // Outside a suite, each run is named after its folder, which tells the workload.
   const names =
     entry === undefined ? each.slice(0, workloadPeriod(target, options)).map((plan) => plan(0).suite) : [name];
@@ -160,6 +162,17 @@ export function itemsOf(request: ItemsRequest): readonly PlannedItem[] {
     ...defined({ entry, finding, isPinned, search: searchAt(seeds[index]) }),
     name: runName(names[index % names.length] ?? name, index, each.length),
   }));
+}
+
+/** Divides a single run into `count` runs. They have its workload, and the seeds that follow its own. */
+export function partsOfRun(request: ItemsRequest, count: number): readonly PlannedItem[] {
+  const { name, target, options, seeds, expected, host } = request;
+  const [seed = 0] = seeds;
+  return Array.from({ length: count }, (_, index) => {
+    const part = { part: index + 1, of: count };
+    const planned = (): StoredPlan => nth(target, { ...options, part }, seed + index, 0, host);
+    return { name: runName(name, index, count), target, options, expected, continues: false, planned };
+  });
 }
 
 /** A load that ends at its first violation must go on until it has the expected one. */
@@ -225,12 +238,19 @@ export function resultOf({ folder, plan, results }: FinishedRun): ItemResult {
     ...textsOf(results),
     ...defined({ found: foundText(results), evidence, caveat, tests: reportedTests(results) }),
     ...defined({ findings: runFindings(results), besidesKnown, played: playedFaults(plan, results) }),
+    ...defined({ portion: portionOf(results) }),
     ...(shown !== results && { named: textsOf(shown) }),
     seed,
     dir: shortPath(folder.dir),
     command: hasFailedOnlyAtHolds(results) ? replayCommand(folder.dir) : command,
     code,
   };
+}
+
+/** A whole run may test what the parts beside it have left. */
+function portionOf({ portion, rounds }: FinishedRun['results']): ItemResult['portion'] {
+  const untested = rounds?.untested;
+  return portion ?? (untested && { unfinished: [], untested });
 }
 
 /** Like a bug that an entry expects, a known finding does not fail the command. */

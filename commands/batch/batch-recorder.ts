@@ -38,7 +38,7 @@ export class BatchRecorder {
     this.record = newRecord(batch, context);
     this.history = new SuiteHistory(this.record, batch.isSuite ? indexRows(this.root) : []);
     this.#files = new ReportFiles(batch.options.junit, context);
-    const hasPage = batch.isSuite || (batch.options.runs ?? 1) > 1;
+    const hasPage = batch.isSuite || batch.items.length > 1 || (batch.options.runs ?? 1) > 1;
     this.#page = hasPage ? new NightPage(this.root) : undefined;
   }
 

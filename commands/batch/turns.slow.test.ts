@@ -16,6 +16,7 @@ const { folder, file } = scratchFolder();
 const COMMON = { workload: ['register'], nemesis: ['partition', 'kill', 'pause'] };
 const entries = (...numbers: number[]) => numbers.map((number) => planRun(COMMON, 1, number).schedule);
 const suite = (entry: string) => `--suite ${file('suite.yaml', `name: n\nentries: [{ name: a, ${entry} }]`)}`;
+const assignedIn = ({ command }: { command: string }) => /--schedule (\S+(?: --part \S+)?)/.exec(command)?.[1];
 let results = folder;
 beforeEach(({ task }) => void (results = join(folder, task.id)));
 
@@ -28,7 +29,7 @@ async function night(flags: string) {
 }
 
 it.each(['--runs', 'a suite'])('continues %s where it ended, and repeats it without moving on', async (what) => {
-  const flags = what === '--runs' ? '--runs 2' : suite('seeds: 2');
+  const flags = `${what === '--runs' ? '--runs 2' : suite('seeds: 2')} --schedule portfolio`;
   expect((await night(flags)).schedules).toEqual(entries(0, 1));
   await night(`${flags} --dry-run`);
   const second = await night(flags);
@@ -44,9 +45,20 @@ it('starts over for a single run and for other options', async () => {
 });
 
 it('moves each shard on by itself', async () => {
-  const schedules = [];
-  for (const part of [1, 2, 1, 2]) schedules.push(...(await night(`${suite('seeds: 2')} --shard ${part}/2`)).schedules);
-  expect(schedules).toEqual(entries(0, 1, 2, 3));
+  const plans = [];
+  for (const part of [1, 2, 1, 2]) plans.push(...(await night(`${suite('seeds: 2')} --shard ${part}/2`)).plans);
+  expect(plans.map(assignedIn)).toEqual(['mixed --part 1/2', 'mixed --part 2/2', 'quorums', 'leaders']);
+});
+
+it('lets two runs divide a default run, and moves on in the next turns', async () => {
+  const nights = [];
+  for (let turn = 1; turn <= 4; turn++) nights.push((await night('--runs 2')).plans.map(assignedIn).join());
+  expect(nights).toEqual([
+    'mixed --part 1/2,mixed --part 2/2',
+    'quorums,leaders',
+    'restarts,independent',
+    'mixed --part 2/2,mixed --part 1/2',
+  ]);
 });
 
 it.each([

@@ -59,6 +59,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   statements: [['select', 'update-where'], { cluster: 'local', system: 'postgres', workload: 'predicates' }],
   nemesis: [['partition/leader', 'pause']],
   schedule: [['depose', 'freeze']],
+  part: ['2/3', { schedule: 'mixed' }],
   time: ['7s'],
   faultLength: ['1500ms'],
   concurrency: ['3n'],

@@ -7,8 +7,9 @@ import { shardRequest, type Shard } from '../../src/options/test-option-values.j
 import { TEST_OPTIONS, type TestOptions } from '../../src/options/test-options.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import { autoShard } from '../batch/auto-shard.js';
-import { isSearch, itemsOf, shardOf, type BatchItem } from '../batch/batch-item.js';
+import { isSearch, itemsOf, partsOfRun, shardOf, type BatchItem } from '../batch/batch-item.js';
 import { shardText } from '../batch/batch-report.js';
+import { partCountOf, refuseIndivisible, withoutIdleParallel } from '../batch/single-run.js';
 import { withTurn, type Batch } from '../batch/batch.js';
 import { isSimulated, parallelOf, refuseSharing } from '../batch/parallel/isolation.js';
 import { runBatch } from '../batch/run-batch.js';
@@ -85,7 +86,7 @@ function withOwnShard(flags: Flags, context: CliContext): Flags {
 function optionsOf(flags: Flags, context: CliContext): TestOptions {
   for (const name of unknownVariables(TEST_OPTIONS, context))
     notice(context, `faultline: ${name} is set, but there is no such option\n`);
-  return loadOptions(TEST_OPTIONS, sourcesOf(flags, context));
+  return withoutIdleParallel(loadOptions(TEST_OPTIONS, sourcesOf(flags, context)), flags);
 }
 
 /**
@@ -113,7 +114,10 @@ async function singleBatch(
   const plan = planRun(target, options, origin.seed, 0, target.deployment && (await examine(target, options)));
   refuseSearchOptions(options);
   const host = await examine(target, options);
-  const items = itemsOf({ name: plan.suite, target, options, seeds: [origin.seed], expected: 'valid', host });
+  const request = { name: plan.suite, target, options, seeds: [origin.seed], expected: 'valid', host } as const;
+  const parts = partCountOf(options);
+  if (parts > 1) refuseIndivisible(target, options, planRun(target, options, origin.seed, 0, host));
+  const items = parts > 1 ? partsOfRun(request, parts) : itemsOf(request);
   for (const item of items.slice(0, 64)) item.planned(0);
   const note = faultsNote(target, options, host, origin.seed);
   if (note !== undefined) notice(context, note);
@@ -192,8 +196,6 @@ function refuseIdleParallel(entries: readonly TestOptions[], flags: Flags): void
       '--parallel applies only to real nodes, and these runs are simulated',
       'Remove --parallel. A search already uses all cores, and --jobs sets how many.',
     );
-  if (entries.every(({ suite, runs = 1 }) => suite === undefined && runs === 1))
-    throw usageError('--parallel: there is only one run', 'Use --suite, or --runs 2 or more.');
 }
 
 const MAX_RUNS = 100_000;
@@ -214,8 +216,6 @@ function refuseSearchOptions(options: TestOptions): void {
       '--budget: there is only one run, and a budget never cuts a run short',
       'Use --runs 2 or more, or --time to set the length of a run.',
     );
-  if (options.shard !== undefined && (options.runs ?? 1) === 1)
-    throw usageError('--shard: there is only one run', 'Use --suite, or --runs 2 or more.');
   if (!searches && (options.runs ?? 1) > MAX_RUNS)
     throw usageError(
       `--runs: at most ${showCount(MAX_RUNS)} on real nodes`,

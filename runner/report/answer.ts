@@ -6,6 +6,7 @@ import { resultAnswer } from '../shared/result-answer.js';
 import { clip, plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
 import { MARKED_LABEL, NodeNames } from '../store/node-names.js';
+import { portionText } from './portion.js';
 import { untestedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
 import { namedResults } from './named-results.js';
@@ -42,7 +43,7 @@ export function answerOf(stored: StoredResults): Answer {
   if (results.verdict === 'valid') {
     const next = adviceAfterValid(results);
     const untested = results.rounds && untestedText(results.rounds);
-    const more = [untested, next].filter(Boolean).join(' ');
+    const more = [results.portion && portionText(results.portion), untested, next].filter(Boolean).join(' ');
     return { verdict: 'valid', sentence, extent: validExtent(results), advice: more };
   }
   // Nothing is known about a history that could not be read in time.

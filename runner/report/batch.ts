@@ -1,5 +1,6 @@
 import type { ReportedTest } from '../store/batch-record.js';
 import type { FlakyEntry } from '../store/flaky.js';
+import type { Portion } from '../store/portion.js';
 import type { RunFinding } from '../store/run-findings.js';
 import type { StoredResults } from '../store/schema.js';
 import type { Tally } from '../store/searches.js';
@@ -49,6 +50,8 @@ export interface ReportedRun {
   readonly caveat?: string;
   /** For a run on real nodes, the nemeses whose faults took effect. */
   readonly played?: readonly string[];
+  /** For a run with rounds, what it has left to other runs. */
+  readonly portion?: Portion;
   /** When the verdict of its entry last changed: "valid until REVISION, invalid since REVISION". */
   readonly since?: string;
   /** For a search: its totals and its groups of failures. */

@@ -47,6 +47,7 @@ function whyUntested(nemesis: string, plan: StoredPlan, { faults, rounds }: Stor
   const racesNote = nemesis === 'race' ? rounds?.racesNote : undefined;
   const why = racesNote ?? plan.leftOut?.[nemesis];
   if (why !== undefined) return `Left out because ${why.replace(/\.?$/, '.')}`;
+  if (plan.elsewhere?.nemeses.includes(nemesis) === true) return 'Another part of the run tests this.';
   return plan.nemeses.includes(nemesis) ? 'The run did not get to this.' : 'This was not planned for the run.';
 }
 

@@ -75,7 +75,7 @@ export function restCommand(plan: StoredPlan, results: StoredResults): string | 
   if (results.verdict !== 'valid' || sequences.length === 0 || command === '') return undefined;
   // What such a run has left out does not fit the system, or has had no effect twice.
   if (schedule.includes(COMPLETE) && isOpenEnded(plan)) return undefined;
-  const dropped = ['--seed', '--time', ...(rate > LONG_RUN_RATE ? ['--rate'] : [])];
+  const dropped = ['--seed', '--time', '--part', '--budget', ...(rate > LONG_RUN_RATE ? ['--rate'] : [])];
   const open = dropped.reduce((text, flag) => text.replace(new RegExp(` ${flag} \\S+`), ''), command);
   return open.replace(` --schedule ${schedule.join()}`, ` --schedule ${COMPLETE}`);
 }

@@ -132,7 +132,8 @@ function faultsLine(plan: StoredPlan): string {
 }
 
 /** The usual schedule needs no mention. */
-function scheduleLines({ schedule, script }: StoredPlan): readonly string[] {
+function scheduleLines({ schedule, script, part }: StoredPlan): readonly string[] {
+  if (part !== undefined) return [`It plays part ${part.part} of ${part.of} of the schedule "${schedule?.join(',')}".`];
   if (schedule === undefined || script !== undefined || schedule.join() === 'mixed') return [];
   return [`The faults follow the schedule "${schedule.join(',')}" (see faultline schedules).`];
 }

@@ -112,4 +112,4 @@ export interface ScheduleSetting {
 
 export type PlannedSchedule = Pick<Plan, 'timeMs' | 'leastTimeMs' | 'calmMs' | 'playsOnce'> &
   Pick<Plan, 'schedule' | 'rounds' | 'families' | 'sequences' | 'compactsAfter' | 'missingExports' | 'racesNote'> &
-  Pick<Plan, 'nemeses' | 'nemesisTraits' | 'namesNemeses'>;
+  Pick<Plan, 'nemeses' | 'nemesisTraits' | 'namesNemeses' | 'part' | 'elsewhere'>;

@@ -47,6 +47,7 @@ const recordedRunSchema = z.object({
   /** The values of --known. */
   known: z.array(z.string()).readonly().exactOptional(),
   played: runRowSchema.shape.played,
+  portion: resultsSchema.shape.portion,
   caveat: z.string().exactOptional(),
   tests: z.array(testSchema).readonly().exactOptional(),
   seed: z.number(),

@@ -6,6 +6,7 @@ import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { testResultSchema } from './app-tests.js';
 import { deployedSchema } from './deployed.js';
+import { portionSchema } from './portion.js';
 import { reachSchema } from './reach.js';
 import { familySchema } from './families.js';
 import { playedRoundsSchema, roundSchema } from './rounds.js';
@@ -90,6 +91,8 @@ export const planSchema = z.object({
   families: z.array(familySchema).exactOptional(),
   /** Every sequence that `--schedule complete` would play. Absent if the schedule has only named sequences. */
   sequences: z.array(z.string()).exactOptional(),
+  /** With --part, the sequences and nemeses that the run leaves to the other parts. */
+  elsewhere: z.object({ sequences: z.array(z.string()), nemeses: z.array(z.string()) }).exactOptional(),
   /** See `System.compactsAfter`. */
   compactsAfter: z.number().exactOptional(),
   /** Those of `members`, `compact` and `transfer` that the client file lacks, and that the run could have used. */
@@ -322,6 +325,7 @@ export const resultsSchema = z.object({
   /** What the run did and did not reach, such as "filer got no pause". */
   reachEvidence: z.array(z.string()).exactOptional(),
   rounds: playedRoundsSchema.exactOptional(),
+  portion: portionSchema.exactOptional(),
   /** The services of a compose project that use the nodes, but were not started. */
   unstartedUsers: z.array(z.string()).readonly().exactOptional(),
   nodes: z.array(

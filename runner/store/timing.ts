@@ -43,6 +43,7 @@ export const ELECTIONS_TO_RECOVER = 5;
 
 interface Lengths {
   readonly schedule?: readonly string[] | undefined;
+  readonly part?: { readonly of: number } | undefined;
   readonly timeMs: number;
   readonly leastTimeMs?: number | undefined;
   readonly timing?: Timing | undefined;
@@ -65,15 +66,21 @@ export function loadLimitMs(plan: Lengths): number {
   // On a slow host, a single round can take minutes.
   const longMs = LONG_LOAD_MS * (plan.timeoutFactor ?? 1);
   const limitMs = Math.max(longMs, LIMIT_FACTOR * plan.timeMs);
-  return plan.schedule?.includes(COMPLETE) === true ? Math.max(limitMs, COMPLETE_LIMIT_MS) : limitMs;
+  return isComplete(plan) ? Math.max(limitMs, COMPLETE_LIMIT_MS / (plan.part?.of ?? 1)) : limitMs;
+}
+
+function isComplete({ schedule }: Lengths): boolean {
+  return schedule?.includes(COMPLETE) === true;
 }
 
 /** The length of a load that owes nothing, if an election takes `unitMs` and the probe has ended `probedMs` into it. */
 export function usualLoadMs(plan: Lengths, { unitMs, probedMs }: { unitMs: number; probedMs: number }): number {
   const { timeMs, leastTimeMs = timeMs } = plan;
-  const usualMs = Math.min(timeMs, Math.max(leastTimeMs, ELECTIONS_IN_LOAD * unitMs));
-  const restMs = Math.max(leastTimeMs, Math.min(AFTER_PROBE.mostMs, AFTER_PROBE.elections * unitMs));
-  return awaitsFailover(plan) ? Math.max(usualMs, probedMs + restMs) : usualMs;
+  // The parts of a run share its length. Those of a complete run are meant to be thorough, and fill it with repeats.
+  const sharers = isComplete(plan) ? 1 : (plan.part?.of ?? 1);
+  const usualMs = Math.min(timeMs, Math.max(leastTimeMs, ELECTIONS_IN_LOAD * unitMs)) / sharers;
+  const restMs = Math.max(leastTimeMs / sharers, Math.min(AFTER_PROBE.mostMs, AFTER_PROBE.elections * unitMs));
+  return Math.round(awaitsFailover(plan) ? Math.max(usualMs, probedMs + restMs) : usualMs);
 }
 
 interface Bound {

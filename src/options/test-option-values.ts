@@ -87,6 +87,19 @@ export function shard(value: string, source: string): Shard | undefined {
   return part === undefined || of === undefined ? undefined : { part, of };
 }
 
+/** Parses the value of --part. */
+export function part(value: string, source: string): Shard {
+  const match = /^(\d+)\/(\d+)$/.exec(value.trim());
+  const number = Number(match?.[1]);
+  const of = Number(match?.[2]);
+  if (match === null || number < 1 || number > of || of > MAX_SHARDS)
+    throw usageError(
+      `${source}: "${value}" is not a valid part`,
+      'Use 2/3 for the second of three parts. The first is 1/3.',
+    );
+  return { part: number, of };
+}
+
 /** Parses the values of --known, one on each line. */
 export function findingNames(text: string, source: string): readonly string[] {
   const names = text

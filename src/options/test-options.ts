@@ -20,8 +20,10 @@ import {
   folderName,
   keyValues,
   keyValueText,
+  part,
   shard,
   type Concurrency,
+  type Shard,
 } from './test-option-values.js';
 import { MAX_TIMEOUT_FACTOR } from '../time/timeout-factor.js';
 
@@ -123,9 +125,19 @@ export const TEST_OPTIONS = {
     flag: '--schedule <names>',
     group: 'Faults',
     help: 'the order of the faults (see faultline schedules); to mix sequences, separate their names by commas',
-    defaultText: '"portfolio", which starts with "mixed"; a run that cannot play sequences uses "independent"',
+    defaultText: '"mixed", which several runs divide; a run that cannot play sequences uses "independent"',
     ...NAMES,
     plan: planField('schedule', z.array(z.string()).exactOptional()),
+  },
+  part: {
+    flag: '--part <i/n>',
+    group: 'Faults',
+    help: 'divide the rounds that the schedule owes into n parts, and play only part i',
+    defaultText: 'all of them in a single run; several runs get a part each',
+    parse: part,
+    format: (value: Shard) => `${value.part}/${value.of}`,
+    suiteType: z.string({ error: 'a part like 2/3' }),
+    plan: planField('part', z.object({ part: z.int().min(1), of: z.int().min(1) }).exactOptional()),
   },
   time: {
     flag: '--time <duration>',
@@ -175,7 +187,7 @@ export const TEST_OPTIONS = {
   runs: {
     flag: '--runs <n>',
     group: 'Several runs and CI',
-    help: 'number of runs; the worst verdict determines the exit code',
+    help: 'number of runs, which divide the rounds of faults on real nodes; the worst verdict determines the exit code',
     defaultText: '1',
     ...count(1, MAX_SEARCH_RUNS),
     suiteHelp: 'number of runs; in simulation, they form one search that uses all cores',
@@ -184,7 +196,7 @@ export const TEST_OPTIONS = {
   parallel: {
     flag: '--parallel <n>',
     group: 'Several runs and CI',
-    help: 'with --runs or a suite, number of runs at once, each with its own local cluster or compose project',
+    help: 'number of runs at once, each with its own nodes; a single run is divided into that many parts',
     defaultText: '1',
     ...count(1, 32),
     suiteHelp: 'most runs in progress while one of this entry is; 1 lets its runs have the machine to themselves',
@@ -193,7 +205,7 @@ export const TEST_OPTIONS = {
   turn: {
     flag: '--turn <n>',
     group: 'Several runs and CI',
-    help: 'where a suite or --runs starts in the rotation of schedules; turn 2 continues where turn 1 ended',
+    help: 'which schedules and parts the runs of a suite or of --runs get; turn 2 continues where turn 1 ended',
     defaultText: 'the turn after the last one in the results folder, or 1 with --seed',
     parse: count(1, 1_000_000).parse,
     repeatIn: 'batch',
@@ -320,7 +332,9 @@ export const TEST_OPTIONS = {
   shard: {
     flag: '--shard <i/n>',
     group: 'Several runs and CI',
-    help: 'split the runs into n shards and run only shard i; auto or auto/n reads the shard from the CI environment',
+    help:
+      'split the runs, or the rounds of a single run, into n shards and run only shard i; ' +
+      'auto or auto/n reads the shard from the CI environment',
     parse: shard,
     repeatIn: 'batch',
   },

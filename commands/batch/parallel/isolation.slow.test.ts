@@ -34,7 +34,9 @@ describe('--parallel', () => {
     [['--base-port', '20000'], /--base-port cannot .* same ports\n {2}Remove --base-port/],
     [['--keep-running'], /--keep-running cannot be combined with --parallel/],
     [['--cluster', 'sim'], /only to real nodes.*\n.*--jobs/],
-    [['--runs', '1'], /there is only one run/],
+    [['--runs', '1', '--nemesis', 'none'], /there is only one run, and it cannot be divided/],
+    [['--runs', '1', '--base-port', '20000'], /--base-port cannot .* same ports/],
+    [['--runs', '1', '--part', '1/2'], /--part cannot be combined with --parallel/],
     [['--plugin', clusterFile('shy', ''), '--cluster', 'shy'], /does not promise.*\n.*isolatesRuns: true/],
   ])('is refused with %j', async (flags, message) => {
     const { code, err } = await plan(['--parallel', '2', '--runs', '2', ...flags]);

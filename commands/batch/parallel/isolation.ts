@@ -26,8 +26,7 @@ export function isSimulated({ cluster = 'local' }: TargetOptions): boolean {
  * is known, call it again.
  */
 export function refuseSharing(options: TargetOptions, isSuite: boolean, layout?: Layout): void {
-  const isSingleRun = !isSuite && (options.runs ?? 1) === 1;
-  if (isSingleRun || parallelOf(options) === 1) return;
+  if (parallelOf(options) === 1) return;
   const obstacle = obstacleIn(options) ?? obstacleInCopies(layout);
   if (obstacle === undefined) return;
   const runAlone = isSuite

@@ -8,6 +8,7 @@ import { painter, type Paint, type Style } from '../../shared/style.js';
 import { casesOf, testTallies } from '../ci/app-tests.js';
 import { findingsOf, leftOutText, verdictText, verdictWithShare } from '../ci/finding.js';
 import { distinctFindings, storedRunsOf, unmatchedNotes } from '../distinct-findings.js';
+import { sharedGapLines } from '../portion.js';
 import { cutShortText, fixedText } from '../search-notes.js';
 import { unplayedText } from '../unplayed-faults.js';
 import { distinctFindingLines, isToldByFindings } from './distinct-findings.js';
@@ -103,7 +104,8 @@ export function notPassed(runs: readonly ReportedRun[]): readonly ReportedRun[] 
  * "registers: invalid until A, valid since B", once for each entry whose history no finding shows. Then what valid
  * runs did not cover, and the notes on searches that passed.
  */
-export function historyLines({ name, runs, revision }: ReportedBatch): readonly string[] {
+export function historyLines(batch: ReportedBatch): readonly string[] {
+  const { name, runs, revision } = batch;
   const failed = new Set(notPassed(runs).map(({ entry }) => entry));
   const passed = runs.filter(({ entry }) => !failed.has(entry));
   const turns = passed.flatMap(({ entry = name, since }) => (since === undefined ? [] : `${entry}: ${since}`));
@@ -112,7 +114,7 @@ export function historyLines({ name, runs, revision }: ReportedBatch): readonly 
     return notes.flatMap((note) => (note === undefined ? [] : `${run}: ${note}`));
   });
   const caveats = runs.flatMap(({ entry = name, caveat }) => (caveat === undefined ? [] : `${entry}: ${caveat}`));
-  return [...new Set([...turns, ...caveats]), ...searches];
+  return [...new Set([...turns, ...caveats]), ...sharedGapLines(batch), ...searches];
 }
 
 /** The failures that the list of findings does not describe. A test of an application is described once. */

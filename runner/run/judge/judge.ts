@@ -29,6 +29,7 @@ import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { unlessNeverServed } from './never-served.js';
+import { roundsAndPortion } from './portion.js';
 import { burstsIn, missedRateWarnings } from './rates.js';
 import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
 import { overloadWarnings, stuckOverloadWarnings, unlessStarved } from './starvation.js';
@@ -198,7 +199,9 @@ function resultsOf(
     ...defined({ failoverEvidence, reach, reachEvidence }),
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: instancesOf(plan)?.[i]?.label }) })),
     ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
-    ...defined({ exercised: facts.exercised, rounds, unstartedUsers: traits.unstartedUsers }),
+    ...defined({ exercised: facts.exercised }),
+    ...roundsAndPortion(plan, rounds),
+    ...defined({ unstartedUsers: traits.unstartedUsers }),
     troubles: [
       ...facts.troubles,
       ...shortageWarnings(history.notes, plan),

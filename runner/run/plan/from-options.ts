@@ -19,6 +19,11 @@ const PATHS: readonly string[] = ['--plugin', '--suite', '--results', '--compose
 /** Matches what follows the first name in a flag such as `-o, --option <name=value>`. */
 const AFTER_FIRST_NAME = /[, ].*/;
 
+/** Whether the command asks for one run, and not for a suite or several runs. */
+export function isSingleRun({ suite, runs = 1 }: Options): boolean {
+  return suite === undefined && runs === 1;
+}
+
 /** Applies the table's defaults: fills them in for required fields of the plan, and drops them from optional ones. */
 export function withDefaults(options: Options): Options {
   const entries = TEST_OPTION_ROWS.map(([key, { plan }]) => {

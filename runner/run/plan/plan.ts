@@ -54,7 +54,7 @@ interface Draft {
 }
 
 /**
- * Plans the run with the given 0-based number. Each run has its own seed, and workloads and schedules take turns. If
+ * Plans the run with the given 0-based number. Each run has its own seed and rounds, and workloads take turns. If
  * `host` is set, `all` selects the nemeses that it supports, and others are rejected. Throws a usage error that names
  * the option.
  */
@@ -70,6 +70,7 @@ export function planRun(
   const draft = draftPlan(options, choices, (firstSeed + number) % 2 ** 32);
   const scheduled = withStretchedLimits(withEnoughKeys(withSchedule(draft, number), system));
   const plan = withLeftOut(withCrashCheck(withPowerAdvice(scheduled, table, provider), target), choices);
+  refuseUndivided(plan);
   if (plan.nemeses.length === 0) return plan;
   const isSwarm = provider.virtual !== undefined && plan.rounds === undefined;
   // This comes last, because a simulation draws the nodes and the options on which the timing depends.
@@ -93,6 +94,14 @@ export function refuseUnknownNames(
   if (promise !== undefined) promiseName(promise);
   for (const name of workloadNames) if (name in workloads) chosenStatements({ statements, workload }, workloads[name]);
   for (const name of schedule) lookUp('schedule', name, SCHEDULES);
+}
+
+function refuseUndivided({ part, elsewhere }: Plan): void {
+  if (part === undefined || elsewhere !== undefined) return;
+  throw usageError(
+    '--part: this run has no rounds that could be divided',
+    'Remove --part. faultline plan shows which faults the run has.',
+  );
 }
 
 /** Keeps the reasons for the report. A simulation draws only some of the faults anyway. */
@@ -225,10 +234,11 @@ function roundsPlan({ options, settled, choices, load, derived, plan }: Draft, s
   const { rate, ...contended } = contendedLoad(plan, traits, load.served, options.concurrency !== undefined);
   // The rate bounds the size of the history, and a complete run lasts much longer than its quickest case.
   const isLong = options.time === undefined && scheduled.schedule?.includes(COMPLETE) === true;
-  const loadMs = isLong ? Math.max(LONG_LOAD_MS, scheduled.timeMs) : scheduled.timeMs;
+  const loadMs = isLong ? Math.max(LONG_LOAD_MS / (scheduled.part?.of ?? 1), scheduled.timeMs) : scheduled.timeMs;
   const reopened: Options = {
     ...settled,
     schedule: scheduled.schedule,
+    part: scheduled.part ?? options.part,
     // Rounds measure the lengths and choose the nemeses that the user has left open.
     time: options.time,
     faultLength: options.faultLength,

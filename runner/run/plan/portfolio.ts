@@ -1,4 +1,4 @@
-import type { TestOptions } from '../../../src/options/test-options.js';
+import type { Shard, TestOptions } from '../../../src/options/test-options.js';
 import { Random } from '../../../src/random/random.js';
 import { workloads } from '../../registry/built-ins.js';
 import { COMPLETE } from '../../store/families.js';
@@ -57,20 +57,67 @@ export function isDefaultSchedule(name: string): boolean {
 
 export const INDEPENDENT = 'independent';
 
-/** The schedules through which several runs take turns. */
+/** The schedules through which the runs of `--schedule portfolio` take turns. */
 export const PORTFOLIO: readonly string[] = [MIXED, 'quorums', 'leaders', 'restarts', INDEPENDENT];
 
+/** Up to this many runs divide `mixed`. More runs divide `complete`. */
+const MOST_MIXED_PARTS = 3;
+/** Each part has to start its nodes and measure a failover, so further runs do more good with other schedules. */
+const MOST_COMPLETE_PARTS = 4;
+
+/** What one of several runs plays. */
+export interface Assignment {
+  readonly schedule: string;
+  readonly part?: Shard;
+}
+
+/** The number of a run in its turn, from 0. The workloads repeat after `period` runs, and start over with each turn. */
+interface Position {
+  readonly number: number;
+  readonly period: number;
+}
+
+type Turn = Partial<Pick<TestOptions, 'turn' | 'runs'>>;
+
+/** Returns the entry of the portfolio whose turn it is. */
+export function inPortfolio(entries: readonly string[], position: Position, { turn = 1, runs = 1 }: Turn): Assignment {
+  const { number, period } = position;
+  const { length } = entries;
+  const firstOfTurn = withSkips((turn - 1) * runs, length, period === 1 ? 1 : runs);
+  return { schedule: entries[(firstOfTurn + withSkips(number, length, period)) % length] ?? INDEPENDENT };
+}
+
 /**
- * Returns the position in a portfolio of the run with this `number` in its turn. The workloads repeat after `period`
- * runs, and start over with each turn.
+ * Lets the runs of a batch divide one list of rounds. `further` are the entries of the portfolio after `mixed`. The
+ * runs change places whenever the turns start over, so that every workload gets to meet every part.
  */
-export function portfolioIndex(
-  entries: number,
-  { number, period }: { readonly number: number; readonly period: number },
-  { turn = 1, runs = 1 }: Partial<Pick<TestOptions, 'turn' | 'runs'>>,
-): number {
-  const firstOfTurn = withSkips((turn - 1) * runs, entries, period === 1 ? 1 : runs);
-  return (firstOfTurn + withSkips(number, entries, period)) % entries;
+export function inDividedBatch(further: readonly string[], position: Position, { turn = 1, runs = 1 }: Turn) {
+  const turns = runs > MOST_MIXED_PARTS ? [thoroughTurn(further, runs)] : quickTurns(further, runs);
+  const assignments = turns[(turn - 1) % turns.length] ?? [];
+  const laps = Math.floor((turn - 1) / turns.length);
+  const { length } = assignments;
+  return assignments[(laps + withSkips(position.number, length, position.period)) % length] ?? { schedule: MIXED };
+}
+
+/** A few runs divide a default run, and leave the further schedules to the next turns. */
+function quickTurns(further: readonly string[], runs: number): readonly (readonly Assignment[])[] {
+  const turnAt = (turn: number): readonly Assignment[] =>
+    Array.from({ length: runs }, (_, run) => ({ schedule: further[(turn * runs + run) % further.length] ?? MIXED }));
+  const later = Array.from({ length: Math.ceil(further.length / runs) }, (_, turn) => turnAt(turn));
+  return [inParts(MIXED, runs), ...later];
+}
+
+/** Many runs play every sequence in every turn. Independent faults follow, and then the subjects repeat sequences. */
+function thoroughTurn(further: readonly string[], runs: number): readonly Assignment[] {
+  const independent = further.filter((name) => name === INDEPENDENT);
+  const subjects = further.filter((name) => name !== INDEPENDENT);
+  const parts = inParts(COMPLETE, Math.min(MOST_COMPLETE_PARTS, runs - independent.length));
+  const others = [...independent, ...subjects].map((schedule) => ({ schedule }));
+  return [...parts, ...others].slice(0, runs);
+}
+
+function inParts(schedule: string, of: number): readonly Assignment[] {
+  return Array.from({ length: of }, (_, index) => ({ schedule, part: { part: index + 1, of } }));
 }
 
 /**

@@ -75,9 +75,10 @@ describe('the workloads of several runs', () => {
     ]);
   });
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8, 1000])('meet every schedule with %i runs a night', (runs) => {
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 1000])('meet every schedule of the portfolio with %i runs a night', (runs) => {
     const pairs = Array.from({ length: 8 * PORTFOLIO.length }, (_, index) => {
-      const { workload, schedule } = planOf({ runs, turn: 1 + Math.floor(index / runs), time: 10_000 }, index % runs);
+      const turn = 1 + Math.floor(index / runs);
+      const { workload, schedule } = planOf({ schedule: ['portfolio'], runs, turn, time: 10_000 }, index % runs);
       return [workload, schedule].join();
     });
     expect(new Set(pairs).size).toBe(Math.min(runs, 3) * new Set(PORTFOLIO).size);

@@ -6,7 +6,7 @@
  * rounds from the table in `families.ts`. Without rounds, the faults are *independent*: each nemesis has its own pace.
  */
 import { usageError } from '../../../src/options/option-spec.js';
-import type { TestOptions } from '../../../src/options/test-options.js';
+import type { Shard, TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { Random } from '../../../src/random/random.js';
 import { defined } from '../../shared/defined.js';
@@ -17,12 +17,22 @@ import { nemesesIn, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
 import type { PlannedSchedule, ScheduleSetting } from '../target.js';
+import { dealt } from './deal.js';
 import { expectsFailover } from './elections.js';
 import { FAMILIES, LEAST_TIME_MS } from './families.js';
 import { drawFamilies, type DrawnFamilies } from './family.js';
 import { meansAll, RACE } from './names.js';
 import { traitsOfNamed, windowNemeses } from './nemeses.js';
-import { INDEPENDENT, isDefaultSchedule, MIXED, PORTFOLIO, portfolioIndex, SUBJECTS } from './portfolio.js';
+import {
+  INDEPENDENT,
+  inDividedBatch,
+  inPortfolio,
+  isDefaultSchedule,
+  MIXED,
+  PORTFOLIO,
+  SUBJECTS,
+  type Assignment,
+} from './portfolio.js';
 import { cyclesOneKind } from './power-cycles.js';
 import { namesRaces, planRaces } from './races.js';
 import { Available } from './available.js';
@@ -33,7 +43,7 @@ import { suitsIndependent, timingOf } from './timing.js';
 
 /** Every name that `--schedule` takes. */
 export const SCHEDULES: Readonly<Record<string, { readonly description: string }>> = {
-  portfolio: { description: `The default on real nodes. Takes turns, one per run: ${PORTFOLIO.join(', ')}.` },
+  portfolio: { description: `Takes turns, one whole schedule per run: ${PORTFOLIO.join(', ')}.` },
   [MIXED]: { description: 'Plays the sequences that find the most bugs, and lets every nemesis take effect.' },
   [COMPLETE]: { description: 'Plays every sequence that fits the system, beginning with those that mixed leaves out.' },
   ...SUBJECTS,
@@ -57,6 +67,7 @@ type Options = Partial<TestOptions>;
 /** The schedule of a run, and what it can play. */
 interface Choice {
   readonly schedule: string[];
+  readonly part: Shard | undefined;
   readonly available: Available;
   readonly racesNote: string | undefined;
 }
@@ -75,11 +86,12 @@ export function planSchedule(plan: Plan, options: Options, setting: ScheduleSett
 
   const choice = chooseSchedule(plan, options, setting, random);
   if (choice === undefined) return unchanged;
-  const { schedule, available, racesNote } = choice;
+  const { schedule, part, available, racesNote } = choice;
   if (schedule[0] === INDEPENDENT) return { schedule, ...unchanged };
 
   const run = shapeOf(plan, schedule, options, available);
-  const drawn = drawRounds(run, available, random, options.time ?? USUAL_LOAD_MS);
+  const whole = drawRounds(run, available, random, options.time ?? USUAL_LOAD_MS);
+  const drawn = part === undefined ? whole : partOf(whole, part, run, available);
   const sequences = run.isGeneral ? allSequences(plan, options, available, random) : undefined;
   const missingExports = setting.target.missingExports(plan);
   return {
@@ -87,7 +99,7 @@ export function planSchedule(plan: Plan, options: Options, setting: ScheduleSett
     ...drawn,
     ...nemesesOf(drawn.rounds, plan, run.isDefault || run.namesNemeses),
     ...named,
-    ...defined({ sequences, racesNote: run.isGeneral && plan.nodes > 1 ? racesNote : undefined }),
+    ...defined({ part, sequences, racesNote: run.isGeneral && plan.nodes > 1 ? racesNote : undefined }),
     ...defined({ compactsAfter: run.system.compactsAfter }),
     ...(missingExports.length > 0 && { missingExports: [...missingExports] }),
     ...chooseLength(plan, options, drawn, run.system),
@@ -112,9 +124,10 @@ function chooseSchedule(plan: Plan, options: Options, setting: ScheduleSetting, 
   const entries = PORTFOLIO.filter((name) => name !== INDEPENDENT && available.allows(name));
   if (isUnnamed && entries.length === 0) return undefined;
 
-  const schedule = asked[0] === 'portfolio' ? [portfolioEntry(entries, plan, options, setting)] : [...asked];
+  const assigned = asked[0] === 'portfolio' ? assignment(entries, plan, options, setting) : undefined;
+  const schedule = assigned === undefined ? [...asked] : [assigned.schedule];
   refuseImpossible(schedule, available, plan);
-  return { schedule, available, racesNote };
+  return { schedule, part: assigned?.part ?? options.part, available, racesNote };
 }
 
 /** Returns the names in `--schedule`, or its default. Throws a usage error for a wrong name or combination. */
@@ -143,12 +156,21 @@ function suitsRounds(plan: Plan, options: Options, { detectionMs = 0 }: System):
   return (options.time ?? Infinity) >= neededMs;
 }
 
-/** Returns the schedule whose turn it is. Independent faults get a turn only if they can earn a verdict. */
-function portfolioEntry(withRounds: readonly string[], plan: Plan, options: Options, setting: ScheduleSetting): string {
-  if (withRounds.length === 0) return INDEPENDENT;
+/** Says what a run plays in its turn. Independent faults get a turn only if they can earn a verdict. */
+function assignment(withRounds: readonly string[], plan: Plan, options: Options, setting: ScheduleSetting): Assignment {
+  const [first, ...subjects] = withRounds;
+  if (first === undefined) return { schedule: INDEPENDENT };
+  if (options.part !== undefined) return { schedule: first };
   const hasIndependent = !namesRaces(plan) && suitsIndependent(timingOf(setting.target, plan, options));
-  const entries = hasIndependent ? [...withRounds, INDEPENDENT] : withRounds;
-  return entries[portfolioIndex(entries.length, setting, options)] ?? INDEPENDENT;
+  const further = hasIndependent ? [...subjects, INDEPENDENT] : subjects;
+  if (first === MIXED && dividesRounds(plan, options, setting)) return inDividedBatch(further, setting, options);
+  return inPortfolio([first, ...further], setting, options);
+}
+
+/** A single node has no sequences to divide. Its power cycles find a bug by their number. */
+function dividesRounds({ nodes }: Plan, { schedule, runs = 1 }: Options, { target }: ScheduleSetting): boolean {
+  const isReal = target.provider.virtual === undefined;
+  return schedule === undefined && runs > 1 && nodes > 1 && isReal && !target.test.hasFixedFaults;
 }
 
 function refuseImpossible(schedule: readonly string[], available: Available, { nodes }: Plan): void {
@@ -165,6 +187,12 @@ function refuseImpossible(schedule: readonly string[], available: Available, { n
 function drawRounds(run: RunShape, available: Available, random: Random, loadMs: number): DrawnFamilies {
   const draw = new RoundDrawer({ ...run, playable: (sequences) => available.playable(sequences) }, random);
   return drawFamilies(FAMILIES, run, draw, loadMs);
+}
+
+/** The parts of a run may differ in their seeds and their workloads, so the list that they deal depends on neither. */
+function partOf(whole: DrawnFamilies, part: Shard, run: RunShape, available: Available): DrawnFamilies {
+  const reference = drawRounds({ ...run, hasReplicatedTransactions: false }, available, Random.fromSeed(0), 0);
+  return dealt(whole, { part, reference, namesNemeses: run.namesNemeses });
 }
 
 /** The sequences that the run would play if it had the time. The verdict says how many of them it has left out. */
