@@ -1,5 +1,6 @@
 import { APPLICATION_FAMILIES } from '../../applications/entries/plan.js';
 import { asWritten } from '../../src/history/scope.js';
+import { EACH_KIND } from '../../runner/run/plan/budget.js';
 import { FAMILIES } from '../../runner/run/plan/families.js';
 import { formatDuration, hang } from '../../runner/shared/text.js';
 import { familiesOf, type Family } from '../../runner/store/families.js';
@@ -31,7 +32,8 @@ export function roundsLines(plan: StoredPlan, width: number): readonly string[] 
 
 function familyText({ name, priority, budgetMs }: Family): string {
   const budget = budgetMs === undefined ? '' : `, owed for up to ${formatDuration(budgetMs)}`;
-  const description = [...FAMILIES, ...APPLICATION_FAMILIES].find((family) => family.name === name)?.description ?? '';
+  const known = [...FAMILIES, ...APPLICATION_FAMILIES, EACH_KIND];
+  const description = known.find((family) => family.name === name)?.description ?? '';
   return `${name} (priority ${priority}${budget}): ${description}`;
 }
 

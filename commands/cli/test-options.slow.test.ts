@@ -94,7 +94,7 @@ const SAMPLES: Record<keyof TestOptions, readonly [value: unknown, beside?: obje
   jobs: [3],
   keepGoing: [true],
   shrinkLimit: ['20s'],
-  budget: ['2m'],
+  budget: ['2m', { runs: '3' }],
   revision: ['v1'],
   failFast: [true],
   known: ['assert(a, b) failed'],

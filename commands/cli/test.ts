@@ -211,11 +211,6 @@ function refuseSearchOptions(options: TestOptions): void {
       `${flags.join(', ')}: available only for multiple runs in simulation`,
       `Add --cluster sim and --runs 2 or more, or remove the option.${realHint}`,
     );
-  if (options.budget !== undefined && (options.runs ?? 1) === 1)
-    throw usageError(
-      '--budget: there is only one run, and a budget never cuts a run short',
-      'Use --runs 2 or more, or --time to set the length of a run.',
-    );
   if (!searches && (options.runs ?? 1) > MAX_RUNS)
     throw usageError(
       `--runs: at most ${showCount(MAX_RUNS)} on real nodes`,

@@ -16,7 +16,7 @@ function judged(part: number, owed: readonly string[], played: readonly string[]
   } as unknown as Plan;
   const sequences = ALL.filter((name) => !played.includes(name));
   const rounds = { unreached: ['clock'], untested: { sequences, allSequences: ALL.length, longestPauseMs } };
-  return roundsAndPortion(plan, rounds as PlayedRounds);
+  return roundsAndPortion(plan, rounds as PlayedRounds, []);
 }
 
 const first = judged(1, ['depose', 'freeze'], ['depose'], 1000);

@@ -1,15 +1,27 @@
 /** Says what --part and --budget have left of a run, and what the parts of a batch have left together. */
 import { groupBy } from '../../src/history/group-by.js';
 import { defined } from '../shared/defined.js';
-import { andList } from '../shared/text.js';
+import { andList, formatDuration } from '../shared/text.js';
 import type { Portion } from '../store/portion.js';
 import type { PlayedRounds, Untested } from '../store/rounds.js';
 import type { ReportedBatch, ReportedRun } from './batch.js';
 import { untestedText } from './rounds.js';
 
+const MOST_NAMES = 6;
+
 /** The sentences for the verdict of one run. */
-export function portionText({ part }: Portion): string | undefined {
-  return part && `This is part ${part.part} of ${part.of}, so it leaves some faults to the other parts.`;
+export function portionText({ part, spentBudgetMs, unfinished }: Portion): string {
+  const sentences = [
+    part && `This is part ${part.part} of ${part.of}, so it leaves some faults to the other parts.`,
+    spentBudgetMs === undefined ? undefined : budgetText(spentBudgetMs, unfinished),
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
+
+function budgetText(budgetMs: number, unfinished: readonly string[]): string {
+  const budget = `The budget of ${formatDuration(budgetMs)}`;
+  if (unfinished.length === 0) return `${budget} ended the load.`;
+  return `${budget} left no time for ${andList(unfinished, MOST_NAMES)}.`;
 }
 
 /** For each entry that was divided into parts, says what none of its valid runs has tested. A failure matters more. */

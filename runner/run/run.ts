@@ -22,6 +22,7 @@ import { defined } from '../shared/defined.js';
 import { diskError } from '../shared/full-disk.js';
 import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
+import { withSpentBudget } from '../store/budget.js';
 import { CRASH_MARK } from '../store/crash.js';
 import { logsInMemory, storedLogs, watchLogs } from '../store/log-growth.js';
 import { readLogs } from '../store/node-logs.js';
@@ -77,6 +78,8 @@ export interface StoreOptions extends Pick<StoredRun, 'revision' | 'batch' | 'en
   /** Whether --keep-running applies to a run with these results. By default, it does not. */
   readonly keepIf?: (results: StoredResults) => boolean;
   readonly firstCopy?: StartedNodes | undefined;
+  /** For a run in a process of its own, how long the command had been running when it started that. */
+  readonly beforeProcessMs?: number | undefined;
 }
 
 /** Nodes that were started to examine the target, and may still be up. */
@@ -120,7 +123,8 @@ export async function runAndStore(
   const started = await options.firstCopy?.offer(instancesOf(draft), requestedNeeds(draft, parts));
   const clock = started?.clock ?? realClock();
   const { revealsSecrets } = target.test;
-  const { folder, plan, run, log, finish, crash } = createRun(draft, options, {
+  const beforeZeroMs = (context.uptimeMs?.() ?? 0) + (options.beforeProcessMs ?? 0) - clock.now() / NS_PER_MS;
+  const { folder, plan, run, log, finish, crash } = createRun(withSpentBudget(draft, beforeZeroMs), options, {
     id: started?.runId,
     clock,
     revealsSecrets,

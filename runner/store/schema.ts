@@ -5,6 +5,7 @@ import { RESOURCES } from '../../src/history/notes.js';
 import { PLAN_FIELDS } from '../../src/options/test-options.js';
 import { checkResultSchema } from '../../src/plugin/check-result.js';
 import { testResultSchema } from './app-tests.js';
+import { budgetSchema } from './budget.js';
 import { deployedSchema } from './deployed.js';
 import { portionSchema } from './portion.js';
 import { reachSchema } from './reach.js';
@@ -157,6 +158,8 @@ export const planSchema = z.object({
    * rounds that the run owes take longer.
    */
   leastTimeMs: z.number().exactOptional(),
+  /** Set if --budget bounds the command. The load then ends in time for that, whatever it still owes. */
+  budget: budgetSchema.exactOptional(),
   /** Set if --liveness-bound gave `livenessBoundMs`, so that nodes which lag get no more time than that. */
   isBoundFixed: z.literal(true).exactOptional(),
   /** Set if `callTimeoutMs` is only the workload's default, which grows if the trial finds the system slow. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { LimitsNote } from '../../src/history/notes.js';
 import type { RoundEnd, Timing } from '../../src/history/rounds.js';
+import { budgetLeftMs, type Budgeted } from './budget.js';
 import { COMPLETE } from './families.js';
 
 export const timingSchema = z.object({
@@ -41,7 +42,7 @@ const AFTER_PROBE = { elections: 6, mostMs: 150_000 };
 /** A correct system may need several attempts to elect a leader after its faults. */
 export const ELECTIONS_TO_RECOVER = 5;
 
-interface Lengths {
+interface Lengths extends Budgeted {
   readonly schedule?: readonly string[] | undefined;
   readonly part?: { readonly of: number } | undefined;
   readonly timeMs: number;
@@ -62,6 +63,10 @@ export function awaitsFailover(plan: Lengths): boolean {
 
 /** The time after which the load ends in any case. */
 export function loadLimitMs(plan: Lengths): number {
+  return Math.min(limitWithoutBudgetMs(plan), budgetLeftMs(plan));
+}
+
+function limitWithoutBudgetMs(plan: Lengths): number {
   if (!isOpenEnded(plan)) return plan.timeMs;
   // On a slow host, a single round can take minutes.
   const longMs = LONG_LOAD_MS * (plan.timeoutFactor ?? 1);

@@ -404,7 +404,9 @@ export const TEST_OPTIONS = {
   budget: {
     flag: '--budget <duration>',
     group: 'Several runs and CI',
-    help: 'start no further run after this long, and report the skipped runs',
+    help:
+      'end a single run in time for the whole command to take about this long; ' +
+      'with several runs, start no further one after this long',
     ...timeSpan(1000),
     suiteHelp: 'start no further run of a search after this long',
     repeatIn: 'batch',

@@ -21,7 +21,8 @@ export async function runInProcess(plan: StoredPlan, options: StoreOptions, cont
   const { onFolder, onRow, keepIf: _, ...store } = options;
   const { environment, terminal, columns } = context;
   const layout = { environment, terminal, columns };
-  const input: RunInput = { plan, store, layout, invocation: currentInvocation() };
+  const beforeProcessMs = context.uptimeMs?.();
+  const input: RunInput = { plan, store: { ...store, beforeProcessMs }, layout, invocation: currentInvocation() };
   let dir: string | undefined;
   const receive = (message: RunMessage): void => {
     if ('text' in message) context.err(message.text);

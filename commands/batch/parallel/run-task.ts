@@ -51,6 +51,7 @@ export const storedRunTask: ControllerTask<RunInput, RunMessage, RunResult> = {
       progress: (progress) => send({ progress: hide(progress) }),
       signal,
       stdin: Readable.from([]),
+      uptimeMs: () => 1000 * process.uptime(),
     };
     const options: StoreOptions = { ...store, onFolder: (dir) => send({ dir }), onRow: (row) => send({ row }) };
     const run = await blamingOverload(plan.parallel ?? 1, signal, () => runAndStore(target, plan, options, context));

@@ -105,8 +105,8 @@ const allowedMs = (round: TimedRound): number => (isRace(round) ? 2 : 1) * round
 
 /** Makes plans that are just long enough for their rounds. They keep the measured election, so they need no probe. */
 export function planner(original: StoredPlan, { notes }: History) {
-  const { part: _part, elsewhere: _elsewhere, ...undivided } = original;
-  const { leastTimeMs: _least, families: _families, sequences: _sequences, ...plan } = undivided;
+  const { part: _part, elsewhere: _elsewhere, budget: _budget, ...unbounded } = original;
+  const { leastTimeMs: _least, families: _families, sequences: _sequences, ...plan } = unbounded;
   const mostMs = isOpenEnded(original) ? Infinity : plan.timeMs;
   const unitMs = notes.flatMap((op) => roundEndNote(op) ?? []).at(-1)?.unitMs;
   const loadNs = phaseStart(notes, 'load')?.time ?? 0;

@@ -200,7 +200,7 @@ function resultsOf(
     nodes: facts.nodes.map((node, i) => ({ ...node, ...defined({ label: instancesOf(plan)?.[i]?.label }) })),
     ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
     ...defined({ exercised: facts.exercised }),
-    ...roundsAndPortion(plan, rounds),
+    ...roundsAndPortion(plan, rounds, notes),
     ...defined({ unstartedUsers: traits.unstartedUsers }),
     troubles: [
       ...facts.troubles,

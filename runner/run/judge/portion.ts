@@ -1,25 +1,42 @@
-/** Separates what a run has failed to test from what it was never meant to. */
+/** Separates what a run has failed to test from what --part and --budget have kept it from. */
+import { phaseStart } from '../../../src/history/notes.js';
+import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
+import { budgetLeftMs } from '../../store/budget.js';
 import type { PlayedRounds, Untested } from '../../store/rounds.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 
-/** The fields of the results that describe the rounds. */
+/** A load that ends with less of its budget than this was ended by it. */
+const USED_UP_MS = 1000;
+
+/** The fields of the results that say how much of a whole run was played. */
 export function roundsAndPortion(
   plan: Plan,
   rounds: PlayedRounds | undefined,
+  notes: readonly Op[],
 ): Pick<StoredResults, 'rounds' | 'portion'> {
   const { part, elsewhere } = plan;
-  if (rounds === undefined || part === undefined || elsewhere === undefined) return defined({ rounds });
-  const { untested } = rounds;
-  const portion = { part, unfinished: unfinishedIn(plan, untested), ...defined({ untested }) };
-  const unreached = rounds.unreached?.filter((name) => !elsewhere.nemeses.includes(name));
-  const own = untested && ownGaps(untested, elsewhere.sequences);
-  return { rounds: { ...rounds, ...defined({ unreached, untested: own }) }, portion };
+  const spentBudgetMs = hasUsedUpBudget(plan, notes) ? plan.budget?.ms : undefined;
+  if (part === undefined && spentBudgetMs === undefined) return defined({ rounds });
+  const untested = rounds?.untested;
+  const portion = { ...defined({ part, spentBudgetMs, untested }), unfinished: unfinishedIn(plan, untested) };
+  return { ...defined({ rounds: rounds && elsewhere ? withoutOtherParts(rounds, elsewhere) : rounds }), portion };
+}
+
+function hasUsedUpBudget(plan: Plan, notes: readonly Op[]): boolean {
+  const heal = phaseStart(notes, 'heal');
+  return heal !== undefined && budgetLeftMs(plan, heal.time) < USED_UP_MS;
 }
 
 function unfinishedIn({ rounds = [] }: Plan, untested: Untested | undefined): string[] {
   const owed = new Set(rounds.filter((round) => round.owed === 'once').map(({ sequence }) => sequence));
   return [...owed].filter((name) => untested?.sequences.includes(name));
+}
+
+function withoutOtherParts(rounds: PlayedRounds, { nemeses, sequences }: NonNullable<Plan['elsewhere']>): PlayedRounds {
+  const unreached = rounds.unreached?.filter((name) => !nemeses.includes(name));
+  const untested = rounds.untested && ownGaps(rounds.untested, sequences);
+  return { ...rounds, ...defined({ unreached, untested }) };
 }
 
 /** The longest pause, the longest lag and the changes of members are known only for all parts together. */

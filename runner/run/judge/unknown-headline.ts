@@ -19,6 +19,9 @@ import { crashCause } from './stuck-cause.js';
 /** Findings of the coverage checker that point to the adapter: a longer run does not help. */
 const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
 
+/** The findings that a larger budget would not remove. */
+const BEYOND_TIME = [...ADAPTER_FINDINGS, 'writes-refused', 'fault-impossible', 'never-ended', 'no-grudge'];
+
 const INTERRUPTED = {
   headline: 'The run was interrupted; no violation was found up to that point.',
   advice: 'Run it again and let it finish.',
@@ -47,7 +50,9 @@ export function unknownHeadline(plan: Plan, evidence: Evidence): Headline {
   if (crashed !== undefined || checker === undefined) return crashedHeadline(crashed?.name ?? '');
   const lacksEvidence = checker.judges !== 'safety' || checker.reason?.kind === 'too-little-evidence';
   if (results.interrupted && lacksEvidence) return INTERRUPTED;
-  return checker.judges === 'coverage' ? untestedHeadline(checker, plan, evidence) : undecidedHeadline(checker);
+  if (checker.judges === 'coverage') return untestedHeadline(checker, plan, evidence);
+  const advice = lacksEvidence ? remedyForBudget(undefined, plan, evidence) : undefined;
+  return { ...undecidedHeadline(checker), ...defined({ advice }) };
 }
 
 function crashedHeadline(checker: string): Headline {
@@ -66,8 +71,24 @@ function untestedHeadline(checker: StoredChecker, plan: Plan, { results, traits 
   return {
     headline,
     ...defined({ cause }),
-    advice: advice ?? remedyFor(gap, plan, traits.remedies, results.faults.length),
+    advice:
+      remedyForBudget(gap, plan, { results, traits }) ??
+      advice ??
+      remedyFor(gap, plan, traits.remedies, results.faults.length),
   };
+}
+
+/** Whatever a run lacks when its budget ends the load, it might have got with more time. */
+function remedyForBudget(
+  gap: StoredAnomaly | undefined,
+  { timing }: Plan,
+  { results, traits }: Pick<Evidence, 'results' | 'traits'>,
+): string | undefined {
+  const budgetMs = results.portion?.spentBudgetMs;
+  if (budgetMs === undefined || BEYOND_TIME.includes(gap?.kind ?? '')) return undefined;
+  const raise = `The budget of ${formatDuration(budgetMs)} was too small for a verdict. Raise --budget, or leave it out.`;
+  const looksForLeader = timing?.failover === true && !timing.namesLeader;
+  return looksForLeader ? `${raise} ${traits.remedies.addStatus}, so that a run needs less time.` : raise;
 }
 
 function undecidedHeadline(checker: StoredChecker): Headline {
@@ -162,7 +183,8 @@ function remedyForFewWrites(plan: Plan): string {
 function longerTime(plan: Plan): string {
   // A load without --time has lasted at least as long as its owed rounds.
   const timeMs = isOpenEnded(plan) ? Math.max(plan.timeMs, expectedLoadMs(plan)) : plan.timeMs;
-  return `--time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s`;
+  const time = `--time ${Math.max(30, Math.ceil((3 * timeMs) / 1000))}s`;
+  return plan.budget === undefined ? time : `${time} instead of --budget`;
 }
 
 function runLonger(plan: Plan): string {

@@ -17,6 +17,7 @@ import { LONG_LOAD_MS } from '../../store/timing.js';
 import type { PlannedSchedule, Target } from '../target.js';
 import { withoutAdmin } from './admin.js';
 import { withPowerAdvice, withSuggestion } from './advice.js';
+import { withBudget } from './budget.js';
 import { withBursts } from './bursts.js';
 import { makeChoices, type Choices } from './choices.js';
 import { planFields, runCommand, withDefaults } from './from-options.js';
@@ -71,9 +72,13 @@ export function planRun(
   const scheduled = withStretchedLimits(withEnoughKeys(withSchedule(draft, number), system));
   const plan = withLeftOut(withCrashCheck(withPowerAdvice(scheduled, table, provider), target), choices);
   refuseUndivided(plan);
+  return withBudget(withTiming(plan, options, target), options, target);
+}
+
+function withTiming(plan: Plan, options: Options, target: Target): Plan {
   if (plan.nemeses.length === 0) return plan;
-  const isSwarm = provider.virtual !== undefined && plan.rounds === undefined;
-  // This comes last, because a simulation draws the nodes and the options on which the timing depends.
+  const isSwarm = target.provider.virtual !== undefined && plan.rounds === undefined;
+  // This comes late, because a simulation draws the nodes and the options on which the timing depends.
   return { ...plan, ...(!isSwarm && { keepsLastWrites: true }), timing: timingOf(target, plan, options) };
 }
 

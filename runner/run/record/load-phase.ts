@@ -7,6 +7,7 @@ import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
+import { budgetLeftMs } from '../../store/budget.js';
 import type { Plan } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { giveNotice, whenLoadIsReady } from './fault-notices.js';
@@ -54,7 +55,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const burstRate: BurstRate = (timeNs) => bursts.rate ?? openingRate(timeNs);
   const work = plan.script?.load === undefined ? unscripted(recording, burstRate) : timedOps(plan.script.load, startNs);
   const all = any(sparing(clients(widening(work, recording)), recording), ...faults);
-  const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinTime(all, recording, startNs);
+  const limited = rounds !== undefined && isOpenEnded(plan) ? all : withinLimits(all, recording, startNs);
   using _notices = giveNotice(recording, startNs);
   await using intervals = new Intervals(recording, load);
   if (rounds === undefined) {
@@ -66,6 +67,14 @@ export async function loadPhase(recording: Recording): Promise<void> {
     load.start(conductor.steer(limited));
     await finish(conductor.conduct(), recording, load);
   }
+}
+
+/** A script has its own times, which a budget must not cut short. */
+function withinLimits(load: Generator, recording: Recording, startNs: number): Generator {
+  const { plan } = recording;
+  const timed = withinTime(load, recording, startNs);
+  const hasBudget = plan.budget !== undefined && plan.script === undefined;
+  return hasBudget ? timeLimit(budgetLeftMs(plan, startNs), timed) : timed;
 }
 
 /** Ends the load on time. One that has no --time and no faults goes on while its workload has tried little. */
