@@ -6,6 +6,7 @@ import { MEMBERS_MISSING } from '../../../../src/history/notes.js';
 import type { RoundEnd, RoundStart } from '../../../../src/history/rounds.js';
 import { unstretched } from '../../../../src/time/timeout-factor.js';
 import { defined } from '../../../shared/defined.js';
+import { budgetLeftMs, withBudgetFrom } from '../../../store/budget.js';
 import { REQUEST_SEQUENCES, type Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import { gated } from '../gates.js';
@@ -59,7 +60,8 @@ export class Conductor {
     private readonly intervals: Intervals,
     private readonly bursts: Bursts,
   ) {
-    const { run, plan, loadOver } = recording;
+    const { run, loadOver } = recording;
+    const plan = withBudgetFrom(recording.plan, run.clock.now());
     const timer = new RoundTimer(run, plan, AbortSignal.any([this.#end.signal, loadOver]));
     const finishing = Object.entries(run.forms ?? {}).flatMap(([f, { follows }]) =>
       follows !== undefined && changesData({ f, value: null }, run.readOnly) ? [f] : [],
@@ -99,7 +101,7 @@ export class Conductor {
       if (leftMs > 0) cancel = run.clock.after(Math.min(leftMs, END_POLL_MS), endInTime);
       else this.stop();
     };
-    let cancel = run.clock.after(plan.timeMs, endInTime);
+    let cancel = run.clock.after(Math.min(plan.timeMs, budgetLeftMs(plan, run.clock.now())), endInTime);
     this.recording.observer = (op) => {
       progress.observe(op);
       admin.observe(op);

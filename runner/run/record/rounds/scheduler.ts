@@ -1,3 +1,4 @@
+import { budgetLeftMs } from '../../../store/budget.js';
 import { familiesOf, type Family } from '../../../store/families.js';
 import { expectedRounds, roundMs, roundsMs } from '../../../store/round-length.js';
 import type { Plan } from '../../../store/schema.js';
@@ -61,7 +62,8 @@ export class Scheduler {
     const { timer, placement } = this.context;
     const { leftMs } = this;
     const offers = this.#accounts.flatMap((account) => this.#offerOf(account) ?? []);
-    const offer = nextRound(offers, leftMs);
+    const affordable = offers.filter((offer) => this.#isAffordable(offer));
+    const offer = nextRound(affordable, leftMs);
     if (offer === undefined || !this.#isWorthStarting(offer, leftMs)) return undefined;
 
     const { account, placed } = offer;
@@ -91,6 +93,12 @@ export class Scheduler {
       isOwed: owed !== undefined,
       isNew: !this.#playedSequences.has(placed.round.sequence),
     };
+  }
+
+  /** A round that --budget cuts short tests nothing, and may take long to heal. The verdict needs the probe anyway. */
+  #isAffordable({ roundMs: neededMs, placed }: Offer): boolean {
+    const { plan, timer } = this.context;
+    return placed.probe !== undefined || timer.elapsedMs + neededMs <= budgetLeftMs(plan);
   }
 
   #isWorthStarting({ isOwed, placed }: Offer, leftMs: number): boolean {
