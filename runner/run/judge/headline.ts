@@ -13,6 +13,7 @@ import { briefOf } from '../../shared/findings.js';
 import { resultAnswer } from '../../shared/result-answer.js';
 import { plural } from '../../shared/text.js';
 import { ownershipIn, type Plan, type StoredAnomaly } from '../../store/schema.js';
+import { isOpenEnded } from '../../store/timing.js';
 import { goneIn } from '../record/gone-servers.js';
 import { isUsersSystem } from '../target-traits.js';
 import { alsoStuck } from './also-stuck.js';
@@ -39,6 +40,8 @@ const CUT_SHORT = {
 const DECLARE_SHARDS =
   'If the system has shards, the faulty nodes may have been a majority of one shard, and this is no bug: ' +
   'let status return groups, or set quorum in the adapter.';
+const NO_TIME_FOR_KILL =
+  'The load ended before any node was killed. Leave --time out, or use --budget, which plays each kind of fault first.';
 const NO_SIMULATED_ADMIN = 'A simulation makes no administrative calls. To test them, use real nodes.';
 
 /** The sentence of a verdict. Where they are known, it comes with the likely cause and the next step. */
@@ -88,8 +91,16 @@ function validAdvice(plan: Plan, { results }: Evidence): string | undefined {
     const lack = results.faults.length === 0 ? 'No faults were injected' : 'No fault hit the nodes';
     return `${lack}. To test under faults, use --compose or --attach.`;
   }
+  if (hadNoTimeForKill(plan, results)) return NO_TIME_FOR_KILL;
   const offersAdmin = Object.keys(adminCallsOf(systems[system] ?? {})).length > 0;
   return world !== undefined && offersAdmin ? NO_SIMULATED_ADMIN : undefined;
+}
+
+/** Whether --time ended a run on real nodes before its first kill. */
+function hadNoTimeForKill(plan: Plan, { rounds, faults }: Evidence['results']): boolean {
+  const hasFixedTime = plan.sequences !== undefined && plan.world === undefined && !isOpenEnded(plan);
+  const isUnreached = rounds?.unreached?.includes('kill') === true;
+  return hasFixedTime && isUnreached && !faults.some(({ nemesis }) => nemesis === 'kill');
 }
 
 /** `gone` names the servers of --at that went away, if any. */
