@@ -65,7 +65,7 @@ function realEntries({ apps }: Subject, variedRuns: number): string {
   - name: no faults
     nemesis: none${matrix}
 
-  # The workloads and the schedules take turns, and each night has new seeds.
+  # These runs divide all sequences of faults. The workloads take turns, and each night has new seeds.
   - name: all faults
     seeds: ${variedRuns}${matrix}`;
 }

@@ -18,7 +18,7 @@ entries:
   - name: no faults
     nemesis: none
 
-  # The workloads and the schedules take turns, and each night has new seeds.
+  # These runs divide all sequences of faults. The workloads take turns, and each night has new seeds.
   - name: all faults
     seeds: 8
 

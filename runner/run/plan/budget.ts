@@ -41,7 +41,7 @@ function refuseBudget({ time }: Partial<TestOptions>, { provider, test }: Target
   if (test.hasFixedFaults)
     throw usageError(
       '--budget cannot bound a single run of an application',
-      'Use --time to set the length of its load, and --stepping for the time before it.',
+      'Use --time to set the length of its load, and --stepping off to save the time before that.',
     );
   if (time !== undefined)
     throw usageError(
