@@ -6,7 +6,7 @@ import { harmOf } from '../history/harm.js';
 import { joinKind } from '../history/node-groups.js';
 import { isScope, type Scope } from '../history/scope.js';
 import { assertShape, checked, METHOD } from './define.js';
-import { drawFault, leastInScope, sparedNodes, usualSchedule } from './fault-draws.js';
+import { drawFault, leastInScope, possibleTargets, sparedNodes, usualSchedule } from './fault-draws.js';
 import { FaultLifecycle, NO_FAULT, type Fault } from './fault-lifecycle.js';
 import { chooseTargets, releaseNode, reserveNode, type FaultStart } from './fault-targets.js';
 import { GroupTurns } from './known-groups.js';
@@ -44,6 +44,7 @@ const DRAFT = z.looseObject({
     .refine((kinds) => Object.keys(kinds).length > 0, 'at least one kind is needed'),
   parameters: z.looseObject({ schema: z.looseObject({ safeParse: METHOD }), draw: METHOD }).optional(),
   schedule: METHOD.optional(),
+  getReady: METHOD.optional(),
   start: METHOD.optional(),
   prepare: METHOD.optional(),
 });
@@ -101,6 +102,7 @@ function lifecycleOf(draft: NemesisDraft, run: Run): FaultLifecycle {
   return new FaultLifecycle({
     oneAtATime: draft.oneAtATime,
     generator: (random) => draft.schedule?.(run, random) ?? usualSchedule(draft, run, random),
+    getReady: async (signal) => draft.getReady?.(possibleTargets(draft, run), run, signal),
     prepare: async (value) => {
       const parsed = parseStart(draft, run, value);
       const kind = spelledOut(draft.kinds[parsed.kind] ?? '');

@@ -1,5 +1,6 @@
 /** Decides which kinds of a nemesis a run can have, and makes the random choices of their faults. */
 import type { Capability } from '../control/capability.js';
+import type { Node } from '../control/cluster.js';
 import type { Generator } from '../generator/types.js';
 import type { ScopedFault } from '../history/scope.js';
 import type { Random } from '../random/random.js';
@@ -44,6 +45,16 @@ export function usualSchedule(draft: NemesisDraft, run: Run, random: Random): Ge
       };
     },
   });
+}
+
+/** The nodes that some fault of a nemesis may hit in this run. */
+export function possibleTargets(draft: NemesisDraft, run: Run): readonly Node[] {
+  const { kinds, scoped = [] } = run.paces?.[draft.name] ?? {};
+  const hasOnlyScopes = kinds?.length === 0;
+  const isInReach = (node: string): boolean => !hasOnlyScopes || scoped.some(({ scope }) => scope.nodes.includes(node));
+  const spared = Object.values(draft.kinds).map((kind) => sparedNodes(draft, spelledOut(kind), run));
+  const isSpared = (node: string): boolean => spared.every((nodes) => nodes.includes(node));
+  return run.cluster.nodes.filter(({ name }) => isInReach(name) && !isSpared(name));
 }
 
 /** Returns the whole value of a start, or undefined if the run allows none of the kinds. */

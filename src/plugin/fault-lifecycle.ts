@@ -19,6 +19,8 @@ export interface LifecycleOptions {
   readonly generator: (random: Random) => Generator;
   /** Creates the fault that a `start` requests, without injecting it. Throws FaultlineError for an invalid value. */
   readonly prepare: (value: unknown, signal: AbortSignal) => Promise<Fault>;
+  /** Implements `RunningNemesis.prepare`. It is not called while a fault is in force. */
+  readonly getReady?: ((signal: AbortSignal) => Promise<void>) | undefined;
   /** If set, no fault starts until earlier ones are fully healed, because together they would do too much harm. */
   readonly oneAtATime?: true | undefined;
 }
@@ -51,6 +53,10 @@ export class FaultLifecycle implements RunningNemesis {
 
   generator(random: Random): Generator {
     return this.#options.generator(random);
+  }
+
+  async prepare(signal: AbortSignal): Promise<void> {
+    if (this.#current === undefined && this.#unfinished.length === 0) await this.#options.getReady?.(signal);
   }
 
   async invoke(call: NemesisCall, signal: AbortSignal): Promise<FaultValue | FaultEnd> {

@@ -57,6 +57,8 @@ export interface DraftBase<Kind extends string, Drawn> extends Pick<
   };
   /** Replaces the usual schedule. A start whose value is null means the first kind, with the nodes in their order. */
   schedule?(run: Run, random: Random): Generator;
+  /** Does slow work before a round, so that the fault arrives on time. `nodes` are those that a fault may hit. */
+  getReady?(nodes: readonly Node[], run: Run, signal: AbortSignal): Promise<void>;
   /** If set, no fault starts until all earlier ones have been healed. */
   readonly oneAtATime?: true;
 }

@@ -116,6 +116,11 @@ export interface RunningNemesis {
   /** Returns the schedule for the load phase, which alternates start and stop. Its choices depend only on the seed. */
   generator(random: Random): Generator;
   /**
+   * Does the slow work that a fault would otherwise begin with, so that it arrives on time. It is awaited before each
+   * round that uses this nemesis, and must leave nothing to heal. `invoke` must also work without it.
+   */
+  prepare?(signal: AbortSignal): Promise<void>;
+  /**
    * Injects or heals a fault. Returns a FaultValue for start and a FaultEnd for stop, which becomes the completion's
    * value. If it throws, the error is recorded and the run continues.
    */

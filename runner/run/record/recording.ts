@@ -1,5 +1,5 @@
 import { clientNodes, type Node } from '../../../src/control/cluster.js';
-import { FaultlineError } from '../../../src/errors.js';
+import { FaultlineError, messageOf } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { isRunnerNote, LIMITS, PROGRESS, SHORTAGE, type LimitsNote, type Phase } from '../../../src/history/notes.js';
@@ -223,6 +223,16 @@ export class Recording {
       signal: this.halted,
     });
     this.run.cluster.lost?.throwIfAborted();
+  }
+
+  /** Lets a nemesis prepare its next fault. A failure is only logged, because the fault itself will report it. */
+  async prepareNemesis(name: string, over: AbortSignal): Promise<void> {
+    const signal = this.run.clock.within(CALL_MS, over);
+    const preparing = started(async () => this.nemeses.get(name)?.prepare?.(signal));
+    await heeding(signal, preparing).catch((error: unknown) => {
+      over.throwIfAborted();
+      this.run.log(`the nemesis ${name} could not prepare its fault: ${messageOf(error)}`);
+    });
   }
 
   /** Performs and records a call that no generator made. Returns its value, or undefined if it failed. */

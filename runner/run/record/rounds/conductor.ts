@@ -158,6 +158,7 @@ export class Conductor {
     const { timer } = this.#context;
     const { leaders, scope, node } = place;
     const { recorder, run, plan } = this.recording;
+    await this.#prepare(round);
     if (REQUEST_SEQUENCES.includes(round.sequence)) await this.#written();
     leaders.reset();
     let leader: string | undefined;
@@ -194,6 +195,12 @@ export class Conductor {
     if (running.elections.some(({ to }) => to !== null)) await this.#awaitReplicas();
     const hasRecovered = this.#context.progress.servedSince(endNs).length > 0;
     return { running, hadEffect: this.#effects.count > earlierEffects, hasRecovered };
+  }
+
+  /** It comes before the search for the leader, because it may freeze the nodes for a moment. */
+  async #prepare({ steps }: Round): Promise<void> {
+    const nemeses = new Set(steps.flatMap(({ fault }) => fault.split('/', 1)));
+    await Promise.all([...nemeses].map((name) => this.recording.prepareNemesis(name, this.#context.timer.signal)));
   }
 
   #allServeSince(timeNs: number): boolean {
