@@ -145,6 +145,10 @@ export abstract class EngineNode {
     await this.completeClocks();
   }
 
+  async prepareClock(): Promise<void> {
+    await this.turns.take(() => this.#replaceClocks(false));
+  }
+
   async programWallMs(): Promise<number | undefined> {
     if (this.program?.alive !== true) return undefined;
     const wallMs = await this.programClocks.wallMs();

@@ -12,16 +12,8 @@ import {
 } from '../../src/index.js';
 import { stretched } from '../../src/internal.js';
 import { evidenceOf } from '../shared/node-fault.js';
-import {
-  baselineOf,
-  DriftWatch,
-  hasMoved,
-  OffsetWatch,
-  readClock,
-  stateOf,
-  type Baseline,
-  type Watch,
-} from './observe.js';
+import { baselineOf } from './baseline.js';
+import { DriftWatch, hasMoved, OffsetWatch, readClock, stateOf, type Baseline, type Watch } from './observe.js';
 
 /**
  * How much longer to watch a fault that has not been observed by its end. Also the time limit for observing healing.

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Random, defineNemesis, type Run } from '../../src/index.js';
+import { prepareClocks } from './baseline.js';
 import { ClockFault } from './fault.js';
 
 const KINDS = {
@@ -33,6 +34,7 @@ export const clockNemesis = defineNemesis({
   stateLabel: 'clock set wrong',
   kinds: KINDS,
   parameters: { schema, draw },
+  getReady: prepareClocks,
   prepare: (start, run) => new ClockFault(run, start),
 });
 

@@ -2,11 +2,8 @@ import { messageOf, NS_PER_MS, type Node, type NodeStatus, type ProgramState, ty
 import { stretched } from '../../src/internal.js';
 
 const ANSWER_MS = 400;
-/** A baseline is the best of at most this many readings, taken within BASELINE_MS. */
-const BASELINE_READINGS = 5;
-const BASELINE_MS = 600;
 /** Both clocks are read in whole milliseconds. */
-const ROUNDING_MS = 1;
+export const ROUNDING_MS = 1;
 
 /** How far a node's wall clock is ahead of the controller's. The margin of error is half the round trip. */
 export interface Reading {
@@ -60,21 +57,6 @@ async function timed(run: Run, ask: () => Promise<number | undefined>): Promise<
     errorMs: takenNs / NS_PER_MS / 2 + ROUNDING_MS,
     atNs: askedNs + takenNs / 2,
   };
-}
-
-/**
- * Takes several readings and returns the one with the shortest round trip. Its error is bounded by that round trip,
- * unlike a mean or median on a busy machine. A clock that cannot be read is assumed to be correct.
- */
-export async function baselineOf(run: Run, node: Node, signal: AbortSignal): Promise<Baseline> {
-  const deadlineNs = run.clock.now() + stretched(BASELINE_MS) * NS_PER_MS;
-  let best: Baseline = { offsetMs: 0, errorMs: Infinity };
-  for (let i = 0; i < BASELINE_READINGS && run.clock.now() < deadlineNs; i++) {
-    const reading = await readClock(run, node, signal);
-    if (reading === undefined) break;
-    if (reading.errorMs < best.errorMs) best = reading;
-  }
-  return best.errorMs === Infinity ? { offsetMs: 0, errorMs: ROUNDING_MS } : best;
 }
 
 async function dateOn(node: Node): Promise<number> {

@@ -174,6 +174,11 @@ export interface Node {
    */
   setClock(setting: ClockSetting): Promise<void>;
   /**
+   * Does the slow part of `setClock` in advance, for as long as the program runs. The clock stays as it is, but the
+   * program may be frozen for a moment. Absent if `setClock` is always quick.
+   */
+  prepareClock?(): Promise<void>;
+  /**
    * Reads the running program's wall clock from outside, in milliseconds since 1970. Returns undefined if no program
    * is running, and throws if the clock cannot be read. Omit it only if `date` on the node always shows the same time.
    */

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { wallClock, waitUntil, realClock, type Node } from '../../../src/index.js';
+import { connectEngine } from '../engine/connect.js';
 import { engineObstacle, provisioned, type Provisioned } from '../testing/engine.js';
 
 const obstacle = await engineObstacle();
@@ -73,6 +74,26 @@ describe.skipIf(obstacle !== undefined)(
       await expectAhead(0);
       expect(made.cluster.unexpectedExits()).toEqual([]);
     }, 180_000);
+
+    it('needs no further container once it is prepared, also after a restart', async () => {
+      const { docker } = await connectEngine();
+      const helpers = async (): Promise<string[]> => {
+        const filters = { name: [`${made.runId}-n1-clock`] };
+        return (await docker.listContainers({ filters })).map(({ Id }) => Id);
+      };
+      await node.signal('SIGKILL');
+      await node.restart();
+      await untilItServes();
+      expect(await helpers()).toEqual([]);
+      await node.prepareClock?.();
+      const prepared = await helpers();
+      expect(prepared).toHaveLength(1);
+      await expectAhead(0);
+      await node.setClock({ offsetMs: 3_600_000 });
+      await expectAhead(3600);
+      expect(await helpers()).toEqual(prepared);
+      await node.setClock({ offsetMs: 0 });
+    }, 120_000);
 
     it('is set by libfaketime if that reaches it', async () => {
       await node.signal('SIGKILL');

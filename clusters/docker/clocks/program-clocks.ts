@@ -31,8 +31,8 @@ export interface ProgramClocksSpec {
 
 /**
  * The clocks of a node's program that libfaketime does not reach. A helper container that joins the program's process
- * namespace sets them. The helper starts when a clock is first skewed, and exits with the program. It stays even if
- * libfaketime reaches every process, because a shell may yet execute a program that it does not reach.
+ * namespace sets them. The helper starts when a clock is first prepared or skewed, and exits with the program. It stays
+ * even if libfaketime reaches every process, because a shell may yet execute a program that it does not reach.
  */
 export class ProgramClocks {
   readonly #spec: ProgramClocksSpec;
