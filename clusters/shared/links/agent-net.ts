@@ -118,7 +118,17 @@ export class AgentNet implements Net {
       return to.length === 0 ? [] : [{ member, to: targets }];
     });
     await Promise.all(senders.map(({ member, to }) => member.agent.probeSend({ to, nonce, ...PROBE })));
+    // A faulty link may still deliver a duplicate after the last datagram.
+    if (links.every(({ from, to }) => !states.has(`${from}>${to}`))) {
+      const early = await this.#arrivals(links, nonce);
+      if (early.every(({ sent, received }) => received === sent)) return early;
+    }
     await this.#clock.sleep(patience);
+    return this.#arrivals(links, nonce);
+  }
+
+  /** What has arrived of a probe so far. */
+  async #arrivals(links: readonly LinkName[], nonce: string): Promise<readonly LinkProbe[]> {
     const receivers = [...new Set(links.map(({ to }) => to))].flatMap((name) => this.#members.get(name) ?? []);
     const results = new Map(
       (
