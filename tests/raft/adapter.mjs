@@ -1,18 +1,37 @@
-// The adapter of a small Raft store with six classic bugs. Its options cover the ways in which such stores differ.
+// The adapter of a small Raft store with seven classic bugs. Its options cover the ways in which such stores differ.
 import { fileURLToPath } from 'node:url';
 import { defineSystem, failed, HttpClient } from 'faultline';
 
 const SERVER = fileURLToPath(new URL('server.mjs', import.meta.url));
 const WORKLOADS = ['register', 'append'];
 
-const BUGS = [
+const LOSING_BUGS = [
   ['forget-vote-at-restart', 'elections', 'A node restores its term from the disk, but not its vote.'],
   ['forget-vote-in-term', 'elections', 'A node clears its vote whenever it steps down or hears a leader.'],
   ['count-old-votes', 'elections', 'A candidate counts votes without looking at their term.'],
   ['match-whole-log', 'replication', "The leader takes the length of a follower's log for the part that matches."],
   ['keep-stale-entries', 'replication', 'A follower overwrites conflicting entries, but keeps those behind them.'],
   ['commit-old-entries', 'replication', 'The leader commits entries of earlier terms by counting their copies.'],
-];
+].map(([name, part, meaning]) => ({
+  name,
+  part,
+  meaning,
+  kind: 'safety',
+  symptom: 'Acknowledged writes are lost.',
+  faults: ['partition', 'kill'],
+  workloads: WORKLOADS,
+}));
+
+const LEASE_BUG = {
+  name: 'wall-clock-lease',
+  part: 'reads',
+  meaning: 'The leader measures its lease with the wall clock.',
+  kind: 'safety',
+  symptom: 'A deposed leader answers reads with old values.',
+  faults: ['partition', 'clock'],
+  workloads: WORKLOADS,
+  setting: { electionMs: 350, leaseMs: 300 },
+};
 
 const statuses = new HttpClient();
 
@@ -55,20 +74,14 @@ export default defineSystem({
     requestMs: 1000,
     /** The leader confirms a read with a majority, and the client's node or the leader answers. Or it is an entry. */
     reads: ['local', 'leader', 'log'],
+    /** How long the leader answers reads by itself after a majority has confirmed it. With 0, it has no lease. */
+    leaseMs: 0,
     followers: ['forward', 'redirect'],
     /** Whether `status` has the node's role, and its commit index. */
     role: true,
     commit: true,
   },
-  bugs: BUGS.map(([name, part, meaning]) => ({
-    name,
-    part,
-    meaning,
-    kind: 'safety',
-    symptom: 'Acknowledged writes are lost.',
-    faults: ['partition', 'kill'],
-    workloads: WORKLOADS,
-  })),
+  bugs: [...LOSING_BUGS, LEASE_BUG],
   start: (node, { cluster, systemOptions: options }) => {
     const others = cluster.nodes.filter(({ name }) => name !== node.name);
     const peers = Object.fromEntries(others.map(({ name }) => [name, node.peer(name, 'peer')]));

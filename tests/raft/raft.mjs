@@ -2,6 +2,9 @@
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
 
+/** The longest lease, as a part of the shortest election timeout. */
+const LONGEST_LEASE = 0.9;
+
 export class Raft {
   role = 'follower';
   leader = null;
@@ -19,12 +22,16 @@ export class Raft {
   /** Reads that wait until this node has applied an index. */
   #behind = [];
   #round = 0;
+  /** Until when the leader may answer reads by itself, on the clock of `#leaseNow`. */
+  #leaseEnd = -Infinity;
   #flushing = false;
 
   /** `apply` executes a command and returns its result. `send` may lose a message. */
   constructor({ name, peers, options, disk, send, apply, say }) {
     Object.assign(this, { name, peers, options, disk, send, apply, say, bugs: new Set(options.bugs) });
     if (this.bugs.has('forget-vote-at-restart')) disk.vote = null;
+    // Before a restart, this node may have confirmed a lease that is still running.
+    if (this.#usesLease) this.#heardAt = performance.now();
     this.#restartTimer();
     setInterval(() => this.#broadcast(true), options.electionMs / 4);
     if (options.checkQuorum) setInterval(() => this.#checkQuorum(), 2 * options.electionMs);
@@ -32,12 +39,12 @@ export class Raft {
 
   /** Handles a message from a peer, and returns the reply if there is one. */
   receive(message) {
-    const { type, term, pre, granted } = message;
-    if (type === 'vote' && (pre || this.options.checkQuorum) && this.#hasLeader()) return undefined;
+    const { type, term, pre, granted, sentAt } = message;
+    if (type === 'vote' && (pre || this.options.checkQuorum || this.#usesLease) && this.#hasLeader()) return undefined;
     // A pre-vote is about a term that has not begun.
     if (term > this.disk.term && !(pre && (type === 'vote' || granted))) this.#follow(term, null);
     if (type === 'vote') return { type: 'voted', pre, ...this.#vote(message) };
-    if (type === 'append') return { type: 'appended', term: this.disk.term, ...this.#append(message) };
+    if (type === 'append') return { type: 'appended', term: this.disk.term, sentAt, ...this.#append(message) };
     return type === 'voted' ? this.#countVote(message) : this.#countAppend(message);
   }
 
@@ -46,8 +53,9 @@ export class Raft {
     if (this.role !== 'leader') return done({ error: 'not-leader' });
     const { log, term } = this.disk;
     // A leader knows what is committed only after it has committed an entry of its own.
-    if (command.f === 'read' && this.options.reads !== 'log' && log[this.commit]?.term === term)
-      this.#reads.push({ round: ++this.#round, command, done });
+    const skipsLog = command.f === 'read' && this.options.reads !== 'log' && log[this.commit]?.term === term;
+    if (skipsLog && this.#leaseNow() < this.#leaseEnd) return done({ value: this.apply(command), index: this.commit });
+    if (skipsLog) this.#reads.push({ round: ++this.#round, command, done });
     else this.#proposed.set(this.#propose(command), done);
     if (this.#flushing) return;
     this.#flushing = true;
@@ -60,6 +68,21 @@ export class Raft {
   whenApplied(index, run) {
     if (index <= this.#applied) run();
     else this.#behind.push([index, run]);
+  }
+
+  get #usesLease() {
+    return this.options.leaseMs > 0;
+  }
+
+  #leaseNow() {
+    return this.bugs.has('wall-clock-lease') ? Date.now() : performance.now();
+  }
+
+  /** A follower votes for nobody within `electionMs` of a message, so a lease counts from when that was sent. */
+  #renewLease() {
+    const times = [...this.#followers.values()].map(({ sentAt }) => sentAt).sort((a, b) => b - a);
+    const confirmedAt = times[((times.length + 1) >> 1) - 1];
+    this.#leaseEnd = confirmedAt + Math.min(this.options.leaseMs, LONGEST_LEASE * this.options.electionMs);
   }
 
   #isMajority(others) {
@@ -136,7 +159,9 @@ export class Raft {
     clearTimeout(this.#timer);
     this.#become('leader', this.name);
     const next = this.disk.last + 1;
-    for (const name of this.peers) this.#followers.set(name, { name, next, match: 0, round: 0, heard: true });
+    for (const name of this.peers)
+      this.#followers.set(name, { name, next, match: 0, round: 0, heard: true, sentAt: -Infinity });
+    this.#leaseEnd = -Infinity;
     this.#broadcast(true);
     if (!this.options.noop) return;
     this.#propose(null);
@@ -163,7 +188,7 @@ export class Raft {
     const { term, log } = this.disk;
     const before = follower.next - 1;
     const entries = log.slice(follower.next, follower.next + this.options.batch);
-    const state = { term, commit: this.commit, round: this.#round };
+    const state = { term, commit: this.commit, round: this.#round, sentAt: this.#leaseNow() };
     this.send(follower.name, { type: 'append', ...state, before, beforeTerm: log[before].term, entries });
     follower.busy = true;
     if (this.options.sending === 'pipelined') follower.next += entries.length;
@@ -189,12 +214,13 @@ export class Raft {
     return { round, match: this.bugs.has('match-whole-log') ? disk.last : match };
   }
 
-  #countAppend({ from, term, stale, round, match, conflict, retry }) {
+  #countAppend({ from, term, stale, round, sentAt, match, conflict, retry }) {
     if (this.role !== 'leader' || term !== this.disk.term || stale) return;
     const { log, last } = this.disk;
     const follower = this.#followers.get(from);
     const { next, match: matched } = follower;
-    Object.assign(follower, { busy: false, heard: true, round: Math.max(follower.round, round) });
+    Object.assign(follower, { busy: false, heard: true, round: Math.max(follower.round, round), sentAt });
+    if (this.#usesLease) this.#renewLease();
     if (match === undefined) {
       const shared = conflict === undefined ? -1 : log.findLastIndex((entry) => entry.term === conflict);
       follower.next = Math.min(next, shared < 0 ? retry : shared + 1);
