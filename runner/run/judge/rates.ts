@@ -1,11 +1,11 @@
 /** The rates that a load has reached: in its bursts, and compared with --rate. */
-import { burstNote } from '../../../src/history/bursts.js';
 import type { History } from '../../../src/history/history.js';
 import { phaseStart } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import { plural, showCount } from '../../shared/text.js';
+import { burstNote } from '../../store/burst-note.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 import { ROUNDS_RATE } from '../../store/timing.js';
 

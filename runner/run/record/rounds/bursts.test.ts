@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { testClock } from '../../../../clusters/sim/testing/clock.js';
-import { burstNote } from '../../../../src/history/bursts.js';
 import type { Op } from '../../../../src/history/op.js';
 import { NS_PER_MS, type Clock } from '../../../../src/time/clock.js';
+import { burstNote } from '../../../store/burst-note.js';
 import type { Round } from '../../../store/rounds.js';
 import { Recorder } from '../recorder.js';
 import { ALL_BURSTS, Bursts, LEAD_MS, LONGEST_BURST } from './bursts.js';

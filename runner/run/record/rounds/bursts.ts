@@ -4,9 +4,9 @@
  * A burst adds no clients, and each client has one call at a time, so no rate can pile up more calls than the usual one
  * does in an outage. What remains to protect is the runner's punctuality, the timeouts, and the length of the history.
  */
-import { BURST, type BurstNote } from '../../../../src/history/bursts.js';
 import { isClientOp, isLongReader, type Op, type ProcessId } from '../../../../src/history/op.js';
 import { NS_PER_MS, NS_PER_S, type Clock } from '../../../../src/time/clock.js';
+import { BURST, type BurstNote } from '../../../store/burst-note.js';
 import type { Round } from '../../../store/rounds.js';
 import { OverloadWatch, type ProcessorTimes } from '../overload-watch.js';
 import type { Recorder } from '../recorder.js';

@@ -1,7 +1,7 @@
 /* The note of the process `runner` at the end of a burst: a high load that meets the first fault of a round. */
-import { isRecord } from './is-record.js';
-import { isRunnerNote } from './notes.js';
-import type { Op } from './op.js';
+import { isRecord } from '../../src/history/is-record.js';
+import { isRunnerNote } from '../../src/history/notes.js';
+import type { Op } from '../../src/history/op.js';
 
 export const BURST = 'burst';
 
