@@ -1,40 +1,16 @@
 // CONTRIBUTING.md describes the tiers and the tags.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { groupBy } from './src/history/group-by.js';
 import { BUILT_MODULE, builtModules } from './tests/built-modules.js';
+import { startingOrder } from './tests/file-order.js';
 import { ROOT, testFiles, type Tier } from './tests/source-files.js';
 
 /** Tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
 const isLongRun = process.env['LONG_RUNS'] === '1';
 const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns|BOTH_TIERS/;
-
-/**
- * The slowest live tests. They start first, so that none runs alone at the end. The order pairs a file that needs the
- * processor with one that mostly waits, and keeps the heaviest apart.
- */
-const SLOWEST = [
-  'tests/readme',
-  'tests/kube',
-  'tests/two-tiers',
-  'tests/cases',
-  'tests/shop',
-  'tests/races',
-  'tests/docs',
-  'tests/attach',
-  'tests/secrets',
-  'tests/docker',
-  'tests/end-to-end',
-  'clusters/shared/links/queues',
-  'tests/rabbitmq',
-  'clusters/docker/cluster',
-  'clusters/shared/links/lease',
-  'clusters/docker/compose/start/provision',
-  'tests/ssh',
-  'tests/mariadb',
-  'tests/power-databases',
-];
 
 const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
 const hasFileTag = (name: string, tag: string): boolean => textOf(name).includes(`// @module-tag ${tag}\n`);
@@ -49,7 +25,7 @@ const plugins = process.argv.includes('--mode=built') ? [builtModules] : [];
 
 const COMMON = {
   server: { deps: { external: [BUILT_MODULE] } },
-  tags: [{ name: 'long', skip: !isLongRun }, { name: 'essential' }, { name: 'own-process' }],
+  tags: [{ name: 'long', skip: !isLongRun }, { name: 'essential' }, { name: 'own-process' }, { name: 'heavy' }],
   exclude: ['dist/**', 'node_modules/**', 'results/**'],
   setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/listeners.ts'],
   // A larger young generation means fewer garbage collections.
@@ -91,14 +67,20 @@ const PROJECTS = [
   { plugins, test: { ...COMMON, name: 'live', include: testFiles('live').filter(hasTestsToRun) } },
 ];
 
-function rank({ moduleId }: TestSpecification): number {
-  const index = SLOWEST.findIndex((name) => moduleId.endsWith(`/${name}.live.test.ts`));
-  return index === -1 ? SLOWEST.length : index;
+/** The seconds that each live and slow file took in CI. */
+const TIMES = JSON.parse(textOf('tests/file-times.json')) as Record<string, number>;
+
+function describeFile(specification: TestSpecification) {
+  const name = relative(ROOT, specification.moduleId);
+  return { specification, seconds: TIMES[name], isHeavy: hasFileTag(name, 'heavy') };
 }
 
 class SlowestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  /** The files of a project stay together, because only neighbors can share a process. */
+  override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
+    const files = (await super.sort(specifications)).map(describeFile);
+    const projects = groupBy(files, ({ specification }) => specification.project.name);
+    return [...projects.values()].flatMap(startingOrder).map(({ specification }) => specification);
   }
 }
 

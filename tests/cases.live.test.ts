@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { composeObstacle } from '../clusters/docker/testing/compose-images.js';

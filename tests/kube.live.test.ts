@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { beforeAll, describe, expect, it } from 'vitest';
 import { kubeObstacle } from '../clusters/kube/testing/cluster.js';
 import { effectiveFaults, ETCD, kubeFixture } from './kube.js';
