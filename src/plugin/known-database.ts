@@ -21,6 +21,8 @@ export interface MemberCalls {
   add(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void>;
   /** Returns the members that `via` knows, including those that are still joining. It may leave out `via` itself. */
   list?(via: Node, run: Run, signal: AbortSignal): Promise<readonly Node[]>;
+  /** Whether `list` shows a change only once it is committed. Otherwise a removal is watched for a second. */
+  readonly listsOnlyCommitted?: boolean;
   readonly addsBeforeStart?: boolean;
   /** Whether the cluster can shrink to a single member and grow again. */
   readonly shrinksToOne?: boolean;

@@ -77,6 +77,8 @@ export function etcdControls(seats: readonly Seat[], canRejoin: boolean): Cluste
 function memberCalls(seats: readonly Seat[]): MemberCalls {
   return {
     addsBeforeStart: true,
+    // A member changes its list when it applies the entry, and not when it appends it.
+    listsOnlyCommitted: true,
     list: async (via, { cluster: { nodes } }, signal) => {
       const members = await at(via, nodes, (gateway) => membersAt(gateway, signal));
       return nodes.filter(({ index }) => members.some((member) => isAt(member, seats[index])));

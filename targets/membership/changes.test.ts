@@ -109,6 +109,32 @@ describe('a node keeps its data', () => {
   });
 });
 
+describe('a list that shows only committed changes', () => {
+  it('spares the wait before the data is deleted', async () => {
+    const { add, events, run, voters } = cluster(() => ({
+      listsOnlyCommitted: true,
+      list: async (_, { cluster: { nodes } }) => nodes.filter(({ name }) => voters.has(name)),
+    }));
+    await add();
+    expect([events.join(), run.clock.now()]).toEqual(['remove,wipe,start,add', 0]);
+  });
+
+  it('must still be the same at a majority', async () => {
+    const { add, events } = cluster(() => ({
+      listsOnlyCommitted: true,
+      list: async (via, run) => (via.name === 'n1' ? [via] : run.cluster.nodes),
+    }));
+    await expect(add()).rejects.toThrow('no majority');
+    expect(events).toEqual([]);
+  });
+
+  it('proves nothing if the system has no such call', async () => {
+    const { add, run } = cluster(() => ({ listsOnlyCommitted: true }));
+    await add();
+    expect(run.clock.now()).toBeGreaterThan(0);
+  });
+});
+
 it('removes a node again after an add whose answer was lost', async () => {
   let calls = 0;
   const { add, events } = cluster((usual) => ({

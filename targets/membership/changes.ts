@@ -143,7 +143,9 @@ export class MemberChanges implements Members {
   /** A leader may show a change that is not committed yet. One that keeps a majority for a while has committed it. */
   async #confirmRemoval(node: Node, via: Node, run: Run, signal: AbortSignal): Promise<void> {
     await this.#expel(node, via, run, signal);
-    for (let waitedMs = 0; waitedMs <= CONFIRM_MS; waitedMs += PAUSE_MS) {
+    const isListProof = this.calls.list !== undefined && this.calls.listsOnlyCommitted === true;
+    const watchMs = isListProof ? 0 : CONFIRM_MS;
+    for (let waitedMs = 0; waitedMs <= watchMs; waitedMs += PAUSE_MS) {
       if (waitedMs > 0) await run.clock.sleep(PAUSE_MS, signal);
       await this.#requireMajority(node, via, run, signal);
     }
