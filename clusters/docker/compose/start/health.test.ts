@@ -74,8 +74,31 @@ it('repeats a failing check less and less often', async () => {
   const checks = checksAt({ now: () => seconds * 1e9 });
   exitsWith(1);
   for (; seconds < 30; seconds++) await checks.run(container(), open);
-  expect(exec).toHaveBeenCalledTimes(4);
+  expect(exec).toHaveBeenCalledTimes(7);
   expect(checks.amend(container()).State.Health?.Status).toBe('starting');
+});
+
+it('repeats a slow check only after twice its length', async () => {
+  let seconds = 0;
+  const checks = checksAt({ now: () => seconds * 1e9 });
+  exec.mockImplementation(async () => {
+    seconds += 3;
+    return { exitCode: 1, stdout: '', stderr: '' };
+  });
+  for (; seconds < 9; seconds++) await checks.run(container(), open);
+  expect(exec).toHaveBeenCalledTimes(1);
+});
+
+it('looks for the port often at first, and then once a second', async () => {
+  let ms = 0;
+  const checks = checksAt({ now: () => ms * 1e6 });
+  const looks: number[] = [];
+  const closed = async () => {
+    looks.push(ms);
+    return false;
+  };
+  for (; ms < 4000; ms += 50) await checks.run(container(), closed);
+  expect(looks).toEqual([0, 250, 750, 1750, 2750, 3750]);
 });
 
 const NOT_IN_PATH = 'OCI runtime exec failed: exec: "etcdctl": executable file not found in $PATH: unknown';

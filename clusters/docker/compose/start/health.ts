@@ -4,8 +4,10 @@ import { lastCheckOf, type Inspected } from '../../inspect.js';
 import { execIn, type ExecRequest } from '../../program/exec.js';
 import { missingProgram } from './check-program.js';
 
-/** The pause between two looks at a node. It doubles whenever the check has failed, because some are expensive. */
-const PAUSE_MS = 1000;
+/** The pause between two looks at a node doubles each time. It begins short, because many nodes are ready soon. */
+const FIRST_PAUSE_MS = 125;
+/** It grows no further while the node does not listen. */
+const PORT_PAUSE_MS = 1000;
 /** A check that takes longer is left to the engine. */
 const CHECK_MS = 5000;
 
@@ -41,15 +43,18 @@ export class EarlyChecks {
   /** Runs the check if the engine has no result yet or has missed its program, and it is time for another try. */
   async run(info: Inspected, isListening: () => Promise<boolean>): Promise<void> {
     const argv = commandOf(info);
-    const { dueNs = 0, pauseMs = PAUSE_MS } = this.#turns.get(stateOf(info)) ?? {};
+    const { dueNs = 0, pauseMs = FIRST_PAUSE_MS } = this.#turns.get(stateOf(info)) ?? {};
     const isDoubtful = info.State.Running && missingProgram(info) !== undefined;
     const isDue = (awaitsCheck(info) || isDoubtful) && !this.#passed.has(stateOf(info));
     if (!isDue || argv === undefined || this.clock.now() < dueNs) return;
-    if (!(await isListening())) return this.#pause(info, pauseMs);
+    if (!(await isListening())) return this.#pause(info, pauseMs < PORT_PAUSE_MS ? 2 * pauseMs : pauseMs);
     const container = this.docker.getContainer(info.Id);
+    const startNs = this.clock.now();
     const result = await execIn(container, { argv, timeoutMs: CHECK_MS }).catch(() => undefined);
     if (result?.exitCode === 0) return void this.#passed.add(stateOf(info));
-    this.#pause(info, 2 * pauseMs);
+    // Some checks are expensive, and must leave the node time to start.
+    const tookMs = (this.clock.now() - startNs) / NS_PER_MS;
+    this.#pause(info, 2 * Math.max(pauseMs, tookMs));
     const program = result && missingProgram(info, result.stdout + result.stderr);
     if (program !== undefined) this.#missing.set(info.Id, program);
   }
