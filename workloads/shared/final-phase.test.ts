@@ -24,8 +24,9 @@ describe('the final phase', () => {
     { concurrency: 12, rereads: true, readers: 12 },
     { concurrency: 8, rereads: true, readers: 6 },
     { concurrency: 3, rereads: true, readers: 3 },
-  ])('reads every key once at every node: %j', ({ readers, ...run }) => {
-    const keys = Array.from({ length: 7 }, (_, i) => `k${i}`);
+    { concurrency: 12, rereads: false, readers: 12, length: 201 },
+  ])('reads every key once at every node: %j', ({ readers, length = 7, ...run }) => {
+    const keys = Array.from({ length }, (_, i) => `k${i}`).sort();
     const phase = finalPhase({ ...RUN, ...run }, keys, { probe: (value) => ({ f: 'write', value }) });
     const { ops } = gen.simulate(gen.clients(phase), { threads: run.concurrency, seed: 1 });
     const reads = ops.filter(({ f, type }) => f === 'read' && type === 'ok');

@@ -10,8 +10,8 @@ const PAUSE_MS = 100;
 /** How often a client asks a node that lags. The wait must leave most of the liveness bound to the final reads. */
 const CATCH_UP_READS = 40;
 
-/** A long run has more keys than this. The clients of a node then share them. */
-const MANY_KEYS = 2000;
+/** If there are more keys than this, the clients of a node share them, because one would take seconds to read them. */
+const MANY_KEYS = 200;
 
 /** The number of rounds whose values are guaranteed to be distinct. */
 const ROUNDS = 100;
