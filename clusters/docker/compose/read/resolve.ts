@@ -25,6 +25,9 @@ interface CallOptions {
 /** Runs Docker Compose and returns its standard output. */
 export type Compose = (args: readonly string[], options?: CallOptions) => Promise<string>;
 
+type Command = readonly [program: string, ...args: string[]];
+
+const COMMANDS: readonly Command[] = [['docker', 'compose'], ['docker-compose']];
 /** The first version with inline `content` in `configs`. */
 const OLDEST = '2.23.1';
 const MAX_TEXT_BYTES = 256 * 1024;
@@ -41,32 +44,45 @@ function composeEnvironment(environment: Environment): Environment {
   return { ...environment, DOCKER_HOST: host, DOCKER_CONTEXT: undefined, COMPOSE_ANSI: 'never' };
 }
 
+/** The command that was found in each environment. A start reads its project five times. */
+const foundCommands = new Map<string, Command>();
+
 /** Finds the Compose plug-in or the standalone program. */
 export async function findCompose(environment: Environment = process.env): Promise<Compose> {
   const env = composeEnvironment(environment);
+  const key = JSON.stringify(env);
+  const command = foundCommands.get(key) ?? (await findCommand(env));
+  foundCommands.set(key, command);
+  return composeWith(command, env);
+}
+
+async function findCommand(env: Environment): Promise<Command> {
   let obstacle = 'it is not installed';
-  for (const [program, ...prefix] of [['docker', 'compose'], ['docker-compose']] as const) {
-    // A build is given only a part of the project, but may print any of its passwords.
-    const projects: string[] = [];
-    const passwords: string[] = [];
-    const hide = (text: string): string => hiderOf(projects, env, passwords)(text);
-    const compose: Compose = async (args, options) => {
-      passwords.push(...(options?.passwords ?? []));
-      const output = await call(program, [...prefix, ...args], { env, hide }, options);
-      if (args.includes('config')) projects.push(output);
-      return output;
-    };
-    const answer = await compose(['version', '--short'], { timeoutMs: 30_000 }).catch(() => '');
+  for (const command of COMMANDS) {
+    const answer = await composeWith(command, env)(['version', '--short'], { timeoutMs: 30_000 }).catch(() => '');
     // Some distributions' builds call themselves "dev".
     const version = answer === 'dev' ? OLDEST : /\d+\.\d+\.\d+/.exec(answer)?.[0];
     if (version === undefined) continue;
-    if (version.localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return compose;
+    if (version.localeCompare(OLDEST, 'en', { numeric: true }) >= 0) return command;
     obstacle = `this machine has ${version}`;
   }
   throw new FaultlineError('no-compose', `--compose needs Docker Compose ${OLDEST} or newer, but ${obstacle}`, {
     kind: 'usage',
     hint: 'Install the package docker-compose-plugin, or put a newer docker-compose on the PATH.',
   });
+}
+
+function composeWith([program, ...prefix]: Command, env: Environment): Compose {
+  // A build is given only a part of the project, but may print any of its passwords.
+  const projects: string[] = [];
+  const passwords: string[] = [];
+  const hide = (text: string): string => hiderOf(projects, env, passwords)(text);
+  return async (args, options) => {
+    passwords.push(...(options?.passwords ?? []));
+    const output = await call(program, [...prefix, ...args], { env, hide }, options);
+    if (args.includes('config')) projects.push(output);
+    return output;
+  };
 }
 
 /**
