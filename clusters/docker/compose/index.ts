@@ -12,6 +12,7 @@
  */
 import { defineCluster, type ClusterProvider, type HostReport } from '../../../src/index.js';
 import { OWN_NODES } from '../../../src/internal.js';
+import { allOf } from '../../shared/async.js';
 import { examineDocker } from '../examine.js';
 import { ON_ENGINE } from '../index.js';
 import { loadProject } from './choose/source.js';
@@ -38,10 +39,14 @@ const provider = defineCluster({
     return { name, instances, guess, startMs, caveat, fixedNetwork, details, unstartedUsers, lines: allLines };
   },
   examine: async (options): Promise<HostReport> => {
-    const report = { ...(await examineDocker({ ...options, packages: [] })), provider: 'compose' };
     const { deployment } = options;
-    if (deployment === undefined) return report;
-    const source = await loadProject(deployment, options.signal);
+    const examining = examineDocker({ ...options, packages: [] });
+    const loading = deployment && loadProject(deployment, options.signal);
+    // The probes must remove their containers even if the project cannot be read.
+    await allOf<unknown>([examining, loading]);
+    const report = { ...(await examining), provider: 'compose' };
+    const source = await loading;
+    if (source === undefined) return report;
     return {
       ...report,
       capabilities: new Map([...report.capabilities, ...limitsOf(draftOf(source).nodes, source.engine.facts)]),
