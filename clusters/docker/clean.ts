@@ -8,7 +8,7 @@ export interface Left {
   readonly kind: 'container' | 'volume' | 'network';
   readonly what: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** The order of removal: programs, holders, volumes, networks. */
+  /** The order of removal: programs, holders, and then volumes and networks. */
   readonly rank: number;
   remove(): Promise<unknown>;
 }
@@ -100,7 +100,7 @@ export async function everythingLabelled(docker: Docker): Promise<readonly Left[
       kind: 'network',
       what: `network ${info.Name}`,
       labels: info.Labels ?? {},
-      rank: 3,
+      rank: 2,
       remove: () => docker.getNetwork(info.Id).remove(),
     })),
   ];

@@ -29,7 +29,8 @@ export interface LayerVolumes {
 }
 
 export interface MountedLayer extends AsyncDisposable {
-  readonly cache: WriteCache;
+  /** Its disposal ends the layer, and leaves the container to a sweep. */
+  readonly cache: WriteCache & AsyncDisposable;
   /** The driver options of a volume that shows one of the layer's folders, or all its files. */
   volumeOptions(folder?: string): Record<string, string>;
 }

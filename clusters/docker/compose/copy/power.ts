@@ -41,7 +41,8 @@ export async function mountLayers(
     const carrier = await makeVolume(place, '-power', inMemory(fillableBytes ?? 2 ** 20));
     const store = fillableBytes === undefined ? await makeVolume(place, '-store') : carrier;
     const layer = await mountLayer(place, { carrier, store, folders: [...folders.values()] });
-    defer('release', () => layer[Symbol.asyncDispose]());
+    // The sweep removes its container together with the programs.
+    defer('release', () => layer.cache[Symbol.asyncDispose]());
     const volumes = (file.volumes ??= {});
     for (const [source, folder] of folders) {
       const options = Object.entries(layer.volumeOptions(folder)).map(([key, value]) => [key, escaped(value)] as const);
