@@ -25,7 +25,7 @@ describe('a store that acknowledges too early only while it is busy', { timeout:
   it('has a twin that is valid under bursts', async () => {
     const { exitCode, stdout, stderr } = await repeatIfUnknown(4, (time) => test('-o', 'hasty=false', '--time', time));
     expect(exitCode, stdout + stderr).toBe(EXIT.valid);
-    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/bursts of [\d,]+ operations a second/);
+    expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/bursts of [\d,]+ operations a second/);
     expect(latestResults().bursts?.count).toBeGreaterThan(0);
   });
 

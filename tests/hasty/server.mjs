@@ -3,8 +3,8 @@ import { appendFileSync, existsSync, readFileSync, truncateSync } from 'node:fs'
 import { createServer } from 'node:http';
 
 const { client, file, hasty } = JSON.parse(process.argv[2]);
-/** It is busy above 500 requests a second. */
-const BUSY = { requests: 100, ms: 200 };
+/** It is busy above 400 requests a second. */
+const BUSY = { requests: 80, ms: 200 };
 const BATCH_MS = 500;
 
 const sets = new Map();
