@@ -44,3 +44,17 @@ it.each([
   event(4.01, 1, 'ok');
   expect(outage.reaction(4.02e9).writes).toBe(writes);
 });
+
+it('counts only the successes that began after the count started over', () => {
+  const progress = new ClientProgress();
+  const event = (time: number, process: number, type: Op['type']): void =>
+    progress.observe({ f: 'write', value: 1, index: 0, time, process, node: `n${process}`, type });
+  event(1, 1, 'invoke');
+  event(2, 1, 'ok');
+  event(3, 1, 'invoke');
+  progress.countFrom(4);
+  event(5, 1, 'ok');
+  event(5, 2, 'invoke');
+  event(6, 2, 'ok');
+  expect(progress.successes).toEqual([1]);
+});

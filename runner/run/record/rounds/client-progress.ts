@@ -9,8 +9,9 @@ export class ClientProgress {
   /** The number of successful writes. */
   writes = 0;
   begunWrites = 0;
-  #succeeded = 0;
-  #completed = 0;
+  /** The successes of each node's clients, among the operations that began after `#countedFromNs`. */
+  readonly #successes = new Map<string, number>();
+  #countedFromNs = 0;
   readonly #open = new Map<ProcessId, Op>();
   /** For the clients of each node, when their latest successful operation, read or write was invoked. */
   readonly #servedNs = new Map<string, number>();
@@ -35,9 +36,8 @@ export class ClientProgress {
     const { node = '', time } = invoke;
     if (changesData(invoke)) this.#observeWrite(invoke, op);
     this.#open.delete(op.process);
-    this.#completed++;
     if (op.type !== 'ok') return;
-    this.#succeeded++;
+    if (time >= this.#countedFromNs) this.#successes.set(node, (this.#successes.get(node) ?? 0) + 1);
     this.#servedNs.set(node, time);
     if (!changesData(invoke)) return void this.#readNs.set(node, time);
     this.writes++;
@@ -76,9 +76,15 @@ export class ClientProgress {
     return [...this.#open.values()].some((op) => changesData(op));
   }
 
-  /** The share of all operations that succeeded. */
-  get share(): number {
-    return this.#succeeded / Math.max(1, this.#completed);
+  /** Starts `successes` over, so that it counts only the operations that begin from now on. */
+  countFrom(nowNs: number): void {
+    this.#countedFromNs = nowNs;
+    this.#successes.clear();
+  }
+
+  /** The number of successes at each node that has had any. */
+  get successes(): readonly number[] {
+    return [...this.#successes.values()];
   }
 
   /** The nodes whose clients have completed an operation that began at this time or later. */

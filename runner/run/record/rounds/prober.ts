@@ -6,6 +6,7 @@ import type { Round } from '../../../store/rounds.js';
 import { awaitsFailover } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 import type { Places } from './places.js';
+import type { Recovery } from './recovery.js';
 import type { PlacedRound, RoundQueue } from './round-queue.js';
 import type { RoundContext, RunningRound } from './round.js';
 
@@ -21,11 +22,10 @@ export class Prober {
   #rounds: ProbeRounds | undefined;
   #next: PlacedRound | undefined;
 
-  /** `allServeSince` tells whether as many nodes serve as before the first fault. */
   constructor(
     private readonly context: RoundContext & { readonly recording: Recording },
     private readonly places: Places,
-    private readonly allServeSince: (timeNs: number) => boolean,
+    private readonly recovery: Pick<Recovery, 'allServeSince'>,
   ) {}
 
   /** Looks for a leader. Call it before the first round. */
@@ -118,7 +118,7 @@ export class Prober {
       // The nodes that come back must be ready to take over.
       const healedNs = clock.now();
       await clock.sleep(quietMs / 10, timer.signal);
-      await timer.until(() => this.allServeSince(healedNs), quietMs);
+      await timer.until(() => this.recovery.allServeSince(healedNs), quietMs);
     }
   }
 

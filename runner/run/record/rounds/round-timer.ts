@@ -10,7 +10,7 @@ import { awaitsFailover, GUESSED_ELECTION_MS, QUIET_MS } from '../../../store/ti
 /** In a shorter election, clients would get hardly any operations in. */
 const MIN_UNIT_MS = 250;
 const MAX_SAMPLES = 9;
-/** The longest wait between rounds for nodes that lag behind and for the share of successes, in elections. */
+/** The longest wait between rounds for nodes that lag behind, in elections. */
 export const RECOVERY = 3;
 /** The share of a probe that its cuts take up. The rest is recovery. */
 const CUTS_SHARE = 0.9;
