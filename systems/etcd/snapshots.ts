@@ -2,23 +2,23 @@
 import type { Node } from '../../src/index.js';
 import { settingsAt } from './settings.js';
 
-/** What etcd keeps of its log by default. No fault of a usual run lasts for that many writes. */
+/** What etcd keeps of its log by default, and how many entries it adds between two snapshots. */
 const DEFAULT_KEPT = 5000;
+const DEFAULT_INTERVAL = 100_000;
 /** Since 3.6, etcd shortens its log at this interval, even if it writes no snapshot to the disk. */
 const MEMORY_INTERVAL = 100;
 
 /**
- * Returns the number of missed writes after which a follower needs a snapshot, whichever member leads. It is undefined
- * unless every member was set to keep a short log. `versions` has the order of the nodes.
+ * Returns the number of missed writes after which a follower needs a snapshot, whichever member leads.
+ * `versions` has the order of the nodes.
  */
 export async function compactsAfter(
   nodes: readonly Node[],
   versions: readonly string[],
   signal: AbortSignal,
-): Promise<number | undefined> {
+): Promise<number> {
   const lengths = await Promise.all(nodes.map((node, i) => longestLog(node, versions[i] ?? '', signal)));
-  const longest = Math.max(...lengths);
-  return longest < DEFAULT_KEPT ? longest : undefined;
+  return Math.max(...lengths);
 }
 
 /** The log grows for one interval, and is then cut back to the entries that are kept for slow followers. */
@@ -30,7 +30,7 @@ async function longestLog(node: Node, version: string, signal: AbortSignal): Pro
   const stable = isSince('3.6') ? await count('snapshot-catchup-entries') : undefined;
   const hasExperimental = isSince('3.5.14') && !isSince('3.7');
   const experimental = hasExperimental ? await count('experimental-snapshot-catchup-entries') : undefined;
-  const onDisk = (await count('snapshot-count')) ?? Infinity;
+  const onDisk = (await count('snapshot-count')) ?? DEFAULT_INTERVAL;
   const interval = isSince('3.6') ? Math.min(onDisk, MEMORY_INTERVAL) : onDisk;
   return (experimental ?? stable ?? DEFAULT_KEPT) + interval;
 }
