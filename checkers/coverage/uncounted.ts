@@ -1,4 +1,5 @@
 import { NS_PER_MS, type History, type RecordedFault, type Timing } from '../../src/index.js';
+import { roundEndNote } from '../../src/internal.js';
 import { isDivided, replicasOf } from '../shared/layout.js';
 import { Calls } from './calls.js';
 import { electoratesOf } from './cut-off.js';
@@ -21,7 +22,9 @@ export function uncountedFaults(history: History, course: Course, timing: Timing
   const timeouts = timeoutsOf(course, timing);
   const replicas = replicasOf(course.layout);
   const electorates = electoratesOf(course.layout, course.reigns);
+  const late = new Set(history.notes.flatMap((op) => roundEndNote(op)?.late ?? []));
   const whyUncounted = (fault: RecordedFault): string | undefined => {
+    if (late.has(fault.startIndex)) return 'it came too late for the fault that it was meant to overlap';
     if (fault.harm.state === 'killed') return whyNothingToLose(fault, calls.firstWriteNs);
     if (!isDivided(course.layout)) return whyTooShort(fault, timeouts, calls, timing);
     // No timeout has to expire before the loss of a stateless or single node matters.

@@ -1,12 +1,23 @@
 import { APPLICATION_FAMILIES } from '../../applications/entries/plan.js';
+import type { Goal } from '../../src/history/rounds.js';
 import { asWritten } from '../../src/history/scope.js';
 import { EACH_KIND } from '../../runner/run/plan/budget.js';
 import { FAMILIES } from '../../runner/run/plan/families.js';
-import { formatDuration, hang } from '../../runner/shared/text.js';
+import { andList, formatDuration, hang } from '../../runner/shared/text.js';
 import { familiesOf, type Family } from '../../runner/store/families.js';
 import { assumedElectionMs, expectedRounds, roundMs } from '../../runner/store/round-length.js';
-import { isInsideGroup, type Round, type Step, type When } from '../../runner/store/rounds.js';
+import { isInsideGroup, isRace, type Round, type Step, type When } from '../../runner/store/rounds.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
+
+const GOAL_WORDS: Readonly<Record<Goal, string>> = {
+  'every-fault': 'every fault takes effect',
+  overlap: 'its faults overlap in time',
+  successor: 'another node takes over',
+  'two-successors': 'the leader is replaced twice',
+  snapshot: 'a node needs a snapshot',
+  compaction: 'a compaction succeeds',
+  lease: 'other nodes take over the writes',
+};
 
 /** Describes the rounds of a plan in words. */
 export function roundsLines(plan: StoredPlan, width: number): readonly string[] {
@@ -38,14 +49,19 @@ function familyText({ name, priority, budgetMs }: Family): string {
 }
 
 function roundLines(round: Round, electionMs: number, width: number): readonly string[] {
-  const { sequence, steps, between, patient, optional, burst } = round;
+  const { sequence, steps, between, patient, optional, burst, goals = [] } = round;
   const seconds = Math.round(roundMs(round, electionMs) / 1000);
   return [
     `  ${sequence}, about ${formatDuration(1000 * seconds)}`,
     ...steps.flatMap((step, i) => hang(`    ${i + 1}. `, stepText(step), width)),
     ...(burst === true ? ['    It begins with a burst of load.'] : []),
     ...(between === undefined ? [] : [`    It is skipped unless ${between.join(' and ')} talk to each other.`]),
-    ...(optional === true ? ['    It is skipped if no leader is known, or if elections are too slow.'] : []),
+    ...(goals.length === 0
+      ? []
+      : hang('    ', `It counts only if ${andList(goals.map((goal) => GOAL_WORDS[goal]))}.`, width)),
+    ...(optional === true && isRace(round)
+      ? ['    It is skipped if no leader is known, or if elections are too slow.']
+      : []),
     ...(patient === true ? ['    The next round waits until every node serves again.'] : []),
   ];
 }

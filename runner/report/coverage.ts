@@ -1,11 +1,16 @@
 /** What a run has tested and what it has not, in words that need no manual. */
 import { groupBy } from '../../src/history/group-by.js';
+import { MISS_WORDS } from '../analysis/miss-words.js';
 import { showSpan } from '../analysis/round-words.js';
 import { counts } from '../shared/counted-faults.js';
-import { andList, plural } from '../shared/text.js';
+import { andList, plural, showCount } from '../shared/text.js';
 import type { PlayedRounds } from '../store/rounds.js';
 import type { StoredFault, StoredPlan, StoredResults } from '../store/schema.js';
 import { PLAIN_NAMES, plainName } from './console/plain-faults.js';
+import { missedGroups, type MissedGroup } from './rounds.js';
+
+/** Any run that has the time can fill a log of this length. */
+const SHORT_LOG = 300;
 
 export interface Tested {
   readonly what: string;
@@ -57,12 +62,14 @@ function whyUncounted(injected: readonly StoredFault[]): string {
 }
 
 /** What the rounds have left out, apart from whole nemeses. */
-function gapsIn({ untested }: PlayedRounds): readonly Untested[] {
+function gapsIn(rounds: PlayedRounds): readonly Untested[] {
+  const { untested } = rounds;
   if (untested === undefined) return [];
-  const { sequences, allSequences, longestLag, longestPauseMs = 0, leaseMs } = untested;
-  const gaps: Untested[] = [];
-  if (sequences.length > 0) {
-    const what = `${sequences.length} of ${plural(allSequences, 'fault sequence')}`;
+  const { sequences, allSequences, missed = {}, longestLag, longestPauseMs = 0, leaseMs } = untested;
+  const gaps = missedGroups(rounds).map(missedGap);
+  const unplayed = sequences.filter((name) => !(name in missed));
+  if (unplayed.length > 0) {
+    const what = `${unplayed.length} of ${plural(allSequences, 'fault sequence')}`;
     gaps.push({ what, why: 'The run did not complete these combinations of faults.' });
   }
   if (longestLag !== undefined) gaps.push({ what: 'catching up from a snapshot', why: whyNoSnapshot(untested) });
@@ -71,8 +78,18 @@ function gapsIn({ untested }: PlayedRounds): readonly Untested[] {
   return gaps;
 }
 
+function missedGap({ miss, sequences }: MissedGroup): Untested {
+  const { why, remedy } = MISS_WORDS[miss];
+  const what = `the ${sequences.length === 1 ? 'sequence' : 'sequences'} ${andList(sequences)}`;
+  return { what, why: `Played, but not counted, because ${why}. ${remedy}` };
+}
+
 function whyNoSnapshot(untested: NonNullable<PlayedRounds['untested']>): string {
-  const { longestLag = 0, missingExports = [], compactFailure } = untested;
+  const { longestLag = 0, neededLag, missingExports = [], compactFailure } = untested;
+  if (neededLag !== undefined) {
+    const lags = `A node needs one after missing ${plural(neededLag, 'write')}, but missed at most ${showCount(longestLag)}.`;
+    return neededLag > SHORT_LOG ? `${lags} ${MISS_WORDS.snapshot.remedy}` : lags;
+  }
   const lag =
     longestLag === 0
       ? 'No node fell behind.'

@@ -1,4 +1,7 @@
+import { groupBy } from '../../src/history/group-by.js';
+import type { Miss } from '../../src/history/rounds.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
+import { MISS_WORDS } from '../analysis/miss-words.js';
 import { showSpan } from '../analysis/round-words.js';
 import { andList, plural, showCount, showTime } from '../shared/text.js';
 import { COMPLETE } from '../store/families.js';
@@ -9,6 +12,8 @@ import { isOpenEnded } from '../store/timing.js';
 /** At a higher rate than this, the history of a complete run may not fit into memory. */
 const LONG_RUN_RATE = 200;
 const NOTABLE_START_MS = 1000;
+/** The last of these hides the most bugs. */
+const BY_URGENCY: readonly Miss[] = ['lease', 'known-log-limit', 'snapshot', 'compaction', 'known-leader', 'overlap'];
 
 /** What the rounds achieved, in one line. It gives the length of an election only if that was measured. */
 export function roundsLine({ failovers, aimed, list, measured, unitMs, loadMs }: PlayedRounds): string {
@@ -44,6 +49,9 @@ export function untestedText(rounds: PlayedRounds, isFull = false): string | und
   const { missingExports = [], compactFailure } = rounds.untested ?? {};
   const sentences = [
     ...(gaps.length === 0 ? [] : [`Not tested: ${gaps.join('; ')}.`]),
+    ...missedGroups(rounds)
+      .slice(0, isFull ? Infinity : 1)
+      .map(missedText),
     ...(missingExports.length === 0 ? [] : [`To test more, export ${andList(missingExports)} from the client file.`]),
     ...(compactFailure === undefined ? [] : [`No compaction succeeded (${compactFailure}).`]),
     ...(note === undefined ? [] : [`Races in elections were not tested, because ${note}`]),
@@ -51,8 +59,32 @@ export function untestedText(rounds: PlayedRounds, isFull = false): string | und
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
+/** Sequences that were played, and did not count for the same reason. */
+export interface MissedGroup {
+  readonly miss: Miss;
+  readonly sequences: readonly string[];
+}
+
+/** The reasons that the user can do something about come first. */
+export function missedGroups({ untested }: PlayedRounds): readonly MissedGroup[] {
+  const entries = Object.entries(untested?.missed ?? {});
+  const groups = [...groupBy(entries, ([, miss]) => miss)].map(([miss, alike]) => ({
+    miss,
+    sequences: alike.map(([sequence]) => sequence),
+  }));
+  return groups.toSorted((a, b) => BY_URGENCY.indexOf(b.miss) - BY_URGENCY.indexOf(a.miss));
+}
+
+function missedText({ miss, sequences }: MissedGroup): string {
+  const { why, remedy } = MISS_WORDS[miss];
+  const [only, ...others] = sequences;
+  const subject = others.length === 0 ? `The sequence ${only}` : plural(sequences.length, 'sequence');
+  return `${subject} did not count, because ${why}. ${remedy}`;
+}
+
 function gapsIn({ unreached = [], untested }: PlayedRounds, namesSequences: boolean): readonly string[] {
-  const { sequences = [], allSequences = 0, longestLag, membership, longestPauseMs = 0, leaseMs } = untested ?? {};
+  const { sequences = [], allSequences = 0, longestLag, neededLag } = untested ?? {};
+  const { membership, longestPauseMs = 0, leaseMs } = untested ?? {};
   const faults = unreached.filter((name) => name !== 'members' || membership !== true);
   const names = namesSequences ? ` (${sequences.join(', ')})` : '';
   const gaps: string[] = [];
@@ -60,7 +92,8 @@ function gapsIn({ unreached = [], untested }: PlayedRounds, namesSequences: bool
   if (faults.length > 0) gaps.push(`${andList(faults)} faults`);
   if (membership === true) gaps.push('membership changes');
   if (untested?.missingExports?.includes('transfer') === true) gaps.push('leader handovers');
-  if (longestLag === 0) gaps.push('snapshots');
+  if (neededLag !== undefined) gaps.push(`snapshots, which need a lag of ${plural(neededLag, 'write')}`);
+  else if (longestLag === 0) gaps.push('snapshots');
   else if (longestLag !== undefined) gaps.push(`snapshots, unless a lag of ${plural(longestLag, 'write')} needs one`);
   if (longestPauseMs > 0) gaps.push(`pauses over ${showSpan(longestPauseMs)}`);
   else if (untested?.longestPauseMs === 0 && !faults.includes('pause')) gaps.push('pauses');
@@ -73,7 +106,9 @@ export function restCommand(plan: StoredPlan, results: StoredResults): string | 
   const { command, schedule = [], rate } = plan;
   const sequences = results.rounds?.untested?.sequences ?? [];
   if (results.verdict !== 'valid' || sequences.length === 0 || command === '') return undefined;
-  // What such a run has left out does not fit the system, or has had no effect twice.
+  // A run that names its sequences has left none out.
+  if (sequences.every((name) => schedule.includes(name))) return undefined;
+  // What such a run has left out does not fit the system, or has missed its goal at every try.
   if (schedule.includes(COMPLETE) && isOpenEnded(plan)) return undefined;
   const dropped = ['--seed', '--time', '--part', '--budget', ...(rate > LONG_RUN_RATE ? ['--rate'] : [])];
   const open = dropped.reduce((text, flag) => text.replace(new RegExp(` ${flag} \\S+`), ''), command);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { GOALS, MISSES } from '../../src/history/rounds.js';
 
 /** The rounds that measure a failover, that take the first faults to every tier, and that take them to every shard. */
 export const PROBE = 'probe';
@@ -73,6 +74,8 @@ const stepSchema = z.object({
 export const roundSchema = z.object({
   sequence: z.string(),
   steps: z.array(stepSchema),
+  /** What must be observed for the round to count, apart from the effect of a fault. */
+  goals: z.array(z.enum(GOALS)).exactOptional(),
   /** One of the plan's `families`. Rounds without a family are played in order. */
   family: z.string().exactOptional(),
   /** Set if the run owes this round: once, or as long as no fault of its nemesis has taken effect. */
@@ -84,7 +87,10 @@ export const roundSchema = z.object({
   between: z.array(z.string()).length(2).exactOptional(),
   /** Whether every node gets the liveness bound to serve again. If one does not, the load ends. */
   patient: z.boolean().exactOptional(),
-  /** Marks a steered round that is skipped if the system names no leader, or if its elections take too long. */
+  /**
+   * Marks a round that is skipped if it cannot work. A steered one needs a known leader and elections that are quick
+   * enough. One with the goal `snapshot` is skipped once another has missed that goal.
+   */
   optional: z.literal(true).exactOptional(),
   /** Set if the first fault meets the highest load that the system and the machine allow. */
   burst: z.literal(true).exactOptional(),
@@ -94,15 +100,19 @@ export const roundSchema = z.object({
 
 /** What a run has left out, apart from whole nemeses. */
 const untestedSchema = z.object({
-  /** The sequences that fit the system but were not played to their end, and the number of all that fit. */
+  /** The sequences that fit the system but have no round that counts, and the number of all that fit. */
   sequences: z.array(z.string()),
   allSequences: z.int(),
+  /** For those of them that were played to their end, why their last round did not count. */
+  missed: z.record(z.string(), z.enum(MISSES)).exactOptional(),
   /** Absent for a single node. */
   longestPauseMs: z.number().exactOptional(),
   /** The lease that an application's longest pause has outlasted. */
   leaseMs: z.number().exactOptional(),
   /** The most writes that a replica missed at once. Absent if that is known to have made it need a snapshot. */
   longestLag: z.int().exactOptional(),
+  /** The lag that a snapshot needs, if that is known and was not reached. */
+  neededLag: z.int().exactOptional(),
   /** Set if the members of a replicated system never changed. */
   membership: z.literal(true).exactOptional(),
   /** The exports that would let the client file of a replicated system test more. */

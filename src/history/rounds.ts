@@ -61,6 +61,34 @@ export interface Timing {
   readonly adaptsBound: boolean;
 }
 
+/**
+ * What a round is for. It counts only if one of its faults took effect, and all of its goals were observed.
+ *
+ * - `every-fault`: each of its faults took effect.
+ * - `overlap`: each fault that starts on another was in force before the system had reacted to that one.
+ * - `successor`, `two-successors`: the leader was replaced once, or twice.
+ * - `snapshot`: a node missed so many writes that it needed a snapshot.
+ * - `compaction`: a node compacted its log on request.
+ * - `lease`: the other nodes were acknowledging writes at the end of a pause that outlasted the leases.
+ */
+export const GOALS = [
+  'every-fault',
+  'overlap',
+  'successor',
+  'two-successors',
+  'snapshot',
+  'compaction',
+  'lease',
+] as const;
+export type Goal = (typeof GOALS)[number];
+
+/**
+ * Why a round does not count: it missed a goal, or had no `effect` at all. A successor cannot be observed without a
+ * `known-leader`, nor a snapshot without a `known-log-limit`.
+ */
+export const MISSES = [...GOALS, 'effect', 'known-leader', 'known-log-limit'] as const;
+export type Miss = (typeof MISSES)[number];
+
 /** The value of a `round-end` note. */
 export interface RoundEnd {
   readonly elections: readonly Election[];
@@ -72,6 +100,11 @@ export interface RoundEnd {
    * leader was seen only after a fault had been healed, so this is an upper bound.
    */
   readonly unitFrom: 'leader' | 'outage' | 'healing' | 'option' | 'guess';
+  /** The goals that were observed, and the reasons why the round does not count. Older versions note neither. */
+  readonly reached?: readonly Goal[];
+  readonly missed?: readonly Miss[];
+  /** The event indices at which the faults were started that came too late for an `overlap`. */
+  readonly late?: readonly number[];
   /** Set if the load ended before the round did. */
   readonly cutShort?: true;
 }

@@ -15,6 +15,7 @@ import { isRace, raceStory } from '../../../src/history/race-scenes.js';
 import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { MISS_WORDS } from '../../analysis/miss-words.js';
 import { failoversText, racesText, showSpan } from '../../analysis/round-words.js';
 import { defined } from '../../shared/defined.js';
 import { capitalized, plural } from '../../shared/text.js';
@@ -27,10 +28,10 @@ import { faultPhrase, groupLeadersAt, uncapitalized } from './fault-phrase.js';
 import type { Coverage } from './figures.js';
 import { burstSentences } from './rates.js';
 import { sidesText, splitsCluster, writesMissedIn, writesText } from './round-writes.js';
-import { untestedIn } from './untested.js';
+import { missedIn, untestedIn } from './untested.js';
 
 /** A round with its faults, and the notes until the next one began. */
-interface Played extends RoundStart, Pick<RoundEnd, 'elections' | 'reactions' | 'cutShort'> {
+interface Played extends RoundStart, Omit<RoundEnd, 'unitMs' | 'unitFrom'> {
   readonly time: number;
   readonly faults: readonly RecordedFault[];
   readonly events: readonly Op[];
@@ -97,6 +98,9 @@ export function playedRounds(
   const shortened = notes.some((op) => isRunnerNote(op, VIOLATED));
   // A user who names the sequences knows that the others are left out.
   const isGeneral = plan.sequences !== undefined || hasFixedFaults;
+  const untested = isGeneral
+    ? untestedIn(played, plan, coverage, (fault) => writesMissedIn(fault, history))
+    : missedIn(played, plan);
   const figures: RoundFigures = {
     unitMs,
     loadMs: Math.round((startOf('heal') - startOf('load')) / NS_PER_MS),
@@ -106,7 +110,7 @@ export function playedRounds(
     ...defined({ failovers: coverage.failovers, races: racesOf(faults.filter(isRace)), racesNote: plan.racesNote }),
     measured: unitFrom === 'leader',
     unreached: coverage.unreached,
-    ...(isGeneral && { untested: untestedIn(played, plan, coverage, (fault) => writesMissedIn(fault, history)) }),
+    ...defined({ untested }),
   };
   const summary = plan.timing?.failover === false ? NO_FAILOVER : summaryOf(figures, unitFrom, list.length);
   return { ...figures, summary, list };
@@ -169,7 +173,7 @@ function withLateElections(round: Played): Played {
 function roundText(round: Played, plan: Plan, history: AnalyzedHistory): string {
   const tiers = tiersOf(plan);
   const group = groupIn(round);
-  const { faults, elections, cutShort = false } = round;
+  const { faults, elections, missed = [], cutShort = false } = round;
   const leaders = leadersIn(round);
   const leaderAt = (ns: number) => leaders.findLast(({ time }) => time <= ns)?.node ?? round.leader ?? undefined;
   const sentences = faults.map((fault, i) => {
@@ -190,6 +194,10 @@ function roundText(round: Played, plan: Plan, history: AnalyzedHistory): string 
   const led = group === undefined ? 'led' : `led ${groupWords(group)}`;
   if (finalLeader !== undefined && finalLeader !== lastMentioned) sentences.push(`Afterward, ${finalLeader} ${led}.`);
   if (faults.length > 0) sentences.push(...burstSentences(round.events));
+  const [miss] = missed;
+  // The sentence about each fault says if it had no effect.
+  if (miss !== undefined && miss !== 'effect')
+    sentences.push(`The round does not count, because ${MISS_WORDS[miss].why}.`);
   if (cutShort) sentences.push('The load ended during this round.');
   return sentences.join(' ') || 'No fault could be injected.';
 }

@@ -3,9 +3,8 @@ import { isReplicated } from '../../../src/control/tiers.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { compactionNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { RoundStart } from '../../../src/history/rounds.js';
+import type { Miss, RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
-import { lastBegun } from '../../analysis/in-order.js';
 import { defined } from '../../shared/defined.js';
 import type { Untested } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
@@ -13,10 +12,10 @@ import { tiersOf } from '../../store/tiers.js';
 import type { Coverage } from './figures.js';
 
 /** A round as the history shows it. */
-interface PlayedRound extends Pick<RoundStart, 'sequence' | 'scope'> {
+interface PlayedRound
+  extends Pick<RoundStart, 'sequence' | 'scope'>, Pick<RoundEnd, 'reached' | 'missed' | 'cutShort'> {
   readonly faults: readonly RecordedFault[];
   readonly events: readonly Op[];
-  readonly cutShort?: true;
 }
 
 /** `writesMissedIn` counts the writes that were acknowledged while a fault kept its targets away. */
@@ -28,8 +27,9 @@ export function untestedIn(
 ): Untested {
   const { sequences = [], compactsAfter, missingExports, timing, nodes } = plan;
   const counts = (fault: RecordedFault): boolean => tookEffect(fault) && !(fault.startIndex in uncounted);
-  const whole = rounds.filter(({ faults, cutShort }) => cutShort !== true && faults.some(counts));
-  const played = new Set(whole.map(({ sequence }) => sequence));
+  const whole = rounds.filter(({ cutShort, missed }) => cutShort !== true && missed === undefined);
+  const tested = new Set(whole.flatMap(({ sequence, faults }) => (faults.some(counts) ? sequence : [])));
+  const left = sequences.filter((name) => !tested.has(name));
   const faults = rounds.flatMap((round) => round.faults).filter(tookEffect);
   const pauses = faults.filter(({ nemesis, undoing }) => nemesis === 'pause' && Number.isFinite(undoing));
   const longestPauseMs = greatest(pauses.map(({ from, undoing }) => Math.round((undoing - from) / NS_PER_MS)));
@@ -37,27 +37,37 @@ export function untestedIn(
   const atReplicas = faultsAtReplicas(rounds, plan);
   const longestLag = greatest(atReplicas.map(writesMissedIn));
   const compactions = rounds.flatMap(({ events }) => events.filter((op) => compactionNote(op) !== undefined));
-  const shortenings = compactions.filter(shortensLogs).map(({ time }) => ({ from: time }));
-  const missedCompaction = (fault: RecordedFault): boolean =>
-    (lastBegun(shortenings, fault.undoing)?.from ?? -Infinity) > fault.from && writesMissedIn(fault) > 0;
-  const neededSnapshot = compactsAfter === undefined ? atReplicas.some(missedCompaction) : longestLag >= compactsAfter;
+  const neededSnapshot = longestLag >= (compactsAfter ?? Infinity) || rounds.some(reachedSnapshot);
   const hasReplicas = timing?.failover === true;
   const changedMembers = faults.some(({ nemesis }) => nemesis === 'members');
   return {
-    sequences: sequences.filter((name) => !played.has(name)),
+    sequences: left,
     allSequences: sequences.length,
+    ...reasonsFor(left, rounds),
     ...(nodes > 1 && { longestPauseMs }),
     ...(leaseMs > 0 && longestPauseMs > leaseMs && { leaseMs }),
-    ...(hasReplicas && !neededSnapshot && { longestLag }),
+    ...(hasReplicas && !neededSnapshot && defined({ longestLag, neededLag: compactsAfter })),
     ...(hasReplicas && !changedMembers && { membership: true }),
     ...(hasReplicas && defined({ missingExports, compactFailure: failureOfAll(compactions) })),
   };
 }
 
-/** If a node failed to compact, it may have been the leader, which can then still send its log. */
-function shortensLogs(op: Op): boolean {
-  const { failure, keepsLog } = compactionNote(op) ?? {};
-  return failure === undefined && keepsLog !== true;
+/** For a run that names its sequences, those that were played but never counted. Undefined if there are none. */
+export function missedIn(rounds: readonly PlayedRound[], { schedule = [] }: Plan): Untested | undefined {
+  const named = rounds.filter(({ sequence, cutShort }) => schedule.includes(sequence) && cutShort !== true);
+  const counted = new Set(named.flatMap(({ sequence, missed }) => (missed === undefined ? sequence : [])));
+  const sequences = [...new Set(named.map(({ sequence }) => sequence))].filter((name) => !counted.has(name));
+  if (sequences.length === 0) return undefined;
+  return { sequences, allSequences: schedule.length, ...reasonsFor(sequences, named) };
+}
+
+/** Why the last round of each of these sequences did not count. */
+function reasonsFor(sequences: readonly string[], rounds: readonly PlayedRound[]): Pick<Untested, 'missed'> {
+  const missed: Record<string, Miss> = {};
+  for (const { sequence, missed: [miss] = [] } of rounds) {
+    if (miss !== undefined && sequences.includes(sequence)) missed[sequence] = miss;
+  }
+  return Object.keys(missed).length === 0 ? {} : { missed };
 }
 
 function failureOfAll(compactions: readonly Op[]): string | undefined {
@@ -75,6 +85,10 @@ function faultsAtReplicas(rounds: readonly PlayedRound[], plan: Plan): readonly 
   // Of several such tiers, one without clients may only elect the leader.
   const replicas = replicated.flatMap(({ nodes, hasClients }) => (hasClients || replicated.length === 1 ? nodes : []));
   return faults.filter(({ targets }) => targets.some((node) => replicas.includes(node)));
+}
+
+function reachedSnapshot({ reached = [] }: PlayedRound): boolean {
+  return reached.includes('snapshot');
 }
 
 function tookEffect({ effect }: RecordedFault): boolean {

@@ -2,6 +2,7 @@ import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import type { Plan } from '../../store/schema.js';
+import { mayNeedSnapshot } from '../../store/snapshots.js';
 import { diceOf, type Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { INDEPENDENT, isDefaultSchedule, SUBJECTS } from './portfolio.js';
@@ -87,7 +88,11 @@ export function allowedFaults(names: readonly string[], table: FaultTable, paces
   });
 }
 
-/** Keeps the sequences that the system promises to survive. */
+/** Keeps the sequences that can work on the system, and that it promises to survive. */
 export function suitable(sequences: readonly string[], table: FaultTable): readonly string[] {
-  return sequences.filter((name) => SEQUENCES[name]?.suits?.(table) !== false);
+  return sequences.filter((name) => {
+    const { goals = [], suits } = SEQUENCES[name] ?? {};
+    if (goals.includes('snapshot') && !mayNeedSnapshot(table.system)) return false;
+    return suits?.(table) !== false;
+  });
 }

@@ -1,4 +1,5 @@
 /** What a sequence of faults is, and how it makes its random choices. */
+import type { Goal } from '../../../src/history/rounds.js';
 import type { Random } from '../../../src/random/random.js';
 import { forFewerNodes, type Step } from '../../store/rounds.js';
 import type { FaultTable } from './fault-table.js';
@@ -19,6 +20,8 @@ export interface Dice {
 /** A short, ordered story of faults. All lengths are in elections. */
 export interface Sequence {
   readonly description: string;
+  /** What it is for. A round of it counts only if all of this was observed, and one of its faults took effect. */
+  readonly goals: readonly Goal[];
   /** Whether the system promises to survive the sequence. If not, it is played only when requested by name. */
   readonly suits?: (table: FaultTable) => boolean;
   /** Whether it can leave a node stuck in a way that the next election would hide. */

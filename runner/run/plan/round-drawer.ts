@@ -60,7 +60,7 @@ export class RoundDrawer {
   each(sequences: readonly string[]): Round[] {
     const rounds = this.requested(this.#playable(sequences));
     return rounds.map((round) => {
-      if (isRace(round)) return { ...round, optional: true };
+      if (isRace(round) || round.goals?.includes('snapshot')) return { ...round, optional: true };
       // The calm counts in elections, so in a slow system it would be longer than a fault for single requests.
       return REQUEST_SEQUENCES.includes(round.sequence) ? { ...round, calm: 0 } : round;
     });
@@ -136,8 +136,14 @@ export class RoundDrawer {
 
   #round(sequence: string, steps: readonly Step[], { between }: Pick<Round, 'between'> = {}): Round {
     const calm = this.dice.between(0.1, 0.3);
-    const { patient } = SEQUENCES[sequence] ?? {};
-    const round = { sequence, steps: [...steps], calm, ...defined({ patient, between }) };
+    const { patient, goals = [] } = SEQUENCES[sequence] ?? {};
+    const round = {
+      sequence,
+      steps: [...steps],
+      calm,
+      ...(goals.length > 0 && { goals: [...goals] }),
+      ...defined({ patient, between }),
+    };
     this.#drawn.push(round);
     return round;
   }

@@ -1,5 +1,6 @@
 import { nemeses } from '../../registry/built-ins.js';
 import type { Step, When } from '../../store/rounds.js';
+import { mayNeedSnapshot } from '../../store/snapshots.js';
 import type { Dice, Sequence } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
@@ -18,6 +19,8 @@ const ended = (step: number, plus = 0): When => ({ after: 'ended', step, plus })
 const times = (count: number, step: (i: number) => Step): Step[] => Array.from({ length: count }, (_, i) => step(i));
 
 const succeeded = (step: number, plus = 0): When => ({ after: 'replaced', step, plus });
+/** Whether a minority has room for the leader and another node. */
+const hasRoomForTwo = ({ run }: FaultTable): boolean => (run.nodes ?? 0) >= 5;
 /** A stalled link delivers its messages when it heals, which would bring a node up to date too early. */
 const LOSING = { with: { drop: 'reset' } } as const;
 
@@ -36,6 +39,7 @@ const clockBack = (
 export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   depose: {
     description: 'Cuts the leader off and sets its clock back until another node leads, then often kills that node.',
+    goals: ['successor', 'overlap'],
     steps: ({ fault, maybe, between }) => [
       { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(between(0.2, 0.6)), standby: true },
       ...clockBack({ fault, maybe }),
@@ -44,6 +48,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'leader-after-leader': {
     description: 'Cuts off each new leader as the previous one rejoins, so that each leaves its own log tail.',
+    goals: ['two-successors'],
     steps: (dice) => {
       const { fault, pick, between } = dice;
       const cuts = times(pick(2, 3), (i) => ({
@@ -57,6 +62,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'narrow-quorums': {
     description: 'Removes each leader with a minority before the previous minority returns: quorums share one node.',
+    goals: ['two-successors'],
     steps: (dice) => {
       const { fault, pick, between } = dice;
       const last = pick(1, 2, 2);
@@ -75,6 +81,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   'long-tail': {
     description:
       "Lets uncommitted writes pile up in a minority, which returns right after the next leader's first write.",
+    goals: ['successor'],
     steps: (dice) => {
       const { fault, maybe, between } = dice;
       return [
@@ -96,6 +103,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   freeze: {
     description: 'Pauses the leader until another node leads, then lets it answer the requests that waited.',
+    goals: ['successor', 'overlap'],
     steps: ({ fault, maybe, between }) => [
       { fault: fault('pause/one'), at: 'leader', to: replaced(between(0.15, 0.4)), standby: true },
       ...maybe({ fault: fault(CUT), at: 'same', from: started(0), to: ended(0, between(0.2, 0.5)) }, 0.8),
@@ -103,6 +111,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'late-replies': {
     description: 'Holds back the replies to a leader, pauses it until it is replaced, and delivers them as it resumes.',
+    goals: ['successor', 'every-fault'],
     steps: ({ fault, between }) => [
       {
         fault: fault('slow/to-leader-delay'),
@@ -116,6 +125,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   overstay: {
     description: 'Silences the leader while late replies assure it that it still leads.',
+    goals: ['successor', 'every-fault'],
     steps: ({ fault, between }) => [
       { fault: fault('slow/to-leader-delay'), at: 'leader', delay: between(0.4, 0.55), to: ending(1) },
       {
@@ -130,12 +140,14 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'half-deaf': {
     description: 'Lets the leader only send or only receive.',
+    goals: [],
     steps: ({ fault, between }) => [
       { fault: fault('partition/leader-mute', 'partition/leader-deaf'), at: 'leader', to: { plus: between(1.5, 3) } },
     ],
   },
   bridge: {
     description: 'Splits the cluster so that some nodes see both sides.',
+    goals: [],
     steps: ({ fault, maybe, between }) => [
       {
         fault: fault('partition/bridge', 'partition/majorities-ring'),
@@ -147,6 +159,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   behind: {
     description: 'Keeps followers away until the log is compacted, then removes the leader as they catch up.',
+    goals: ['snapshot'],
     patient: true,
     steps: ({ fault, maybe, between }) => [
       {
@@ -167,6 +180,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'catch-up': {
     description: 'Keeps a follower down until the log is compacted, then restarts it while it receives the snapshot.',
+    goals: ['snapshot'],
     patient: true,
     steps: ({ fault, between }) => [
       { fault: fault('kill/one'), at: 'follower', to: { after: 'behind' } },
@@ -178,6 +192,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'lost-replies': {
     description: 'Lets followers forward requests but hear nothing, and then catch up over slow links.',
+    goals: ['every-fault'],
     steps: ({ fault, between }) => [
       { fault: fault('partition/one-way'), at: 'follower', to: { plus: between(0.7, 1.1) }, standby: true, ...LOSING },
       { fault: fault('slow/node-delay'), at: 'same', delay: between(0.3, 0.6), from: ending(0), to: { plus: 1 } },
@@ -185,10 +200,12 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   blackout: {
     description: 'Cuts the power to all nodes while writes are being acknowledged.',
+    goals: [],
     steps: ({ fault, between }) => [{ fault: fault('power/all'), at: 'leader', to: { plus: between(0, 0.1) } }],
   },
   'restart-while-cut': {
     description: 'Restarts the majority while the leader is cut off, and often all nodes once the cut has healed.',
+    goals: ['successor', 'overlap'],
     steps: ({ fault, maybe, between }) => [
       { fault: fault(CUT, CUT_MINORITY), at: 'leader', to: replaced(0.2), standby: true },
       { fault: fault('power/majority'), at: 'others', from: started(0), to: {} },
@@ -198,6 +215,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   'ignorant-quorum': {
     description: 'Forms the next quorum from nodes that missed the latest writes and one that has just lost power.',
+    goals: ['successor', 'overlap'],
     steps: ({ fault }) => [
       { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
       {
@@ -212,6 +230,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   amnesia: {
     description: 'Forms the next quorum from nodes that missed the latest writes and one whose files are damaged.',
+    goals: ['every-fault'],
     suits: ({ system }) => system.detectsDataLoss === true,
     steps: ({ fault, between }) => [
       { fault: fault(CUT_MINORITY), at: 'follower', to: started(2), ...LOSING },
@@ -233,6 +252,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   revote: {
     description: "Restarts a voter before it hears from the winner, and lets the election's absentees ask it again.",
+    goals: ['successor', 'overlap'],
     steps: ({ fault, between }) => [
       { fault: fault('kill/minority'), at: 'leader', from: started(3), to: started(2) },
       { fault: fault(CUT_MINORITY), at: 'leader', beside: 'others', from: succeeded(0), to: replaced(0.15), ...LOSING },
@@ -242,6 +262,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   members: {
     description: 'Cuts the leader off with a minority while the membership changes.',
+    goals: ['every-fault'],
     steps: ({ fault, between }) => [
       { fault: fault(CUT_MINORITY), at: 'leader', to: replaced(between(0.3, 0.8)) },
       {
@@ -254,6 +275,8 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   outcast: {
     description: 'Cuts the leader off with a node that has been removed, and adds that node again meanwhile.',
+    goals: ['every-fault'],
+    suits: hasRoomForTwo,
     steps: ({ fault, between }) => [
       { fault: fault('members/remove-minority'), at: 'follower', to: started(1, between(0.3, 1)) },
       { fault: fault(CUT_MINORITY), at: 'leader', beside: 'same', from: started(0, 0.1), to: replaced(0.3) },
@@ -261,6 +284,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   handover: {
     description: 'Transfers leadership while messages to the old leader are late.',
+    goals: ['successor'],
     steps: ({ fault, between }) => [
       {
         fault: fault('slow/to-leader-delay'),
@@ -274,6 +298,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   late: {
     description: "Delays the leader's messages, so that they arrive after another node has taken over.",
+    goals: ['successor', 'every-fault'],
     steps: ({ fault, between }) => [
       {
         fault: fault('slow/leader-delay', 'slow/one-way-delay'),
@@ -286,6 +311,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
   },
   damage: {
     description: "Damages one node's files, then removes other nodes.",
+    goals: ['every-fault'],
     steps: ({ fault, pick, between }) => [
       {
         fault: fault('disk/bit-flip', 'disk/truncate', 'disk/torn-tail', 'disk/lost-directory', ...SUBTLE),
@@ -304,6 +330,7 @@ export const FAULT_SEQUENCES: Readonly<Record<string, Sequence>> = {
 
 const CLOCK_AHEAD: Sequence = {
   description: "Sets the leader's clock forward, lets it write, and replaces it with a node whose clock is right.",
+  goals: ['successor', 'every-fault'],
   steps: ({ fault, pick, between }) => [
     { fault: fault('clock/bump'), at: 'leader', to: ending(1), with: { offsetsMs: [pick(2000, 30_000, 300_000)] } },
     { fault: fault(CUT, 'kill/one'), at: 'same', from: started(0, between(0.2, 0.6)), to: replaced(0.5) },
@@ -319,13 +346,15 @@ const SLOW_COMMITS_MS = 20_000;
 const SPECIAL: Readonly<Record<string, Sequence>> = {
   'slow-commits': {
     description: "Slows the leader's fsyncs, so that transactions begin and end while others are committing.",
+    goals: [],
     steps: ({ fault }) => [
       { fault: fault('disk/slow-fsync'), at: 'leader', to: { ms: SLOW_COMMITS_MS }, with: { delayMs: 20 } },
     ],
   },
   'restart-in-minority': {
     description: "Restarts a cut-off leader's follower, which must then discard entries from before and after that.",
-    suits: ({ run }) => (run.nodes ?? 0) >= 5,
+    goals: ['every-fault'],
+    suits: hasRoomForTwo,
     steps: ({ fault, between }) => [
       // The first restart picks the follower for the other steps.
       { fault: fault('kill/one'), at: 'follower', to: {} },
@@ -342,6 +371,7 @@ const SPECIAL: Readonly<Record<string, Sequence>> = {
   'stale-arbiter': {
     description:
       'Cuts the leader off together with an arbiter, and sets its clock back as it tries to renew its lease.',
+    goals: ['successor', 'overlap'],
     steps: ({ fault, maybe }) => [
       // A minority has nodes of each tier, including the one that elects the leader.
       { fault: fault(CUT_MINORITY), at: 'leader', to: replaced(0.2), with: { drop: 'stall' } },
@@ -360,6 +390,7 @@ const canCompact = ({ system }: FaultTable): boolean => system.compact !== undef
 export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   secession: {
     description: 'Asks a cut-off leader to remove enough nodes to make its own side a majority.',
+    goals: ['successor'],
     steps: ({ fault, between }) => [
       { fault: fault(CUT_MINORITY), at: 'leader', to: { ...replaced(between(1, 1.5)), leastMs: SPLIT_MS }, ...LOSING },
       { fault: fault('members/remove-minority'), at: 'others', from: started(0), to: ended(0) },
@@ -367,6 +398,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'restart-removed': {
     description: 'Removes a node and restarts it with its old data, then restarts the remaining members.',
+    goals: ['every-fault'],
     steps: ({ fault, pick, between }) => [
       { fault: fault('members/remove-one'), at: pick('leader', 'follower'), to: ended(1, 1), with: { restarts: true } },
       { fault: fault('kill/all'), at: 'any', from: started(0, between(1, 1.5)), to: {} },
@@ -374,6 +406,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'restart-changed': {
     description: 'Removes nodes, compacts the logs and adds the nodes again, then restarts all nodes.',
+    goals: ['every-fault'],
     patient: true,
     steps: ({ fault, between }) => [
       { fault: fault('members/remove-one', 'members/remove-minority'), at: 'follower', to: COMPACTED },
@@ -382,6 +415,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'remove-absent': {
     description: 'Removes nodes while they are cut off, and then lets them return without knowing of it.',
+    goals: ['every-fault'],
     steps: ({ fault, between }) => [
       { fault: fault(CUT_MINORITY), at: 'follower', to: started(1, between(0, 0.3)), with: { drop: 'stall' } },
       {
@@ -394,11 +428,13 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'failed-join': {
     description: 'Kills a new member while it joins, removes it, and then lets it join again.',
+    goals: [],
     suits: ({ system }) => system.members?.addAndKill !== undefined,
     steps: ({ fault }) => [{ fault: fault('members/remove-one'), at: 'follower', to: {}, with: { failsToJoin: true } }],
   },
   'last-member': {
     description: 'Shrinks the cluster to one member and grows it again, and restarts all nodes after each change.',
+    goals: ['every-fault'],
     suits: ({ system }) => system.members?.shrinksToOne === true,
     patient: true,
     steps: ({ fault, pick, between }) => [
@@ -415,6 +451,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'restart-idle': {
     description: 'Restarts followers that have a snapshot and an empty log, and soon needs them for a quorum.',
+    goals: ['compaction', 'successor'],
     suits: (table) => canCompact(table) && table.system.compactKeepsLog !== true,
     patient: true,
     steps: ({ fault, between }) => [
@@ -430,6 +467,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'restart-compacted': {
     description: 'Restarts all nodes just after they have compacted their logs, and again after a few more writes.',
+    goals: ['compaction'],
     suits: canCompact,
     patient: true,
     steps: ({ fault, between }) => [
@@ -439,6 +477,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'half-compacted': {
     description: 'Restarts a majority while the nodes are compacting their logs.',
+    goals: [],
     suits: canCompact,
     patient: true,
     steps: ({ fault, pick }) => [
@@ -447,6 +486,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
   'restart-caught-up': {
     description: 'Lets followers catch up from a snapshot, restarts them at once, and then needs them for a quorum.',
+    goals: ['snapshot'],
     patient: true,
     steps: ({ fault, between }) => [
       { fault: fault('kill/minority'), at: 'follower', to: { after: 'behind' } },
@@ -456,6 +496,7 @@ export const MAINTENANCE: Readonly<Record<string, Sequence>> = {
   },
 };
 
+const SNAPSHOT_RACE = 'half-caught-up';
 const RACE_KINDS = nemeses[RACE]?.steers === true ? nemeses[RACE].kinds : {};
 
 /** The sequences that steer elections. Each is a single fault, which kills a majority if it kills at all. */
@@ -464,9 +505,12 @@ export const RACES: Readonly<Record<string, Sequence>> = Object.fromEntries(
 );
 
 function raceSequence(kind: string, description: string): Sequence {
+  const maySurvive = (table: FaultTable): boolean => !raceKills(kind) || mayKillMajority(table);
   return {
     description,
-    suits: (table) => !raceKills(kind) || mayKillMajority(table),
+    // The fault of a race takes effect only if it reaches its decisive moment.
+    goals: [],
+    suits: (table) => maySurvive(table) && (kind !== SNAPSHOT_RACE || mayNeedSnapshot(table.system)),
     steps: ({ fault }) => [{ fault: fault(`${RACE}/${kind}`), at: 'leader', to: { after: 'played' } }],
   };
 }

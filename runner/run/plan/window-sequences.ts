@@ -48,20 +48,24 @@ const longCut = (fault: string, leastMs: number): Step => ({ fault, at: 'leader'
 export const SHORT_WINDOWS: Readonly<Record<string, Sequence>> = {
   'abandoned-calls': {
     description: 'Lets clients give up writes midway.',
+    goals: [],
     steps: ({ fault }) => [{ fault: fault('abandon/writes'), at: 'any', to: { ms: 2000 } }],
   },
   'cut-requests': {
     description: 'Breaks single connections between nodes, before a request arrives or before its reply does.',
+    goals: [],
     steps: ({ fault }) => [{ fault: fault('request/cut'), at: 'any', to: { ms: 2500 } }],
   },
   'held-requests': {
     description: 'Delays single requests and replies between nodes, so that later ones overtake them.',
+    goals: [],
     steps: ({ fault, pick }) => [
       { fault: fault('request/hold'), at: 'any', to: { ms: 2500 }, with: { holdMs: pick(...HOLDS_MS) } },
     ],
   },
   strike: {
     description: 'Stops operations between two steps at one node, and then kills, pauses or cuts off that node.',
+    goals: ['every-fault'],
     steps: (dice) => {
       const fault = dice.fault('kill/one', 'power/one', 'pause/one', 'partition/one-node');
       const to: When = { after: 'replaced', plus: dice.between(0.3, 1) };
@@ -74,15 +78,18 @@ export const WINDOWS: Readonly<Record<string, Sequence>> = {
   ...SHORT_WINDOWS,
   'long-pause': {
     description: 'Pauses a node for 5 s while it has operations under way, so that their locks expire.',
+    goals: ['every-fault'],
     steps: (dice) => strike(anyJam(dice), { fault: dice.fault('pause/one'), to: lasting(LONG_MS) }),
   },
   'long-cut': {
     description: 'Stops operations between two steps, and then cuts a group or half of the nodes off for 5 s.',
+    goals: [],
     steps: ({ fault }) => [longCut(fault(SIDE), LONG_MS)],
   },
   'longest-pause': {
     description:
       'Pauses a node for 22 s or beyond `leaseMs`, and delivers its last requests after its leases have expired.',
+    goals: ['lease'],
     steps: ({ fault }, leaseMs = USUAL_LEASE_MS) => {
       // The held requests arrive while their sender is still paused, so it cannot take them back.
       const beforeWaking: When = { ...UNTIL_STRIKE, plus: 1, leastMs: leaseMs + AFTER_LEASE_MS / 2 };
@@ -94,6 +101,7 @@ export const WINDOWS: Readonly<Record<string, Sequence>> = {
   },
   'longest-cut': {
     description: 'Plays `long-cut` for 22 s, and loses the messages that were under way in both directions.',
+    goals: [],
     steps: ({ fault }) => [{ ...longCut(fault(SIDE), USUAL_LEASE_MS + AFTER_LEASE_MS), with: { loses: true } }],
   },
 };

@@ -1,20 +1,30 @@
 import { labelOf, type Node } from '../../../../src/control/cluster.js';
 import { messageOf } from '../../../../src/errors.js';
 import { COMPACTION, type CompactionNote } from '../../../../src/history/notes.js';
+import { knownGroups } from '../../../../src/plugin/known-groups.js';
 import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
+import { reachableLag, shortensOnRequest } from '../../../store/snapshots.js';
 import type { Recording } from '../recording.js';
+import type { Observed } from './goals.js';
+import type { RoundContext } from './round.js';
 
 export const COMPACT_MS = 10_000;
+/** The writes that a node misses if the system does not set `compactsAfter`. */
+const GUESSED_LAG = 500;
+/** The writes that a node misses before the others are asked to compact. */
+const LAG_BEFORE_REQUEST = 50;
+/** The longest wait for these writes, in elections. */
+const MOST = 5;
 
-/** Asks the running nodes with data to compact their logs, except the `spared` ones, and notes which of them did. */
+/** Asks the running nodes with data to compact their logs, except the `spared` ones, and returns the note of that. */
 export async function compactLogs(
   { run, recorder }: Pick<Recording, 'run' | 'recorder'>,
   spared: readonly string[],
   signal: AbortSignal,
-): Promise<void> {
+): Promise<CompactionNote | undefined> {
   const compact = run.system.compact?.bind(run.system);
-  if (compact === undefined) return;
+  if (compact === undefined) return undefined;
   const limit = run.clock.within(COMPACT_MS, signal);
   const nodes: string[] = [];
   let failure: string | undefined;
@@ -29,11 +39,39 @@ export async function compactLogs(
   };
   const asked = run.cluster.nodes.filter(({ name, tier }) => !spared.includes(name) && tier?.keepsData !== false);
   await Promise.all(asked.map(ask));
-  if (signal.aborted) return;
+  if (signal.aborted) return undefined;
   const note: CompactionNote = {
     nodes: nodes.sort(),
     ...defined({ failure }),
     ...(run.system.compactKeepsLog === true && { keepsLog: true }),
   };
   recorder.note('runner', COMPACTION, note);
+  return note;
+}
+
+/**
+ * Waits until the other nodes have compacted writes that the `away` ones have missed, and returns whether these now
+ * need a snapshot. `most` limits the wait, in elections.
+ */
+export async function leaveBehind(
+  { timer, progress, recording }: RoundContext,
+  away: readonly string[],
+  most: number | undefined,
+): Promise<Observed['snapshot']> {
+  const { system, timeMs } = recording.run;
+  const declared = reachableLag(system);
+  const before = progress.writes;
+  const lag = declared ?? (shortensOnRequest(system) ? LAG_BEFORE_REQUEST : GUESSED_LAG);
+  const usualLimitMs = (most ?? MOST) * timer.unitMs;
+  // A lag that the system has declared is worth a longer wait.
+  const limitMs = most === undefined && declared !== undefined ? Math.max(usualLimitMs, timeMs / 4) : usualLimitMs;
+  await timer.until(() => progress.writes > before + lag, limitMs);
+  const missed = progress.writes - before;
+  const note = await compactLogs(recording, away, timer.signal);
+  // With several shards, the writes may have gone to others.
+  if (knownGroups(recording.run).length > 1) return 'unknown';
+  if (missed >= (system.compactsAfter ?? Infinity)) return true;
+  // A node that failed to compact may be the leader, which can then still send its log.
+  if (shortensOnRequest(system)) return missed > 0 && note !== undefined && note.failure === undefined;
+  return system.compactsAfter === undefined ? 'unknown' : false;
 }

@@ -13,7 +13,7 @@ import type { Intervals } from '../intervals.js';
 import type { Recording } from '../recording.js';
 import { AdminWatch } from './admin-watch.js';
 import type { Bursts } from './bursts.js';
-import { Effects } from './effects.js';
+import { review } from './goals.js';
 import { Placement } from './placement.js';
 import { Places } from './places.js';
 import { Prober } from './prober.js';
@@ -38,7 +38,6 @@ export class Conductor {
   readonly #context: RoundContext & { readonly recording: Recording };
   readonly #end = new AbortController();
   readonly #places: Places;
-  readonly #effects = new Effects();
   readonly #prober: Prober;
   readonly #scheduler: Scheduler;
   readonly #talks: Talks;
@@ -66,7 +65,7 @@ export class Conductor {
     this.#recovery = new Recovery(this.#context);
     this.#prober = new Prober(this.#context, this.#places, this.#recovery);
     const placement = new Placement(recording, this.#places, this.#talks, timer);
-    this.#scheduler = new Scheduler({ plan, timer, placement, prober: this.#prober, effects: this.#effects });
+    this.#scheduler = new Scheduler({ plan, timer, placement, prober: this.#prober });
   }
 
   /** Whether the load phase is over. */
@@ -97,7 +96,6 @@ export class Conductor {
       progress.observe(op);
       admin.observe(op);
       this.bursts.observe(op);
-      this.#effects.observe(op);
       this.#places.observe(op);
     };
     try {
@@ -164,30 +162,35 @@ export class Conductor {
       leader: leader ?? null,
       ...defined({ scope, node, planned, loadMs }),
     };
-    const earlierEffects = this.#effects.count;
     recorder.note('runner', 'round', start);
     const running = new RunningRound(this.#context, round, place, run.random.fork(`round ${number}`), probe);
-    const playing = this.bursts.during(round, timer.signal, () => running.play());
-    await playing.finally(() => {
-      running.learnLate();
-      const { elections, reactions } = running;
-      const { unitMs, unitFrom } = timer;
-      const end: RoundEnd = {
-        elections,
-        ...(reactions.length > 0 ? { reactions } : {}),
-        unitMs,
-        unitFrom,
-        ...(this.isOver ? { cutShort: true } : {}),
-      };
-      recorder.note('runner', 'round-end', end);
-    });
+    await this.bursts.during(round, timer.signal, () => running.play()).finally(() => this.#noteEnd(round, running));
     const endNs = run.clock.now();
     this.#stopIfMembersMissing();
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (!(await this.#recovery.after(round))) this.stop();
     if (running.elections.some(({ to }) => to !== null)) await this.#recovery.awaitReplicas();
     const hasRecovered = this.#context.progress.servedSince(endNs).length > 0;
-    return { running, hadEffect: this.#effects.count > earlierEffects, hasRecovered };
+    return { running, review: review(round.goals ?? [], running.observed), hasRecovered };
+  }
+
+  #noteEnd({ goals = [] }: Round, running: RunningRound): void {
+    running.learnLate();
+    const { elections, reactions, observed } = running;
+    const { unitMs, unitFrom } = this.#context.timer;
+    const { reached, missed } = review(goals, observed);
+    const late = observed.faults.flatMap(({ event, isLate }) => (isLate ? event : []));
+    const end: RoundEnd = {
+      elections,
+      ...(reactions.length > 0 && { reactions }),
+      unitMs,
+      unitFrom,
+      ...(reached.length > 0 && { reached }),
+      ...(missed.length > 0 && !this.isOver && { missed }),
+      ...(late.length > 0 && { late }),
+      ...(this.isOver && { cutShort: true }),
+    };
+    this.recording.recorder.note('runner', 'round-end', end);
   }
 
   /** It comes before the search for the leader, because it may freeze the nodes for a moment. */

@@ -3,6 +3,7 @@ import { isInsideGroup, isRace, REQUEST_SEQUENCES, SINGLE, type Round, type Step
 import { loadLimitMs } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
 import { drawIn } from './aim.js';
+import type { Review } from './goals.js';
 import type { Place, Places } from './places.js';
 import type { RoundTimer } from './round-timer.js';
 import type { Talks } from './talks.js';
@@ -21,6 +22,8 @@ export class Placement {
   /** Counts the rounds that have played in the places with elections. It starts at the seed, to vary the targets. */
   #rotation: number;
   #hasRaced = false;
+  /** Whether an attempt to leave a node far enough behind for a snapshot is known to have failed. */
+  #isLogTooLong = false;
 
   constructor(
     private readonly recording: Pick<Recording, 'run' | 'plan' | 'parts'>,
@@ -39,9 +42,10 @@ export class Placement {
     return place === undefined ? [] : [place];
   }
 
-  played(round: Round, { where }: Pick<Family, 'where'>): void {
+  played(round: Round, { where }: Pick<Family, 'where'>, { missed }: Pick<Review, 'missed'>): void {
     if (where === undefined && !isForWholeSystem(round)) this.#rotation++;
     this.#hasRaced ||= isRace(round);
+    this.#isLogTooLong ||= missed.includes('snapshot');
   }
 
   #choicesFor(round: Round): readonly Place[] {
@@ -56,6 +60,7 @@ export class Placement {
     const [a, b] = round.between ?? [];
     if (a !== undefined && b !== undefined) return this.talks.has(a, b);
     if (isRace(round)) return this.#fitsRace(round, place);
+    if (round.optional === true && round.goals?.includes('snapshot') === true) return !this.#isLogTooLong;
     return round.sequence !== SINGLE || this.#hasFaultsOf(round, place);
   }
 

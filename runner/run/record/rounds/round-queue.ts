@@ -1,5 +1,6 @@
 import type { Family } from '../../../store/families.js';
 import { nemesesIn, type Round } from '../../../store/rounds.js';
+import type { Review } from './goals.js';
 import type { Place } from './places.js';
 import type { Probe, RunningRound } from './round.js';
 
@@ -13,8 +14,7 @@ export interface PlacedRound {
 /** How a round went. */
 export interface Outcome {
   readonly running: RunningRound;
-  /** Whether any of its faults took effect. */
-  readonly hadEffect: boolean;
+  readonly review: Review;
   /** Whether a client succeeded afterward. */
   readonly hasRecovered: boolean;
 }
@@ -33,8 +33,8 @@ export interface QueueContext {
   /** The places in each of which a round must play. There is none if it does not fit the system. */
   placesFor(round: Round): readonly Place[];
   hasTakenEffect(nemesis: string): boolean;
-  /** Whether a round without effect is owed once more. */
-  readonly retries: boolean;
+  /** How often a round is played in all, if it keeps going as it just has. */
+  triesAfter(review: Review): number;
 }
 
 /** A round that some of its places have had is owed to the others for up to this multiple of the budget. */
@@ -43,7 +43,8 @@ const BUDGET_TO_FINISH = 2;
 /** Plays the planned rounds of a family in order, and then starts over. */
 export class PlannedQueue implements RoundQueue {
   readonly #plays = new Map<Round, number>();
-  readonly #retried = new Set<Round>();
+  /** How often each round has been played in vain since it last counted, or was given up. */
+  readonly #misses = new Map<Round, number>();
 
   constructor(
     private readonly family: Family,
@@ -78,10 +79,11 @@ export class PlannedQueue implements RoundQueue {
     return next;
   }
 
-  played({ round }: PlacedRound, { hadEffect }: Outcome): void {
-    const mayRetry = this.context.retries && round.owed === 'once' && !this.#retried.has(round);
-    if (mayRetry && !hadEffect) this.#retried.add(round);
-    else this.#plays.set(round, this.#playsOf(round) + 1);
+  played({ round }: PlacedRound, { review }: Outcome): void {
+    const tries = (this.#misses.get(round) ?? 0) + 1;
+    const staysOwed = round.owed === 'once' && tries < this.context.triesAfter(review);
+    this.#misses.set(round, staysOwed ? tries : 0);
+    if (!staysOwed) this.#plays.set(round, this.#playsOf(round) + 1);
   }
 
   #isOwed(round: Round): boolean {

@@ -1,7 +1,7 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
 import { changesData } from '../../../../src/history/changes.js';
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
-import type { FaultCourse, FaultValue } from '../../../../src/plugin/nemesis.js';
+import type { FaultCourse, FaultEnd, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { heeding } from '../../../../src/time/within.js';
@@ -11,13 +11,14 @@ import type { Recording } from '../recording.js';
 import { awaitHealing } from '../restart-exited.js';
 import type { AdminWatch } from './admin-watch.js';
 import { drawIn, orderFor } from './aim.js';
-import { compactLogs } from './compaction.js';
+import { compactLogs, leaveBehind } from './compaction.js';
+import type { Observed } from './goals.js';
 import type { Place } from './places.js';
 import type { ClientProgress } from './client-progress.js';
 import type { Standby } from './standby.js';
 import type { Patience, RoundTimer } from './round-timer.js';
 
-/** The longest wait for a new leader or a compaction, in elections, unless the step sets another. */
+/** The longest wait for a new leader, in elections, unless the step sets another. */
 const MOST = 5;
 /** The wait for an election if no leader is known and clients notice nothing, in elections. An outage doubles it. */
 const UNNOTICED = 1.5;
@@ -25,10 +26,6 @@ const UNNOTICED = 1.5;
 const SERVED_BEFORE_NS = 1000 * NS_PER_MS;
 /** The longest wait for another step, in elections. It ends a deadlock between steps that share a nemesis. */
 const MOST_FOR_STEP = 20;
-/** The writes that count as a compaction if the system does not set `compactsAfter`. */
-const COMPACTS_AFTER = 500;
-/** The writes that a follower misses before the others are asked to compact. */
-const WRITES_TO_COMPACT = 50;
 /** Delays grow with the length of an election only up to this, because the clients' timeouts do not grow. */
 const MAX_DELAY_UNIT_MS = 1500;
 /** The writes at a new leader after which most keys in use have changed. */
@@ -42,6 +39,10 @@ const UNTIL_IDLE = 0.5;
 const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
 const READ_BACK_MS = 200;
+/** A fault that takes effect this soon after it was due is on time, however quickly the system reacts. */
+const ON_TIME_NS = 300 * NS_PER_MS;
+/** Writes this shortly before the end of a fault show that the other nodes have taken over. */
+const TAKEN_OVER_NS = 2000 * NS_PER_MS;
 const STOP_ATTEMPTS = 3;
 const STOP_PAUSE_MS = 500;
 
@@ -67,15 +68,21 @@ type Milestone = NonNullable<When['after']>;
 
 /** A step whose fault is in force. */
 interface Hit {
+  readonly nemesis: string;
   readonly event: number;
+  /** When it was due, and when it took effect. */
+  readonly dueNs: number;
   readonly timeNs: number;
   readonly targets: readonly string[];
   /** The leader before the fault. */
   readonly leader: string | undefined;
   /** The other nodes that claimed to lead before the fault. */
   readonly rivals: readonly string[];
+  /** When the system had reacted to it, as by electing a successor. */
+  reactedNs: number;
   /** When its healing began. */
   endingNs: number;
+  hadEffect: boolean;
 }
 
 /** Carries out the steps of one round, which begin together and wait for each other. */
@@ -86,6 +93,13 @@ export class RunningRound {
   readonly #milestones = new Map<string, AbortController>();
   /** The last step in line for each nemesis, which has one fault at a time. */
   readonly #queues = new Map<string, Promise<void>>();
+  readonly #seen: { -readonly [Goal in 'snapshot' | 'compaction' | 'lease']: Observed[Goal] } = {
+    snapshot: false,
+    compaction: false,
+    lease: false,
+  };
+  /** Whether the clients' writes have shown a failover, in a system that names no leader. */
+  #hasResumed = false;
 
   constructor(
     private readonly context: RoundContext,
@@ -105,17 +119,60 @@ export class RunningRound {
     if (failure !== undefined) throw failure.reason;
   }
 
+  /** What was seen of the round so far. */
+  get observed(): Observed {
+    const faults = [...this.#hits].map(([index, hit]) => {
+      const { nemesis, event, hadEffect } = hit;
+      return { nemesis, event, hadEffect, isLate: this.#isLate(index, hit) };
+    });
+    return { faults, successors: this.#successors, ...this.#seen };
+  }
+
+  #isLate(index: number, { dueNs, timeNs }: Hit): boolean {
+    const host = this.#hits.get(this.#hostOf(index) ?? -1);
+    if (host === undefined) return false;
+    return timeNs > host.endingNs || (timeNs > host.reactedNs && timeNs - dueNs > ON_TIME_NS);
+  }
+
+  /** The step that the one at `index` must overlap, if any. */
+  #hostOf(index: number): number | undefined {
+    const { steps, goals = [] } = this.round;
+    const { after, step } = steps[index]?.from ?? {};
+    return after === 'started' && goals.includes('overlap') ? step : undefined;
+  }
+
+  get #successors(): Observed['successors'] {
+    if (!this.#expectsSuccessor || this.place.node !== undefined) return undefined;
+    if (!this.place.leaders.hasSeen) return this.#hasResumed ? 1 : 'unknown';
+    const isReplaced = ({ to, fault }: Election): boolean => {
+      const hit = this.#hitAt(fault);
+      return to !== null || (hit !== undefined && (this.#successorSince(hit) ?? Infinity) <= hit.endingNs);
+    };
+    return this.elections.filter(isReplaced).length;
+  }
+
+  get #expectsSuccessor(): boolean {
+    return this.context.recording.run.system.failover !== false && this.place.scope?.nodes.length !== 1;
+  }
+
+  #hitAt(event: number | undefined): Hit | undefined {
+    return [...this.#hits.values()].find((hit) => hit.event === event);
+  }
+
+  /** When the monitor first saw a leader that the fault had spared. */
+  #successorSince({ timeNs, targets }: Hit): number | undefined {
+    return this.place.leaders.noted.find((one) => one.timeNs > timeNs && !targets.includes(one.node))?.timeNs;
+  }
+
   /** Learns from a successor that came after the wait for it had ended. Returns false if one is still missing. */
   learnLate(): boolean {
     const { timer } = this.context;
-    const { leaders } = this.place;
-    const missed = this.elections.find(({ to }) => to === null);
-    const hit = [...this.#hits.values()].find(({ event }) => event === missed?.fault);
+    const hit = this.#hitAt(this.elections.find(({ to }) => to === null)?.fault);
     if (hit === undefined || timer.hasMeasured) return true;
-    const late = leaders.noted.find(({ node, timeNs }) => timeNs > hit.timeNs && !hit.targets.includes(node));
-    if (late === undefined) return false;
-    const ms = Math.round((late.timeNs - hit.timeNs) / NS_PER_MS);
-    if (late.timeNs <= hit.endingNs) timer.sample(ms, 'leader');
+    const lateNs = this.#successorSince(hit);
+    if (lateNs === undefined) return false;
+    const ms = Math.round((lateNs - hit.timeNs) / NS_PER_MS);
+    if (lateNs <= hit.endingNs) timer.sample(ms, 'leader');
     else timer.bound(ms);
     return true;
   }
@@ -135,9 +192,10 @@ export class RunningRound {
   }
 
   async #inject(nemesis: string, step: Step, index: number): Promise<void> {
-    const { recording, timer, standby, admin } = this.context;
+    const { recording, timer, standby, admin, progress } = this.context;
     const { run, recorder } = recording;
     const { leaders } = this.place;
+    const dueNs = run.clock.now();
     const random = this.random.fork(index);
     const fault = drawIn(this.place, step, random, recording);
     if (fault === undefined) return;
@@ -163,7 +221,8 @@ export class RunningRound {
     const event = recorder.count;
     const value = await recording.callNemesis(nemesis, { f: 'start', value: start });
     const { targets = [] } = (value ?? {}) as Partial<FaultValue>;
-    const hit: Hit = { event, timeNs: run.clock.now(), targets, leader, rivals, endingNs: Infinity };
+    const times = { dueNs, timeNs: run.clock.now(), reactedNs: Infinity, endingNs: Infinity };
+    const hit: Hit = { nemesis, event, targets, leader, rivals, hadEffect: false, ...times };
     this.#hits.set(index, hit);
     this.#reach('started', index);
     if (value !== undefined) {
@@ -173,8 +232,9 @@ export class RunningRound {
       if (beforeFault) await beforeFault({ nemesis, f: 'stop', value: null, isFirst: false }, run, timer.signal);
     }
     hit.endingNs = run.clock.now();
+    if (nemesis === 'pause') this.#seen.lease = progress.wroteSince(hit.endingNs - TAKEN_OVER_NS).length > 0;
     this.#reach('ending', index);
-    await this.#stop(nemesis);
+    hit.hadEffect = (await this.#stop(nemesis))?.effect?.observed === true;
     if (step.to.after === 'played') await this.#readBack();
   }
 
@@ -196,11 +256,11 @@ export class RunningRound {
   }
 
   /** Repeats a stop that fails, because the later rounds would play under its fault. */
-  async #stop(nemesis: string): Promise<void> {
+  async #stop(nemesis: string): Promise<Partial<FaultEnd> | undefined> {
     const { recording, timer } = this.context;
     for (let attempt = 1; ; attempt++) {
       const end = await awaitHealing(recording.callNemesis(nemesis, { f: 'stop', value: null }), nemesis, recording);
-      if (end !== undefined || attempt === STOP_ATTEMPTS) return;
+      if (end !== undefined || attempt === STOP_ATTEMPTS) return end as Partial<FaultEnd> | undefined;
       await recording.run.clock.sleep(STOP_PAUSE_MS, timer.signal);
     }
   }
@@ -263,11 +323,20 @@ export class RunningRound {
     else if (step === undefined) await this.#awaitOwnCondition(after, most, hit);
     else await this.#awaitOtherStep(after, step);
     const ownStep = step === undefined ? this.round.steps[index] : undefined;
+    if (ownStep !== undefined && hit !== undefined) await this.#awaitOverlap(index, hit);
     if (ownStep?.standby === true && hit !== undefined) await this.#askTargets(hit);
     if (ownStep?.writesAtSuccessor === true && after === 'replaced') await this.#writeAtSuccessor();
     if (after === undefined) return;
     if (step === undefined) this.#reach(after, index);
     await timer.sleep(delay);
+  }
+
+  /** Keeps a fault in force for those that must overlap it, because even a late one may expose a bug. */
+  async #awaitOverlap(index: number, hit: Hit): Promise<void> {
+    hit.reactedNs = Math.min(hit.reactedNs, this.context.recording.run.clock.now());
+    for (const other of this.round.steps.keys()) {
+      if (this.#hostOf(other) === index) await this.#awaitOtherStep('started', other);
+    }
   }
 
   async #awaitOtherStep(after: Milestone, step: number): Promise<void> {
@@ -280,7 +349,7 @@ export class RunningRound {
 
   /** `most` limits the wait, in elections. */
   async #awaitOwnCondition(after: Milestone, most: number | undefined, hit: Hit | undefined): Promise<void> {
-    if (after === 'behind') return this.#leaveBehind(most, hit);
+    if (after === 'behind') this.#seen.snapshot = await leaveBehind(this.context, hit?.targets ?? [], most);
     if (after === 'compacted') return this.#compact(most, hit);
     if (hit === undefined) return;
     if (after === 'wrote') return this.#firstWrite(hit);
@@ -291,30 +360,19 @@ export class RunningRound {
   /** With `most`, the round goes on while the nodes may still be compacting. */
   async #compact(most: number | undefined, hit: Hit | undefined): Promise<void> {
     const { timer, recording } = this.context;
-    const compacting = compactLogs(recording, hit?.targets ?? [], timer.signal);
+    const compacting = compactLogs(recording, hit?.targets ?? [], timer.signal).then((note) => {
+      this.#seen.compaction = note !== undefined && note.nodes.length > 0;
+    });
     await (most === undefined ? compacting : Promise.race([compacting, timer.sleep(most)]));
     timer.signal.throwIfAborted();
   }
 
-  /** Waits until the other nodes have compacted writes that the step's targets have missed. */
-  async #leaveBehind(most: number | undefined, hit: Hit | undefined): Promise<void> {
-    const { timer, progress, recording } = this.context;
-    const { system, timeMs } = recording.run;
-    const compactsOnRequest = system.compact !== undefined && system.compactKeepsLog !== true;
-    const goal = progress.writes + (system.compactsAfter ?? (compactsOnRequest ? WRITES_TO_COMPACT : COMPACTS_AFTER));
-    const usualLimitMs = (most ?? MOST) * timer.unitMs;
-    // A goal that the system has declared is worth a longer wait.
-    const isDeclared = most === undefined && system.compactsAfter !== undefined;
-    await timer.until(() => progress.writes > goal, isDeclared ? Math.max(usualLimitMs, timeMs / 4) : usualLimitMs);
-    if (system.compact !== undefined) await compactLogs(recording, hit?.targets ?? [], timer.signal);
-  }
-
   /** Waits until a node that the fault spared leads. */
   async #election(hit: Hit, limitMs: number): Promise<void> {
-    const { timer, recording } = this.context;
-    const { leaders, node, scope } = this.place;
+    const { timer } = this.context;
+    const { leaders, node } = this.place;
     const { event, timeNs, targets, leader } = hit;
-    if (recording.run.system.failover === false || scope?.nodes.length === 1) return timer.sleep(1);
+    if (!this.#expectsSuccessor) return timer.sleep(1);
     if (node !== undefined) return timer.sleep(UNNOTICED);
     if (!leaders.hasSeen || this.probe?.nodes !== undefined) return this.#reaction(hit, limitMs);
     let successor: string | undefined;
@@ -344,8 +402,10 @@ export class RunningRound {
       (this.probe === undefined && wasServed && outage.hasMoved(clock.now())) ||
       (timer.msSince(hit.timeNs) >= quietMs && outage.reaction(clock.now()).writes !== 'stopped');
     await timer.until(isOver, this.probe === undefined ? Math.min(limitMs, 2 * quietMs) : limitMs);
-    if (!wasServed || !this.#isAlone) return;
+    if (!wasServed) return;
     const reaction = { fault: hit.event, ...outage.reaction(clock.now()) };
+    this.#hasResumed ||= reaction.writes === 'resumed';
+    if (!this.#isAlone) return;
     this.reactions.push(reaction);
     if (reaction.writes === 'resumed') timer.sample(reaction.ms, 'outage');
   }

@@ -3,7 +3,7 @@ import { familiesOf, type Family } from '../../../store/families.js';
 import { expectedRounds, roundMs, roundsMs } from '../../../store/round-length.js';
 import type { Plan } from '../../../store/schema.js';
 import { isOpenEnded, loadLimitMs, usualLoadMs } from '../../../store/timing.js';
-import type { Effects } from './effects.js';
+import { triesFor } from './goals.js';
 import { nextRound, type Candidate } from './next-round.js';
 import type { Placement } from './placement.js';
 import type { Prober } from './prober.js';
@@ -28,16 +28,17 @@ interface Offer extends Candidate {
 /** What the scheduler learns about the run from others. */
 export interface SchedulerContext {
   readonly plan: Plan;
-  readonly timer: Pick<RoundTimer, 'unitMs' | 'elapsedMs'>;
+  readonly timer: Pick<RoundTimer, 'unitMs' | 'elapsedMs' | 'hasMeasured'>;
   readonly placement: Placement;
   readonly prober: Pick<Prober, 'queueFor'>;
-  readonly effects: Pick<Effects, 'has'>;
 }
 
 /** Keeps account of what a run has played and still owes. That decides the next round, and when the load ends. */
 export class Scheduler {
   readonly #accounts: readonly Account[];
   readonly #playedSequences = new Set<string>();
+  /** The nemeses whose faults have taken effect in time. */
+  readonly #effective = new Set<string>();
   /** How far into the load the latest round of the probe ended. */
   #probedMs = 0;
   #roundsWithoutService = 0;
@@ -71,7 +72,8 @@ export class Scheduler {
     const outcome = await play(placed);
     await account.queue.played(placed, outcome);
     account.spentMs += timer.elapsedMs - startMs;
-    placement.played(placed.round, account.family);
+    placement.played(placed.round, account.family, outcome.review);
+    for (const nemesis of outcome.review.effective) this.#effective.add(nemesis);
     this.#playedSequences.add(placed.round.sequence);
     this.#roundsWithoutService = outcome.hasRecovered ? 0 : this.#roundsWithoutService + 1;
     if (placed.probe !== undefined) this.#probedMs = timer.elapsedMs;
@@ -122,13 +124,14 @@ export class Scheduler {
   }
 
   #queueOf(family: Family): RoundQueue {
-    const { plan, placement, prober, effects } = this.context;
+    const { plan, placement, prober, timer } = this.context;
     if (family.where === 'leader' || family.where === 'each-minority') return prober.queueFor(family.where);
+    // A plain list has no time to spare, unless its load waits for it.
+    const retries = plan.families !== undefined || isOpenEnded(plan);
     return new PlannedQueue(family, {
       placesFor: (round) => placement.placesFor(round, family),
-      hasTakenEffect: (nemesis) => effects.has(nemesis),
-      // A plain list has no time to spare, unless its load waits for it.
-      retries: plan.families !== undefined || isOpenEnded(plan),
+      hasTakenEffect: (nemesis) => this.#effective.has(nemesis),
+      triesAfter: ({ missed }) => (retries ? triesFor(missed, timer.hasMeasured) : 1),
     });
   }
 }

@@ -8,6 +8,7 @@ import { roundMs } from '../../../store/round-length.js';
 import { nemesesIn, type Round } from '../../../store/rounds.js';
 import type { StoredPlan } from '../../../store/schema.js';
 import { tiersOf } from '../../../store/tiers.js';
+import type { Miss } from '../../../../src/history/rounds.js';
 import { rememberGroups } from '../../../../src/plugin/known-groups.js';
 import { Random } from '../../../../src/random/random.js';
 
@@ -17,6 +18,8 @@ export interface DrySystem {
   /** Null if the system names none. */
   readonly leader?: string | null;
   readonly hasEffect?: (round: Round) => boolean;
+  /** Why a round with an effect does not count. */
+  readonly misses?: (round: Round) => readonly Miss[];
   readonly recovers?: boolean;
 }
 
@@ -34,17 +37,18 @@ export async function dryRun(plan: StoredPlan, system: DrySystem = {}) {
   const places = new Places(recording.run);
   if (leader !== null) Object.assign(places.whole.leaders, { hasSeen: true, latest: leader });
 
-  const timer = { unitMs: electionMs, elapsedMs: 0 };
+  const timer = { unitMs: electionMs, elapsedMs: 0, hasMeasured: leader !== null };
   const effects = new Set<string>();
   const placement = new Placement(recording, places, { has: () => true }, timer);
-  const scheduler = new Scheduler({ plan, timer, placement, prober: NO_PROBE, effects });
+  const scheduler = new Scheduler({ plan, timer, placement, prober: NO_PROBE });
   const rounds: (Round & { readonly at: string | undefined })[] = [];
   const play = async ({ round, place }: PlacedRound): Promise<Outcome> => {
     rounds.push({ ...round, at: place.node ?? place.scope?.name });
     timer.elapsedMs += roundMs(round, electionMs);
-    const hadEffect = hasEffect(round);
-    if (hadEffect) for (const name of nemesesIn([round])) effects.add(name);
-    return { hadEffect, hasRecovered: recovers } as Outcome;
+    const effective = hasEffect(round) ? [...nemesesIn([round])] : [];
+    for (const name of effective) effects.add(name);
+    const missed = effective.length === 0 ? ['effect'] : (system.misses?.(round) ?? []);
+    return { review: { effective, missed }, hasRecovered: recovers } as unknown as Outcome;
   };
   while ((await scheduler.playNext(play)) !== undefined);
   return { rounds, sequences: rounds.map(({ sequence }) => sequence), effects, loadMs: timer.elapsedMs };
