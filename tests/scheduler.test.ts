@@ -62,6 +62,24 @@ describe('a default run', () => {
     expect(countOf(sequences, 'second-winner')).toBe(2);
   });
 
+  it.each([
+    ['overlap', 3],
+    ['successor', 2],
+    ['known-leader', 1],
+  ] as const)('plays a sequence that keeps missing its %s %i times', async (miss, times) => {
+    const { rounds } = await dryRun(ownPlan(), { misses: ({ sequence }) => (sequence === 'depose' ? [miss] : []) });
+    expect(rounds.filter(({ sequence, owed }) => sequence === 'depose' && owed)).toHaveLength(times);
+  });
+
+  it('gives no time to snapshots that are out of reach, by what the system says or by a first try', async () => {
+    const needsSnapshot = ({ goals }: Round) => goals?.includes('snapshot') === true;
+    const tries = async (compactsAfter: number, system = {}) =>
+      (await dryRun(ownPlan(adapter({ compactsAfter })), system)).rounds.filter(needsSnapshot).length;
+    expect(await tries(3000)).toBe(3);
+    expect(await tries(3000, { misses: (round: Round) => (needsSnapshot(round) ? ['snapshot'] : []) })).toBe(1);
+    expect(await tries(100_000)).toBe(0);
+  });
+
   it('steers no election if the system names no leader', async () => {
     expect((await dryRun(planOf(), { leader: null })).effects).not.toContain('race');
   });
@@ -125,13 +143,25 @@ describe('shards', () => {
   it('each lose their leader in every way, and the other failovers take turns through them', async () => {
     const plan = ownPlan();
     const ways = plan.rounds?.filter(({ family }) => family === 'shards') ?? [];
-    expect(await shardPlaces(plan, { groups: GROUPS })).toEqual(ways.flatMap(() => ['a', 'b']));
+    const places = await shardPlaces(plan, { groups: GROUPS });
+    expect(places.toSorted()).toEqual(ways.flatMap(() => ['a', 'b']).toSorted());
     const { rounds } = await dryRun(plan, { groups: GROUPS });
     const failovers = rounds.filter(({ family, sequence }) => family === 'failovers' && sequence !== 'blackout');
     expect(new Set(failovers.map(({ at }) => at))).toEqual(new Set(['a', 'b']));
   });
 
-  it('of a slow system all get the round that has begun, but no further one', async () => {
+  it('get every sequence once before any is repeated for another of them', async () => {
+    const groups = Object.fromEntries([1, 2, 3, 4, 5, 6].map((i) => [`p${i}`, ['n1', 'n2', 'n3']]));
+    const { rounds, sequences } = await dryRun(ownPlan(), { groups, electionMs: 1000 });
+    const stepsOf = (round: Round) => JSON.stringify(round.steps);
+    const ofShards = rounds.filter(({ sequence }) => sequence === 'shards');
+    const repeat = ofShards.find((round, i) => ofShards.slice(0, i).map(stepsOf).includes(stepsOf(round)));
+    expect(new Set(ofShards.slice(0, 6).map(({ at }) => at)).size).toBe(6);
+    expect(rounds.indexOf(repeat as never)).toBeGreaterThan(sequences.indexOf('ignorant-quorum'));
+    expect(sequences).toContain('ignorant-quorum');
+  });
+
+  it('of a slow system get no repeats', async () => {
     expect(await shardPlaces(ownPlan(), { groups: GROUPS, electionMs: 90_000 })).toEqual(['a', 'b']);
   });
 

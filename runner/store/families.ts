@@ -5,8 +5,8 @@ import { forHiddenShard, PROBE, type Round } from './rounds.js';
 /** The schedule that owes every sequence. */
 export const COMPLETE = 'complete';
 
-/** Owed rounds are played in this order. */
-export const PRIORITY = { probe: 0, requested: 1, early: 2, eachPart: 3, usual: 4 } as const;
+/** Owed rounds are played in this order. A `repeat` takes a round to a further shard. */
+export const PRIORITY = { probe: 0, requested: 1, early: 2, eachPart: 3, usual: 4, repeat: 5 } as const;
 
 export const familySchema = z.object({
   name: z.string(),

@@ -44,7 +44,6 @@ export function shardRounds(faults: Faults, run: Pick<RunShape, 'callTimeoutMs' 
   const callsMs = run.timeoutFactor * Math.min(CALLS_MS, run.callTimeoutMs * 1.25);
   const steps: readonly Step[] = [
     { fault: 'kill/one', at: 'leader', to: replaced(0.3) },
-    // A slow system has no time for all of them, and only this one loses writes in Redis Cluster.
     { fault: CUT, at: 'leader', to: replaced(0.5) },
     // In some systems, nodes outside the group decide on a failover, so there may be none.
     {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Family } from '../../../store/families.js';
 import { nemesesIn, type Round } from '../../../store/rounds.js';
 import type { Review } from './goals.js';
@@ -9,6 +10,8 @@ export interface PlacedRound {
   readonly round: Round;
   readonly place: Place;
   readonly probe?: Probe;
+  /** Set if an owed round has already been played in another shard. */
+  readonly isRepeat?: boolean;
 }
 
 /** How a round went. */
@@ -37,53 +40,81 @@ export interface QueueContext {
   triesAfter(review: Review): number;
 }
 
-/** A round that some of its places have had is owed to the others for up to this multiple of the budget. */
-const BUDGET_TO_FINISH = 2;
+/** A family that plays in every shard gets up to this multiple of its budget for the rounds that are no repeats. */
+const BUDGET_FOR_FIRSTS = 2;
 
-/** Plays the planned rounds of a family in order, and then starts over. */
+/**
+ * Plays the planned rounds of a family in order, and then starts over. If each round must play in several places, all
+ * rounds play once, in different places, before any is repeated in another.
+ */
 export class PlannedQueue implements RoundQueue {
-  readonly #plays = new Map<Round, number>();
-  /** How often each round has been played in vain since it last counted, or was given up. */
+  /** For each round, the places in which it has counted or was given up. */
+  readonly #plays = new Map<Round, string[]>();
+  /** How often each round has been played in vain since then. */
   readonly #misses = new Map<Round, number>();
+  /** The number of rounds that each place has had. */
+  readonly #visits = new Map<string, number>();
+  /** How many earlier rounds have the same steps, in a family that plays in several places. */
+  readonly #copies = new Map<Round, number>();
 
   constructor(
     private readonly family: Family,
     private readonly context: QueueContext,
-  ) {}
+  ) {
+    const { rounds, where } = family;
+    if (where === undefined) return;
+    for (const [i, round] of rounds.entries()) {
+      const copies = rounds.slice(0, i).filter(({ steps }) => isDeepStrictEqual(steps, round.steps));
+      this.#copies.set(round, copies.length);
+    }
+  }
 
   owed(spentMs: number): readonly PlacedRound[] {
-    const { family, context } = this;
-    const { budgetMs = Infinity } = family;
-    return family.rounds.flatMap((round) => {
-      const plays = this.#playsOf(round);
-      const limitMs = plays === 0 || family.isCapped === true ? budgetMs : BUDGET_TO_FINISH * budgetMs;
-      if (spentMs >= limitMs || !this.#isOwed(round)) return [];
-      const places = context.placesFor(round).slice(plays);
-      return places.map((place) => ({ round, place }));
-    });
+    const { rounds, where, isCapped, budgetMs = Infinity } = this.family;
+    const firstsMs = where === undefined || isCapped === true ? budgetMs : BUDGET_FOR_FIRSTS * budgetMs;
+    const turns = rounds.filter((round) => this.#isOwed(round)).flatMap((round) => this.#turnsOf(round));
+    return turns
+      .toSorted((a, b) => a.pass - b.pass)
+      .map(({ round, place, pass }) => ({ round, place, isRepeat: pass > 0 && this.#visitsOf(place) > 0 }))
+      .filter(({ isRepeat }) => spentMs < (isRepeat ? budgetMs : firstsMs));
   }
 
   further(): PlacedRound | undefined {
     if (this.family.isCapped === true) return undefined;
     let next: PlacedRound | undefined;
-    let fewestPasses = Infinity;
+    let fewestPlays = Infinity;
     for (const round of this.family.rounds) {
-      const places = this.context.placesFor(round);
-      const plays = this.#playsOf(round);
-      const place = places[plays % places.length];
-      const passes = Math.floor(plays / places.length);
-      if (place === undefined || passes >= fewestPasses) continue;
+      const [place] = this.#placesInTurn(round);
+      const plays = this.#playsOf(round).length;
+      if (place === undefined || plays >= fewestPlays) continue;
       next = { round, place };
-      fewestPasses = passes;
+      fewestPlays = plays;
     }
     return next;
   }
 
-  played({ round }: PlacedRound, { review }: Outcome): void {
+  played({ round, place }: PlacedRound, { review }: Outcome): void {
     const tries = (this.#misses.get(round) ?? 0) + 1;
     const staysOwed = round.owed === 'once' && tries < this.context.triesAfter(review);
     this.#misses.set(round, staysOwed ? tries : 0);
-    if (!staysOwed) this.#plays.set(round, this.#playsOf(round) + 1);
+    if (staysOwed) return;
+    this.#plays.set(round, [...this.#playsOf(round), nameOf(place)]);
+    this.#visits.set(nameOf(place), this.#visitsOf(place) + 1);
+  }
+
+  /** The places that a round still owes. `pass` counts how often it will have been played before each. */
+  #turnsOf(round: Round): readonly (PlacedRound & { readonly pass: number })[] {
+    const places = this.#placesInTurn(round);
+    const plays = this.#playsOf(round).length;
+    const before = plays + places.length * (this.#copies.get(round) ?? 0);
+    return places.slice(0, Math.max(0, places.length - plays)).map((place, i) => ({ round, place, pass: before + i }));
+  }
+
+  /** Those that have had this round least often come first, and among them those that have had the fewest others. */
+  #placesInTurn(round: Round): readonly Place[] {
+    const playsIn = (place: Place): number => this.#playsOf(round).filter((name) => name === nameOf(place)).length;
+    const places = this.context.placesFor(round);
+    return places.toSorted((a, b) => playsIn(a) - playsIn(b) || this.#visitsOf(a) - this.#visitsOf(b));
   }
 
   #isOwed(round: Round): boolean {
@@ -91,7 +122,15 @@ export class PlannedQueue implements RoundQueue {
     return [...nemesesIn([round])].some((name) => !this.context.hasTakenEffect(name));
   }
 
-  #playsOf(round: Round): number {
-    return this.#plays.get(round) ?? 0;
+  #playsOf(round: Round): readonly string[] {
+    return this.#plays.get(round) ?? [];
   }
+
+  #visitsOf(place: Place): number {
+    return this.#visits.get(nameOf(place)) ?? 0;
+  }
+}
+
+function nameOf({ node, scope }: Place): string {
+  return node ?? scope?.name ?? '';
 }

@@ -1,5 +1,5 @@
 import { budgetLeftMs } from '../../../store/budget.js';
-import { familiesOf, type Family } from '../../../store/families.js';
+import { familiesOf, PRIORITY, type Family } from '../../../store/families.js';
 import { expectedRounds, roundMs, roundsMs } from '../../../store/round-length.js';
 import type { Plan } from '../../../store/schema.js';
 import { isOpenEnded, loadLimitMs, usualLoadMs } from '../../../store/timing.js';
@@ -88,7 +88,7 @@ export class Scheduler {
     return {
       account,
       placed,
-      priority: family.priority,
+      priority: placed.isRepeat === true ? PRIORITY.repeat : family.priority,
       share: family.share,
       spentMs,
       roundMs: cutMsOf(placed) ?? roundMs(placed.round, this.context.timer.unitMs),
