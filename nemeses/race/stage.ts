@@ -88,8 +88,18 @@ export class Stage {
     if (scene !== undefined) this.scenes.push({ ...scene, ...change });
   }
 
-  /** Opens these links and holds all others, in one change. */
+  /**
+   * Opens these links and holds all others. The nodes' links do not change at the same instant, so those that close go
+   * first. Otherwise a held request and its reply could both get through while the direction turns.
+   */
   async open(open: Links): Promise<void> {
+    const kept = open.filter((link) => this.#open.includes(link));
+    const turns = kept.length < this.#open.length && kept.length < open.length;
+    if (turns) await this.#apply(kept);
+    await this.#apply(open);
+  }
+
+  async #apply(open: Links): Promise<void> {
     this.signal.throwIfAborted();
     this.#open = open;
     const faultOn = (from: string, to: string): readonly LinkFault[] => {
