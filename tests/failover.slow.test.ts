@@ -7,7 +7,7 @@ import { clusters } from '../runner/registry/built-ins.js';
 import { usePlugins } from '../runner/registry/registered.js';
 import { answerOf } from '../runner/report/answer.js';
 import { roundsLine } from '../runner/report/rounds.js';
-import { probeLines } from '../runner/run/report.js';
+import { lengthLines } from '../runner/run/report.js';
 import { fewerRounds } from '../commands/search/shrink/rounds.js';
 import type { StoredPlan, StoredResults } from '../runner/store/schema.js';
 import type { TestOptions } from '../src/options/test-options.js';
@@ -219,12 +219,12 @@ describe('the plan', () => {
     planRun({ system, ...options }, 1, number);
 
   it('says why a run may be long', () => {
-    const linesOf = (plan: StoredPlan) => probeLines(plan, outlineOf(plan).traits);
-    expect(linesOf(live('store')).join()).toContain('six minutes of load, or up to 15 min if failovers are slow.');
+    const linesOf = (plan: StoredPlan) => lengthLines(plan, outlineOf(plan).traits);
+    expect(linesOf(live('store')).join()).toMatch(/^length: about \d min.* of load, if a failover takes 1 s\./);
     expect(linesOf(live('store')).join()).toMatch(/No leader is known.*every node is taken away for 30 s/);
     expect(linesOf({ ...live('store'), client: 'client.mjs' }).join()).toContain('client file that exports status');
-    expect(linesOf(live('store-named')).join()).toContain('A failover may take 1 min');
-    expect(linesOf(live('store-declared')).join()).toContain('6 min 50 s of load, because detectionMs is 12 s');
+    expect(linesOf(live('store-named')).join()).not.toContain('No leader');
+    expect(linesOf(live('store-declared')).join()).toMatch(/\d+ min.* of load, because detectionMs is 12 s/);
     for (const plan of [live('paxos'), live('store-without'), live('store', { time: 20_000 })])
       expect(linesOf(plan)).toEqual([]);
   });

@@ -6,7 +6,7 @@ import { isAdminEvent } from '../../src/history/admin.js';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { replacedParts } from '../../runner/registry/registered.js';
-import { faultLengthText, probeLines, shortLoadText } from '../../runner/run/report.js';
+import { blindProbeLines, faultLengthText, shortLoadText } from '../../runner/run/report.js';
 import { partsOf } from '../../runner/run/plan/parts.js';
 import { postponing } from '../../runner/run/record/gates.js';
 import { clientSchedule, faultSchedule } from '../../runner/run/record/load-phase.js';
@@ -38,7 +38,7 @@ export function planText(target: Target, plan: StoredPlan, host?: HostReport, wi
     ...earlyEndLines(target, plan),
     ...(plan.rounds === undefined
       ? []
-      : [loadText(plan), ...probeLines(plan, target.traits), '', ...roundsLines(plan, width)]),
+      : [loadText(plan), ...blindProbeLines(plan, target.traits), '', ...roundsLines(plan, width)]),
     ...faultsLines(plan, ops, width),
     ...adminLines(plan),
     '',

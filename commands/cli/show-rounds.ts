@@ -33,7 +33,7 @@ export function roundsLines(plan: StoredPlan, width: number): readonly string[] 
     `Rounds that the run owes${lengths}. Families of the same priority take turns.`,
     ...families.flatMap((family) => {
       const own = owed.filter((round) => round.family === family.name);
-      // The cuts of this probe depend on the nodes, and `probeLines` gives their length.
+      // The cuts of this probe depend on the nodes, and `blindProbeLines` gives their length.
       const shown = family.where === 'each-minority' ? [] : own;
       return own.length === 0 ? [] : ['', familyText(family), ...shown.flatMap(linesOf)];
     }),

@@ -15,12 +15,11 @@ import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
 import { testedText } from '../report/tested.js';
 import { failedHolds } from '../store/failed-holds.js';
 import { faultNames } from '../store/fault-names.js';
-import { expectedLoadMs } from '../store/round-length.js';
-import { TOUR } from '../store/rounds.js';
+import { assumedElectionMs, expectedLoadMs } from '../store/round-length.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
-import { awaitsFailover, isOpenEnded, loadLimitMs } from '../store/timing.js';
+import { awaitsFailover, isOpenEnded } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
@@ -112,7 +111,7 @@ export function workloadIntroduction(target: Target, plan: StoredPlan, runId: st
     ...target.describe(plan, runId),
     ...scheduleLines(plan),
     ...fewerClientsLines(plan, target.traits),
-    ...probeLines(plan, target.traits),
+    ...lengthLines(plan, target.traits),
   ];
 }
 
@@ -151,29 +150,25 @@ function fewerClientsLines(plan: StoredPlan, traits: TargetTraits): readonly str
   ];
 }
 
-/** Says why a run may take minutes. */
-export function probeLines(plan: StoredPlan, { remedies }: TargetTraits): readonly string[] {
+/** Gives the first estimate of a load that may take minutes. The progress line corrects it. */
+export function lengthLines(plan: StoredPlan, traits: TargetTraits): readonly string[] {
   const { timing } = plan;
   if (timing === undefined || !awaitsFailover(plan) || timing.declared?.by === 'electionTimeoutMs') return [];
-  const { declared, namesLeader, quietMs } = timing;
+  const { declared } = timing;
   const load = formatDuration(expectedLoadMs(plan));
-  const quiet = formatDuration(quietMs);
-  const most = formatDuration(2 * quietMs);
-  const hasTour = plan.rounds?.some(({ sequence }) => sequence === TOUR) === true;
-  const changesMembers = plan.families?.some(({ name }) => name === 'membership') === true;
-  const shards = hasTour ? ' Shards can add a few minutes.' : '';
-  const members = changesMembers ? ' Membership changes add two to three minutes.' : '';
-  const extras = `${shards}${members}`;
-  if (declared !== undefined)
-    return [`length: about ${load} of load, because ${declared.by} is ${formatDuration(declared.ms)}.${shards}`];
-  if (namesLeader)
-    return [
-      `length: two to four minutes of load, or more if failovers are slow. A failover may take ${most}.${extras}`,
-    ];
-  const limit = formatDuration(loadLimitMs(plan));
+  const election = formatDuration(assumedElectionMs(plan));
+  const basis = declared === undefined ? `if a failover takes ${election}` : `because ${declared.by} is ${election}`;
+  return [[`length: about ${load} of load, ${basis}.`, ...blindProbeLines(plan, traits)].join(' ')];
+}
+
+/** Says why a system that names no leader takes longer. */
+export function blindProbeLines(plan: StoredPlan, { remedies }: TargetTraits): readonly string[] {
+  const { timing } = plan;
+  if (timing === undefined || !awaitsFailover(plan) || timing.declared !== undefined || timing.namesLeader) return [];
+  const quiet = formatDuration(timing.quietMs);
+  const most = formatDuration(2 * timing.quietMs);
   return [
-    `length: three to six minutes of load, or up to ${limit} if failovers are slow.${members} ` +
-      `No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
+    `No leader is known, so every node is taken away for ${quiet} to provoke a failover, ` +
       `or for up to ${most} if the writes stop. With ${remedies.status}, faults can aim at the leader instead.`,
   ];
 }
@@ -218,7 +213,7 @@ export function progressOf(plan: StoredPlan, context: CliContext): Progress {
     columns: () => context.columns,
     color: hasColor(context),
     logWidth: messageWidth(context),
-    totalMs: plan.timeMs,
+    totalMs: isOpenEnded(plan) ? expectedLoadMs(plan) : plan.timeMs,
     isOpenEnded: isOpenEnded(plan),
     playsOnce: plan.playsOnce,
     traits: plan.nemesisTraits,

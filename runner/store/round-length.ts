@@ -1,13 +1,16 @@
 /** Estimates how long rounds take. `electionMs` is the time that the system needs to replace its leader. */
+import { minoritySize } from '../../src/control/grudges.js';
 import type { StoredFamily } from './families.js';
-import { nemesesIn, PROBE, type Round, type When } from './rounds.js';
+import { isRace, nemesesIn, PROBE, type Round, type When } from './rounds.js';
 import type { StoredPlan } from './schema.js';
 import { GUESSED_ELECTION_MS, loadLimitMs, usualLoadMs } from './timing.js';
 
 /** How long a fault usually waits for each condition, in elections. */
 const WAITS = { started: 0, replaced: 1, wrote: 1.2, behind: 3, compacted: 0.2, played: 8 };
 /** The time until the service has recovered from a round. */
-const RECOVERY_MS = 500;
+const RECOVERY_MS = 700;
+/** What it takes to remove a member and add it again, beyond the time that it stays away. */
+const REJOIN_MS = 5000;
 
 /** When the fault of a step begins and ends. */
 interface Span {
@@ -29,11 +32,11 @@ export function roundMs({ steps, calm }: Round, electionMs: number): number {
     return conditionMs + delayMsOf(when, electionMs);
   };
   // A step may wait for a later one, whose times are known only in the next pass.
-  for (const [i, { from = {}, to }] of [...steps.entries(), ...steps.entries()]) {
+  for (const [i, { fault, from = {}, to }] of [...steps.entries(), ...steps.entries()]) {
     const fromMs = timeOf(from, 0);
-    spans[i] = { fromMs, toMs: timeOf(to, fromMs) };
+    spans[i] = { fromMs, toMs: timeOf(to, fromMs) + (fault.startsWith('members/') ? REJOIN_MS : 0) };
   }
-  return Math.max(0, ...spans.map(({ toMs }) => toMs)) + calm * electionMs + RECOVERY_MS;
+  return Math.max(0, ...spans.map(({ toMs }) => toMs)) + Math.max(calm * electionMs, RECOVERY_MS);
 }
 
 /** The time that these rounds take if each begins within the budget. */
@@ -71,12 +74,21 @@ export function assumedElectionMs({ timing }: StoredPlan): number {
   return timing?.declared?.ms ?? GUESSED_ELECTION_MS;
 }
 
+/** Without a known leader, the probe cuts off each minority in turn. */
+function blindProbeMs({ nodes, timing }: StoredPlan): number {
+  const cuts = Math.ceil(nodes / Math.max(1, minoritySize(nodes)));
+  return cuts * (timing?.declared?.ms ?? timing?.quietMs ?? 0);
+}
+
 /** The length of a load without --time, to the nearest ten seconds, if the system has one leader and no shards. */
 export function expectedLoadMs(plan: StoredPlan): number {
   const { rounds = [], families = [], calmMs = 0 } = plan;
   const unitMs = assumedElectionMs(plan);
   const probes = rounds.slice(0, 1).filter(({ sequence }) => sequence === PROBE);
-  const probedMs = calmMs + roundsMs(probes, unitMs);
-  const loadMs = Math.max(usualLoadMs(plan, { unitMs, probedMs }), probedMs + owedMsOf({ rounds, families }, unitMs));
+  const isBlind = plan.timing?.failover === true && !plan.timing.namesLeader;
+  const probedMs = calmMs + (isBlind ? blindProbeMs(plan) : roundsMs(probes, unitMs));
+  const playable = rounds.filter((round) => !isBlind || !isRace(round));
+  const owedMs = owedMsOf({ rounds: playable, families }, unitMs);
+  const loadMs = Math.max(usualLoadMs(plan, { unitMs, probedMs }), probedMs + owedMs);
   return 10_000 * Math.round(Math.min(loadLimitMs(plan), loadMs) / 10_000);
 }

@@ -94,7 +94,7 @@ export const roundSchema = z.object({
   optional: z.literal(true).exactOptional(),
   /** Set if the first fault meets the highest load that the system and the machine allow. */
   burst: z.literal(true).exactOptional(),
-  /** The pause after the service has recovered from the round, in elections. */
+  /** The least pause after the round, in elections, however soon the service recovers. */
   calm: z.number().min(0),
 });
 

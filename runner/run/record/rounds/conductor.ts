@@ -120,7 +120,6 @@ export class Conductor {
       await this.#talks.update();
       const played = await this.#scheduler.playNext((placed) => this.#play(placed));
       if (played === undefined) return;
-      await timer.sleep(played.round.calm);
       await this.intervals.auditIfDue(this.#scheduler.leftMs);
       timer.signal.throwIfAborted();
     }
@@ -170,6 +169,7 @@ export class Conductor {
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (!(await this.#recovery.after(round))) this.stop();
     if (running.elections.some(({ to }) => to !== null)) await this.#recovery.awaitReplicas();
+    await timer.sleep(round.calm - timer.msSince(endNs) / timer.unitMs);
     const hasRecovered = this.#context.progress.servedSince(endNs).length > 0;
     return { running, review: review(round.goals ?? [], running.observed), hasRecovered };
   }

@@ -21,6 +21,8 @@ type ProbeRounds = AsyncGenerator<PlacedRound, undefined, RunningRound>;
 export class Prober {
   #rounds: ProbeRounds | undefined;
   #next: PlacedRound | undefined;
+  /** The cuts that are expected after the next one. */
+  #laterCuts = 0;
 
   constructor(
     private readonly context: RoundContext & { readonly recording: Recording },
@@ -40,7 +42,11 @@ export class Prober {
   queueFor(where: 'leader' | 'each-minority'): RoundQueue {
     const whereOf = ({ probe }: PlacedRound) => (probe?.nodes === undefined ? 'leader' : 'each-minority');
     return {
-      owed: () => (this.#next !== undefined && whereOf(this.#next) === where ? [this.#next] : []),
+      owed: () => {
+        const next = this.#next;
+        if (next === undefined || whereOf(next) !== where) return [];
+        return Array.from({ length: where === 'leader' ? 1 : 1 + this.#laterCuts }, () => next);
+      },
       further: () => undefined,
       played: async (_placed, { running }) => {
         this.#next = (await this.#rounds?.next(running))?.value;
@@ -106,6 +112,7 @@ export class Prober {
       // The clients of an old primary must keep writing, so none waits.
       const steps = round.steps.map((step) => ({ ...step, standby: false, ...fault }));
       const probe = { nodes, quietMs, mostMs: isSeveral ? quietMs : outageMs };
+      this.#laterCuts = cuts.length;
       const { reactions } = yield { round: { ...round, steps }, place: this.places.whole, probe };
       // Shortened cuts cannot earn a verdict. They only measure an election for the other rounds.
       if (isShortened && timer.hasMeasured) return;

@@ -1,6 +1,7 @@
 import { budgetLeftMs } from '../../../store/budget.js';
 import { familiesOf, PRIORITY, type Family } from '../../../store/families.js';
 import { expectedRounds, roundMs, roundsMs } from '../../../store/round-length.js';
+import type { Round } from '../../../store/rounds.js';
 import type { Plan } from '../../../store/schema.js';
 import { isOpenEnded, loadLimitMs, usualLoadMs } from '../../../store/timing.js';
 import { triesFor } from './goals.js';
@@ -12,6 +13,9 @@ import type { RoundTimer } from './round-timer.js';
 
 /** A system that has served no client after this many rounds in a row is stuck, and its load is not extended. */
 const ROUNDS_UNTIL_STUCK = 2;
+
+/** The estimates count for this much time in the pace, so that one slow round does not upset it. */
+const STEADYING_MS = 20_000;
 
 /** A family, and what it has had. */
 interface Account {
@@ -39,6 +43,9 @@ export class Scheduler {
   readonly #playedSequences = new Set<string>();
   /** The nemeses whose faults have taken effect in time. */
   readonly #effective = new Set<string>();
+  /** The planned rounds so far, and the time that they took. */
+  readonly #timed: Round[] = [];
+  #timedMs = 0;
   /** How far into the load the latest round of the probe ended. */
   #probedMs = 0;
   #roundsWithoutService = 0;
@@ -76,7 +83,8 @@ export class Scheduler {
     for (const nemesis of outcome.review.effective) this.#effective.add(nemesis);
     this.#playedSequences.add(placed.round.sequence);
     this.#roundsWithoutService = outcome.hasRecovered ? 0 : this.#roundsWithoutService + 1;
-    if (placed.probe !== undefined) this.#probedMs = timer.elapsedMs;
+    if (placed.probe === undefined) this.#notePace(placed.round, timer.elapsedMs - startMs);
+    else this.#probedMs = timer.elapsedMs;
     return placed;
   }
 
@@ -112,13 +120,28 @@ export class Scheduler {
     return isNeeded || leftMs > timer.unitMs;
   }
 
+  #notePace(round: Round, ms: number): void {
+    this.#timed.push(round);
+    this.#timedMs += ms;
+  }
+
+  /** How much longer than expected the rounds have taken, as a factor. */
+  get #pace(): number {
+    const expectedMs = roundsMs(this.#timed, this.context.timer.unitMs);
+    return (this.#timedMs + STEADYING_MS) / (expectedMs + STEADYING_MS);
+  }
+
   get #owedMs(): number {
     const { unitMs } = this.context.timer;
+    const pace = this.#pace;
     let sumMs = 0;
     for (const { family, queue, spentMs } of this.#accounts) {
-      const rounds = expectedRounds(queue.owed(spentMs).map(({ round }) => round));
+      const owed = queue.owed(spentMs);
+      const cutsMs = owed.map(cutMsOf).filter((ms) => ms !== undefined);
+      const rounds = expectedRounds(owed.flatMap((placed) => (cutMsOf(placed) === undefined ? placed.round : [])));
       const budgetLeftMs = Math.max(1, (family.budgetMs ?? Infinity) - spentMs);
-      sumMs += roundsMs(rounds, unitMs, budgetLeftMs);
+      sumMs += pace * roundsMs(rounds, unitMs, budgetLeftMs / pace);
+      for (const ms of cutsMs) sumMs += ms;
     }
     return sumMs;
   }
