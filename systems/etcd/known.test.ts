@@ -191,25 +191,25 @@ async function compactsAfter(cluster: Partial<Cluster>, first: object, second = 
 }
 
 it.each<[string, object, number | undefined]>([
-  ['3.6.9', {}, undefined],
-  ['3.6.9', withFlags('--snapshot-count=100'), undefined],
+  ['3.6.9', {}, 5100],
+  ['3.6.9', withFlags('--snapshot-count=100'), 5100],
   ['3.6.9', withFlags(`${KEEP}=50`), 150],
   ['3.6.9', withFlags(`${OLD_KEEP}=50`), 150],
-  ['3.6.9', withFlags(`${KEEP}=0`), undefined],
+  ['3.6.9', withFlags(`${KEEP}=0`), 5100],
   ['3.7.0', withFlags(KEEP, '50', '--snapshot-count', '20'), 70],
   ['3.10.0', { argv: ['sh', '-c', `exec etcd ${KEEP}=$KEEP`], env: { KEEP: '30' } }, 130],
   ['3.6.9', { env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '1000' } }, 150],
   ['3.6.9', withConfig('snapshot-catchup-entries: 50 # short'), 150],
-  ['3.6.9', { ...withConfig('name: a'), env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50' } }, undefined],
+  ['3.6.9', { ...withConfig('name: a'), env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50' } }, 5100],
   ['3.6.9', withFlags('--config-file=/unreadable.yml', `${KEEP}=50`), undefined],
   ['3.5.30', withFlags(`${OLD_KEEP}=50`, '--snapshot-count=200'), 250],
-  ['3.5.30', withFlags(`${OLD_KEEP}=50`), undefined],
+  ['3.5.30', withFlags(`${OLD_KEEP}=50`), 100_050],
   ['3.5.30', withConfig('{"experimental-snapshot-catch-up-entries": 50, "snapshot-count": 10}'), 60],
   ['3.5.14', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, 60],
   // These versions ignore the variable.
-  ['3.5.9', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, undefined],
-  ['3.5.30', { env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, undefined],
-  ['3.7.0', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50' } }, undefined],
+  ['3.5.9', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, 5010],
+  ['3.5.30', { env: { ETCD_SNAPSHOT_CATCHUP_ENTRIES: '50', ETCD_SNAPSHOT_COUNT: '10' } }, 5010],
+  ['3.7.0', { env: { ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: '50' } }, 5100],
 ])('knows that a follower of etcd %s with %j needs a snapshot after %s writes', async (version, instance, writes) => {
   expect(await compactsAfter({ version }, instance)).toBe(writes);
 });
@@ -222,6 +222,6 @@ it('takes the length of the log from the real arguments, of which the last count
 it('counts on a snapshot only if every possible leader would send one', async () => {
   const short = withFlags(`${KEEP}=50`);
   expect(await compactsAfter({}, short, withFlags(`${KEEP}=300`))).toBe(400);
-  expect(await compactsAfter({}, short, {})).toBeUndefined();
+  expect(await compactsAfter({}, short, {})).toBe(5100);
   expect(await compactsAfter({ members: 3 }, short)).toBeUndefined();
 });

@@ -25,8 +25,13 @@ export function variableFor(name: string): string {
   return `ETCD_${name.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** With a configuration file, etcd ignores its flags and variables. If that file cannot be read, nothing is known. */
+/** The settings of a node. All are undefined if they cannot be read. */
 export async function settingsAt(node: Node, signal: AbortSignal): Promise<Settings> {
+  return (await readableSettingsAt(node, signal)) ?? (async () => undefined);
+}
+
+/** With a configuration file, etcd ignores its flags and variables. If that file cannot be read, nothing is known. */
+export async function readableSettingsAt(node: Node, signal: AbortSignal): Promise<Settings | undefined> {
   const words = await commandLineAt(node, signal);
   const given: Settings = async (name) => {
     const value = words.length > 0 ? lastFlag(words, name) : await flag(node, `--${name}`, `-${name}`);
@@ -35,8 +40,9 @@ export async function settingsAt(node: Node, signal: AbortSignal): Promise<Setti
   const path = (await given('config-file')) ?? '';
   if (path === '') return given;
   const file = await configAt(node, path).catch(() => undefined);
+  if (!isRecord(file)) return undefined;
   return async (name) => {
-    const value = isRecord(file) ? file[KEYS_IN_FILES[name] ?? name] : undefined;
+    const value = file[KEYS_IN_FILES[name] ?? name];
     return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
   };
 }
