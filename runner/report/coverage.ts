@@ -87,7 +87,7 @@ function missedGap({ miss, sequences }: MissedGroup): Untested {
 function whyNoSnapshot(untested: NonNullable<PlayedRounds['untested']>): string {
   const { longestLag = 0, neededLag, missingExports = [], compactFailure } = untested;
   if (neededLag !== undefined) {
-    const lags = `A node needs one after missing ${plural(neededLag, 'write')}, but missed at most ${showCount(longestLag)}.`;
+    const lags = `That needs a lag of ${plural(neededLag, 'write')}, and the longest was ${showCount(longestLag)}.`;
     return neededLag > SHORT_LOG ? `${lags} ${MISS_WORDS.snapshot.remedy}` : lags;
   }
   const lag =

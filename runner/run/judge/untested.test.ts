@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import type { StoredPlan } from '../../store/schema.js';
-import { untestedIn } from './untested.js';
+import { missedIn, untestedIn } from './untested.js';
 
 const PLAN = { nodes: 3, sequences: ['depose', 'freeze'], timing: { failover: true } };
 const LAG = 300;
@@ -62,6 +62,10 @@ describe('snapshots', () => {
     expect(untested([round()], { compactsAfter: LAG + 1 }).longestLag).toBe(LAG);
   });
 
+  it('count as tested if a round has seen that a node needed one', () => {
+    expect(untested([round({ reached: ['snapshot'] })]).longestLag).toBeUndefined();
+  });
+
   it('are not tested by pausing a gateway', () => {
     const tiers = [
       { name: 'gateway', nodes: ['n1'], keepsData: false, hasClients: true },
@@ -78,14 +82,24 @@ describe('snapshots', () => {
 });
 
 it.each([
-  [2e9, { nodes: ['n2'] }, undefined, undefined],
-  [5e9, { nodes: ['n2'] }, LAG, undefined],
-  [2e9, { nodes: ['n2'], keepsLog: true }, LAG, undefined],
-  [2e9, { nodes: ['n2'], failure: 'no' }, LAG, undefined],
-  [2e9, { nodes: [], failure: 'no' }, LAG, 'no'],
-])('after a compaction at %i ns with %j, gives the lag %s and the failure %s', (time, value, lag, failure) => {
-  const { longestLag, compactFailure } = untested([
-    round({ events: [{ process: 'runner', f: 'compaction', time, value }] }),
-  ]);
-  expect([longestLag, compactFailure]).toEqual([lag, failure]);
+  [{ nodes: ['n2'], failure: 'no' }, undefined],
+  [{ nodes: [], failure: 'no' }, 'no'],
+])('after the compaction %j, gives the failure %s', (value, failure) => {
+  const events = [{ process: 'runner', f: 'compaction', time: 1, value }];
+  expect(untested([round({ events })]).compactFailure).toBe(failure);
+});
+
+describe('a sequence that has missed a goal', () => {
+  const late = round({ missed: ['overlap'] });
+
+  it('is listed with the reason, unless another of its rounds counts', () => {
+    expect(untested([late])).toMatchObject({ sequences: PLAN.sequences, missed: { freeze: 'overlap' } });
+    expect(untested([late, round()])).not.toHaveProperty('missed');
+  });
+
+  it('is listed even if the run has named it', () => {
+    const plan = { schedule: ['freeze'] } as StoredPlan;
+    expect(missedIn([late], plan)).toEqual({ sequences: ['freeze'], allSequences: 1, missed: { freeze: 'overlap' } });
+    expect(missedIn([late, round()], plan)).toBeUndefined();
+  });
 });

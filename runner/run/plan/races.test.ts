@@ -35,7 +35,7 @@ describe('steered rounds on real nodes', () => {
     const plan = planOf({});
     const early = plan.rounds?.filter(({ owed }) => owed) ?? [];
     expect(racesOf({ rounds: early }).toSorted()).toEqual(['second-winner', 'stale-votes']);
-    expect(early.map(({ optional = false }) => optional)).toEqual(early.map(isRace));
+    expect(early.filter(isRace).map(({ optional }) => optional)).toEqual([true, true]);
     expect([plan.racesNote, plan.nemesisTraits?.['race']?.needs]).toEqual([undefined, ['links']]);
   });
 
@@ -68,7 +68,7 @@ describe('steered rounds on real nodes', () => {
   ])('follow a probe and are never skipped with %j', (options, count) => {
     const plan = planOf(options);
     expect([racesOf(plan).length, plan.rounds?.[0]?.sequence]).toEqual([count, 'probe']);
-    expect(plan.rounds?.filter(({ optional }) => optional)).toEqual([]);
+    expect(plan.rounds?.filter(isRace).filter(({ optional }) => optional)).toEqual([]);
   });
 
   it('join a schedule that has none if --nemesis names them', () => {

@@ -6,8 +6,9 @@ import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
 import { reachableLag, shortensOnRequest } from '../../../store/snapshots.js';
 import type { Recording } from '../recording.js';
+import type { ClientProgress } from './client-progress.js';
 import type { Observed } from './goals.js';
-import type { RoundContext } from './round.js';
+import type { RoundTimer } from './round-timer.js';
 
 export const COMPACT_MS = 10_000;
 /** The writes that a node misses if the system does not set `compactsAfter`. */
@@ -16,6 +17,12 @@ const GUESSED_LAG = 500;
 const LAG_BEFORE_REQUEST = 50;
 /** The longest wait for these writes, in elections. */
 const MOST = 5;
+
+interface LagContext {
+  readonly recording: Pick<Recording, 'run' | 'recorder'>;
+  readonly timer: RoundTimer;
+  readonly progress: ClientProgress;
+}
 
 /** Asks the running nodes with data to compact their logs, except the `spared` ones, and returns the note of that. */
 export async function compactLogs(
@@ -54,7 +61,7 @@ export async function compactLogs(
  * need a snapshot. `most` limits the wait, in elections.
  */
 export async function leaveBehind(
-  { timer, progress, recording }: RoundContext,
+  { timer, progress, recording }: LagContext,
   away: readonly string[],
   most: number | undefined,
 ): Promise<Observed['snapshot']> {
