@@ -8,6 +8,8 @@ import { keepTrying } from './recognize/complete.js';
 
 /** The share of the time for a start after which a node without clients counts as ready anyway. */
 const PATIENCE = 0.8;
+/** An attempt to connect is cheap, and the next step of a round may be waiting for it. */
+const PAUSE_MS = 50;
 
 /** The nodes without clients that accepted connections before the first fault. Others, such as workers, never do. */
 const listeners = new WeakSet<Node>();
@@ -20,12 +22,13 @@ export async function notePorts({ nodes }: Pick<Cluster, 'nodes'>): Promise<void
 
 /** Resolves once a node accepts connections. If it has clients, rejects when the signal aborts first. */
 export async function untilListening(node: Node, { clock, system }: Run, signal: AbortSignal): Promise<void> {
-  const attempt = (): Promise<void> => assertListening(node);
-  if (getsClients(node)) return keepTrying(attempt, clock, signal);
+  const tryUntil = (limit: AbortSignal): Promise<void> =>
+    keepTrying(() => assertListening(node), clock, limit, undefined, PAUSE_MS);
+  if (getsClients(node)) return tryUntil(signal);
   if (!listeners.has(node)) return;
   // It may open its port only once it reaches another tier, which a second fault may be keeping down.
   const patience = clock.within(PATIENCE * startLimitMs(system), signal);
-  await keepTrying(attempt, clock, patience).catch(() => signal.throwIfAborted());
+  await tryUntil(patience).catch(() => signal.throwIfAborted());
 }
 
 async function assertListening(node: Node): Promise<void> {

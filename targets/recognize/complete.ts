@@ -53,12 +53,13 @@ export function keepTrying<T>(
   clock: Clock,
   limit: AbortSignal,
   onError?: (error: unknown) => void,
+  pauseMs = PAUSE_MS,
 ): Promise<T> {
   const bounded = (): Promise<T> => {
     const signal = clock.within(ATTEMPT_MS, limit);
     return heeding(signal, attempt(signal));
   };
-  return retry(bounded, { clock, signal: limit, pauseMs: PAUSE_MS, onError });
+  return retry(bounded, { clock, signal: limit, pauseMs, onError });
 }
 
 function reportsSeparateServers(error: unknown): error is FaultlineError {
