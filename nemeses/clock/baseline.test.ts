@@ -40,6 +40,17 @@ it('sets a prepared clock without reading it first, and still confirms the skew'
   expect(await nemesis.invoke(STOP, signal)).toMatchObject(SEEN);
 });
 
+it('measures again for a later fault that was not prepared', async () => {
+  const { nemesis, calls } = stage();
+  await nemesis.prepare?.(signal);
+  await nemesis.invoke(BUMP, signal);
+  await nemesis.invoke(STOP, signal);
+  calls.length = 0;
+  await nemesis.invoke(BUMP, signal);
+  expect(calls[0]).toBe('read n1');
+  await nemesis.invoke(STOP, signal);
+});
+
 it('does not take a skewed clock for the baseline', async () => {
   const { nemesis } = stage();
   await nemesis.invoke(BUMP, signal);

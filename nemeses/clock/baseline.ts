@@ -6,7 +6,7 @@ import { readClock, ROUNDING_MS, type Baseline } from './observe.js';
 const BASELINE_READINGS = 5;
 const BASELINE_MS = 600;
 
-/** The baselines that were measured before the latest round with a clock fault. */
+/** The baselines that were measured in advance. Each serves one fault, because the clocks of hosts drift apart. */
 const prepared = new WeakMap<Node, Baseline | undefined>();
 
 /** Does everything that precedes a change of these clocks, so that the change itself takes a single request. */
@@ -21,7 +21,9 @@ export async function prepareClocks(nodes: readonly Node[], run: Run, signal: Ab
 
 /** A node's clock before a fault. A clock that cannot be read is assumed to be correct. */
 export async function baselineOf(run: Run, node: Node, signal: AbortSignal): Promise<Baseline> {
-  return prepared.get(node) ?? (await measure(run, node, signal)) ?? { offsetMs: 0, errorMs: ROUNDING_MS };
+  const known = prepared.get(node);
+  prepared.delete(node);
+  return known ?? (await measure(run, node, signal)) ?? { offsetMs: 0, errorMs: ROUNDING_MS };
 }
 
 /**

@@ -117,7 +117,8 @@ export interface RunningNemesis {
   generator(random: Random): Generator;
   /**
    * Does the slow work that a fault would otherwise begin with, so that it arrives on time. It is awaited before each
-   * round that uses this nemesis, and must leave nothing to heal. `invoke` must also work without it.
+   * round that uses this nemesis, or once before a load without rounds. It must be cheap to repeat, and leave nothing
+   * to heal. `invoke` must also work without it.
    */
   prepare?(signal: AbortSignal): Promise<void>;
   /**

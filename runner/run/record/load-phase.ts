@@ -31,6 +31,7 @@ const MAX_STRETCH = 3;
 /** Runs the clients while the nemeses inject faults. A script in the plan overrides the choices of both. */
 export async function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
+  await prepareFirstFaults(recording);
   recording.begin('load');
   if (plan.stepping?.isAll === true) return;
   const startNs = run.clock.now();
@@ -75,6 +76,13 @@ function withinLimits(load: Generator, recording: Recording, startNs: number): G
   const timed = withinTime(load, recording, startNs);
   const hasBudget = plan.budget !== undefined && plan.script === undefined;
   return hasBudget ? timeLimit(budgetLeftMs(plan, startNs), timed) : timed;
+}
+
+/** A short load would otherwise spend its time on this. Without rounds, there is no later chance. */
+async function prepareFirstFaults(recording: Recording): Promise<void> {
+  const { plan, nemeses, loadOver } = recording;
+  const first = plan.rounds?.[0]?.steps.flatMap(({ fault }) => fault.split('/', 1)) ?? nemeses.keys();
+  await Promise.all([...new Set(first)].map((name) => recording.prepareNemesis(name, loadOver)));
 }
 
 /** Ends the load on time. One that has no --time and no faults goes on while its workload has tried little. */

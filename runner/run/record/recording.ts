@@ -230,8 +230,7 @@ export class Recording {
     const signal = this.run.clock.within(CALL_MS, over);
     const preparing = started(async () => this.nemeses.get(name)?.prepare?.(signal));
     await heeding(signal, preparing).catch((error: unknown) => {
-      over.throwIfAborted();
-      this.run.log(`the nemesis ${name} could not prepare its fault: ${messageOf(error)}`);
+      if (!over.aborted) this.run.log(`the nemesis ${name} could not prepare its fault: ${messageOf(error)}`);
     });
   }
 
