@@ -26,7 +26,7 @@ export function withSpentBudget<P extends Budgeted>(plan: P, spentMs: number): P
   return plan.budget === undefined ? plan : { ...plan, budget: { ...plan.budget, spentMs: Math.round(spentMs) } };
 }
 
-/** The plan for someone who counts time from `nowNs` on the run's clock, as the rounds do from the start of the load. */
+/** The plan for code that counts from `nowNs` on the run's clock, as the rounds do from the start of the load. */
 export function withBudgetFrom<P extends Budgeted>(plan: P, nowNs: number): P {
   return withSpentBudget(plan, (plan.budget?.spentMs ?? 0) + nowNs / NS_PER_MS);
 }

@@ -86,7 +86,8 @@ function remedyForBudget(
 ): string | undefined {
   const budgetMs = results.portion?.spentBudgetMs;
   if (budgetMs === undefined || BEYOND_TIME.includes(gap?.kind ?? '')) return undefined;
-  const raise = `The budget of ${formatDuration(budgetMs)} was too small for a verdict. Raise --budget, or leave it out.`;
+  const budget = formatDuration(budgetMs);
+  const raise = `The budget of ${budget} was too small for a verdict. Raise --budget, or leave it out.`;
   const looksForLeader = timing?.failover === true && !timing.namesLeader;
   return looksForLeader ? `${raise} ${traits.remedies.addStatus}, so that a run needs less time.` : raise;
 }
