@@ -16,6 +16,11 @@ describe('a single run with --budget', () => {
     expect(firstOther).toBeLessThan(effects.size);
   });
 
+  it.each([1, 2, 3])('begins with a kill and a pause (seed %i)', async (seed) => {
+    const { rounds } = await dryRun(planRun({ links: 'relays', budget: 120_000 }, seed, 0));
+    expect([...nemesesIn(rounds.slice(0, 2))]).toEqual(expect.arrayContaining(['kill', 'pause']));
+  });
+
   it('leaves the time that its start has taken, and some for its end', async () => {
     const { loadMs } = await dryRun(withSpentBudget(planOf({ budget: 40_000 }), 15_000));
     expect(loadMs).toBeGreaterThan(15_000);

@@ -20,6 +20,8 @@ export const EACH_KIND = {
 const END = { ms: 3000, withContainersMs: 10_000, shareOfBudget: 0.03 };
 /** A sequence counts this many times as much as a single fault, because the run owes it anyway. */
 const WORTH_OF_SEQUENCE = 2;
+/** Most bugs need one of these, so even a small budget must reach them. Any other nemesis is worth 1. */
+const WORTH_OF_NEMESIS: Readonly<Record<string, number>> = { kill: 8, pause: 4 };
 
 /** Gives the plan its budget, if it has one. In a suite or with --runs, the budget only keeps runs from starting. */
 export function withBudget(plan: Plan, options: Partial<TestOptions>, target: Target): Plan {
@@ -72,9 +74,10 @@ function coverOf(rounds: readonly Round[], electionMs: number): readonly Round[]
   const chosen: Round[] = [];
   const worthOf = (round: Round): number => {
     const covered = nemesesIn(chosen);
-    const added = [...nemesesIn([round])].filter((name) => !covered.has(name)).length;
+    const added = [...nemesesIn([round])].filter((name) => !covered.has(name));
+    const worth = added.reduce((sum, name) => sum + (WORTH_OF_NEMESIS[name] ?? 1), 0);
     const weight = round.owed === 'once' ? WORTH_OF_SEQUENCE : 1;
-    return (weight * added) / roundMs(round, electionMs);
+    return (weight * worth) / roundMs(round, electionMs);
   };
   for (;;) {
     const [best] = rounds.filter((round) => worthOf(round) > 0).toSorted((a, b) => worthOf(b) - worthOf(a));
