@@ -97,6 +97,10 @@ describe('a batch', () => {
     expect(batchOf({ runs }).map(assignedIn).join(', ')).toBe(assigned);
   });
 
+  it('with --time begins with the sequences that find the most bugs, however many runs it has', async () => {
+    expect(await playedBy(batchOf({ runs: 5, time: 15_000 }), 500)).toContain('depose');
+  });
+
   it.each([500, 10_000])('of five plays all that the portfolio does, with elections of %i ms', async (electionMs) => {
     const options = { ...usersSystem(), runs: 5 };
     const divided = await playedBy(batchOf(options), electionMs);

@@ -77,7 +77,7 @@ interface Position {
   readonly period: number;
 }
 
-type Turn = Partial<Pick<TestOptions, 'turn' | 'runs'>>;
+type Turn = Partial<Pick<TestOptions, 'turn' | 'runs' | 'time'>>;
 
 /** Returns the entry of the portfolio whose turn it is. */
 export function inPortfolio(entries: readonly string[], position: Position, { turn = 1, runs = 1 }: Turn): Assignment {
@@ -91,8 +91,11 @@ export function inPortfolio(entries: readonly string[], position: Position, { tu
  * Lets the runs of a batch divide one list of rounds. `further` are the entries of the portfolio after `mixed`. The
  * runs change places whenever the turns start over, so that every workload gets to meet every part.
  */
-export function inDividedBatch(further: readonly string[], position: Position, { turn = 1, runs = 1 }: Turn) {
-  const turns = runs > MOST_MIXED_PARTS ? [thoroughTurn(further, runs)] : quickTurns(further, runs);
+export function inDividedBatch(further: readonly string[], position: Position, options: Turn): Assignment {
+  const { turn = 1, runs = 1, time } = options;
+  // `complete` keeps the best sequences for last, where --time might not reach them. `mixed` goes on to the others.
+  const thorough = time === undefined ? COMPLETE : MIXED;
+  const turns = runs > MOST_MIXED_PARTS ? [thoroughTurn(thorough, further, runs)] : quickTurns(further, runs);
   const assignments = turns[(turn - 1) % turns.length] ?? [];
   const laps = Math.floor((turn - 1) / turns.length);
   const { length } = assignments;
@@ -108,10 +111,10 @@ function quickTurns(further: readonly string[], runs: number): readonly (readonl
 }
 
 /** Many runs play every sequence in every turn. Independent faults follow, and then the subjects repeat sequences. */
-function thoroughTurn(further: readonly string[], runs: number): readonly Assignment[] {
+function thoroughTurn(divided: string, further: readonly string[], runs: number): readonly Assignment[] {
   const independent = further.filter((name) => name === INDEPENDENT);
   const subjects = further.filter((name) => name !== INDEPENDENT);
-  const parts = inParts(COMPLETE, Math.min(MOST_COMPLETE_PARTS, runs - independent.length));
+  const parts = inParts(divided, Math.min(MOST_COMPLETE_PARTS, runs - independent.length));
   const others = [...independent, ...subjects].map((schedule) => ({ schedule }));
   return [...parts, ...others].slice(0, runs);
 }
