@@ -8,13 +8,15 @@ const CRASHES: readonly string[] = ['kill', 'power'];
 
 /**
  * Gives a burst to about a third of the rounds that can have one. Load matters most to a crash, so the first round of
- * each family that begins with one always gets it. The choice does not change the seed's other draws.
+ * each family that begins with one always gets it. So does a round that must fill the log for a snapshot. The choice
+ * does not change the seed's other draws.
  */
 export function withBursts(rounds: readonly Round[], seed: number): Round[] {
   const random = Random.fromSeed(seed).fork('bursts');
   const crashes = rounds.filter((round) => canBurst(round) && beginsWithCrash(round));
   const isFirstCrash = (round: Round): boolean => crashes.find(({ family }) => family === round.family) === round;
-  const getsBurst = (round: Round): boolean => canBurst(round) && (isFirstCrash(round) || random.float() < SHARE);
+  const needsLoad = (round: Round): boolean => isFirstCrash(round) || round.goals?.includes('snapshot') === true;
+  const getsBurst = (round: Round): boolean => canBurst(round) && (needsLoad(round) || random.float() < SHARE);
   return rounds.map((round) => (getsBurst(round) ? { ...round, burst: true } : round));
 }
 
