@@ -51,15 +51,19 @@ function sharedGapsText(runs: readonly ReportedRun[], isShard: boolean): string 
 
 /** What neither of two runs has tested. */
 function commonGaps(a: Untested, b: Untested): Untested {
-  const { longestPauseMs, leaseMs, longestLag, membership, compactFailure, ...rest } = a;
+  const { longestPauseMs, leaseMs, longestLag, neededLag, membership, compactFailure, ...rest } = a;
+  const sequences = a.sequences.filter((name) => b.sequences.includes(name));
+  const missed = Object.entries({ ...a.missed, ...b.missed }).filter(([name]) => sequences.includes(name));
   const isLagShort = longestLag !== undefined && b.longestLag !== undefined;
   return {
     ...rest,
-    sequences: a.sequences.filter((name) => b.sequences.includes(name)),
+    sequences,
+    missed: Object.fromEntries(missed),
     ...defined({
       longestPauseMs: greater(longestPauseMs, b.longestPauseMs),
       leaseMs: greater(leaseMs, b.leaseMs),
       longestLag: isLagShort ? greater(longestLag, b.longestLag) : undefined,
+      neededLag: isLagShort ? neededLag : undefined,
       membership: membership && b.membership,
       compactFailure: compactFailure ?? b.compactFailure,
     }),

@@ -30,7 +30,8 @@ function hasUsedUpBudget(plan: Plan, notes: readonly Op[]): boolean {
 
 function unfinishedIn({ rounds = [] }: Plan, untested: Untested | undefined): string[] {
   const owed = new Set(rounds.filter((round) => round.owed === 'once').map(({ sequence }) => sequence));
-  return [...owed].filter((name) => untested?.sequences.includes(name));
+  // One that has missed its goal was finished, and has a reason of its own.
+  return [...owed].filter((name) => untested?.sequences.includes(name) && untested.missed?.[name] === undefined);
 }
 
 function withoutOtherParts(rounds: PlayedRounds, { nemeses, sequences }: NonNullable<Plan['elsewhere']>): PlayedRounds {
@@ -41,6 +42,7 @@ function withoutOtherParts(rounds: PlayedRounds, { nemeses, sequences }: NonNull
 
 /** The longest pause, the longest lag and the changes of members are known only for all parts together. */
 function ownGaps(untested: Untested, elsewhere: readonly string[]): Untested {
-  const { longestPauseMs: _pause, leaseMs: _lease, longestLag: _lag, membership: _membership, ...own } = untested;
-  return { ...own, sequences: own.sequences.filter((name) => !elsewhere.includes(name)) };
+  const { allSequences, missed = {}, missingExports, compactFailure } = untested;
+  const sequences = untested.sequences.filter((name) => name in missed || !elsewhere.includes(name));
+  return { sequences, allSequences, ...defined({ missed: untested.missed, missingExports, compactFailure }) };
 }
