@@ -38,6 +38,15 @@ describe('what parts have not tested', () => {
     ]);
   });
 
+  it('gives no reason for a sequence that has missed its goal in one part, and counted in another', () => {
+    const runs = [first, second].map(({ portion }, i) => {
+      const missed = i === 0 ? { outcast: 'successor' } : { revote: 'successor' };
+      return { outcome: 'passed', portion: { ...portion, untested: { ...portion?.untested, missed } } };
+    });
+    const [line] = sharedGapLines({ name: 'etcd', runs } as unknown as ReportedBatch);
+    expect(line).toContain('The sequence revote did not count');
+  });
+
   it('includes the rounds of a part that has no verdict', () => {
     expect(linesOf(['passed', 'unknown']).join()).toContain('(freeze, outcast, revote)');
   });
