@@ -108,7 +108,7 @@ export class Scheduler {
   /** A round that --budget cuts short tests nothing, and may take long to heal. The verdict needs the probe anyway. */
   #isAffordable({ roundMs: neededMs, placed }: Offer): boolean {
     const { plan, timer } = this.context;
-    return placed.probe !== undefined || timer.elapsedMs + neededMs <= budgetLeftMs(plan);
+    return placed.probe !== undefined || timer.elapsedMs + this.#pace * neededMs <= budgetLeftMs(plan);
   }
 
   #isWorthStarting({ isOwed, placed }: Offer, leftMs: number): boolean {
