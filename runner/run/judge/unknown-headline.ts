@@ -22,6 +22,8 @@ const ADAPTER_FINDINGS: readonly string[] = ['past-links', 'leader-not-found'];
 /** The findings that a larger budget would not remove. */
 const BEYOND_TIME = [...ADAPTER_FINDINGS, 'writes-refused', 'fault-impossible', 'never-ended', 'no-grudge'];
 
+const NO_TIME_FOR_FAULTS = 'The budget ran out before the first fault, so the run tested too little.';
+
 const INTERRUPTED = {
   headline: 'The run was interrupted; no violation was found up to that point.',
   advice: 'Run it again and let it finish.',
@@ -68,13 +70,13 @@ function untestedHeadline(checker: StoredChecker, plan: Plan, { results, traits 
   const { headline, cause, advice } = headlineOfChecker(checker, gap?.brief);
   const crash = crashCause(results.nodes);
   if (crash !== undefined) return { headline, cause: `${cause ?? ''} ${crash.cause}`.trim(), advice: crash.advice };
+  const ofBudget = remedyForBudget(gap, plan, { results, traits });
+  const hasLackedFaults = results.faults.length === 0 && plan.nemeses.length > 0;
+  if (ofBudget !== undefined && hasLackedFaults) return { headline: NO_TIME_FOR_FAULTS, advice: ofBudget };
   return {
     headline,
     ...defined({ cause }),
-    advice:
-      remedyForBudget(gap, plan, { results, traits }) ??
-      advice ??
-      remedyFor(gap, plan, traits.remedies, results.faults.length),
+    advice: ofBudget ?? advice ?? remedyFor(gap, plan, traits.remedies, results.faults.length),
   };
 }
 

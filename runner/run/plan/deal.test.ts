@@ -87,7 +87,7 @@ describe('the parts of a run', () => {
 });
 
 describe('a batch', () => {
-  const assignedIn = ({ schedule, part }: StoredPlan) => `${schedule}${part ? ` ${part.part}/${part.of}` : ''}`;
+  const assignedIn = ({ schedule, part }: StoredPlan) => `${schedule?.join()}${part ? ` ${part.part}/${part.of}` : ''}`;
 
   it.each([
     [3, 'mixed 1/3, mixed 2/3, mixed 3/3'],
