@@ -4,11 +4,12 @@ import type * as BullMQ from 'bullmq';
 import type * as IORedis from 'ioredis';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { redactor } from '../../../src/secrets/passwords.js';
-import { NS_PER_MS, realClock, wallClock } from '../../../src/time/clock.js';
+import { realClock, wallClock } from '../../../src/time/clock.js';
 import { notice, type CliContext } from '../../../runner/shared/context.js';
 import { formatDuration, printable } from '../../../runner/shared/text.js';
 import type { QueueAddress } from './address.js';
 import { loadPeers } from './packages.js';
+import { Patience, RETRY_MS } from './patience.js';
 
 type Bull = typeof BullMQ;
 
@@ -16,7 +17,6 @@ type Bull = typeof BullMQ;
 export const WORKER_TIMEOUT_MS = 30_000;
 /** The time limit for connecting, and for each request. */
 const REQUEST_MS = 8000;
-const RETRY_MS = 500;
 /** The number of jobs in one request. */
 const SLICE = 1000;
 /** A job fails once more workers than this have vanished with it. */
@@ -76,10 +76,7 @@ export class Queues implements Disposable {
   readonly #options: BullMQ.WorkerOptions;
   /** All queues share its connection. */
   readonly #first: BullMQ.Queue;
-  readonly #clock = realClock();
-  #retrying = 0;
-  /** Whether the last request was given up. Later ones then get one attempt. */
-  isGone = false;
+  readonly #patience: Patience;
 
   constructor(
     bull: Bull,
@@ -93,6 +90,19 @@ export class Queues implements Disposable {
     const quiet = { skipMetasUpdate: true, skipVersionCheck: true };
     this.#options = { connection: driver.connection as BullMQ.ConnectionOptions, ...locks, ...quiet };
     this.#first = new bull.Queue('faultline', this.#options, driver.factory as undefined).on('error', () => undefined);
+    this.#patience = new Patience({
+      label: address.label,
+      limitMs: Math.max(10_000, 4 * timeoutMs),
+      clock: realClock(),
+      signal: context.signal,
+      recover: async (error) => reasonOf(await driver.recover(error), address),
+      say: (text) => notice(context, text),
+    });
+  }
+
+  /** Whether the last request was given up. */
+  get isGone(): boolean {
+    return this.#patience.isGone;
   }
 
   /** Adds jobs by id. An id that the queue already has is ignored. */
@@ -177,7 +187,7 @@ export class Queues implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.isGone = true;
+    this.#patience.isGone = true;
     this.#driver.close();
   }
 
@@ -187,33 +197,8 @@ export class Queues implements Disposable {
     return new this.#bull.Queue<object, unknown>(name, { ...this.#options }, this.#backend);
   }
 
-  async #call<T>(request: () => Promise<T>): Promise<T> {
-    const patienceMs = Math.max(10_000, 4 * this.timeoutMs);
-    const deadline = this.#clock.now() + patienceMs * NS_PER_MS;
-    const what = `the queue at ${this.address.label}`;
-    let isRetrying = false;
-    try {
-      for (;;) {
-        try {
-          const value = await request();
-          this.isGone = false;
-          return value;
-        } catch (error) {
-          const reason = reasonOf(await this.#driver.recover(error), this.address);
-          this.isGone ||= this.#clock.now() > deadline || this.#context.signal.aborted;
-          if (this.isGone)
-            throw new FaultlineError('queue', `${what} did not come back: ${reason}`, {
-              hint: 'Start the command again when the server is running.',
-            });
-          if (!isRetrying && this.#retrying++ === 0)
-            notice(this.#context, `Waiting up to ${formatDuration(patienceMs)} for ${what}: ${reason}`);
-          isRetrying = true;
-          await this.#clock.sleep(RETRY_MS);
-        }
-      }
-    } finally {
-      if (isRetrying) this.#retrying--;
-    }
+  #call<T>(request: () => Promise<T>): Promise<T> {
+    return this.#patience.call(request);
   }
 }
 
