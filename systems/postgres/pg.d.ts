@@ -19,6 +19,9 @@ declare module 'pg' {
     }>;
   }
 
+  /** An error that the server has reported. */
+  export class DatabaseError extends Error {}
+
   export class Pool {
     constructor(config: object);
     on(event: 'error', listener: () => void): this;

@@ -261,7 +261,7 @@ function redisDriver(bull: Bull, { Redis }: typeof IORedis, { url }: QueueAddres
 }
 
 async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: number): Promise<Driver> {
-  const { Pool } = await import('pg');
+  const { DatabaseError, Pool } = await import('pg');
   const pool = new Pool({
     connectionString: url,
     options: `-c search_path=${bull.DEFAULT_SCHEMA}`,
@@ -276,7 +276,8 @@ async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: numb
     try {
       await bull.assertSchemaCompatibility(client).catch(() => bull.runMigrations(client));
     } finally {
-      client.release();
+      // After a timeout, the connection would still wait for its reply, perhaps inside a transaction.
+      client.release(true);
     }
   };
   const time = async (): Promise<number> => {
@@ -298,12 +299,14 @@ async function postgresDriver(bull: Bull, { url }: QueueAddress, timeoutMs: numb
       return [`and this machine disagree about the time by ${skew}, which wastes work. Synchronize their clocks.`];
     },
     time,
-    // The server may have come back empty.
-    recover: (error) =>
-      migrate().then(
+    async recover(error) {
+      // Asking a silent server would only take more timeouts. One that reports an error may have come back empty.
+      if (!(error instanceof DatabaseError)) return error;
+      return migrate().then(
         () => error,
         (cause: unknown) => cause,
-      ),
+      );
+    },
     close: () => void pool.end().catch(() => undefined),
   };
 }
