@@ -8,6 +8,7 @@ import { QueueServer, SECRET, type ServerKind } from '../../commands/batch/testi
 import type { ReportedBatch } from '../../runner/report/batch.js';
 import { BIN } from '../command.js';
 import { ROOT } from '../source-files.js';
+import type { Machine } from './network.js';
 
 const DEFAULTS = `
 name: drill
@@ -18,6 +19,8 @@ entries:`;
 const ENVIRONMENT = {
   FAULTLINE_QUEUE: undefined,
   FAULTLINE_WORKER_TIMEOUT: '5s',
+  // A container would lack it, and the digest of a search's options covers it.
+  FAULTLINE_PULL: 'never',
   // Shrinking has a time limit, so its result may vary.
   FAULTLINE_SHRINK_LIMIT: '0',
   NO_COLOR: '1',
@@ -27,6 +30,8 @@ const ENVIRONMENT = {
 interface Orders {
   /** This chunk and all later ones wait for other orders. */
   readonly holdFrom?: number;
+  /** So does one earlier chunk in each of the commands that are named here. */
+  readonly alsoHold?: Readonly<Record<string, number>>;
   /** This chunk kills its process. */
   readonly deadly?: number;
 }
@@ -37,6 +42,8 @@ interface Place {
   /** A command from `otherInstallation`. */
   readonly bin?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** A container of a `Network`. Only its own `kill` reaches the command there. */
+  readonly machine?: Machine;
 }
 
 export interface Started {
@@ -91,10 +98,12 @@ export class Drill implements AsyncDisposable {
     renameSync(join(this.folder, 'next.json'), join(this.folder, 'orders.json'));
   }
 
-  start(name: string, line: string, { cwd = this.#cwd, bin = BIN, env }: Place = {}): Started {
-    const child = execa(process.execPath, [bin, ...line.trim().split(/ +/)], {
+  start(name: string, line: string, { cwd = this.#cwd, bin = BIN, env, machine }: Place = {}): Started {
+    const variables = { ...ENVIRONMENT, DRILL_FOLDER: this.folder, DRILL_NAME: name, ...env };
+    const [program = process.execPath, ...words] = machine?.node(cwd, Object.keys(variables)) ?? [];
+    const child = execa(program, [...words, bin, ...line.trim().split(/ +/)], {
       cwd,
-      env: { ...ENVIRONMENT, DRILL_FOLDER: this.folder, DRILL_NAME: name, ...env },
+      env: variables,
       // A command that hangs must end before its test times out, or nothing would clean up after it.
       timeout: 300_000,
       killSignal: 'SIGKILL',
