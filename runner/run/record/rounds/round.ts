@@ -199,7 +199,8 @@ export class RunningRound {
     const random = this.random.fork(index);
     const fault = drawIn(this.place, step, random, recording);
     if (fault === undefined) return;
-    const leader = await leaders.current(timer.signal);
+    // Asking would delay a fault that must overlap another, and might already find the successor.
+    const leader = this.#hits.get(this.#hostOf(index) ?? -1)?.leader ?? (await leaders.current(timer.signal));
     const { rivals } = leaders;
     const order = this.#aim(step, leader, random).filter((node) => fault.scope?.nodes.includes(node) ?? true);
     // Every second round begins in the middle of a call of administration. Those calls pause with the clients.
