@@ -6,11 +6,11 @@ import type { StoredPlan } from './schema.js';
 import { GUESSED_ELECTION_MS, loadLimitMs, usualLoadMs } from './timing.js';
 
 /** How long a fault usually waits for each condition, in elections. */
-const WAITS = { started: 0, replaced: 1, wrote: 1.2, behind: 3, compacted: 0.2, played: 8 };
-/** The time until the service has recovered from a round. */
-const RECOVERY_MS = 700;
+const WAITS = { started: 0, replaced: 1, wrote: 1.2, behind: 3, compacted: 0.2, played: 11 };
+/** The time until the service has recovered from a round. A node that returns often causes one more election. */
+const RECOVERY = { ms: 500, elections: 0.7 };
 /** What it takes to remove a member and add it again, beyond the time that it stays away. */
-const REJOIN_MS = 5000;
+const REJOIN_MS = 7000;
 
 /** When the fault of a step begins and ends. */
 interface Span {
@@ -23,7 +23,7 @@ function delayMsOf({ plus = 0, ms, leastMs = 0, mostMs = Infinity }: When, elect
   return ms ?? Math.min(Math.max(plus * electionMs, leastMs), mostMs);
 }
 
-export function roundMs({ steps, calm }: Round, electionMs: number): number {
+export function roundMs({ steps }: Round, electionMs: number): number {
   const spans: Span[] = [];
   const timeOf = (when: When, baseMs: number): number => {
     const { after = 'started', step } = when;
@@ -36,7 +36,7 @@ export function roundMs({ steps, calm }: Round, electionMs: number): number {
     const fromMs = timeOf(from, 0);
     spans[i] = { fromMs, toMs: timeOf(to, fromMs) + (fault.startsWith('members/') ? REJOIN_MS : 0) };
   }
-  return Math.max(0, ...spans.map(({ toMs }) => toMs)) + Math.max(calm * electionMs, RECOVERY_MS);
+  return Math.max(0, ...spans.map(({ toMs }) => toMs)) + RECOVERY.ms + RECOVERY.elections * electionMs;
 }
 
 /** The time that these rounds take if each begins within the budget. */
