@@ -86,7 +86,8 @@ describe('a default run', () => {
 
   it('is not extended for a system that no longer serves', async () => {
     expect((await dryRun(planOf(), { electionMs: 3000 })).loadMs).toBeGreaterThan(1.5 * MINUTE_MS);
-    expect((await dryRun(planOf(), { electionMs: 3000, recovers: false })).loadMs).toBeLessThan(1.5 * MINUTE_MS);
+    const { rounds, loadMs } = await dryRun(planOf(), { electionMs: 3000, recovers: false });
+    expect(loadMs - roundMs(rounds.at(-1) as Round, 3000)).toBeLessThan(planOf().timeMs);
   });
 
   it('begins no round after a quarter of an hour', async () => {

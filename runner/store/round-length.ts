@@ -8,7 +8,7 @@ import { GUESSED_ELECTION_MS, loadLimitMs, usualLoadMs } from './timing.js';
 /** How long a fault usually waits for each condition, in elections. */
 const WAITS = { started: 0, replaced: 1, wrote: 1.2, behind: 3, compacted: 0.2, played: 11 };
 /** The time until the service has recovered from a round. A node that returns often causes one more election. */
-const RECOVERY = { ms: 500, elections: 0.7 };
+const RECOVERY = { ms: 500, elections: 0.5 };
 /** What it takes to remove a member and add it again, beyond the time that it stays away. */
 const REJOIN_MS = 7000;
 

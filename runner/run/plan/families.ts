@@ -291,7 +291,7 @@ export const FAMILIES: readonly FamilyRule[] = [
     suits: (run) => run.namesNemeses || run.tiered !== undefined || (run.isDefault && !isShort(run)),
     // The verdict requires an effect of each nemesis that the user has named.
     priority: (run) => (run.namesNemeses && hasFixedTime(run) ? PRIORITY.requested : PRIORITY.usual),
-    share: 10,
+    share: 13,
     owed: (draw, run) => times(TRIES, () => draw.untilEffective(run.nemeses)).flat(),
     repeats: (draw, run, count) => draw.shuffled(run.nemeses, count).map((name) => draw.single(name)),
   },
