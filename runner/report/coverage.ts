@@ -4,7 +4,7 @@ import { MISS_WORDS } from '../analysis/miss-words.js';
 import { showSpan } from '../analysis/round-words.js';
 import { counts } from '../shared/counted-faults.js';
 import { andList, plural, showCount } from '../shared/text.js';
-import type { PlayedRounds } from '../store/rounds.js';
+import { wasMissed, type PlayedRounds } from '../store/rounds.js';
 import type { StoredFault, StoredPlan, StoredResults } from '../store/schema.js';
 import { PLAIN_NAMES, plainName } from './console/plain-faults.js';
 import { missedGroups, type MissedGroup } from './rounds.js';
@@ -65,9 +65,9 @@ function whyUncounted(injected: readonly StoredFault[]): string {
 function gapsIn(rounds: PlayedRounds): readonly Untested[] {
   const { untested } = rounds;
   if (untested === undefined) return [];
-  const { sequences, allSequences, missed = {}, longestLag, longestPauseMs = 0, leaseMs } = untested;
+  const { sequences, allSequences, longestLag, longestPauseMs = 0, leaseMs } = untested;
   const gaps = missedGroups(rounds).map(missedGap);
-  const unplayed = sequences.filter((name) => !(name in missed));
+  const unplayed = sequences.filter((name) => !wasMissed(name, untested));
   if (unplayed.length > 0) {
     const what = `${unplayed.length} of ${plural(allSequences, 'fault sequence')}`;
     gaps.push({ what, why: 'The run did not complete these combinations of faults.' });

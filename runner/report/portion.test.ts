@@ -40,7 +40,7 @@ describe('what parts have not tested', () => {
 
   it('gives no reason for a sequence that has missed its goal in one part, and counted in another', () => {
     const runs = [first, second].map(({ portion }, i) => {
-      const missed = i === 0 ? { outcast: 'successor' } : { revote: 'successor' };
+      const missed = [{ sequence: i === 0 ? 'outcast' : 'revote', miss: 'successor' }];
       return { outcome: 'passed', portion: { ...portion, untested: { ...portion?.untested, missed } } };
     });
     const [line] = sharedGapLines({ name: 'etcd', runs } as unknown as ReportedBatch);

@@ -53,12 +53,12 @@ function sharedGapsText(runs: readonly ReportedRun[], isShard: boolean): string 
 function commonGaps(a: Untested, b: Untested): Untested {
   const { longestPauseMs, leaseMs, longestLag, neededLag, membership, compactFailure, ...rest } = a;
   const sequences = a.sequences.filter((name) => b.sequences.includes(name));
-  const missed = Object.entries({ ...a.missed, ...b.missed }).filter(([name]) => sequences.includes(name));
+  const misses = [...(a.missed ?? []), ...(b.missed ?? [])];
   const isLagShort = longestLag !== undefined && b.longestLag !== undefined;
   return {
     ...rest,
     sequences,
-    missed: Object.fromEntries(missed),
+    missed: sequences.flatMap((name) => misses.find(({ sequence }) => sequence === name) ?? []),
     ...defined({
       longestPauseMs: greater(longestPauseMs, b.longestPauseMs),
       leaseMs: greater(leaseMs, b.leaseMs),

@@ -67,10 +67,9 @@ export interface MissedGroup {
 
 /** The reasons that the user can do something about come first. */
 export function missedGroups({ untested }: PlayedRounds): readonly MissedGroup[] {
-  const entries = Object.entries(untested?.missed ?? {});
-  const groups = [...groupBy(entries, ([, miss]) => miss)].map(([miss, alike]) => ({
+  const groups = [...groupBy(untested?.missed ?? [], ({ miss }) => miss)].map(([miss, alike]) => ({
     miss,
-    sequences: alike.map(([sequence]) => sequence),
+    sequences: alike.map(({ sequence }) => sequence),
   }));
   return groups.toSorted((a, b) => BY_URGENCY.indexOf(b.miss) - BY_URGENCY.indexOf(a.miss));
 }

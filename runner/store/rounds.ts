@@ -104,7 +104,7 @@ const untestedSchema = z.object({
   sequences: z.array(z.string()),
   allSequences: z.int(),
   /** For those of them that were played to their end, why their last round did not count. */
-  missed: z.record(z.string(), z.enum(MISSES)).exactOptional(),
+  missed: z.array(z.object({ sequence: z.string(), miss: z.enum(MISSES) })).exactOptional(),
   /** Absent for a single node. */
   longestPauseMs: z.number().exactOptional(),
   /** The lease that an application's longest pause has outlasted. */
@@ -165,6 +165,11 @@ export function isInsideGroup(step: Step): boolean {
 export function forHiddenShard(round: Round): Round {
   const standIn = (step: Step): Step => ({ ...step, fault: 'partition/one-from-two', with: { drop: 'stall' } });
   return { ...round, steps: round.steps.map((step) => (isInsideGroup(step) ? standIn(step) : step)) };
+}
+
+/** Whether a sequence was played, but missed its goal. */
+export function wasMissed(name: string, { missed = [] }: Untested): boolean {
+  return missed.some(({ sequence }) => sequence === name);
 }
 
 export function nemesesIn(rounds: readonly Round[]): ReadonlySet<string> {

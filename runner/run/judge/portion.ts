@@ -3,7 +3,7 @@ import { phaseStart } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
 import { budgetLeftMs } from '../../store/budget.js';
-import type { PlayedRounds, Untested } from '../../store/rounds.js';
+import { wasMissed, type PlayedRounds, type Untested } from '../../store/rounds.js';
 import type { Plan, StoredResults } from '../../store/schema.js';
 
 /** A load that ends with less of its budget than this was ended by it. */
@@ -31,7 +31,7 @@ function hasUsedUpBudget(plan: Plan, notes: readonly Op[]): boolean {
 function unfinishedIn({ rounds = [] }: Plan, untested: Untested | undefined): string[] {
   const owed = new Set(rounds.filter((round) => round.owed === 'once').map(({ sequence }) => sequence));
   // One that has missed its goal was finished, and has a reason of its own.
-  return [...owed].filter((name) => untested?.sequences.includes(name) && untested.missed?.[name] === undefined);
+  return [...owed].filter((name) => untested?.sequences.includes(name) && !wasMissed(name, untested));
 }
 
 function withoutOtherParts(rounds: PlayedRounds, { nemeses, sequences }: NonNullable<Plan['elsewhere']>): PlayedRounds {
@@ -42,7 +42,7 @@ function withoutOtherParts(rounds: PlayedRounds, { nemeses, sequences }: NonNull
 
 /** The longest pause, the longest lag and the changes of members are known only for all parts together. */
 function ownGaps(untested: Untested, elsewhere: readonly string[]): Untested {
-  const { allSequences, missed = {}, missingExports, compactFailure } = untested;
-  const sequences = untested.sequences.filter((name) => name in missed || !elsewhere.includes(name));
-  return { sequences, allSequences, ...defined({ missed: untested.missed, missingExports, compactFailure }) };
+  const { allSequences, missed, missingExports, compactFailure } = untested;
+  const sequences = untested.sequences.filter((name) => wasMissed(name, untested) || !elsewhere.includes(name));
+  return { sequences, allSequences, ...defined({ missed, missingExports, compactFailure }) };
 }

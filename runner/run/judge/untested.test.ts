@@ -91,15 +91,16 @@ it.each([
 
 describe('a sequence that has missed a goal', () => {
   const late = round({ missed: ['overlap'] });
+  const missed = [{ sequence: 'freeze', miss: 'overlap' }];
 
   it('is listed with the reason, unless another of its rounds counts', () => {
-    expect(untested([late])).toMatchObject({ sequences: PLAN.sequences, missed: { freeze: 'overlap' } });
+    expect(untested([late])).toMatchObject({ sequences: PLAN.sequences, missed });
     expect(untested([late, round()])).not.toHaveProperty('missed');
   });
 
   it('is listed even if the run has named it', () => {
     const plan = { schedule: ['freeze'] } as StoredPlan;
-    expect(missedIn([late], plan)).toEqual({ sequences: ['freeze'], allSequences: 1, missed: { freeze: 'overlap' } });
+    expect(missedIn([late], plan)).toEqual({ sequences: ['freeze'], allSequences: 1, missed });
     expect(missedIn([late, round()], plan)).toBeUndefined();
   });
 });

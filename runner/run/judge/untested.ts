@@ -3,7 +3,7 @@ import { isReplicated } from '../../../src/control/tiers.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { compactionNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { Miss, RoundEnd, RoundStart } from '../../../src/history/rounds.js';
+import type { RoundEnd, RoundStart } from '../../../src/history/rounds.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { defined } from '../../shared/defined.js';
 import type { Untested } from '../../store/rounds.js';
@@ -63,11 +63,12 @@ export function missedIn(rounds: readonly PlayedRound[], { schedule = [] }: Plan
 
 /** Why the last round of each of these sequences did not count. */
 function reasonsFor(sequences: readonly string[], rounds: readonly PlayedRound[]): Pick<Untested, 'missed'> {
-  const missed: Record<string, Miss> = {};
-  for (const { sequence, missed: [miss] = [] } of rounds) {
-    if (miss !== undefined && sequences.includes(sequence)) missed[sequence] = miss;
-  }
-  return Object.keys(missed).length === 0 ? {} : { missed };
+  const missed = sequences.flatMap((sequence) => {
+    const last = rounds.findLast((round) => round.sequence === sequence && round.missed !== undefined);
+    const miss = last?.missed?.[0];
+    return miss === undefined ? [] : { sequence, miss };
+  });
+  return missed.length === 0 ? {} : { missed };
 }
 
 function failureOfAll(compactions: readonly Op[]): string | undefined {
