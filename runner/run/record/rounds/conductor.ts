@@ -19,6 +19,7 @@ import { Places } from './places.js';
 import { Prober } from './prober.js';
 import { Recovery } from './recovery.js';
 import type { Outcome, PlacedRound } from './round-queue.js';
+import type { RoundRecord } from './round-record.js';
 import { RunningRound, type RoundContext } from './round.js';
 import { Scheduler } from './scheduler.js';
 import { ClientProgress } from './client-progress.js';
@@ -163,20 +164,21 @@ export class Conductor {
     };
     recorder.note('runner', 'round', start);
     const running = new RunningRound(this.#context, round, place, run.random.fork(`round ${number}`), probe);
-    await this.bursts.during(round, timer.signal, () => running.play()).finally(() => this.#noteEnd(round, running));
+    const { record } = running;
+    await this.bursts.during(round, timer.signal, () => running.play()).finally(() => this.#noteEnd(round, record));
     const endNs = run.clock.now();
     this.#stopIfMembersMissing();
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (!(await this.#recovery.after(round))) this.stop();
-    if (running.elections.some(({ to }) => to !== null)) await this.#recovery.awaitReplicas();
+    if (record.elections.some(({ to }) => to !== null)) await this.#recovery.awaitReplicas();
     await timer.sleep(round.calm - timer.msSince(endNs) / timer.unitMs);
     const hasRecovered = this.#context.progress.servedSince(endNs).length > 0;
-    return { running, review: review(round.goals ?? [], running.observed), hasRecovered };
+    return { record, review: review(round.goals ?? [], record.observed), hasRecovered };
   }
 
-  #noteEnd({ goals = [] }: Round, running: RunningRound): void {
-    running.learnLate();
-    const { elections, reactions, observed } = running;
+  #noteEnd({ goals = [] }: Round, record: RoundRecord): void {
+    record.learnLate();
+    const { elections, reactions, observed } = record;
     const { unitMs, unitFrom } = this.#context.timer;
     const { reached, missed } = review(goals, observed);
     const late = observed.faults.flatMap(({ event, isLate }) => (isLate ? event : []));

@@ -8,14 +8,15 @@ import type { Recording } from '../recording.js';
 import type { Places } from './places.js';
 import type { Recovery } from './recovery.js';
 import type { PlacedRound, RoundQueue } from './round-queue.js';
-import type { RoundContext, RunningRound } from './round.js';
+import type { RoundRecord } from './round-record.js';
+import type { RoundContext } from './round.js';
 
 const CUT_MINORITY = 'partition/majority-minority';
 /** A probe misses the leader if there is none at that moment. */
 const LEADER_PROBES = 3;
 
 /** Yields the rounds of the probe, and receives each after it has been played. */
-type ProbeRounds = AsyncGenerator<PlacedRound, undefined, RunningRound>;
+type ProbeRounds = AsyncGenerator<PlacedRound, undefined, RoundRecord>;
 
 /** Finds out how long a failover takes. Each of its rounds depends on what the earlier ones have shown. */
 export class Prober {
@@ -48,8 +49,8 @@ export class Prober {
         return Array.from({ length: where === 'leader' ? 1 : 1 + this.#laterCuts }, () => next);
       },
       further: () => undefined,
-      played: async (_placed, { running }) => {
-        this.#next = (await this.#rounds?.next(running))?.value;
+      played: async (_placed, { record }) => {
+        this.#next = (await this.#rounds?.next(record))?.value;
       },
     };
   }
@@ -65,9 +66,9 @@ export class Prober {
     yield* this.#tryAll(candidates, round, () => this.#isLed());
     const place = this.places.replicatedGroups.find(({ leaders }) => leaders.hasSeen) ?? this.places.whole;
     for (let i = 0; place.leaders.hasSeen && i < LEADER_PROBES; i++) {
-      const running = yield { round, place, probe: timer.leaderPatience };
-      const isKnown = await timer.until(() => running.learnLate(), timer.recoveryMs);
-      const leader = running.elections[0]?.from;
+      const record = yield { round, place, probe: timer.leaderPatience };
+      const isKnown = await timer.until(() => record.learnLate(), timer.recoveryMs);
+      const leader = record.elections[0]?.from;
       if (leader === undefined) continue;
       if (isKnown || !awaitsFailover(recording.plan)) return;
       // Without an election, the other rounds stay short. The followers may still react to a long cut.

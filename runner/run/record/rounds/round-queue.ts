@@ -3,7 +3,8 @@ import type { Family } from '../../../store/families.js';
 import { nemesesIn, type Round } from '../../../store/rounds.js';
 import type { Review } from './goals.js';
 import type { Place } from './places.js';
-import type { Probe, RunningRound } from './round.js';
+import type { RoundRecord } from './round-record.js';
+import type { Probe } from './round.js';
 
 /** A round, and where it plays. */
 export interface PlacedRound {
@@ -16,7 +17,7 @@ export interface PlacedRound {
 
 /** How a round went. */
 export interface Outcome {
-  readonly running: RunningRound;
+  readonly record: RoundRecord;
   readonly review: Review;
   /** Whether a client succeeded afterward. */
   readonly hasRecovered: boolean;

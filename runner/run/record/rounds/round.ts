@@ -1,6 +1,5 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
 import { changesData } from '../../../../src/history/changes.js';
-import type { Election, Reaction } from '../../../../src/history/rounds.js';
 import type { FaultCourse, FaultEnd, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
@@ -12,10 +11,10 @@ import { awaitHealing } from '../restart-exited.js';
 import type { AdminWatch } from './admin-watch.js';
 import { drawIn, orderFor } from './aim.js';
 import { compactLogs, leaveBehind } from './compaction.js';
-import type { Observed } from './goals.js';
 import type { Place } from './places.js';
 import type { ClientProgress } from './client-progress.js';
 import type { Standby } from './standby.js';
+import { RoundRecord, type Hit } from './round-record.js';
 import type { Patience, RoundTimer } from './round-timer.js';
 
 /** The longest wait for a new leader, in elections, unless the step sets another. */
@@ -39,8 +38,6 @@ const UNTIL_IDLE = 0.5;
 const WRITES_POLL_MS = 2;
 const FAVOR_MS = 40;
 const READ_BACK_MS = 200;
-/** A fault that takes effect this soon after it was due is on time, however quickly the system reacts. */
-const ON_TIME_NS = 300 * NS_PER_MS;
 /** Writes this shortly before the end of a fault show that the other nodes have taken over. */
 const TAKEN_OVER_NS = 2000 * NS_PER_MS;
 const STOP_ATTEMPTS = 3;
@@ -66,40 +63,12 @@ export interface Probe extends Patience {
 
 type Milestone = NonNullable<When['after']>;
 
-/** A step whose fault is in force. */
-interface Hit {
-  readonly nemesis: string;
-  readonly event: number;
-  /** When it was due, and when it took effect. */
-  readonly dueNs: number;
-  readonly timeNs: number;
-  readonly targets: readonly string[];
-  /** The leader before the fault. */
-  readonly leader: string | undefined;
-  /** The other nodes that claimed to lead before the fault. */
-  readonly rivals: readonly string[];
-  /** When the system had reacted to it, as by electing a successor. */
-  reactedNs: number;
-  /** When its healing began. */
-  endingNs: number;
-  hadEffect: boolean;
-}
-
 /** Carries out the steps of one round, which begin together and wait for each other. */
 export class RunningRound {
-  readonly elections: Election[] = [];
-  readonly reactions: Reaction[] = [];
-  readonly #hits = new Map<number, Hit>();
+  readonly record: RoundRecord;
   readonly #milestones = new Map<string, AbortController>();
   /** The last step in line for each nemesis, which has one fault at a time. */
   readonly #queues = new Map<string, Promise<void>>();
-  readonly #seen: { -readonly [Goal in 'snapshot' | 'compaction' | 'lease']: Observed[Goal] } = {
-    snapshot: false,
-    compaction: false,
-    lease: false,
-  };
-  /** Whether the clients' writes have shown a failover, in a system that names no leader. */
-  #hasResumed = false;
 
   constructor(
     private readonly context: RoundContext,
@@ -107,7 +76,10 @@ export class RunningRound {
     private readonly place: Place,
     private readonly random: Random,
     private readonly probe?: Probe,
-  ) {}
+  ) {
+    const mayFailOver = context.recording.run.system.failover !== false;
+    this.record = new RoundRecord(round, place, { timer: context.timer, mayFailOver });
+  }
 
   /** Settles when no call is in progress. If the load ends first, it rejects and leaves its faults in force. */
   async play(): Promise<void> {
@@ -117,64 +89,6 @@ export class RunningRound {
     const results = await Promise.allSettled(steps.map((step, i) => this.#step(step, i)));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
-  }
-
-  /** What was seen of the round so far. */
-  get observed(): Observed {
-    const faults = [...this.#hits].map(([index, hit]) => {
-      const { nemesis, event, hadEffect } = hit;
-      return { nemesis, event, hadEffect, isLate: this.#isLate(index, hit) };
-    });
-    return { faults, successors: this.#successors, ...this.#seen };
-  }
-
-  #isLate(index: number, { dueNs, timeNs }: Hit): boolean {
-    const host = this.#hits.get(this.#hostOf(index) ?? -1);
-    if (host === undefined) return false;
-    return timeNs > host.endingNs || (timeNs > host.reactedNs && timeNs - dueNs > ON_TIME_NS);
-  }
-
-  /** The step that the one at `index` must overlap, if any. */
-  #hostOf(index: number): number | undefined {
-    const { steps, goals = [] } = this.round;
-    const { after, step } = steps[index]?.from ?? {};
-    return after === 'started' && goals.includes('overlap') ? step : undefined;
-  }
-
-  get #successors(): Observed['successors'] {
-    if (!this.#expectsSuccessor || this.place.node !== undefined) return undefined;
-    if (!this.place.leaders.hasSeen) return this.#hasResumed ? 1 : 'unknown';
-    const isReplaced = ({ to, fault }: Election): boolean => {
-      const hit = this.#hitAt(fault);
-      return to !== null || (hit !== undefined && (this.#successorSince(hit) ?? Infinity) <= hit.endingNs);
-    };
-    return this.elections.filter(isReplaced).length;
-  }
-
-  get #expectsSuccessor(): boolean {
-    return this.context.recording.run.system.failover !== false && this.place.scope?.nodes.length !== 1;
-  }
-
-  #hitAt(event: number | undefined): Hit | undefined {
-    return [...this.#hits.values()].find((hit) => hit.event === event);
-  }
-
-  /** When the monitor first saw a leader that the fault had spared. */
-  #successorSince({ timeNs, targets }: Hit): number | undefined {
-    return this.place.leaders.noted.find((one) => one.timeNs > timeNs && !targets.includes(one.node))?.timeNs;
-  }
-
-  /** Learns from a successor that came after the wait for it had ended. Returns false if one is still missing. */
-  learnLate(): boolean {
-    const { timer } = this.context;
-    const hit = this.#hitAt(this.elections.find(({ to }) => to === null)?.fault);
-    if (hit === undefined || timer.hasMeasured) return true;
-    const lateNs = this.#successorSince(hit);
-    if (lateNs === undefined) return false;
-    const ms = Math.round((lateNs - hit.timeNs) / NS_PER_MS);
-    if (lateNs <= hit.endingNs) timer.sample(ms, 'leader');
-    else timer.bound(ms);
-    return true;
   }
 
   async #step(step: Step, index: number): Promise<void> {
@@ -200,7 +114,8 @@ export class RunningRound {
     const fault = drawIn(this.place, step, random, recording);
     if (fault === undefined) return;
     // Asking would delay a fault that must overlap another, and might already find the successor.
-    const leader = this.#hits.get(this.#hostOf(index) ?? -1)?.leader ?? (await leaders.current(timer.signal));
+    const host = this.record.hits.get(this.record.hostOf(index) ?? -1);
+    const leader = host?.leader ?? (await leaders.current(timer.signal));
     const { rivals } = leaders;
     const order = this.#aim(step, leader, random).filter((node) => fault.scope?.nodes.includes(node) ?? true);
     // Every second round begins in the middle of a call of administration. Those calls pause with the clients.
@@ -224,7 +139,7 @@ export class RunningRound {
     const { targets = [] } = (value ?? {}) as Partial<FaultValue>;
     const times = { dueNs, timeNs: run.clock.now(), reactedNs: Infinity, endingNs: Infinity };
     const hit: Hit = { nemesis, event, targets, leader, rivals, hadEffect: false, ...times };
-    this.#hits.set(index, hit);
+    this.record.hits.set(index, hit);
     this.#reach('started', index);
     if (value !== undefined) {
       if (awaited !== undefined && awaited.after !== step.to.after) await this.#wait(awaited, index);
@@ -233,7 +148,7 @@ export class RunningRound {
       if (beforeFault) await beforeFault({ nemesis, f: 'stop', value: null, isFirst: false }, run, timer.signal);
     }
     hit.endingNs = run.clock.now();
-    if (nemesis === 'pause') this.#seen.lease = progress.wroteSince(hit.endingNs - TAKEN_OVER_NS).length > 0;
+    if (nemesis === 'pause') this.record.seen.lease = progress.wroteSince(hit.endingNs - TAKEN_OVER_NS).length > 0;
     this.#reach('ending', index);
     hit.hadEffect = (await this.#stop(nemesis))?.effect?.observed === true;
     if (step.to.after === 'played') await this.#readBack();
@@ -298,9 +213,9 @@ export class RunningRound {
     return orderFor(step, nodes, {
       leaders: this.probe?.nodes ?? (known === undefined ? [] : [known]),
       leader,
-      same: this.#hits.get(step.of ?? 0)?.targets ?? [],
+      same: this.record.hits.get(step.of ?? 0)?.targets ?? [],
       // A fault that affects every node singles none out.
-      hit: [...this.#hits.values()].flatMap(({ targets }) => (targets.length < size ? targets : [])),
+      hit: [...this.record.hits.values()].flatMap(({ targets }) => (targets.length < size ? targets : [])),
       front: clientNodes(cluster).map(({ name }) => name),
       local: scope?.nodes ?? [],
     });
@@ -318,7 +233,7 @@ export class RunningRound {
   async #wait(when: When, index: number): Promise<void> {
     const { after, step, most } = when;
     const { timer } = this.context;
-    const hit = this.#hits.get(index);
+    const hit = this.record.hits.get(index);
     const delay = timer.unitsOf(when);
     if (after === undefined) await timer.sleep(delay);
     else if (step === undefined) await this.#awaitOwnCondition(after, most, hit);
@@ -336,7 +251,7 @@ export class RunningRound {
   async #awaitOverlap(index: number, hit: Hit): Promise<void> {
     hit.reactedNs = Math.min(hit.reactedNs, this.context.recording.run.clock.now());
     for (const other of this.round.steps.keys()) {
-      if (this.#hostOf(other) === index) await this.#awaitOtherStep('started', other);
+      if (this.record.hostOf(other) === index) await this.#awaitOtherStep('started', other);
     }
   }
 
@@ -350,7 +265,7 @@ export class RunningRound {
 
   /** `most` limits the wait, in elections. */
   async #awaitOwnCondition(after: Milestone, most: number | undefined, hit: Hit | undefined): Promise<void> {
-    if (after === 'behind') this.#seen.snapshot = await leaveBehind(this.context, hit?.targets ?? [], most);
+    if (after === 'behind') this.record.seen.snapshot = await leaveBehind(this.context, hit?.targets ?? [], most);
     if (after === 'compacted') return this.#compact(most, hit);
     if (hit === undefined) return;
     if (after === 'wrote') return this.#firstWrite(hit);
@@ -362,7 +277,7 @@ export class RunningRound {
   async #compact(most: number | undefined, hit: Hit | undefined): Promise<void> {
     const { timer, recording } = this.context;
     const compacting = compactLogs(recording, hit?.targets ?? [], timer.signal).then((note) => {
-      this.#seen.compaction = note !== undefined && note.nodes.length > 0;
+      this.record.seen.compaction = note !== undefined && note.nodes.length > 0;
     });
     await (most === undefined ? compacting : Promise.race([compacting, timer.sleep(most)]));
     timer.signal.throwIfAborted();
@@ -373,7 +288,7 @@ export class RunningRound {
     const { timer } = this.context;
     const { leaders, node } = this.place;
     const { event, timeNs, targets, leader } = hit;
-    if (!this.#expectsSuccessor) return timer.sleep(1);
+    if (!this.record.expectsSuccessor) return timer.sleep(1);
     if (node !== undefined) return timer.sleep(UNNOTICED);
     if (!leaders.hasSeen || this.probe?.nodes !== undefined) return this.#reaction(hit, limitMs);
     let successor: string | undefined;
@@ -387,7 +302,7 @@ export class RunningRound {
     const isReplaced = await timer.until(isOver, limitMs);
     if (leader === undefined || !targets.includes(leader)) return;
     const ms = timer.msSince(timeNs);
-    this.elections.push({ fault: event, from: leader, to: isReplaced ? (successor ?? null) : null, ms });
+    this.record.elections.push({ fault: event, from: leader, to: isReplaced ? (successor ?? null) : null, ms });
     if (isReplaced && this.#isAlone) timer.sample(ms, 'leader');
   }
 
@@ -405,15 +320,15 @@ export class RunningRound {
     await timer.until(isOver, this.probe === undefined ? Math.min(limitMs, 2 * quietMs) : limitMs);
     if (!wasServed) return;
     const reaction = { fault: hit.event, ...outage.reaction(clock.now()) };
-    this.#hasResumed ||= reaction.writes === 'resumed';
+    this.record.hasResumed ||= reaction.writes === 'resumed';
     if (!this.#isAlone) return;
-    this.reactions.push(reaction);
+    this.record.reactions.push(reaction);
     if (reaction.writes === 'resumed') timer.sample(reaction.ms, 'outage');
   }
 
   /** Other faults in the round would distort a measurement, and a handover is no election. */
   get #isAlone(): boolean {
-    return this.#queues.size === 1 && this.#hits.size === 1;
+    return this.#queues.size === 1 && this.record.hits.size === 1;
   }
 
   /** Lets the log of the old leader grow, and keeps that of the new one as short as possible. */
@@ -421,7 +336,7 @@ export class RunningRound {
     const { timer, progress, standby } = this.context;
     if (hit.leader !== undefined) standby.favor(hit.targets);
     await this.#election(hit, MOST * timer.unitMs);
-    const successor = this.elections.at(-1)?.to;
+    const successor = this.record.elections.at(-1)?.to;
     const { writes } = progress;
     if (typeof successor === 'string') {
       standby.favor([successor]);
@@ -444,7 +359,7 @@ export class RunningRound {
   /** Lets only the clients of the new leader write, because other writes may go to the old one. Only reads follow. */
   async #writeAtSuccessor(): Promise<void> {
     const { timer, progress, standby, recording } = this.context;
-    const successor = this.elections.at(-1)?.to;
+    const successor = this.record.elections.at(-1)?.to;
     const goal = progress.writes + FIRST_WRITES_IN_SHARDS;
     standby.release();
     if (typeof successor === 'string') standby.favor([successor]);
