@@ -117,7 +117,10 @@ export async function gather(stage: Stage, leader: string, partners: Nodes, riva
   await stage.open([...camp, ...to(leader, loyal)]);
   await stage.hop();
   await stage.open(camp);
-  await stage.wait(Math.max(LEAST_GATHERING, units * Math.min(1, GATHERING_MS / stage.electionMs)));
+  await stage.wait(LEAST_GATHERING);
+  const further = units * Math.min(1, GATHERING_MS / stage.electionMs) - LEAST_GATHERING;
+  // A leader that has stepped down takes no more writes.
+  if (further > 0) await stage.until(leader, further, (status) => !leads(leader, status));
   return camp;
 }
 
