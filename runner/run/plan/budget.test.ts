@@ -27,6 +27,11 @@ describe('a single run with --budget', () => {
     expect(loadMs).toBeLessThan(22_000);
   });
 
+  it('looks for an unknown leader before anything else', () => {
+    const blindProbe = planOf({ budget: 120_000 }).families?.find(({ name }) => name === 'blind-probe');
+    expect(blindProbe?.priority).toBe(0);
+  });
+
   it('ends when it owes nothing', async () => {
     expect((await dryRun(planOf({ budget: 3_600_000 }))).loadMs).toBeLessThan(120_000);
   });

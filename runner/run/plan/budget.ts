@@ -1,7 +1,7 @@
 /** Fits a single run into --budget. What its start takes shows only when it runs, so the load's limit is set then. */
 import { usageError } from '../../../src/options/option-spec.js';
 import { TEST_OPTIONS, type TestOptions } from '../../../src/options/test-options.js';
-import { PRIORITY } from '../../store/families.js';
+import { PRIORITY, type StoredFamily } from '../../store/families.js';
 import { assumedElectionMs, roundMs } from '../../store/round-length.js';
 import { nemesesIn, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
@@ -65,8 +65,13 @@ function withEachKindFirst(plan: Plan): Pick<Plan, 'rounds' | 'families'> {
       ...rounds.filter((round) => !chosen.includes(round)),
       ...chosen.map((round) => ({ ...round, family: eachKind.name })),
     ],
-    families: [...families, eachKind],
+    families: [...families.map(withProbeFirst), eachKind],
   };
+}
+
+/** VALID depends on the cuts that look for an unknown leader, and under a budget the load does not wait for them. */
+function withProbeFirst(family: StoredFamily): StoredFamily {
+  return family.where === 'each-minority' ? { ...family, priority: PRIORITY.probe } : family;
 }
 
 /** Takes the round that adds the most nemeses for its length, until none adds any. */
