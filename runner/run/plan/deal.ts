@@ -19,7 +19,7 @@ export interface DealSetting {
   /** The same list, drawn without repeats and without anything that differs between the parts. */
   readonly reference: DrawnFamilies;
   /** Whether the verdict requires an effect of each nemesis. */
-  readonly namesNemeses: boolean;
+  readonly needsEachNemesis: boolean;
 }
 
 /** A round with a name that does not depend on the seed. */
@@ -53,8 +53,8 @@ export function dealt(drawn: DrawnFamilies, setting: DealSetting): DrawnFamilies
   };
 }
 
-function ownersOf({ part: { of }, reference, namesNemeses }: DealSetting): Owners {
-  const cards = cardsOf(reference).filter((card) => !isForEveryPart(card, namesNemeses));
+function ownersOf({ part: { of }, reference, needsEachNemesis }: DealSetting): Owners {
+  const cards = cardsOf(reference).filter((card) => !isForEveryPart(card, needsEachNemesis));
   const owners: Owners = new Map();
 
   // Nobody knows yet in how many places these rounds will play, so each part gets equally many.
@@ -80,13 +80,13 @@ function ownersOf({ part: { of }, reference, namesNemeses }: DealSetting): Owner
 }
 
 /** Whether the verdict of every part depends on a round. */
-function isForEveryPart({ round, family }: Card, namesNemeses: boolean): boolean {
+function isForEveryPart({ round, family }: Card, needsEachNemesis: boolean): boolean {
   if (round.sequence === PROBE) return true;
   // A run whose kills miss the tier with the data has tested too little.
   if (round.sequence === TOUR) return round.between === undefined;
-  if (round.owed === 'until-effective') return namesNemeses;
+  if (round.owed === 'until-effective') return needsEachNemesis;
   if (family?.priority !== PRIORITY.requested) return false;
-  return round.sequence === SINGLE || (namesNemeses && isRace(round));
+  return round.sequence === SINGLE || (needsEachNemesis && isRace(round));
 }
 
 /** Gives the longest card to the part that has the least so far, and so on. */

@@ -192,7 +192,7 @@ function drawRounds(run: RunShape, available: Available, random: Random, loadMs:
 /** The parts of a run may differ in their seeds and their workloads, so the list that they deal depends on neither. */
 function partOf(whole: DrawnFamilies, part: Shard, run: RunShape, available: Available): DrawnFamilies {
   const reference = drawRounds({ ...run, hasReplicatedTransactions: false }, available, Random.fromSeed(0), 0);
-  return dealt(whole, { part, reference, namesNemeses: run.namesNemeses });
+  return dealt(whole, { part, reference, needsEachNemesis: run.namesNemeses || run.nodes === 1 });
 }
 
 /** The sequences that the run would play if it had the time. The verdict says how many of them it has left out. */
