@@ -26,7 +26,11 @@ export const MISS_WORDS: Readonly<Record<Miss, MissWords>> = {
     why: 'it is not known whether a node needed a snapshot',
     remedy: `${SHORTEN_LOG}, and state it as compactsAfter.`,
   },
-  compaction: { why: 'no compaction succeeded', remedy: 'Check that compact works.' },
+  'single-shard': {
+    why: 'the writes that a node missed may have gone to other shards',
+    remedy: 'To test snapshots, also run a deployment with a single shard.',
+  },
+  compaction: { why: 'the logs were not compacted', remedy: 'Check that compact works.' },
   lease: {
     why: 'no other node had taken over the writes by the end of the pause',
     remedy: 'If the system has longer leases, set leaseMs.',

@@ -84,9 +84,9 @@ export type Goal = (typeof GOALS)[number];
 
 /**
  * Why a round does not count: it missed a goal, or had no `effect` at all. A successor cannot be observed without a
- * `known-leader`, nor a snapshot without a `known-log-limit`.
+ * `known-leader`, nor a snapshot without a `known-log-limit` and a `single-shard`.
  */
-export const MISSES = [...GOALS, 'effect', 'known-leader', 'known-log-limit'] as const;
+export const MISSES = [...GOALS, 'effect', 'known-leader', 'known-log-limit', 'single-shard'] as const;
 export type Miss = (typeof MISSES)[number];
 
 /** The value of a `round-end` note. */

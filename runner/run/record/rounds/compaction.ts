@@ -57,8 +57,8 @@ export async function compactLogs(
 }
 
 /**
- * Waits until the other nodes have compacted writes that the `away` ones have missed, and returns whether these now
- * need a snapshot. `most` limits the wait, in elections.
+ * Waits until the other nodes have compacted writes that the `away` ones have missed, and returns true if these now
+ * need a snapshot, or else the reason. `most` limits the wait, in elections.
  */
 export async function leaveBehind(
   { timer, progress, recording }: LagContext,
@@ -76,9 +76,10 @@ export async function leaveBehind(
   const missed = progress.writes - before;
   const note = await compactLogs(recording, away, timer.signal);
   // With several shards, the writes may have gone to others.
-  if (knownGroups(recording.run).length > 1) return 'unknown';
+  if (knownGroups(recording.run).length > 1) return 'single-shard';
   if (missed >= (system.compactsAfter ?? Infinity)) return true;
+  if (missed === 0) return 'effect';
+  if (!shortensOnRequest(system)) return system.compactsAfter === undefined ? 'known-log-limit' : 'snapshot';
   // A node that failed to compact may be the leader, which can then still send its log.
-  if (shortensOnRequest(system)) return missed > 0 && note !== undefined && note.failure === undefined;
-  return system.compactsAfter === undefined ? 'unknown' : false;
+  return note !== undefined && note.failure === undefined ? true : 'compaction';
 }

@@ -15,10 +15,13 @@ export interface PlayedFault {
 export interface Observed {
   readonly faults: readonly PlayedFault[];
   /** How often the leader was replaced. */
-  readonly successors: number | 'unknown' | undefined;
-  readonly snapshot: boolean | 'unknown';
+  readonly successors: number | undefined;
+  /** Without a known leader, only some successors show in the clients' writes. */
+  readonly knowsLeader: boolean;
+  /** True if a node needed a snapshot, and otherwise the reason. */
+  readonly snapshot: true | Miss;
   readonly compaction: boolean;
-  readonly lease: boolean;
+  readonly lease: boolean | undefined;
 }
 
 export interface Review {
@@ -35,14 +38,14 @@ const TESTS: Readonly<Record<Goal, (observed: Observed) => boolean | Miss>> = {
   overlap: ({ faults }) => !faults.some(({ isLate }) => isLate),
   successor: (observed) => hasSuccessors(observed, 1),
   'two-successors': (observed) => hasSuccessors(observed, 2),
-  snapshot: ({ snapshot }) => (snapshot === 'unknown' ? 'known-log-limit' : snapshot),
+  snapshot: ({ snapshot }) => snapshot,
   compaction: ({ compaction }) => compaction,
-  lease: ({ lease }) => lease,
+  lease: ({ lease }) => lease !== false,
 };
 
-function hasSuccessors({ successors }: Observed, least: number): boolean | Miss {
-  if (successors === 'unknown') return 'known-leader';
-  return successors === undefined || successors >= least;
+function hasSuccessors({ successors, knowsLeader }: Observed, least: number): boolean | Miss {
+  if (successors === undefined || successors >= least) return true;
+  return knowsLeader ? false : 'known-leader';
 }
 
 export function review(goals: readonly Goal[], observed: Observed): Review {
@@ -68,6 +71,7 @@ const TRIES: Readonly<Partial<Record<Miss, number>>> = {
   'every-fault': 2,
   successor: 2,
   'two-successors': 2,
+  compaction: 2,
   overlap: 3,
 };
 

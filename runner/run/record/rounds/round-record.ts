@@ -1,4 +1,5 @@
 import type { Election, Reaction } from '../../../../src/history/rounds.js';
+import type { System } from '../../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import type { Round } from '../../../store/rounds.js';
 import type { Observed } from './goals.js';
@@ -34,17 +35,17 @@ export class RoundRecord {
   readonly elections: Election[] = [];
   readonly reactions: Reaction[] = [];
   readonly seen: { snapshot: Observed['snapshot']; compaction: boolean; lease: boolean } = {
-    snapshot: false,
+    snapshot: 'effect',
     compaction: false,
     lease: false,
   };
-  /** Whether the clients' writes have shown a failover, in a system that names no leader. */
-  hasResumed = false;
+  /** The failovers that the clients' writes have shown, in a system that names no leader. */
+  resumptions = 0;
 
   constructor(
     private readonly round: Round,
     private readonly place: Place,
-    private readonly context: { readonly timer: RoundTimer; readonly mayFailOver: boolean },
+    private readonly context: { readonly timer: RoundTimer; readonly system: System },
   ) {}
 
   /** What was seen of the round so far. */
@@ -53,7 +54,14 @@ export class RoundRecord {
       const { nemesis, event, hadEffect } = hit;
       return { nemesis, event, hadEffect, isLate: this.#isLate(index, hit) };
     });
-    return { faults, successors: this.#successors, ...this.seen };
+    const lease = this.#mayTakeOver ? this.seen.lease : undefined;
+    return { faults, successors: this.#successors, knowsLeader: this.place.leaders.hasSeen, ...this.seen, lease };
+  }
+
+  /** With a fixed primary and no leases, no other node can take the writes of a paused one. */
+  get #mayTakeOver(): boolean {
+    const { failover, mayHaveLeases, leaseMs } = this.context.system;
+    return failover !== false || mayHaveLeases === true || leaseMs !== undefined;
   }
 
   #isLate(index: number, { dueNs, timeNs }: Hit): boolean {
@@ -71,7 +79,7 @@ export class RoundRecord {
 
   get #successors(): Observed['successors'] {
     if (!this.expectsSuccessor || this.place.node !== undefined) return undefined;
-    if (!this.place.leaders.hasSeen) return this.hasResumed ? 1 : 'unknown';
+    if (!this.place.leaders.hasSeen) return this.resumptions;
     const isReplaced = ({ to, fault }: Election): boolean => {
       const hit = this.#hitAt(fault);
       return to !== null || (hit !== undefined && (this.#successorSince(hit) ?? Infinity) <= hit.endingNs);
@@ -81,7 +89,7 @@ export class RoundRecord {
 
   /** Whether another node could take over where the round plays. */
   get expectsSuccessor(): boolean {
-    return this.context.mayFailOver && this.place.scope?.nodes.length !== 1;
+    return this.context.system.failover !== false && this.place.scope?.nodes.length !== 1;
   }
 
   #hitAt(event: number | undefined): Hit | undefined {

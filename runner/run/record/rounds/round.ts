@@ -77,8 +77,7 @@ export class RunningRound {
     private readonly random: Random,
     private readonly probe?: Probe,
   ) {
-    const mayFailOver = context.recording.run.system.failover !== false;
-    this.record = new RoundRecord(round, place, { timer: context.timer, mayFailOver });
+    this.record = new RoundRecord(round, place, { timer: context.timer, system: context.recording.run.system });
   }
 
   /** Settles when no call is in progress. If the load ends first, it rejects and leaves its faults in force. */
@@ -320,7 +319,7 @@ export class RunningRound {
     await timer.until(isOver, this.probe === undefined ? Math.min(limitMs, 2 * quietMs) : limitMs);
     if (!wasServed) return;
     const reaction = { fault: hit.event, ...outage.reaction(clock.now()) };
-    this.record.hasResumed ||= reaction.writes === 'resumed';
+    if (reaction.writes === 'resumed') this.record.resumptions++;
     if (!this.#isAlone) return;
     this.record.reactions.push(reaction);
     if (reaction.writes === 'resumed') timer.sample(reaction.ms, 'outage');
