@@ -50,7 +50,7 @@ export class Available {
       const subject = SUBJECTS[name];
       if (subject !== undefined) return this.playable(subject.sequences);
       if (this.#sparesNodes && name in RACES) return this.playable([name]);
-      if (name in MAINTENANCE) return this.playable([name]);
+      if (MAINTENANCE[name]?.suits?.(this.table) === false) return [];
       // The system need not promise to survive a sequence that is requested by name.
       return this.#isPossible(name) ? [name] : [];
     });
