@@ -29,7 +29,9 @@ function hasUsedUpBudget(plan: Plan, notes: readonly Op[]): boolean {
 }
 
 function unfinishedIn({ rounds = [] }: Plan, untested: Untested | undefined): string[] {
-  const owed = new Set(rounds.filter((round) => round.owed === 'once').map(({ sequence }) => sequence));
+  // An optional round may have been skipped, and more time would then not help.
+  const required = rounds.filter(({ owed, optional }) => owed === 'once' && optional !== true);
+  const owed = new Set(required.map(({ sequence }) => sequence));
   // One that has missed its goal was finished, and has a reason of its own.
   return [...owed].filter((name) => untested?.sequences.includes(name) && !wasMissed(name, untested));
 }
