@@ -25,8 +25,8 @@ function canBurst(round: Round): boolean {
   return round.sequence !== PROBE && !isRace(round) && !round.steps.some(holdsClients) && round.steps.some(isOpening);
 }
 
-function holdsClients({ standby, onlyReads, writesAtSuccessor, idle }: Step): boolean {
-  return [standby, onlyReads, writesAtSuccessor, idle].includes(true);
+function holdsClients({ standby, onlyReads, writesAtSuccessor, idle, from }: Step): boolean {
+  return [standby, onlyReads, writesAtSuccessor, idle].includes(true) || from?.after === 'wrote';
 }
 
 /** Whether a step waits for no event, which might come only after the burst. */
