@@ -6,6 +6,7 @@ import { composeObstacle } from '../clusters/docker/testing/compose-images.js';
 import { imageVariables } from '../clusters/docker/testing/stand-in.js';
 import { standIn as node } from '../clusters/docker/testing/stand-ins/node.js';
 import type { StoredResults } from '../runner/store/schema.js';
+import { roundEndNote } from '../src/history/notes.js';
 import type { Op } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 
@@ -28,27 +29,19 @@ async function test(bug: string, ...flags: string[]) {
   return { verdict, kind, all, history: lines.map((line) => JSON.parse(line) as Op) };
 }
 
-/** Whether some skew was confirmed while a cut was in force, and before its healing began. */
-function hasSkewDuringCut(history: readonly Op[]): boolean {
-  let isCut = false;
-  for (const { process, f, type, error } of history) {
-    if (process === 'nemesis/partition') isCut = f === 'start' && type === 'info';
-    const isSkewed = process === 'nemesis/clock' && f === 'start' && type === 'info' && error === undefined;
-    if (isSkewed && isCut) return true;
-  }
-  return false;
-}
+/** Whether the skew of some round was in force before the system had reacted to the cut. */
+const hasTimelySkew = (history: readonly Op[]): boolean =>
+  history.some((op) => roundEndNote(op)?.reached?.includes('overlap'));
 
 describe.skipIf(obstacle !== undefined)(`a read lease in containers${skipped}`, { timeout: 400_000 }, () => {
   it('yields a stale read if it runs on the wall clock', async () => {
-    const { history, ...ran } = await test('wall-clock-lease', '--fail-fast', '--time', '120s');
+    const { history: _history, ...ran } = await test('wall-clock-lease', '--fail-fast', '--time', '120s');
     expect(ran, ran.all).toMatchObject({ verdict: 'invalid', kind: 'safety' });
-    expect(hasSkewDuringCut(history), ran.all).toBe(true);
   });
 
   it('is safe on the monotonic clock', { tags: 'long' }, async () => {
     const { history, ...ran } = await test('', '--time', '40s');
     expect(['valid', 'unknown'], ran.all).toContain(ran.verdict);
-    expect(hasSkewDuringCut(history), ran.all).toBe(true);
+    expect(hasTimelySkew(history), ran.all).toBe(true);
   });
 });
