@@ -78,7 +78,7 @@ export async function leaveBehind(
   // With several shards, the writes may have gone to others.
   if (knownGroups(recording.run).length > 1) return 'single-shard';
   if (missed >= (system.compactsAfter ?? Infinity)) return true;
-  if (missed === 0) return 'effect';
+  if (missed === 0) return 'every-fault';
   if (!shortensOnRequest(system)) return system.compactsAfter === undefined ? 'known-log-limit' : 'snapshot';
   // A node that failed to compact may be the leader, which can then still send its log.
   return note !== undefined && note.failure === undefined ? true : 'compaction';

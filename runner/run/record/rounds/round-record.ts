@@ -35,7 +35,7 @@ export class RoundRecord {
   readonly elections: Election[] = [];
   readonly reactions: Reaction[] = [];
   readonly seen: { snapshot: Observed['snapshot']; compaction: boolean; lease: boolean } = {
-    snapshot: 'effect',
+    snapshot: 'every-fault',
     compaction: false,
     lease: false,
   };
