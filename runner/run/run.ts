@@ -124,7 +124,9 @@ export async function runAndStore(
   const clock = started?.clock ?? realClock();
   const { revealsSecrets } = target.test;
   const beforeZeroMs = (context.uptimeMs?.() ?? 0) + (options.beforeProcessMs ?? 0) - clock.now() / NS_PER_MS;
-  const { folder, plan, run, log, finish, crash } = createRun(withSpentBudget(draft, beforeZeroMs), options, {
+  // A replay has as much time as its original, however many replays came before it.
+  const spentMs = draft.budget?.spentMs ?? beforeZeroMs;
+  const { folder, plan, run, log, finish, crash } = createRun(withSpentBudget(draft, spentMs), options, {
     id: started?.runId,
     clock,
     revealsSecrets,
