@@ -39,7 +39,7 @@ describe('the parts of a run', () => {
     const { rounds = [], families = [] } = planOf({});
     const reference = { families, rounds: rounds.filter(({ sequence }) => sequence !== 'depose') };
     for (const part of [1, 2]) {
-      const own = dealt({ families, rounds }, { part: { part, of: 2 }, reference, namesNemeses: false });
+      const own = dealt({ families, rounds }, { part: { part, of: 2 }, reference, needsEachNemesis: false });
       expect(owedIn(own)).toContain('failovers depose');
     }
   });
