@@ -31,7 +31,7 @@ describe('what parts have not tested', () => {
     expect(untestedText(first.rounds as PlayedRounds, true)).toBe('Not tested: 1 of 4 fault sequences (freeze).');
   });
 
-  it('is told once for the batch', () => {
+  it('appears in one line for the whole batch', () => {
     expect(linesOf(['passed', 'passed'])).toEqual([
       'etcd, all parts together: Not tested: 2 of 4 fault sequences (freeze, revote); pauses over 5.0 s. ' +
         'Owed, but not completed: freeze.',

@@ -67,7 +67,7 @@ export interface Timing {
  * - `every-fault`: each of its faults took effect.
  * - `overlap`: each fault that starts on another was in force before the system had reacted to that one.
  * - `successor`, `two-successors`: the leader was replaced once, or twice.
- * - `snapshot`: a node missed so many writes that it needed a snapshot.
+ * - `snapshot`: a node fell far enough behind to need a snapshot.
  * - `compaction`: a node compacted its log on request.
  * - `lease`: the other nodes were acknowledging writes at the end of a pause that outlasted the leases.
  */

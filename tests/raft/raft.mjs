@@ -78,7 +78,10 @@ export class Raft {
     return this.bugs.has('wall-clock-lease') ? Date.now() : performance.now();
   }
 
-  /** A follower votes for nobody within `electionMs` of a message, so a lease counts from when that was sent. */
+  /**
+   * After a message from the leader, a follower refuses to vote for `electionMs`. The lease therefore starts when the
+   * leader sent the latest message that a majority has confirmed.
+   */
   #renewLease() {
     const times = [...this.#followers.values()].map(({ sentAt }) => sentAt).sort((a, b) => b - a);
     const confirmedAt = times[((times.length + 1) >> 1) - 1];

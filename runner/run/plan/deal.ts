@@ -57,7 +57,7 @@ function ownersOf({ part: { of }, reference, needsEachNemesis }: DealSetting): O
   const cards = cardsOf(reference).filter((card) => !isForEveryPart(card, needsEachNemesis));
   const owners: Owners = new Map();
 
-  // Nobody knows yet in how many places these rounds will play, so each part gets equally many.
+  // The length of these rounds depends on the number of shards, which is not known yet, so they are dealt in turn.
   const inEachPlace = cards.filter(({ family }) => family?.where !== undefined);
   for (const ofFamily of groupBy(inEachPlace, ({ family }) => family).values())
     for (const [position, { name }] of ofFamily.entries()) owners.set(name, 1 + (position % of));
