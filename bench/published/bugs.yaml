@@ -1,0 +1,115 @@
+# Published bugs in systems that faultline had never run. Each list is committed before its first run.
+#
+# A bug qualifies if its report describes something that a client could notice, and if a package registry has a release
+# with the bug and one with its fix. Whether faultline is likely to find it plays no part.
+#
+# `uses` is all that the author of the client was told, apart from the two versions. `client` is a file in the folder
+# that `system` names.
+- name: raft-493
+  list: 1
+  system: hashicorp-raft
+  client: adapter.mjs
+  broken: 1.3.6
+  fixed: 1.3.7
+  report: https://github.com/hashicorp/raft/pull/493
+  symptom: After a failed leadership transfer, the leader refuses all writes.
+  uses: A replicated map, with the library's administrative calls.
+- name: raft-606
+  list: 1
+  system: hashicorp-raft
+  client: adapter.mjs
+  broken: 1.7.0
+  fixed: 1.7.1
+  report: https://github.com/hashicorp/raft/issues/606
+  symptom: Two of three nodes are up, but stay without a leader, because one rejects the other's pre-votes.
+  uses: A replicated map, with the library's administrative calls.
+- name: ratis-1763
+  list: 1
+  system: ratis
+  client: adapter.mjs
+  broken: 2.4.1
+  fixed: 2.5.0
+  report: https://github.com/apache/ratis/pull/801
+  symptom: A server does not start again, because a purge has left a gap between its log segments.
+  uses: A replicated map with snapshots, whose log is purged except for its last entries.
+- name: ratis-2056
+  list: 1
+  system: ratis
+  client: adapter.mjs
+  broken: 3.0.1
+  fixed: 3.1.0
+  report: https://github.com/apache/ratis/pull/1065
+  symptom: A server that has installed a snapshot fails at its next purge, with an unexpected gap in its segments.
+  uses: A replicated map with snapshots, whose log is purged except for its last entries.
+- name: ratis-2345
+  list: 1
+  system: ratis
+  client: adapter.mjs
+  broken: 3.2.0
+  fixed: 3.2.1
+  report: https://github.com/apache/ratis/pull/1300
+  symptom: A leader deadlocks when it steps down.
+  uses: A replicated map with snapshots, whose log is purged except for its last entries.
+- name: hazelcast-atomics
+  list: 1
+  system: hazelcast
+  client: atomic.mjs
+  broken: 3.8.3
+  fixed: 3.12.13
+  report: https://jepsen.io/analyses/hazelcast-3-8-3
+  symptom: An atomic reference loses updates and returns stale values in a partition.
+  uses: The atomic reference that each version recommends.
+- name: hazelcast-5444
+  list: 1
+  system: hazelcast
+  client: map.mjs
+  broken: 3.6.8
+  fixed: 3.7.8
+  report: https://github.com/hazelcast/hazelcast/issues/5444
+  symptom: A map with a backup loses entries if one member dies while partitions migrate.
+  uses: A map with its default backup.
+- name: redb-transient-error
+  list: 1
+  system: redb
+  client: adapter.mjs
+  broken: 2.1.1
+  fixed: 2.1.2
+  report: https://github.com/cberner/redb/blob/master/CHANGELOG.md#212---2024-08-25
+  symptom: A transient I/O error in a commit corrupts the database, if it is then closed without an error.
+  uses: A table.
+- name: redb-resize
+  list: 1
+  system: redb
+  client: adapter.mjs
+  broken: 4.1.0
+  fixed: 4.2.0
+  report: https://github.com/cberner/redb/blob/master/CHANGELOG.md#420---2026-08-17
+  symptom: After a crash while its file is resized, the database cannot be opened.
+  uses: A table.
+- name: fjall-112
+  list: 1
+  system: fjall-2
+  client: adapter.mjs
+  broken: 2.4.2
+  fixed: 2.4.3
+  report: https://github.com/fjall-rs/fjall/issues/112
+  symptom: Writes are missing after the keyspace is opened again.
+  uses: A keyspace with two partitions.
+- name: fjall-308
+  list: 1
+  system: fjall-3
+  client: batches.mjs
+  broken: 3.1.8
+  fixed: 3.1.9
+  report: https://github.com/fjall-rs/fjall/issues/308
+  symptom: Batches that are acknowledged after a failed write to the journal are missing after a restart.
+  uses: Write batches.
+- name: fjall-309
+  list: 1
+  system: fjall-3
+  client: transactions.mjs
+  broken: 3.1.8
+  fixed: 3.1.9
+  report: https://github.com/fjall-rs/fjall/pull/312
+  symptom: A read panics in an optimistic transaction, because another transaction has released its snapshot.
+  uses: Optimistic transactions.
