@@ -1,0 +1,39 @@
+// Tests the write batches of fjall 3. Run ./build VERSION first.
+import { fileURLToPath } from 'node:url';
+
+const SERVER = fileURLToPath(new URL('bin/server', import.meta.url));
+
+export const name = 'fjall-3-batches';
+export const nodes = 1;
+export const links = 'packets';
+// The server answers a write only after its commit has been synced.
+export const survivesPower = true;
+export const unbearable = {
+  'disk bit-flip': 'fjall does not promise to detect damaged files',
+  'disk truncate': 'fjall does not promise to detect damaged files',
+  'disk lost-directory': 'an embedded store has no other copy',
+};
+// The server flushes its memtable after about 100 writes.
+export const compactsAfter = 100;
+
+export function start(node) {
+  const { host, port } = node.listen('client');
+  return [SERVER, 'batches', `${host}:${port}`, node.dataDir];
+}
+
+async function ask({ host, port }, method, path, signal, body) {
+  const response = await fetch(`http://${host}:${port}/${path}`, { method, signal, body: JSON.stringify(body) });
+  const answer = await response.json();
+  if (!response.ok) throw new Error(`status ${response.status}: ${answer}`);
+  return answer;
+}
+
+export const read = (db, key, signal) => ask(db, 'GET', `kv/${key}`, signal);
+
+export async function write(db, key, value, signal) {
+  await ask(db, 'PUT', `kv/${key}`, signal, value);
+}
+
+export async function deleteKey(db, key, signal) {
+  await ask(db, 'DELETE', `kv/${key}`, signal);
+}

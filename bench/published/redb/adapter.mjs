@@ -1,0 +1,45 @@
+// Tests one table of redb. Run ./build VERSION first.
+import { fileURLToPath } from 'node:url';
+
+const SERVER = fileURLToPath(new URL('bin/server', import.meta.url));
+
+export const name = 'redb';
+export const nodes = 1;
+export const links = 'packets';
+// The server answers a write only after its commit has been synced.
+export const survivesPower = true;
+export const unbearable = {
+  'disk bit-flip': 'redb trusts a file that was closed cleanly',
+  'disk truncate': 'redb trusts a file that was closed cleanly',
+  'disk lost-directory': 'an embedded store has no other copy',
+};
+
+export function start(node) {
+  const { host, port } = node.listen('client');
+  return [SERVER, `${host}:${port}`, node.dataDir];
+}
+
+async function ask({ host, port }, method, path, signal, body) {
+  const response = await fetch(`http://${host}:${port}/${path}`, { method, signal, body: JSON.stringify(body) });
+  const answer = await response.json();
+  if (!response.ok) throw new Error(`status ${response.status}: ${answer}`);
+  return answer;
+}
+
+export const read = (db, key, signal) => ask(db, 'GET', `kv/${key}`, signal);
+
+export async function write(db, key, value, signal) {
+  await ask(db, 'PUT', `kv/${key}`, signal, value);
+}
+
+export async function deleteKey(db, key, signal) {
+  await ask(db, 'DELETE', `kv/${key}`, signal);
+}
+
+export const cas = (db, key, from, to, signal) => ask(db, 'POST', `kv/${key}`, signal, { from, to });
+
+export const txn = (db, steps, signal) => ask(db, 'POST', 'txn', signal, steps);
+
+export async function compact(node, signal) {
+  await ask(node, 'POST', 'compact', signal, null);
+}

@@ -1,0 +1,11 @@
+//! Holds the calls that are specific to redb 2.
+
+use redb::{CompactionError, Database, ReadTransaction, TransactionError};
+
+pub fn begin_read(db: &Database) -> Result<ReadTransaction, TransactionError> {
+    db.begin_read()
+}
+
+pub fn compact(db: &mut Database) -> Result<bool, CompactionError> {
+    db.compact()
+}
