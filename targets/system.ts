@@ -12,6 +12,7 @@ import { tearDownClient } from '../runner/shared/client-hooks.js';
 import { defined } from '../runner/shared/defined.js';
 import type { StoredDeployed } from '../runner/store/deployed.js';
 import { withAdminCalls, withPlainOutcomes } from './admin.js';
+import { joinedExclusions } from './client-file/excluded-faults.js';
 import { clientPortOf } from './client-file/nodes.js';
 import { knownDatabase } from './known-database.js';
 import { notePorts, untilListening } from './listening.js';
@@ -39,6 +40,7 @@ export function withClientFile(system: System, code: UserCode): System {
     leaseMs: file.leaseMs,
     compactsAfter: file.compactsAfter,
     survivesPower: file.survivesPower?.bind(file),
+    durable: file.durable,
   });
   // The level of the system's transactions is its own client's choice, which the file does not follow.
   const speakerFor = (workload: string): Partial<System> => (system.workloadsIfNamed?.includes(workload) ? {} : system);
@@ -50,6 +52,7 @@ export function withClientFile(system: System, code: UserCode): System {
     ...others,
     ...traits,
     ...joinedPatterns(system, file),
+    ...joinedExclusions(system, file),
     client: file.client,
     workloads: file.workloads,
     workloadsIfNamed: file.workloadsIfNamed ?? [],
@@ -96,7 +99,7 @@ export function describedSystem(
     throw usageError(`this version has no client for ${database?.name ?? name}`, 'Update faultline, or add --plugin.');
   const system = known.system(database, canPromise, steered);
   const traits = code?.traits ?? {};
-  return { ...system, ...traits, ...joinedPatterns(known, system, traits) };
+  return { ...system, ...traits, ...joinedPatterns(known, system, traits), ...joinedExclusions(system, traits) };
 }
 
 /** Builds the system of a run whose nodes the provider has already started, and the waits until it is complete. */

@@ -166,6 +166,7 @@ async function* afterStart(trial: DoctorTrial, workload: Workload, signal: Abort
 function whyNoKill(trial: DoctorTrial, restart: DoctorFinding): string | undefined {
   if (trial.wrong) return WRONG;
   if (isFailure(restart)) return 'the restart check has already failed';
-  if (trial.run.system.durable === false) return 'the system does not persist its data (durable: false)';
-  return undefined;
+  const { durable, unbearable = {} } = trial.run.system;
+  if (durable === false) return 'the system does not persist its data (durable: false)';
+  return unbearable['kill'] ?? unbearable['kill all'];
 }

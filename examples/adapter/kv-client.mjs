@@ -55,5 +55,8 @@ export async function status({ host, port }, signal) {
 // With a driver, open a connection here. The other functions then get it as `db`, instead of { host, port }.
 // export const connect = ({ host, port }) => driver.connect({ host, port });
 
+// Name the faults that your system is not designed to survive, each with the reason. No run gets them.
+// export const unbearable = { partition: 'both sides go on taking writes' };
+
 // An answer that is always wrong counts as a mistake in this file. Once the file works, blame the server instead.
 // export const trustClient = true;

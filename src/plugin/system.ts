@@ -227,8 +227,8 @@ export interface System<Options = unknown> extends LogPatterns {
   /** The capabilities that the system itself provides, such as `membership`, `transfer` or `power-loss`. */
   readonly capabilities?: readonly Capability[];
   /**
-   * The kinds of fault that the system is not designed to survive, such as `disk lost-directory`, each with the reason.
-   * Runs skip them.
+   * The nemeses and kinds of fault that the system is not designed to survive, such as `partition` or
+   * `disk lost-directory`, each with the reason. Runs skip them. `defineSystem` also takes `disk/lost-directory`.
    */
   readonly unbearable?: Readonly<Record<string, string>>;
   /** The nemeses that run only if `--nemesis` names them, such as `kill`, each with the reason. */

@@ -12,12 +12,14 @@ import { defined } from '../../runner/shared/defined.js';
 import { lookUp } from '../../runner/shared/suggest.js';
 import { adminExport, adminWarning } from './admin.js';
 import { controlsExport, controlWarnings, withoutOperations, type FileControls } from './controls-export.js';
+import { excludedFaultsOf, type ExcludedFaults } from './excluded-faults.js';
+import { ignoredWarnings } from './ignored.js';
 import { hasAny, membersOf, withGroupNames, type Exports, type Functions, type UserFunction } from './members.js';
 import { mistake } from './mistake.js';
 import type { FileNode } from './nodes.js';
 import { knowsPauseStep } from './pause-step.js';
 import type { Program } from './program/program.js';
-import { readSettings, SETTING_ROWS, type Settings } from './settings.js';
+import { readSettings, type Settings } from './settings.js';
 import { splitOwnNodes, type OwnNodes } from './start.js';
 import { statusExport, type StatusExport } from './status-export.js';
 import { tiersExport } from './tiers-export.js';
@@ -45,7 +47,7 @@ export interface ClientFile {
   readonly status: StatusExport;
   readonly admin: Admin<FileNode> | undefined;
   readonly controls: FileControls;
-  /** What the file says about the system. It overrules a known database, but adds to its patterns. */
+  /** What the file says about the system. It overrules a known database, but adds to its lists. */
   readonly traits: Pick<
     System,
     | 'detectionMs'
@@ -56,6 +58,7 @@ export interface ClientFile {
     | 'oneLeaderPerTerm'
     | 'survivesPower'
     | 'durable'
+    | keyof ExcludedFaults
     | keyof LogPatterns
   >;
   /** Whether `txn` knows the step of long readers. */
@@ -85,7 +88,8 @@ export function readExports(path: string, module: Exports): ClientFile {
   const status = statusExport(exports, command, isOnlySettings);
   const ownExports = withoutOperations(exports, available);
   const controls = controlsExport(ownExports);
-  const warnings = [status.warning, adminWarning(exports), unusedWarning(exports)].filter((text) => text !== undefined);
+  const ignored = ignoredWarnings(ownExports, ownNodes !== undefined);
+  const warnings = [status.warning, adminWarning(exports)].filter((text) => text !== undefined);
   return {
     path,
     choice: { ...choiceOf(settings), ...defined({ tiers: tiersExport(exports) }) },
@@ -100,21 +104,11 @@ export function readExports(path: string, module: Exports): ClientFile {
     status,
     admin: adminExport(exports),
     controls,
-    // `durable: false` describes the program, so it also holds on nodes that this file does not start.
-    traits: { ...traitsOf(settings), ...(ownNodes?.draft['durable'] === false && { durable: false }) },
+    traits: traitsOf(settings),
     pauses: knowsPauseStep(exports),
-    warnings: [...warnings, ...controlWarnings(ownExports, controls)],
+    warnings: [...warnings, ...ignored, ...controlWarnings(ownExports, controls)],
     promise: (workload) => promises[workload],
   };
-}
-
-function unusedWarning(exports: Exports): string | undefined {
-  const unused = Object.keys(exports).filter(
-    (key) => !(key in SETTING_ROWS) && /number|boolean/.test(typeof exports[key]),
-  );
-  return unused.length === 0
-    ? undefined
-    : `ignoring ${unused.join(', ')}, which docs/reference/exports.md does not list`;
 }
 
 function traitsOf(settings: Settings): ClientFile['traits'] {
@@ -129,6 +123,9 @@ function traitsOf(settings: Settings): ClientFile['traits'] {
     appointsLeaders: settings.appointsLeaders,
     oneLeaderPerTerm,
     survivesPower: survivesPower === undefined ? undefined : () => survivesPower,
+    // A known database may have settings that make it forget, whatever the file says.
+    durable: settings.durable === false ? false : undefined,
+    ...excludedFaultsOf(settings),
   });
 }
 

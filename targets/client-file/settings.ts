@@ -12,6 +12,7 @@ const callable = z.custom<UserFunction>((value) => typeof value === 'function');
 const portNumber = z.union([z.number(), name.transform(Number)]).pipe(z.int().min(1).max(65535));
 /** A smaller number is probably meant as seconds. */
 const milliseconds = z.union([z.number(), name.transform(Number)]).pipe(z.number().min(100));
+const reasonsByFault = z.record(name, name);
 const SETTINGS = z
   .object({
     nodes: services.refine((list) => list.length > 0),
@@ -34,6 +35,9 @@ const SETTINGS = z
     appointsLeaders: z.boolean(),
     oneLeaderPerTerm: z.boolean(),
     survivesPower: z.custom<true | string>(isPowerAnswer),
+    durable: z.union([z.boolean(), callable.transform(() => undefined)]),
+    unbearable: reasonsByFault,
+    onlyIfNamed: reasonsByFault,
     ...LOG_PATTERN_FIELDS,
   })
   .partial();
@@ -116,6 +120,20 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
     meaning:
       'Says that acknowledged writes survive a power failure, so that default runs include one. A string says ' +
       'why they do not.',
+  },
+  durable: {
+    example: 'false',
+    meaning: 'Says that a node loses its data when its program exits. Faults that stop programs are then skipped.',
+  },
+  unbearable: {
+    example: "{ partition: 'both sides take writes', 'kill/all': 'it needs an operator' }",
+    meaning:
+      'The nemeses and kinds of fault that the system is [not designed to survive](../guide/your-own-system.md#faults-' +
+      'that-it-does-not-bear), each with the reason. No run gets them.',
+  },
+  onlyIfNamed: {
+    example: "{ clock: 'its leases need good clocks' }",
+    meaning: 'The nemeses that run only if `--nemesis` names them, each with the reason.',
   },
   logPatterns: {
     example: "[/^panic: /, 'Assertion failed']",

@@ -4,7 +4,6 @@ import { defineSystem, type CommandLine, type SystemDraft } from '../../src/plug
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import type { System } from '../../src/plugin/system.js';
 import { workloads } from '../../runner/registry/built-ins.js';
-import { defined } from '../../runner/shared/defined.js';
 import type { Exports, UserFunction } from './members.js';
 import { mistake, show } from './mistake.js';
 
@@ -15,8 +14,8 @@ export interface OwnNodes {
   readonly draft: Exports;
 }
 
-/** The exports besides `start`, `name`, `nodes` and `durable`. */
-export const NODE_FIELDS: readonly string[] = [
+/** The exports besides `start`, `name` and `nodes`. */
+export const NODE_FIELDS = [
   'install',
   'ports',
   'peerPorts',
@@ -28,18 +27,19 @@ export const NODE_FIELDS: readonly string[] = [
   'stopSignal',
   'startMs',
   'recoveryMs',
-] satisfies readonly (keyof SystemDraft)[];
+] as const satisfies readonly (keyof SystemDraft)[];
 
 const MAX_NAME_LENGTH = 40;
 
 /** Separates the exports about the file's own nodes from the others. Without `start`, there are none. */
 export function splitOwnNodes(path: string, exports: Exports): { own: OwnNodes | undefined; others: Exports } {
-  const { start, name, nodes, durable } = exports;
+  const { start, name, nodes } = exports;
   if (typeof start !== 'function' || isOperation('start')) return { own: undefined, others: exports };
   // A list of nodes names the services of a compose project.
   const count = typeof nodes === 'number' ? { nodes } : {};
-  const fields = Object.entries(exports).filter(([key]) => NODE_FIELDS.includes(key) && !isOperation(key));
-  const draft = { ...Object.fromEntries(fields), ...count, ...defined({ durable }), start };
+  const isNodeField = (key: string): boolean => NODE_FIELDS.some((field) => field === key) && !isOperation(key);
+  const fields = Object.entries(exports).filter(([key]) => isNodeField(key));
+  const draft = { ...Object.fromEntries(fields), ...count, start };
   const others = Object.fromEntries(Object.entries(exports).filter(([key]) => !(key in draft)));
   return { own: { name: systemName(typeof name === 'string' ? name : basename(path, extname(path))), draft }, others };
 }

@@ -74,7 +74,7 @@ function clientFileBlocks(): Blocks {
     definitions('in `members`', membersOf('targets/client-file/controls-export', 'FileMembers')),
     '### Starting nodes',
     'A file that exports `start(node, run)` starts its own nodes, unless an option names others. `nodes` is then ' +
-      `their number, which defaults to 1. The exports ${andList(['name', 'durable', ...NODE_FIELDS].map(code))} work ` +
+      `their number, which defaults to 1. The exports ${andList(['name', ...NODE_FIELDS].map(code))} work ` +
       '[as in `defineSystem`](plugins.md#definesystem).',
     '### Time limits',
     table(

@@ -89,8 +89,8 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
     'Set it to `true` if the program reads the offset of its clock from a file, so that local nodes get [clock ' +
     'faults without libfaketime](../guide/faults.md).',
   unbearable:
-    "Faults that the system is not designed to survive, each with a reason: `{ 'disk lost-directory': '...' }`. " +
-    'They are skipped.',
+    'The nemeses and kinds of fault that the system is not designed to survive, each with a reason: ' +
+    "`{ partition: why, 'disk/lost-directory': why }`. They are skipped.",
   packages: "Debian packages to add to faultline's Docker image. On other clusters, install them yourself.",
   image: "A Docker image to use instead of faultline's.",
   description: 'A one-line description of the system. Defaults to the name.',

@@ -33,7 +33,7 @@ const POD_KINDS = ['terminate/evict', 'terminate/evict-leader', 'terminate/force
 
 /** Where a rule comes from. */
 export type Cause =
-  /** The system's `onlyIfNamed` for a nemesis, or its `unbearable` for a kind. */
+  /** The system's `onlyIfNamed` or `unbearable`, for this fault or for one that it amounts to. */
   | 'system'
   /** A kind that faultline spares a system that it does not set up itself. */
   | 'deployment'
@@ -102,7 +102,9 @@ export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): re
     nodesRule(nemesis.name, leastNodes(nemesis), circumstances),
     tiersRule(nemesis.name, nemesis, Object.keys(nemesis.kinds), circumstances),
     steeringRule(nemesis, circumstances),
+    unbearableRule(nemesis, circumstances),
     onlyIfNamedRule(nemesis, circumstances),
+    silenceRule(nemesis, circumstances),
     fragileLinksRule(nemesis, circumstances),
     sharedServersRule(nemesis, circumstances),
     driversRule(nemesis, circumstances),
@@ -196,17 +198,38 @@ function steeringRule({ name, steers }: Nemesis, { system, traits, run, host }: 
   return reason && never(name, 'steering', reason);
 }
 
+/** A system that does not bear kills does not bear the faults that include one either. */
+function unbearableRule(nemesis: Nemesis, { system: { unbearable = {} } }: Circumstances): Rule | undefined {
+  const { name, needs } = nemesis;
+  const kills = needs.includes('kill') || needs.includes('out-of-memory');
+  const why = unbearable[name] ?? (kills ? unbearable['kill'] : undefined);
+  return why === undefined ? undefined : never(name, 'system', { why });
+}
+
 function onlyIfNamedRule({ name }: Nemesis, { system }: Circumstances): Rule | undefined {
   const why = system.onlyIfNamed?.[name];
   return why === undefined ? undefined : ifNamed(name, 'system', why);
 }
 
+/** To its peers, a node that is paused, or whose messages are late or lost, looks like one that is cut off. */
+function silenceRule(nemesis: Nemesis, { system, run }: Circumstances): Rule | undefined {
+  const why = system.unbearable?.['partition'] ?? system.onlyIfNamed?.['partition'];
+  if (why === undefined || nemesis.name === 'partition' || run.nodes === 1) return undefined;
+  const { part, state } = harmOf(nemesis);
+  if (part !== 'links' && state !== 'paused') return undefined;
+  return ifNamed(nemesis.name, 'system', `it can amount to a partition, and ${why}`);
+}
+
 /** Cut requests and jams are small partitions, and the adapter may be older than they are. */
 function fragileLinksRule(nemesis: Nemesis, { system }: Circumstances): Rule | undefined {
-  const { name, insideOperations } = nemesis;
-  if (insideOperations !== true || !isBuiltInNemesis(name) || harmOf(nemesis).part !== 'links') return undefined;
-  const unbearable = Object.entries(system.unbearable ?? {}).find(([fault]) => fault.startsWith('partition '));
-  const why = system.onlyIfNamed?.['partition'] ?? system.onlyIfNamed?.['slow'] ?? unbearable?.[1];
+  const { name, insideOperations, steers } = nemesis;
+  if (!isBuiltInNemesis(name) || harmOf(nemesis).part !== 'links') return undefined;
+  const { unbearable = {}, onlyIfNamed = {} } = system;
+  const ofCut = Object.entries(unbearable).find(([fault]) => fault.startsWith('partition '))?.[1];
+  const ofDelay = unbearable['slow'] ?? onlyIfNamed['slow'];
+  // A race makes cuts of every shape.
+  if (steers === true && ofCut !== undefined) return ifNamed(name, 'system', ofCut);
+  const why = insideOperations === true ? (ofDelay ?? ofCut) : undefined;
   return why === undefined ? undefined : ifNamed(name, 'system', why);
 }
 

@@ -155,13 +155,16 @@ function checkedKind(word: string, { kinds, kindGroups }: Nemesis, known: Readon
   return kind;
 }
 
-/** Throws a usage error if a nemesis lacks nodes or capabilities. `planRaces` refuses steering that cannot work. */
+/** Throws a usage error if a run cannot have a nemesis. `planRaces` refuses steering that cannot work. */
 function refuseNemesis(name: string, table: FaultTable): void {
   const tooFew = table.rule(name, 'nodes');
   if (tooFew !== undefined)
     throw usageError(`--nemesis ${name}: ${tooFew.why}`, `${tooFew.remedy}, or remove this fault from --nemesis.`);
   const spared = table.rule(name, 'tiers');
   if (spared !== undefined) throw usageError(`--nemesis ${name}: ${spared.why}`, 'Remove this fault from --nemesis.');
+  const declared = table.rules(name).find(({ cause, use }) => cause === 'system' && use === 'never');
+  if (declared !== undefined)
+    throw usageError(`--nemesis ${name}: ${notBorne(declared, table)}`, 'Remove this fault from --nemesis.');
   const obstacles = table.obstacles(name);
   if (obstacles.length === 0) return;
   const distinct = obstacles.filter((obstacle) => obstacle === obstacles.find(({ why }) => why === obstacle.why));
@@ -186,10 +189,7 @@ export function refuseKinds(asked: AskedKinds, table: FaultTable): void {
 function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefined {
   // A deployment is spared only what was not named when it was resolved. Naming it afterward comes too late.
   const declared = table.rule(`${nemesisOfFault(fault)}/${kindIn(fault).kind}`, 'system', 'deployment');
-  if (declared !== undefined) {
-    const why = `${table.system.name} is not designed to survive this fault: ${declared.why}`;
-    return { why, remedy: 'Remove it from the options.' };
-  }
+  if (declared !== undefined) return { why: notBorne(declared, table), remedy: 'Remove it from the options.' };
   const tooFew = table.rule(fault, 'nodes');
   if (tooFew !== undefined) {
     const remedy = `${tooFew.remedy}, or choose another kind of fault (faultline reference lists them).`;
@@ -204,6 +204,10 @@ function refusalOf(fault: string, table: FaultTable): Required<Reason> | undefin
   const [obstacle] = table.obstacles(fault);
   if (obstacle === undefined) return undefined;
   return { why: obstacleText(obstacle), remedy: [obstacle.remedy ?? [], doctorHint(table.host)].flat().join(' ') };
+}
+
+function notBorne({ why }: Reason, { system }: FaultTable): string {
+  return `${system.name} is not designed to survive this fault: ${why}`;
 }
 
 function doctorHint(host: HostReport | undefined): string {

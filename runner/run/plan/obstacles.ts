@@ -12,6 +12,7 @@ import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import type { TargetTraits } from '../target-traits.js';
 import { mayFailOver } from './elections.js';
+import { RACE } from './names.js';
 
 /** Why something is unavailable, and what would help. */
 export interface Reason {
@@ -145,6 +146,8 @@ export function whyNotSteered(
   host: HostReport | undefined,
 ): Reason | undefined {
   if (!mayFailOver(system, run.promise)) return { why: `${system.name} has no elections` };
+  const unbearable = system.unbearable?.[RACE];
+  if (unbearable !== undefined) return { why: unbearable };
   if (run.nodes !== undefined && run.nodes < LEAST_STEERED_NODES)
     return { why: 'steering needs three nodes', remedy: 'Test five nodes to get all sequences.' };
   if (!hasEnoughVoters(run)) return { why: 'steering needs three nodes that keep data' };

@@ -1,0 +1,123 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { CAPABILITIES, CLIENT_LINKS } from '../../../src/control/capability.js';
+import type { HostReport } from '../../../src/control/host-report.js';
+import { partsOf, planRun, useCode } from '../../../tests/implied-target.js';
+import { standInsFor } from '../../../targets/client-file/program/stand-ins.js';
+import type { Program } from '../../../targets/client-file/program/program.js';
+import { readExports } from '../../../targets/client-file/exports.js';
+import type { TargetOptions } from '../../../targets/resolve.js';
+import type { StoredPlan } from '../../store/schema.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'faultline-borne-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const OPERATIONS = 'export const read = (db, key) => 1, write = (db, key, value) => 1, status = (node) => ({});';
+const START = "export const start = () => ['mydb'], nodes = 3, ports = ['client', 'peer'];";
+
+async function clientWith(source: string): Promise<string> {
+  const client = join(mkdtempSync(join(folder, 'client-')), 'mydb.mjs');
+  writeFileSync(client, source);
+  await useCode({ client });
+  return client;
+}
+
+function hostOf(provider: string): HostReport {
+  const offered = [...Object.keys(CAPABILITIES), CLIENT_LINKS].filter((name) => !/membership|transfer/.test(name));
+  const support = { ok: true, by: 'a test', holds: true, hitsMessages: true };
+  return { provider, facts: [], capabilities: new Map(offered.map((name) => [name, support])) } as HostReport;
+}
+
+async function onOwnNodes(source: string, more: TargetOptions = {}, seed = 1): Promise<StoredPlan> {
+  const client = await clientWith(OPERATIONS + START + source);
+  const options = { client, system: 'mydb', cluster: 'docker' };
+  return planRun({ ...options, ...more }, seed, 0, hostOf('docker'));
+}
+
+async function inCopy(source: string, database?: { name: string; summary: string; settings: { electionMs: number } }) {
+  const client = await clientWith((database === undefined ? OPERATIONS : '') + source);
+  const deployment = { compose: ['compose.yaml'] };
+  const instances = [1, 2, 3].map((i) => ({ service: 'db', label: `db-${i}`, hasClients: true }));
+  const deployed = { name: 'db', deployment, instances, spared: [], ...(database && { database }) };
+  return planRun({ cluster: 'compose', ...deployment, nodes: 3, deployed, client }, 1, 0, hostOf('compose'));
+}
+
+const faultsIn = ({ rounds = [] }: StoredPlan) => rounds.flatMap(({ steps }) => steps.map(({ fault }) => fault));
+
+describe.each([
+  ['its own nodes', (source: string) => onOwnNodes(source)],
+  ['a copy', (source: string) => inCopy(source)],
+])('a client file on %s', (_, planWith) => {
+  it.each(['kill/all', 'kill all'])('does not get the unbearable kind "%s"', async (fault) => {
+    expect(faultsIn(await planWith(''))).toContain('kill/all');
+    const plan = await planWith(`export const unbearable = { '${fault}': 'it forgets' };`);
+    expect(faultsIn(plan)).toContain('kill/one');
+    expect(faultsIn(plan)).not.toContain('kill/all');
+    expect(partsOf(plan).system.unbearable).toHaveProperty('kill all');
+  });
+
+  it.each(['unbearable', 'onlyIfNamed'])('gets nothing like a partition if that is in %s', async (setting) => {
+    const silencing = ['partition', 'pause', 'slow', 'packet', 'race', 'jam', 'request'];
+    expect((await planWith('')).nemeses).toEqual(expect.arrayContaining(silencing));
+    const plan = await planWith(`export const ${setting} = { partition: 'it splits' };`);
+    expect(plan.nemeses.filter((name) => silencing.includes(name))).toEqual([]);
+    expect(faultsIn(plan).filter((fault) => silencing.some((name) => fault.startsWith(name)))).toEqual([]);
+    expect(plan.rounds?.[0]).toMatchObject({ sequence: 'probe', steps: [{ fault: 'kill/one' }] });
+  });
+
+  it('gets no fault that kills if kills are unbearable', async () => {
+    const { nemeses } = await planWith("export const unbearable = { kill: 'it forgets' }, survivesPower = true;");
+    expect(nemeses.filter((name) => /kill|power|disk|memory|terminate/.test(name))).toEqual(['terminate']);
+  });
+
+  it('is not stopped if it is not durable', async () => {
+    expect((await planWith('export const durable = false;')).nemeses).not.toContain('kill');
+  });
+});
+
+it('refuses an unbearable nemesis, but plays one that only has to be named', async () => {
+  const options = { nemesis: ['partition'] };
+  await expect(onOwnNodes("export const unbearable = { partition: 'it splits' };", options)).rejects.toThrow(
+    '--nemesis partition: mydb is not designed to survive this fault: it splits',
+  );
+  const { nemeses } = await onOwnNodes("export const onlyIfNamed = { partition: 'it splits' };", options);
+  expect(nemeses).toEqual(['partition']);
+});
+
+it('adds to what a known database does not bear', async () => {
+  const etcd = { name: 'etcd', summary: '', settings: { electionMs: 1000 } };
+  const { system } = partsOf(await inCopy("export const unbearable = { 'kill/all': 'no' };", etcd));
+  expect(Object.keys(system.unbearable ?? {})).toEqual(expect.arrayContaining(['disk lost-directory', 'kill all']));
+});
+
+it('takes the faults of a program, whose helper may have flattened them', () => {
+  const settings = { 'unbearable.disk/truncate': 'no checksums', only_if_named: { clock: 'leases' } };
+  const exports = standInsFor({} as Program, { functions: { read: 2, write: 3 }, settings });
+  expect(readExports('client.py', exports).traits).toEqual({
+    unbearable: { 'disk truncate': 'no checksums' },
+    onlyIfNamed: { clock: 'leases' },
+  });
+});
+
+it.each([
+  ["unbearable = { partitions: 'no' }", 'unknown fault in unbearable "partitions". Did you mean partition?'],
+  ["unbearable = { 'disk truncat': 'no' }", 'Did you mean disk/truncate?'],
+  ["unbearable = { 'bit-flip': 'no' }", 'Did you mean disk/bit-flip?'],
+  ["unbearable = ['partition']", 'unbearable cannot be'],
+  ["onlyIfNamed = { 'kill/all': 'no' }", '"kill/all" is a kind'],
+])('refuses %s', async (source, message) => {
+  await expect(clientWith(`${OPERATIONS} export const ${source};`)).rejects.toThrow(message);
+});
+
+it.each([
+  [
+    `${START} export const quorum = () => 1, readsClock = 'libc';`,
+    ['ignoring quorum and readsClock, which only defineSystem takes'],
+  ],
+  ["export const ports = ['peer'];", ['ignoring ports, because the file exports no start(node)']],
+  [`${START} export const name = 'mydb', helper = () => 1;`, []],
+])('warns about the fields of defineSystem that it ignores (%#)', async (source, warnings) => {
+  expect((await useCode({ client: await clientWith(OPERATIONS + source) })).warnings).toEqual(warnings);
+});
