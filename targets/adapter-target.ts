@@ -4,9 +4,11 @@ import type { System } from '../src/plugin/system.js';
 import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
 import type { TargetNodes, TargetSystem } from '../runner/run/target.js';
 import { lookUp } from '../runner/shared/suggest.js';
+import type { StoredPlan } from '../runner/store/schema.js';
 import { withProgramStatus } from './adapter/program-status.js';
 import { withUsersRules } from './adapter/system.js';
 import { ownSystemOf } from './own-nodes.js';
+import { sparingOfOwnNodes } from './spared.js';
 import { usualFootprint, withClientFile } from './system.js';
 import type { UserCode } from './user-code.js';
 
@@ -15,6 +17,7 @@ export function adapterTarget(
   name: string,
   provider: ClusterProvider,
   code: UserCode | undefined,
+  ownNodes: StoredPlan['ownNodes'],
 ): TargetNodes & TargetSystem {
   const system = systemOf(name, provider, code);
   return {
@@ -24,6 +27,7 @@ export function adapterTarget(
     spared: [],
     unspared: [],
     storedFields: {},
+    ...(ownNodes && { ...sparingOfOwnNodes(ownNodes.spared), storedFields: { ownNodes } }),
     impliedOptions: [],
     describe: () => (code === undefined ? [] : [`client: ${code.path}`]),
     system,

@@ -8,7 +8,7 @@ import { defined } from '../runner/shared/defined.js';
 import { pluginFlags } from '../runner/shared/plugin-files.js';
 import { shellWord } from '../runner/shared/text.js';
 import type { StoredDeployed } from '../runner/store/deployed.js';
-import type { Plan } from '../runner/store/schema.js';
+import type { Plan, StoredPlan } from '../runner/store/schema.js';
 import { DATABASE_TEST } from './database-test.js';
 import type { NamedCode } from './user-code.js';
 
@@ -17,6 +17,7 @@ export interface TargetSource extends NamedCode {
   readonly system?: string | undefined;
   readonly cluster?: string | undefined;
   readonly deployed?: StoredDeployed | undefined;
+  readonly ownNodes?: StoredPlan['ownNodes'] | undefined;
   /** The `-o` options, as the options and as a plan call them. */
   readonly option?: unknown;
   readonly systemOptions?: unknown;

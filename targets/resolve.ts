@@ -31,19 +31,20 @@ import { asWebAddresses, speaksTls, withPorts } from './addresses.js';
 import { forClientFile, hinted, planned } from './deployment.js';
 import { deploymentKey, type DeploymentKey } from './deployment-key.js';
 import { knownDatabase } from './known-database.js';
+import type { TargetSource } from './outline.js';
 import { ownNodesFor } from './own-nodes.js';
 import type { Database } from './recognize/ask.js';
 import type { FirstCopy } from './recognize/first-copy.js';
 import { recognize, tryFileAtTiers, type Candidate } from './recognize/recognize.js';
 import { refuseOptions } from './refuse-options.js';
-import { sparedFaults, unsparedFaults } from './spared.js';
+import { sparedFaults, sparedOwnFaults, unsparedFaults } from './spared.js';
 import { deployedParts, describedSystem } from './system.js';
 import { targetOf } from './target.js';
 import { requireCopyIfAsked, TO_TEST_APPLICATION, type CodeLoader, type UserCode } from './user-code.js';
 import { warningsAbout } from './warnings.js';
 
-/** Options, with what `targetResolver` found out if they name a deployment. */
-export type TargetOptions = Partial<TestOptions> & { readonly deployed?: StoredDeployed | undefined };
+/** Options, with what `targetResolver` found out about their nodes. */
+export type TargetOptions = Partial<TestOptions> & Pick<TargetSource, 'deployed' | 'ownNodes'>;
 
 /** Options that are ready for planning, and their target. */
 export interface Resolved<Options = unknown> {
@@ -90,7 +91,8 @@ export class TargetResolver {
   ) {}
 
   async resolve<Options extends TargetOptions>(asked: Options): Promise<Resolved<Options>> {
-    const options: Options = { ...asked, ...(await ownNodesFor(asked)) };
+    const own = await ownNodesFor(asked);
+    const options: Options = { ...asked, ...(own && { ...own, ownNodes: { spared: sparedOwnFaults(asked.nemesis) } }) };
     const cluster = deploymentKey(options);
     const file = await this.#loadFile(options, cluster);
     const settled = cluster === undefined ? withSystem(options) : await this.#withDeployment(options, cluster, file);

@@ -4,6 +4,7 @@ import { FaultlineError, hintOf, isUsageError, messageOf } from '../src/errors.j
 import { usageError } from '../src/options/option-spec.js';
 import type { DeployedSystem } from '../src/plugin/known-database.js';
 import { ownershipOn } from '../runner/registry/cluster-facts.js';
+import type { TargetNodes } from '../runner/run/target.js';
 import { FULL_DISK_SPARED, type SparedKind } from '../runner/run/target-traits.js';
 import { andList } from '../runner/shared/text.js';
 import { FULL_DISK, type StoredDeployed } from '../runner/store/deployed.js';
@@ -20,6 +21,19 @@ type Sparing = Pick<DeployedSystem, 'kindsIfNamed'>;
 export function sparedFaults(cluster: string, nemesis: readonly string[] = []): string[] {
   const ifNamed = ownershipOn(cluster).data === 'disposable' ? [...DESTRUCTIVE, FULL_DISK] : DESTRUCTIVE;
   return ifNamed.filter((fault) => !isNamed(fault, nemesis));
+}
+
+/** The same for the nodes that a client file starts. */
+export function sparedOwnFaults(nemesis: readonly string[] = []): string[] {
+  return DESTRUCTIVE.filter((fault) => !isNamed(fault, nemesis));
+}
+
+/** What follows from those faults for the target. */
+export function sparingOfOwnNodes(spared: readonly string[]): Pick<TargetNodes, 'spared' | 'unspared'> {
+  return {
+    spared: spared.map((fault) => ({ fault, use: 'if named', why: DESTRUCTIVE_SPARED })),
+    unspared: DESTRUCTIVE.filter((fault) => !spared.includes(fault)),
+  };
 }
 
 /** The kinds that a command must name again, because the name of their nemesis leaves them out. */

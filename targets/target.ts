@@ -20,5 +20,5 @@ export function targetOf(source: TargetSource, code?: UserCode): Target {
   if (deployed !== undefined)
     return { ...deploymentTarget(deployed, provider, code, systemOptions), ...outlineOf(source, code?.test), sources };
   const system = source.system ?? impliedSystem();
-  return { ...adapterTarget(system, provider, code), ...outlineOf({ ...source, system }), sources };
+  return { ...adapterTarget(system, provider, code, source.ownNodes), ...outlineOf({ ...source, system }), sources };
 }

@@ -43,7 +43,7 @@ export interface TargetNodes {
   /** The kinds of fault that the nodes get only because `--nemesis` names them. */
   readonly unspared: readonly string[];
   /** What a plan must store, beside the options, so that the target can be opened again. */
-  readonly storedFields: Pick<StoredPlan, 'deployed'>;
+  readonly storedFields: Pick<StoredPlan, 'deployed' | 'ownNodes'>;
   /** The options that follow from the target. The command that repeats a run leaves them out. */
   readonly impliedOptions: readonly (keyof TestOptions)[];
   /** Says what the nodes stand for, and what a run will do to them. */

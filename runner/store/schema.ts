@@ -106,6 +106,8 @@ export const planSchema = z.object({
   /** The same for crash points. */
   pointsNote: z.string().exactOptional(),
   deployed: deployedSchema.exactOptional(),
+  /** Set if the client file starts the nodes. `spared` has the kinds of fault that the options would have to name. */
+  ownNodes: z.object({ spared: z.array(z.string()) }).exactOptional(),
   /** Whose the nodes are. Absent in runs of older versions, so ask `ownershipIn`. */
   ownership: ownershipSchema.exactOptional(),
   /** The tiers that an adapter declares. Ask `tiersOf`, which also knows those of a deployment. */
@@ -398,7 +400,7 @@ export type StoredPlan = z.infer<typeof planSchema>;
  * A plan as planning, recording and judging see it: without the fields that say where its target comes from. It is the
  * same object as the stored plan, so functions of the store such as `tiersOf` still answer for every target.
  */
-export type Plan = Omit<StoredPlan, 'app' | 'tests' | 'client' | 'deployed'>;
+export type Plan = Omit<StoredPlan, 'app' | 'tests' | 'client' | 'deployed' | 'ownNodes'>;
 export type StoredRun = z.infer<typeof runSchema>;
 export type StoredResults = z.infer<typeof resultsSchema>;
 export type StoredChecker = z.infer<typeof checkerSchema>;

@@ -9,6 +9,7 @@ import { standInsFor } from '../../../targets/client-file/program/stand-ins.js';
 import type { Program } from '../../../targets/client-file/program/program.js';
 import { readExports } from '../../../targets/client-file/exports.js';
 import type { TargetOptions } from '../../../targets/resolve.js';
+import { sparedOwnFaults } from '../../../targets/spared.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-borne-'));
@@ -32,7 +33,7 @@ function hostOf(provider: string): HostReport {
 
 async function onOwnNodes(source: string, more: TargetOptions = {}, seed = 1): Promise<StoredPlan> {
   const client = await clientWith(OPERATIONS + START + source);
-  const options = { client, system: 'mydb', cluster: 'docker' };
+  const options = { client, system: 'mydb', cluster: 'docker', ownNodes: { spared: sparedOwnFaults(more.nemesis) } };
   return planRun({ ...options, ...more }, seed, 0, hostOf('docker'));
 }
 
@@ -84,6 +85,28 @@ it('refuses an unbearable nemesis, but plays one that only has to be named', asy
   );
   const { nemeses } = await onOwnNodes("export const onlyIfNamed = { partition: 'it splits' };", options);
   expect(nemeses).toEqual(['partition']);
+});
+
+describe('the faults that destroy the files of its own nodes', () => {
+  const skippedIn = (plan: StoredPlan): string[] => Object.keys(partsOf(plan).system.unbearable ?? {});
+
+  it('are in no default run, whether it has rounds or not', async () => {
+    const plan = await onOwnNodes('');
+    expect(plan.nemeses).toContain('disk');
+    expect(faultsIn(plan).join()).not.toMatch(/bit-flip|truncate|lost-directory/);
+    expect(skippedIn(plan)).toEqual(['disk bit-flip', 'disk truncate', 'disk lost-directory']);
+  });
+
+  it('run if their kind is named, also when the run is repeated', async () => {
+    const plan = await onOwnNodes('', { nemesis: ['disk', 'disk/truncate'], schedule: ['independent'] });
+    expect(skippedIn(plan)).toEqual(['disk bit-flip', 'disk lost-directory']);
+    expect(plan.command).toContain('--nemesis disk,disk/truncate ');
+  });
+
+  it('stay in the replay of an older run', async () => {
+    const { ownNodes: _, ...older } = await onOwnNodes('');
+    expect(skippedIn(older)).toEqual([]);
+  });
 });
 
 it('adds to what a known database does not bear', async () => {

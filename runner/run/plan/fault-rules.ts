@@ -35,7 +35,7 @@ const POD_KINDS = ['terminate/evict', 'terminate/evict-leader', 'terminate/force
 export type Cause =
   /** The system's `onlyIfNamed` or `unbearable`, for this fault or for one that it amounts to. */
   | 'system'
-  /** A kind that faultline spares a system that it does not set up itself. */
+  /** A kind that faultline spares a system that it does not set up itself, or that a client file starts. */
   | 'deployment'
   /** The nemesis's own `kindsIfNamed`. */
   | 'nemesis'
