@@ -7,6 +7,7 @@ import { lookUp } from '../runner/shared/suggest.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { withProgramStatus } from './adapter/program-status.js';
 import { withUsersRules } from './adapter/system.js';
+import { withMembers } from './membership/system.js';
 import { ownSystemOf } from './own-nodes.js';
 import { sparingOfOwnNodes } from './spared.js';
 import { usualFootprint, withClientFile } from './system.js';
@@ -42,8 +43,15 @@ export function adapterTarget(
 }
 
 function systemOf(name: string, provider: ClusterProvider, code: UserCode | undefined): System {
-  const system = ownSystemOf(name, code) ?? lookUp('system', name, systems);
+  const own = ownSystemOf(name, code);
+  if (code !== undefined && own !== undefined) return withFileMembers(withClientFile(own, code), code);
+  const system = lookUp('system', name, systems);
   if (code !== undefined) return withClientFile(system, code);
   const staysExact = isBuiltInSystem(system.name) || provider.virtual !== undefined;
   return staysExact ? system : withProgramStatus(withUsersRules(system));
+}
+
+/** faultline has made the data folders of these nodes, so it may empty them. */
+function withFileMembers(system: System, { controls }: UserCode): System {
+  return controls?.members === undefined ? system : withMembers(system, controls.members);
 }

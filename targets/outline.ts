@@ -51,7 +51,7 @@ function adapterTraits(source: TargetSource): TargetTraits {
     crowdsTransactions: false,
     hasOldLogs: false,
     restartsSlowly: false,
-    confirmsRemovals: false,
+    confirmsRemovals: source.ownNodes !== undefined,
     remedies: {
       ...(hasClientFile ? IN_CLIENT_FILE : IN_ADAPTER),
       addStatus: 'Add status to the adapter',

@@ -140,7 +140,8 @@ export class TargetResolver {
     const file = this.#files.get(key) ?? (await this.load(options));
     this.#files.set(key, file);
     const isClientFile = file !== undefined && client !== undefined;
-    if (isClientFile) for (const warning of warningsAbout(file, workload, cluster)) this.#warn(warning);
+    const warnings = isClientFile ? warningsAbout(file, workload, cluster, options.ownNodes !== undefined) : [];
+    for (const warning of warnings) this.#warn(warning);
     return file;
   }
 

@@ -9,6 +9,7 @@ export function warningsAbout(
   code: UserCode,
   chosen: readonly string[] | undefined,
   cluster: string | undefined,
+  startsNodes = false,
 ): readonly string[] {
   const ownership = cluster === undefined ? undefined : ownershipOn(cluster);
   const hasLogs = ownership?.processes !== 'out-of-reach';
@@ -18,7 +19,7 @@ export function warningsAbout(
   return [
     ...warnings,
     ...(hasLogs || !traits.logPatterns?.length ? [] : ['ignoring logPatterns, because --at cannot read the logs']),
-    ...unusableControls(code, ownership),
+    ...unusableControls(code, ownership, startsNodes),
     ...untried.map(
       (name) => `the workload ${name} has no trial, so a mistake in this file may look like a bug of the system`,
     ),
@@ -29,12 +30,13 @@ export function warningsAbout(
 function unusableControls(
   { controls = {}, system, status }: UserCode,
   ownership: Ownership | undefined,
+  startsNodes: boolean,
 ): readonly string[] {
   if (ownership?.processes === 'out-of-reach')
     return Object.keys(controls).map((name) => `ignoring ${name}, because --at injects no faults`);
   const warnings: string[] = [];
-  if (controls.members !== undefined && ownership?.data !== 'disposable')
-    warnings.push(`ignoring members, because ${ONLY_COPIES}`);
+  if (controls.members !== undefined && !startsNodes && ownership?.data !== 'disposable')
+    warnings.push(`ignoring members, because ${ownership === undefined ? 'an adapter starts the nodes' : ONLY_COPIES}`);
   // An adapter or a known database finds the leader by itself.
   const isOnItsOwn = ownership !== undefined && system !== undefined;
   if (controls.transfer !== undefined && isOnItsOwn && status === undefined && system.primaries === undefined)

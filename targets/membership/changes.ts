@@ -19,8 +19,8 @@ const CONFIRM_MS = 1000;
 const SELF_REMOVALS = 3;
 
 /**
- * Changes the members of a private copy with calls whose outcome may be unknown. Every attempt to add a node begins by
- * confirming its removal, because an earlier attempt that seemed to fail may have made it a voter.
+ * Changes the members of a disposable cluster with calls whose outcome may be unknown. Every attempt to add a node
+ * begins by confirming its removal, because an earlier attempt that seemed to fail may have made it a voter.
  */
 export class MemberChanges implements Members {
   readonly restoreMs = 50_000;
@@ -137,6 +137,8 @@ export class MemberChanges implements Members {
     await this.#confirmRemoval(node, via, run, signal);
     this.#emptied.add(node);
     await node.wipe();
+    // The data folder may have held the program, or an empty database.
+    await run.system.install?.(node, run);
     return via;
   }
 

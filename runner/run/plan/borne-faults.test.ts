@@ -10,6 +10,7 @@ import type { Program } from '../../../targets/client-file/program/program.js';
 import { readExports } from '../../../targets/client-file/exports.js';
 import type { TargetOptions } from '../../../targets/resolve.js';
 import { sparedOwnFaults } from '../../../targets/spared.js';
+import { warningsAbout } from '../../../targets/warnings.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-borne-'));
@@ -107,6 +108,13 @@ describe('the faults that destroy the files of its own nodes', () => {
     const { ownNodes: _, ...older } = await onOwnNodes('');
     expect(skippedIn(older)).toEqual([]);
   });
+});
+
+it('changes the members of its own nodes, and judges that as in a copy', async () => {
+  const plan = await onOwnNodes('export const members = { remove(node) {}, add(node) {} };');
+  expect(plan.rounds?.map(({ sequence }) => sequence)).toEqual(expect.arrayContaining(['secession', 'failed-join']));
+  expect(partsOf(plan).traits.confirmsRemovals).toBe(true);
+  expect(warningsAbout(await useCode(plan), undefined, undefined, true)).toEqual([]);
 });
 
 it('adds to what a known database does not bear', async () => {
