@@ -7,6 +7,7 @@ import { lookUp } from '../runner/shared/suggest.js';
 import type { StoredPlan } from '../runner/store/schema.js';
 import { withProgramStatus } from './adapter/program-status.js';
 import { withUsersRules } from './adapter/system.js';
+import { withoutNeedlessDetection } from './detection.js';
 import { withMembers } from './membership/system.js';
 import { ownSystemOf } from './own-nodes.js';
 import { sparingOfOwnNodes } from './spared.js';
@@ -20,7 +21,8 @@ export function adapterTarget(
   code: UserCode | undefined,
   ownNodes: StoredPlan['ownNodes'],
 ): TargetNodes & TargetSystem {
-  const system = systemOf(name, provider, code);
+  const newSystem = (): System => withoutNeedlessDetection(systemOf(name, provider, code));
+  const system = newSystem();
   return {
     name: system.name,
     provider,
@@ -38,7 +40,7 @@ export function adapterTarget(
     missingExports: () => [],
     conditions: () => undefined,
     footprint: (_plan, runId) => usualFootprint(runId),
-    forRun: () => ({ system: systemOf(name, provider, code) }),
+    forRun: () => ({ system: newSystem() }),
   };
 }
 

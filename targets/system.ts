@@ -14,6 +14,7 @@ import type { StoredDeployed } from '../runner/store/deployed.js';
 import { withAdminCalls, withPlainOutcomes } from './admin.js';
 import { joinedExclusions } from './client-file/excluded-faults.js';
 import { clientPortOf } from './client-file/nodes.js';
+import { withoutNeedlessDetection } from './detection.js';
 import { knownDatabase } from './known-database.js';
 import { notePorts, untilListening } from './listening.js';
 import { withMembers } from './membership/system.js';
@@ -41,6 +42,8 @@ export function withClientFile(system: System, code: UserCode): System {
     compactsAfter: file.compactsAfter,
     survivesPower: file.survivesPower?.bind(file),
     durable: file.durable,
+    survivesOneLoss: file.survivesOneLoss,
+    settled: file.settled?.bind(file),
   });
   // The level of the system's transactions is its own client's choice, which the file does not follow.
   const speakerFor = (workload: string): Partial<System> => (system.workloadsIfNamed?.includes(workload) ? {} : system);
@@ -114,7 +117,7 @@ export function deployedParts(
   const system = withControls(plain, ownership, code?.controls ?? {}, described.clusterControls);
   const adminCalls = { ...withPlainOutcomes(adminCallsOf(described)), ...code?.adminCalls?.('client') };
   return {
-    system: withAdminCalls(system, adminCalls),
+    system: withoutNeedlessDetection(withAdminCalls(system, adminCalls)),
     complete: (run: Run, limit: AbortSignal) => untilComplete(described, run, limit),
     rejoined: (run: Run, limit: AbortSignal) => untilRejoined(described, run, limit),
   };

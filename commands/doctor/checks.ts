@@ -13,6 +13,7 @@ import { isolationHint } from '../../runner/run/record/isolation.js';
 import { nodeOfThread } from '../../runner/run/record/recording.js';
 import { reviveNodes } from '../../runner/run/record/run-nodes.js';
 import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
+import { checkLosses } from './losses.js';
 import type { DoctorTrial } from './trial.js';
 
 const OPERATIONS = 80;
@@ -244,6 +245,7 @@ export async function checkRestart(
   signal: AbortSignal,
 ): Promise<DoctorFinding> {
   const { check, event } = RESTARTS[how];
+  if (trial.run.system.survivesOneLoss === true) return checkLosses(trial, check, how, signal);
   await Promise.all(trial.nodes.map((node) => node.signal(how)));
   const [trouble] = await reviveNodes(trial.run, signal);
   if (trouble !== undefined) {

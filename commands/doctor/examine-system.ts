@@ -166,7 +166,8 @@ async function* afterStart(trial: DoctorTrial, workload: Workload, signal: Abort
 function whyNoKill(trial: DoctorTrial, restart: DoctorFinding): string | undefined {
   if (trial.wrong) return WRONG;
   if (isFailure(restart)) return 'the restart check has already failed';
-  const { durable, unbearable = {} } = trial.run.system;
+  const { durable, survivesOneLoss, unbearable = {} } = trial.run.system;
+  if (survivesOneLoss === true) return unbearable['kill'];
   if (durable === false) return 'the system does not persist its data (durable: false)';
   return unbearable['kill'] ?? unbearable['kill all'];
 }

@@ -10,6 +10,7 @@ export const name = 'kv';
 // One node, which keeps everything in memory.
 export const nodes = 1;
 export const durable = false;
+// If several nodes copy each other's memory, export survivesOneLoss = true and ready(nodes) instead.
 // Each local node gets its own address where the machine allows it. It has no internet access there.
 export const links = 'packets';
 

@@ -35,6 +35,8 @@ const whenSchema = z.object({
   most: z.number().positive().exactOptional(),
   /** A further delay. */
   plus: z.number().min(0).exactOptional(),
+  /** Replaces `plus` with a share of the time that the last node needed to rejoin, once it answered. */
+  rejoins: z.number().min(0).exactOptional(),
   /** Replaces `plus` with a length in milliseconds. */
   ms: z.number().min(0).exactOptional(),
   /** Bounds for `plus`, in milliseconds. */
@@ -159,6 +161,11 @@ export const playedRoundsSchema = z.object({
 /** Returns the kind of fault that stands in for one that takes a minority, if there are fewer than five nodes. */
 export function forFewerNodes(fault: string): string {
   return fault.replace(/majority-minority$/, 'one-node').replace(/minority$/, 'one');
+}
+
+/** Whether a nemesis or a fault only stops programs, and starts them again. */
+export function stopsNode(fault: string): boolean {
+  return /^(kill|terminate)($|[/:])/.test(fault);
 }
 
 /** Whether a round steers an election. */

@@ -93,6 +93,7 @@ const SHAPES = {
       leaseMs: SPAN,
       failover: z.boolean().optional(),
       appointsLeaders: z.boolean().optional(),
+      survivesOneLoss: z.boolean().optional(),
       readsClockFile: z.boolean().optional(),
       oneLeaderPerTerm: z.union([z.boolean(), METHOD]).optional(),
       statusMs: SPAN,
@@ -106,7 +107,11 @@ const SHAPES = {
         path: ['oneLeaderPerTerm'],
         error: 'it needs status',
       },
-    ),
+    )
+    .refine(({ survivesOneLoss, settled }) => survivesOneLoss !== true || settled !== undefined, {
+      path: ['survivesOneLoss'],
+      error: 'it needs settled',
+    }),
   workload: z
     .looseObject({
       name: NAME,

@@ -54,6 +54,8 @@ export interface DeployedSystem extends Pick<
   | 'minKeys'
   | 'recoveryMs'
   | 'durable'
+  | 'survivesOneLoss'
+  | 'settled'
   | 'unbearable'
   | 'onlyIfNamed'
   | 'failover'

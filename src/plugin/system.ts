@@ -262,6 +262,11 @@ export interface System<Options = unknown> extends LogPatterns {
    * Whether acknowledged data survives a restart. Defaults to true. If false, faults that stop programs are skipped.
    */
   readonly durable?: boolean;
+  /**
+   * Set if a system that is not `durable` keeps its data when it loses one node at a time. It needs `settled`, which
+   * must reject until the system could bear the next loss. A round then stops one node, perhaps several times.
+   */
+  readonly survivesOneLoss?: boolean;
   /** Installs files and packages on a node before its first start. */
   install?(node: Node, run: Run<Options>): Promise<void>;
   /** Starts the node's program by calling `node.start`. */

@@ -58,6 +58,7 @@ export interface ClientFile {
     | 'oneLeaderPerTerm'
     | 'survivesPower'
     | 'durable'
+    | 'survivesOneLoss'
     | keyof ExcludedFaults
     | keyof LogPatterns
   >;
@@ -125,8 +126,19 @@ function traitsOf(settings: Settings): ClientFile['traits'] {
     survivesPower: survivesPower === undefined ? undefined : () => survivesPower,
     // A known database may have settings that make it forget, whatever the file says.
     durable: settings.durable === false ? false : undefined,
+    ...oneLossOf(settings),
     ...excludedFaultsOf(settings),
   });
+}
+
+/** Throws if the file cannot say when its system has recovered. */
+function oneLossOf({ survivesOneLoss, ready }: Settings): Pick<System, 'survivesOneLoss' | 'durable'> {
+  if (survivesOneLoss !== true) return {};
+  if (ready !== undefined) return { survivesOneLoss, durable: false };
+  throw mistake(
+    'survivesOneLoss needs ready',
+    'Export ready(nodes). It must throw or return false until every node has joined and all data has its copies.',
+  );
 }
 
 /** The file's exports that need no operations, because they also apply to the client of a known database. */

@@ -36,6 +36,7 @@ const SETTINGS = z
     oneLeaderPerTerm: z.boolean(),
     survivesPower: z.custom<true | string>(isPowerAnswer),
     durable: z.union([z.boolean(), callable.transform(() => undefined)]),
+    survivesOneLoss: z.boolean(),
     unbearable: reasonsByFault,
     onlyIfNamed: reasonsByFault,
     ...LOG_PATTERN_FIELDS,
@@ -125,11 +126,17 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
     example: 'false',
     meaning: 'Says that a node loses its data when its program exits. Faults that stop programs are then skipped.',
   },
+  survivesOneLoss: {
+    example: 'true',
+    meaning:
+      'Says that a system without durable data survives [the loss of one node at a time](../guide/your-own-system.md' +
+      '#a-store-in-memory). It needs `ready`.',
+  },
   unbearable: {
     example: "{ partition: 'both sides take writes', 'kill/all': 'it needs an operator' }",
     meaning:
-      'The nemeses and kinds of fault that the system is [not designed to survive](../guide/your-own-system.md#faults-' +
-      'that-it-does-not-bear), each with the reason. No run gets them.',
+      'The nemeses and kinds of fault that the system is [not designed to survive](../guide/your-own-system.md' +
+      '#faults-that-it-does-not-bear), each with the reason. No run gets them.',
   },
   onlyIfNamed: {
     example: "{ clock: 'its leases need good clocks' }",

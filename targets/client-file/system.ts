@@ -44,6 +44,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
     ...(typeof file.primary === 'string' ? { failover: false } : {}),
     ...file.traits,
     ...(file.ready === undefined ? {} : { complete }),
+    ...(file.traits.survivesOneLoss && { settled: (run, signal) => complete(run.cluster.nodes, signal) }),
     footprint: (runId: string) => `keys that start with ${runId}-, and ${afterward}`,
     probe: (run, signal) => inSession(run, (session) => probe(session, signal)),
     client: {

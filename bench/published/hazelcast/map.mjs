@@ -16,9 +16,9 @@ export const trustClient = true;
 export const startMs = 60_000;
 // This is the default of hazelcast.max.no.heartbeat.seconds.
 export const detectionMs = isBefore39 ? 300_000 : 60_000;
-// Members keep their data only in memory, so it is lost if all of them stop. An adapter for --client cannot say that
-// it bears the loss of one member, or that it does not bear partitions.
-export const durable = false;
+// Members keep their data only in memory, with one backup.
+export const survivesOneLoss = true;
+export const unbearable = { partition: 'both sides go on as clusters of their own' };
 
 const address = ({ host, port }) => `${host}:${port}`;
 

@@ -56,6 +56,9 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   durable:
     'Set it to `false` if the system loses its data when its program exits. Faults that stop programs are then ' +
     'skipped.',
+  survivesOneLoss:
+    'Set it to `true` beside `durable: false` if the system survives [the loss of one node at a time](../guide/your-' +
+    'own-system.md#a-store-in-memory). `settled(run, signal)` must then reject until it could bear the next.',
   stopSignal: 'The signal that stops the program gracefully. Defaults to `SIGTERM`.',
   promise:
     '`(options, workload, nodes)` returns a [promise](workloads.md#promises) that is weaker than linearizability, ' +

@@ -1,12 +1,13 @@
 import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
-import { CRASH_POINTS, type Round } from '../../store/rounds.js';
+import { CRASH_POINTS, stopsNode, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { mayNeedSnapshot } from '../../store/snapshots.js';
 import { pointRounds, type PointOptions } from './crash-points.js';
-import { diceOf, type Faults } from './dice.js';
+import { diceOf, faultsFor, type Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
+import { RACE } from './names.js';
 import { INDEPENDENT, isDefaultSchedule, SUBJECTS } from './portfolio.js';
 import { cyclesOneKind } from './power-cycles.js';
 import { namesRaces } from './races.js';
@@ -15,12 +16,14 @@ import { FAULT_SEQUENCES, MAINTENANCE, RACES, SEQUENCES } from './sequences.js';
 /** The faults and sequences from which a run can fill its rounds. */
 export class Available {
   readonly faults: Faults;
+  /** See `FaultSupply`. */
+  readonly losses: Faults;
   readonly table: FaultTable;
   readonly pointRounds: readonly Round[];
   readonly #isSingleNode: boolean;
   readonly hasPowerCycles: boolean;
   readonly #random: Random;
-  /** Whether `--nemesis` names races, which play only in rounds. */
+  /** Whether the run has faults that play only in rounds. */
   readonly needsRounds: boolean;
   /** Whether races must not kill. If a system is killed only on request, --schedule is not enough for that. */
   readonly #sparesNodes: boolean;
@@ -28,14 +31,16 @@ export class Available {
   /** The `added` nemeses join those of the plan. `random` is only forked, to try sequences out. */
   constructor(plan: Plan, added: readonly string[], table: FaultTable, random: Random, options: PointOptions) {
     const names = [...plan.nemeses, ...added];
-    this.faults = allowedFaults(names, table, plan.paces);
+    const allowed = allowedFaults(names, table, plan.paces);
+    this.losses = table.system.survivesOneLoss === true ? allowed.filter(stopsNode) : [];
+    this.faults = allowed.filter((fault) => !this.losses.includes(fault));
     this.#isSingleNode = plan.nodes === 1;
     this.pointRounds = pointRounds(options, table, this.faults);
     this.hasPowerCycles = this.faults.includes('power/one') || cyclesOneKind(plan);
     this.table = table;
     this.#random = random;
-    this.needsRounds = namesRaces(plan);
-    const asksForKills = this.needsRounds || plan.nemeses.includes('kill');
+    this.needsRounds = nemesisForRounds(plan, table) !== undefined;
+    const asksForKills = namesRaces(plan) || plan.nemeses.includes('kill');
     this.#sparesNodes = !asksForKills && table.rule('kill', 'system') !== undefined;
   }
 
@@ -46,6 +51,7 @@ export class Available {
     if (schedule === CRASH_POINTS) return hasPoints;
     // A single node has no sequences.
     if (this.#isSingleNode) return isDefaultSchedule(schedule) && (this.hasPowerCycles || hasPoints);
+    if (isDefaultSchedule(schedule) && this.losses.length > 0) return true;
     if (isDefaultSchedule(schedule)) return this.playable(Object.keys({ ...FAULT_SEQUENCES, ...RACES })).length > 0;
     return this.sequencesOf([schedule]).length > 0;
   }
@@ -68,8 +74,14 @@ export class Available {
   }
 
   #isPossible(sequence: string): boolean {
-    return isPossible(sequence, this.faults, this.#random.fork('trial'));
+    return isPossible(sequence, faultsFor(SEQUENCES[sequence], this), this.#random.fork('trial'));
   }
+}
+
+/** Returns a nemesis of the plan that plays only in rounds. At its own pace, a kill would not wait for a recovery. */
+export function nemesisForRounds(plan: Plan, { system }: FaultTable): string | undefined {
+  if (namesRaces(plan)) return RACE;
+  return system.survivesOneLoss === true ? plan.nemeses.find(stopsNode) : undefined;
 }
 
 /** Whether a run allows all the faults that a sequence requires. */

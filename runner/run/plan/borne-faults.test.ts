@@ -11,6 +11,7 @@ import { readExports } from '../../../targets/client-file/exports.js';
 import type { TargetOptions } from '../../../targets/resolve.js';
 import { sparedOwnFaults } from '../../../targets/spared.js';
 import { warningsAbout } from '../../../targets/warnings.js';
+import { expectedLoadMs } from '../../store/round-length.js';
 import type { StoredPlan } from '../../store/schema.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-borne-'));
@@ -117,6 +118,57 @@ it('changes the members of its own nodes, and judges that as in a copy', async (
   expect(warningsAbout(await useCode(plan), undefined, undefined, true)).toEqual([]);
 });
 
+describe('a system that survives one loss at a time', () => {
+  const ONE_LOSS = 'export const survivesOneLoss = true, ready = (nodes) => true;';
+  const stopsIn = ({ rounds = [] }: StoredPlan) =>
+    rounds.filter(({ steps }) => steps.some(({ fault }) => /^(kill|terminate|power|memory|disk)/.test(fault)));
+
+  it.each([{}, { schedule: ['complete'] }, { nodes: 5 }, { nemesis: ['kill', 'pause'], time: 5000 }])(
+    'loses only one node in a round, and nothing else, with %j',
+    async (options) => {
+      const rounds = stopsIn(await onOwnNodes(ONE_LOSS, options));
+      expect(rounds.map(({ sequence }) => sequence)).toContain('interrupted-rejoin');
+      for (const [first, ...later] of rounds.map(({ steps }) => steps)) {
+        expect(first?.fault).toMatch(/^(kill|terminate)\/(one|leader)$/);
+        for (const step of later) expect(step).toMatchObject({ fault: 'kill/one', at: 'same' });
+      }
+    },
+  );
+
+  it('gets no race that kills', async () => {
+    const races = faultsIn(await onOwnNodes(ONE_LOSS, { schedule: ['races'] })).filter((f) => f.startsWith('race'));
+    expect(new Set(races)).toEqual(new Set(['race/stale-votes', 'race/half-repaired', 'race/seesaw']));
+  });
+
+  it('is stopped in a copy too', async () => {
+    const plan = await inCopy(ONE_LOSS);
+    expect(stopsIn(plan)).not.toEqual([]);
+    expect(partsOf(plan).system).toHaveProperty('settled');
+  });
+
+  it.each([
+    [{ nemesis: ['kill/majority'] }, 'one node at a time'],
+    [{ nemesis: ['memory'] }, 'one node at a time'],
+    [{ nemesis: ['kill'], nodes: 1 }, 'the only copy'],
+    [{ schedule: ['independent'] }, '--nemesis kill plays only in rounds'],
+    [{ schedule: ['blackout'] }, 'faults that this run does not have'],
+  ])('refuses %j', async (options, message) => {
+    await expect(onOwnNodes(ONE_LOSS, options)).rejects.toThrow(message);
+  });
+
+  it('must say when it has recovered', async () => {
+    await expect(onOwnNodes('export const survivesOneLoss = true;')).rejects.toThrow('survivesOneLoss needs ready');
+  });
+});
+
+it('does not wait for a timeout of minutes without partitions, but allows it for the recovery', async () => {
+  const slow = 'export const detectionMs = 300_000;';
+  expect(expectedLoadMs(await onOwnNodes(slow))).toBeGreaterThan(1_000_000);
+  const plan = await onOwnNodes(`${slow} export const unbearable = { partition: 'it splits' };`);
+  expect(expectedLoadMs(plan)).toBeLessThan(300_000);
+  expect(plan.livenessBoundMs).toBeGreaterThan(300_000);
+});
+
 it('adds to what a known database does not bear', async () => {
   const etcd = { name: 'etcd', summary: '', settings: { electionMs: 1000 } };
   const { system } = partsOf(await inCopy("export const unbearable = { 'kill/all': 'no' };", etcd));
@@ -147,7 +199,7 @@ it.each([
     `${START} export const quorum = () => 1, readsClock = 'libc';`,
     ['ignoring quorum and readsClock, which only defineSystem takes'],
   ],
-  ["export const ports = ['peer'];", ['ignoring ports, because the file exports no start(node)']],
+  ["export const needs = ['addresses'];", ['ignoring needs, because the file exports no start(node)']],
   [`${START} export const name = 'mydb', helper = () => 1;`, []],
 ])('warns about the fields of defineSystem that it ignores (%#)', async (source, warnings) => {
   expect((await useCode({ client: await clientWith(OPERATIONS + source) })).warnings).toEqual(warnings);

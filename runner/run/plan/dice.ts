@@ -7,6 +7,22 @@ import type { FaultTable } from './fault-table.js';
 /** The faults that a run allows, as `nemesis/kind`. */
 export type Faults = readonly string[];
 
+/** The faults from which the rounds of a run are drawn. */
+export interface FaultSupply {
+  readonly faults: Faults;
+  /** The faults that stop a node of a system with `survivesOneLoss`. They must not meet others, so they are apart. */
+  readonly losses?: Faults;
+}
+
+/** The faults for a round that harms a single node, and nothing else. */
+export function withLosses({ faults, losses = [] }: FaultSupply): Faults {
+  return [...faults, ...losses];
+}
+
+export function faultsFor(sequence: Sequence | undefined, supply: FaultSupply): Faults {
+  return sequence?.losesOneNode === true ? withLosses(supply) : supply.faults;
+}
+
 /** The random choices of a sequence. */
 export interface Dice {
   /** Picks one of these faults that the run allows. Returns '' if there is none, which rules the sequence out. */
@@ -26,6 +42,8 @@ export interface Sequence {
   readonly suits?: (table: FaultTable) => boolean;
   /** Whether it can leave a node stuck in a way that the next election would hide. */
   readonly patient?: true;
+  /** Whether all its faults stop the same node, so that a system which survives only one loss may have it. */
+  readonly losesOneNode?: true;
   /** `leaseMs` is the length of the system's leases, if it states one. */
   steps(dice: Dice, leaseMs?: number): readonly Step[];
 }

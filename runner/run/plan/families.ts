@@ -10,6 +10,7 @@ import { PRIORITY } from '../../store/families.js';
 import { CONNECTION_SEQUENCES, CRASH_POINTS, forHiddenShard, REQUEST_SEQUENCES } from '../../store/rounds.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FamilyRule } from './family.js';
+import { INTERRUPTED_REJOIN } from './interrupted-rejoin.js';
 import { MID_UPDATE } from './power.js';
 import { powerCycle } from './power-cycles.js';
 import type { RunShape } from './run-shape.js';
@@ -64,6 +65,7 @@ const TIMEOUTS = ['long-cut', 'long-pause'];
 const SLOW_FOR_FIRST_RUN = ['held-requests', 'half-repaired', 'seesaw', ...TIMEOUTS];
 
 const POWER_CYCLES = 30;
+const LOSSES = 10;
 /** How often a nemesis may try another kind of fault, if none has taken effect. */
 const TRIES = 3;
 
@@ -301,6 +303,15 @@ export const FAMILIES: readonly FamilyRule[] = [
     share: 40,
     budgetMs: 60_000,
     owed: ({ dice }, run) => times(POWER_CYCLES, (number) => powerCycle(dice, number, hasPoints(run))),
+  },
+  {
+    name: 'losses',
+    description: 'Loses one node at a time, if that is all that the system survives.',
+    suits: (run) => run.isDefault && run.losses.length > 0,
+    share: 60,
+    budgetMs: 240_000,
+    owed: (draw) => draw.each(times(LOSSES, () => INTERRUPTED_REJOIN)),
+    repeats: (draw, _run, count) => draw.repeats([INTERRUPTED_REJOIN], count),
   },
   {
     name: 'hidden-shards',

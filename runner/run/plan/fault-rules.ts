@@ -13,6 +13,7 @@ import { ownershipOn, traitsOfCluster } from '../../registry/cluster-facts.js';
 import { EVENTUAL } from '../../registry/promises.js';
 import { defined } from '../../shared/defined.js';
 import { FULL_DISK } from '../../store/deployed.js';
+import { stopsNode } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { clusterNeeds } from '../record/provision.js';
@@ -30,6 +31,8 @@ import {
 import { cutsPower, hasLayer, LAYER_KINDS, usesLayer, ZERO_TAIL } from './power.js';
 
 const POD_KINDS = ['terminate/evict', 'terminate/evict-leader', 'terminate/force'];
+const KINDS_AT_ONE_NODE = ['one', 'leader'];
+const ONE_LOSS = 'it survives only that one node at a time is stopped';
 
 /** Where a rule comes from. */
 export type Cause =
@@ -97,6 +100,7 @@ export interface Circumstances {
 export function nemesisRules(nemesis: Nemesis, circumstances: Circumstances): readonly Rule[] {
   return [
     otherClientsRule(nemesis, circumstances),
+    oneLossRule(nemesis, circumstances),
     capabilityRule(nemesis.name, nemesis.needs, circumstances),
     messagesRule(nemesis, circumstances),
     nodesRule(nemesis.name, leastNodes(nemesis), circumstances),
@@ -120,6 +124,7 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
   const needsByKind = Object.entries(kindNeeds);
   return [
     ...declaredRules(name, circumstances),
+    ...Object.keys(nemesis.kinds).map((kind) => oneLossKindRule(nemesis, kind, circumstances)),
     ...Object.entries(kindNodes).map(([kind, least]) => nodesRule(`${name}/${kind}`, least, circumstances)),
     ...Object.keys(nemesis.kinds).map((kind) => tiersRule(`${name}/${kind}`, nemesis, [kind], circumstances)),
     ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
@@ -204,6 +209,20 @@ function unbearableRule(nemesis: Nemesis, { system: { unbearable = {} } }: Circu
   const kills = needs.includes('kill') || needs.includes('out-of-memory');
   const why = unbearable[name] ?? (kills ? unbearable['kill'] : undefined);
   return why === undefined ? undefined : never(name, 'system', { why });
+}
+
+/** A system that survives only one loss at a time can be stopped, if another node is left. */
+function oneLossRule(nemesis: Nemesis, { system, run }: Circumstances): Rule | undefined {
+  if (system.survivesOneLoss !== true || harmOf(nemesis).losesData !== true) return undefined;
+  const { name } = nemesis;
+  if (!stopsNode(name)) return never(name, 'system', { why: ONE_LOSS });
+  return run.nodes === 1 ? never(name, 'system', { why: 'a single node has the only copy of the data' }) : undefined;
+}
+
+function oneLossKindRule({ name, kindNeeds }: Nemesis, kind: string, { system }: Circumstances): Rule | undefined {
+  if (system.survivesOneLoss !== true) return undefined;
+  const mayLoseMore = stopsNode(name) ? !KINDS_AT_ONE_NODE.includes(kind) : kindNeeds?.[kind]?.includes('kill');
+  return mayLoseMore === true ? never(`${name}/${kind}`, 'system', { why: ONE_LOSS }) : undefined;
 }
 
 function onlyIfNamedRule({ name }: Nemesis, { system }: Circumstances): Rule | undefined {

@@ -8,6 +8,7 @@ import { ownershipOn } from '../../registry/cluster-facts.js';
 import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
+import { stopsNode } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import type { TargetTraits } from '../target-traits.js';
@@ -55,7 +56,8 @@ export function obstaclesTo(needs: readonly Capability[], host: HostReport, syst
 
 /** Explains why a capability is pointless for this system on any host, if it is. */
 function whyPointless(capability: Capability, system: System): Reason | undefined {
-  if (system.durable === false && ENDING_PROGRAM.includes(capability)) {
+  const isSurvived = system.survivesOneLoss === true && stopsNode(capability);
+  if (system.durable === false && ENDING_PROGRAM.includes(capability) && !isSurvived) {
     return {
       why: `${system.name} loses its data when its program exits`,
       remedy: 'If the data should survive a restart, remove durable: false from the adapter.',

@@ -2,7 +2,7 @@ import type { Random } from '../../../src/random/random.js';
 import { isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { isRace, nemesesIn, PROBE, MESSAGE_SEQUENCES, SINGLE, type Round, type Step } from '../../store/rounds.js';
-import { diceOf, type Dice, type Faults } from './dice.js';
+import { diceOf, faultsFor, withLosses, type Dice, type Faults, type FaultSupply } from './dice.js';
 import { namesTargets } from './named-nodes.js';
 import { nemesisOfFault, RACE } from './names.js';
 import { MID_UPDATE } from './power.js';
@@ -18,8 +18,7 @@ const NEED_TIME = ['partition', 'pause'];
 const CRASHING = ['kill', 'power'];
 
 /** What a run allows. */
-export interface DrawerSetting {
-  readonly faults: Faults;
+export interface DrawerSetting extends FaultSupply {
   /** Keeps the sequences that a run can play without being asked to. */
   readonly playable?: (sequences: readonly string[]) => readonly string[];
   readonly leaseMs?: number | undefined;
@@ -43,7 +42,7 @@ export class RoundDrawer {
 
   /** The round that removes the leader to measure an election, if the run has a fault for that. */
   probe(): Round[] {
-    const { faults } = this;
+    const faults = withLosses(this.setting);
     // Steering cannot do without the length of an election, and it cuts links anyway.
     const forRaces = faults.some((name) => nemesisOfFault(name) === RACE) ? CUT : undefined;
     const fault = [CUT, 'kill/one', 'pause/one'].find((name) => faults.includes(name)) ?? forRaces;
@@ -54,7 +53,10 @@ export class RoundDrawer {
 
   /** A round for each of the sequences that the user has asked for. */
   requested(sequences: readonly string[]): Round[] {
-    return sequences.map((name) => this.#round(name, SEQUENCES[name]?.steps(this.dice, this.setting.leaseMs) ?? []));
+    return sequences.map((name) => {
+      const dice = diceOf(faultsFor(SEQUENCES[name], this.setting), this.random);
+      return this.#round(name, SEQUENCES[name]?.steps(dice, this.setting.leaseMs) ?? []);
+    });
   }
 
   /** A round for each of these sequences that the run can play. */
@@ -119,7 +121,7 @@ export class RoundDrawer {
   single(name: string): Round {
     const { dice } = this;
     const { tiered } = this.setting;
-    const kinds = this.faults.filter((allowed) => allowed === name || nemesisOfFault(allowed) === name);
+    const kinds = withLosses(this.setting).filter((allowed) => allowed === name || nemesisOfFault(allowed) === name);
     // A plug-in's fault may need all nodes in its order.
     const unaimed = kinds.filter((fault) => !namesTargets(fault) && isBuiltInNemesis(nemesisOfFault(fault)));
     const inTier = tiered && faultInTier(tiered, this.#faultsInTiers++, unaimed, dice);

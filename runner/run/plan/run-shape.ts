@@ -8,7 +8,7 @@ import { CRASH_POINTS, type Round } from '../../store/rounds.js';
 import { ownershipIn, type Plan } from '../../store/schema.js';
 import { tiersOf } from '../../store/tiers.js';
 import { isWellKnown } from '../target-traits.js';
-import type { Faults } from './dice.js';
+import { withLosses, type Faults } from './dice.js';
 import { hasElections, mayFailOver } from './elections.js';
 import { namesTargets } from './named-nodes.js';
 import { meansAll, nemesisOfFault, RACE } from './names.js';
@@ -36,6 +36,8 @@ export interface RunShape {
   /** The nemeses of --nemesis that can inject a single fault. */
   readonly nemeses: readonly string[];
   readonly faults: Faults;
+  /** See `FaultSupply`. */
+  readonly losses: Faults;
   /** The rounds of crash points, if the run has any. */
   readonly pointRounds: readonly Round[];
   readonly hasPowerCycles: boolean;
@@ -71,7 +73,7 @@ export function shapeOf(
   options: Partial<Pick<TestOptions, 'time' | 'nemesis'>>,
   available: Available,
 ): RunShape {
-  const { faults, table } = available;
+  const { faults, losses, table } = available;
   const { system, traits } = table;
   const isDefault = schedule.some(isDefaultSchedule);
   const subjects = schedule.filter((name) => name in SUBJECTS && name !== 'races');
@@ -80,7 +82,7 @@ export function shapeOf(
   const namedSequences = available.sequencesOf(named);
   const namedRaces = available.sequencesOf(racesNamedIn(plan, namedSequences, isGeneral));
   const namesNemeses = !meansAll(options.nemesis);
-  const singleNemeses = nemesesWithSingleFaults(plan, faults);
+  const singleNemeses = nemesesWithSingleFaults(plan, withLosses(available));
   const plugIns = isDefault || namesNemeses ? singleNemeses.filter((name) => !isBuiltInNemesis(name)) : [];
   const tiers = tiersOf(plan);
   const elects = hasElections(plan, system);
@@ -92,10 +94,11 @@ export function shapeOf(
     fixedTimeMs: options.time ?? Infinity,
     subjectSequences: available.sequencesOf(subjects),
     requestedSequences: [...namedSequences, ...namedRaces.filter((name) => !namedSequences.includes(name))],
-    requestedFaults: [...faults.filter(namesTargets), ...plugIns],
+    requestedFaults: [...withLosses(available).filter(namesTargets), ...plugIns],
     namesNemeses,
     nemeses: singleNemeses,
     faults,
+    losses,
     pointRounds: isDefault || schedule.includes(CRASH_POINTS) ? available.pointRounds : [],
     hasPowerCycles: isDefault && plan.nodes === 1 && available.hasPowerCycles,
     callTimeoutMs: plan.callTimeoutMs,

@@ -36,7 +36,7 @@ import {
 } from './portfolio.js';
 import { cyclesOneKind } from './power-cycles.js';
 import { namesRaces, planRaces } from './races.js';
-import { Available } from './available.js';
+import { Available, nemesisForRounds } from './available.js';
 import { RoundDrawer } from './round-drawer.js';
 import { shapeOf, type RunShape } from './run-shape.js';
 import { RACES, SEQUENCES } from './sequences.js';
@@ -127,7 +127,7 @@ function chooseSchedule(
   const { table, target } = setting;
   const asked = askedSchedule(plan, options);
   if (plan.nemeses.length === 0) return undefined;
-  const isUnnamed = options.schedule === undefined && !namesRaces(plan);
+  const isUnnamed = options.schedule === undefined && nemesisForRounds(plan, table) === undefined;
   // A simulation draws its own schedule later.
   if (isUnnamed && target.provider.virtual !== undefined) return undefined;
   if (isUnnamed && !suitsRounds(plan, options, table.system, owesRounds)) return undefined;
@@ -177,7 +177,8 @@ function assignment(withRounds: readonly string[], plan: Plan, options: Options,
   const [first, ...subjects] = withRounds;
   if (first === undefined) return { schedule: INDEPENDENT };
   if (options.part !== undefined) return { schedule: first };
-  const hasIndependent = !namesRaces(plan) && suitsIndependent(timingOf(setting.target, plan, options));
+  const needsRounds = nemesisForRounds(plan, setting.table) !== undefined;
+  const hasIndependent = !needsRounds && suitsIndependent(timingOf(setting.target, plan, options));
   const further = hasIndependent ? [...subjects, INDEPENDENT] : subjects;
   if (first === MIXED && dividesRounds(plan, options, setting)) return inDividedBatch(further, setting, options);
   return inPortfolio([first, ...further], setting, options);
@@ -189,17 +190,19 @@ function dividesRounds({ nodes }: Plan, { schedule, runs = 1 }: Options, { targe
   return schedule === undefined && runs > 1 && nodes > 1 && isReal && !target.test.hasFixedFaults;
 }
 
-function refuseImpossible(schedule: readonly string[], available: Available, { nodes }: Plan): void {
+function refuseImpossible(schedule: readonly string[], available: Available, plan: Plan): void {
   const refused = schedule.find((name) => !available.allows(name));
   if (refused === undefined) return;
-  if (refused === INDEPENDENT)
-    throw usageError('--nemesis race plays only in rounds', 'Remove it, or choose another --schedule.');
+  if (refused === INDEPENDENT) {
+    const nemesis = nemesisForRounds(plan, available.table);
+    throw usageError(`--nemesis ${nemesis} plays only in rounds`, 'Remove it, or choose another --schedule.');
+  }
   if (refused === CRASH_POINTS) {
     const { why, remedy = 'Choose another --schedule.' } = obstacleToPoints(available.table) ?? NO_CRASHES;
     throw usageError(`--schedule ${refused} cannot be played, because ${why}`, remedy);
   }
   const onOneNode = isDefaultSchedule(refused) ? 'more than one node, or power failures' : 'more than one node';
-  const lack = nodes === 1 ? onOneNode : 'faults that this run does not have';
+  const lack = plan.nodes === 1 ? onOneNode : 'faults that this run does not have';
   const possible = Object.keys(SCHEDULES).filter((name) => available.allows(name));
   throw usageError(`--schedule ${refused} needs ${lack}`, `Choose from: ${possible.join(', ')}.`);
 }

@@ -4,6 +4,7 @@ import { mayNeedSnapshot } from '../../store/snapshots.js';
 import type { Dice, Sequence } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { HANGING_DISK } from './hanging-disk.js';
+import { INTERRUPTED_REJOIN, INTERRUPTED_REJOIN_SEQUENCE } from './interrupted-rejoin.js';
 import { RACE } from './names.js';
 import { CONNECTIONS } from './connection-sequences.js';
 import { WINDOWS } from './window-sequences.js';
@@ -545,6 +546,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   'clock-ahead': CLOCK_AHEAD,
   ...SPECIAL,
   'hanging-disk': HANGING_DISK,
+  [INTERRUPTED_REJOIN]: INTERRUPTED_REJOIN_SEQUENCE,
   ...MAINTENANCE,
   ...WINDOWS,
   ...CONNECTIONS,

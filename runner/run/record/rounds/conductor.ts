@@ -14,6 +14,7 @@ import type { Recording } from '../recording.js';
 import { AdminWatch } from './admin-watch.js';
 import type { Bursts } from './bursts.js';
 import { review } from './goals.js';
+import { awaitRedundancy } from './one-loss.js';
 import { Placement } from './placement.js';
 import { Places } from './places.js';
 import { PointRound } from './point-round.js';
@@ -122,6 +123,7 @@ export class Conductor {
     this.#recovery.learnUsual();
     await this.#prober.start();
     for (;;) {
+      if (!(await awaitRedundancy(this.recording, timer))) return this.stop();
       await this.#talks.update();
       const played = await this.#scheduler.playNext((placed) => this.#play(placed));
       if (played === undefined) return;
@@ -175,6 +177,7 @@ export class Conductor {
     await this.bursts.during(round, timer.signal, () => running.play()).finally(() => this.#noteEnd(round, record));
     const endNs = run.clock.now();
     this.#stopIfMembersMissing();
+    if (!(await awaitRedundancy(this.recording, timer, round))) this.stop();
     // Further faults could free a node that is stuck, so the final phase judges this state.
     if (!(await this.#recovery.after(round))) this.stop();
     // A controller appoints only replicas that are in sync, and any fault may have dropped one.

@@ -23,6 +23,8 @@ export interface Patience {
 
 /** Measures time in elections: how long this system takes to replace a leader. */
 export class RoundTimer {
+  /** How long the system needed to recover after the last node that was stopped had begun to answer, if it says so. */
+  rejoinMs: number | undefined;
   readonly #startNs: number;
   readonly #samples: number[] = [];
   #boundMs: number | undefined;
@@ -108,8 +110,9 @@ export class RoundTimer {
   }
 
   /** The delay of a point in a round, in elections. */
-  unitsOf({ plus = 0, ms, leastMs = 0, mostMs = Infinity }: When): number {
+  unitsOf({ plus = 0, ms, rejoins, leastMs = 0, mostMs = Infinity }: When): number {
     if (ms !== undefined) return ms / this.unitMs;
+    if (rejoins !== undefined) return (rejoins * (this.rejoinMs ?? this.unitMs)) / this.unitMs;
     return Math.min(Math.max(plus, leastMs / this.unitMs), mostMs / this.unitMs);
   }
 

@@ -5,7 +5,7 @@ import type { Random } from '../../../../src/random/random.js';
 import { NS_PER_MS } from '../../../../src/time/clock.js';
 import { heeding } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
-import type { Round, Step, When } from '../../../store/rounds.js';
+import { stopsNode, type Round, type Step, type When } from '../../../store/rounds.js';
 import type { Recording } from '../recording.js';
 import { awaitHealing } from '../restart-exited.js';
 import type { AdminWatch } from './admin-watch.js';
@@ -208,7 +208,10 @@ export class RunningRound {
 
   /** Orders the nodes so that the step's targets come first. */
   #aim(step: Step, leader: string | undefined, random: Random): readonly string[] {
-    const { cluster } = this.context.recording.run;
+    const { cluster, system } = this.context.recording.run;
+    const same = this.record.hits.get(step.of ?? 0)?.targets ?? [];
+    // If that node is down, no other may take its place.
+    if (system.survivesOneLoss === true && step.at === 'same' && stopsNode(step.fault)) return same;
     const { node, scope } = this.place;
     const nodes = random.shuffle(cluster.nodes.map(({ name }) => name));
     const known = node ?? leader;
@@ -216,7 +219,7 @@ export class RunningRound {
     return orderFor(step, nodes, {
       leaders: this.probe?.nodes ?? (known === undefined ? [] : [known]),
       leader,
-      same: this.record.hits.get(step.of ?? 0)?.targets ?? [],
+      same,
       // A fault that affects every node singles none out.
       hit: [...this.record.hits.values()].flatMap(({ targets }) => (targets.length < size ? targets : [])),
       front: clientNodes(cluster).map(({ name }) => name),

@@ -1,0 +1,56 @@
+import { execa } from 'execa';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { EXIT } from '../src/errors.js';
+import { BIN, scratchFolder } from './command.js';
+
+const { folder, file } = scratchFolder();
+const SERVER = join(import.meta.dirname, 'mirrors/server.mjs');
+
+/** Two nodes, so that a run which stops both before one has recovered loses all data. */
+function clientFile(bug: string): string {
+  file(
+    `${bug}.mjs`,
+    `export const nodes = 2, peerPorts = ['client'], survivesOneLoss = true, failover = false, trustClient = true;
+export const unbearable = { partition: 'a write waits for every node' };
+const address = ({ host, port }) => host + ':' + port;
+export function start(node, run) {
+  const { host, port } = node.listen('client');
+  const all = run.cluster.nodes.map(({ name }) => address(node.peer(name, 'client')));
+  return [process.execPath, ${JSON.stringify(SERVER)}, '${bug}', host, port, node.index, ...all];
+}
+async function ask(node, request, signal) {
+  const response = await fetch('http://' + address(node), { method: 'POST', body: JSON.stringify(request), signal });
+  if (!response.ok) throw new Error('it is not ready');
+  return response.json();
+}
+export const read = (db, key, signal) => ask(db, { f: 'read', key }, signal);
+export const write = (db, key, value, signal) => ask(db, { f: 'write', key, value }, signal);
+export const ready = (all) => Promise.all(all.map((node) => ask(node, { f: 'ready' })));`,
+  );
+  return `${bug}.mjs`;
+}
+
+async function faultline(line: string, code: number): Promise<string> {
+  const options = { cwd: folder, env: { COLUMNS: '200' }, reject: false, all: true } as const;
+  const { exitCode, all } = await execa(process.execPath, [BIN, ...line.split(' ')], options);
+  expect(exitCode, all).toBe(code);
+  return all;
+}
+
+const RUN = '--nemesis kill --fault-length 250ms --time 10s --seed 1';
+
+it('passes a store in memory that survives the loss of one node at a time', async () => {
+  expect(await faultline(`test --client ${clientFile('none')} ${RUN}`, EXIT.valid)).toContain('No stale or lost data');
+});
+
+it('finds the data that such a store loses with a node', { tags: 'long' }, async () => {
+  expect(await faultline(`test --client ${clientFile('forgets')} ${RUN}`, EXIT.invalid)).toContain('returned null');
+});
+
+it('has the doctor stop one node at a time', { tags: 'long' }, async () => {
+  const sound = await faultline(`doctor --verbose --client ${clientFile('none')}`, EXIT.valid);
+  expect(sound).toContain('intact after killing one node at a time');
+  const lossy = await faultline(`doctor --client ${clientFile('forgets')}`, EXIT.invalid);
+  expect(lossy).toContain('data is lost after stopping one node at a time');
+});
