@@ -81,7 +81,8 @@ function stepText(step: Step): string {
   const scoped = step.tier === undefined ? asWritten(step.fault) : `${step.fault}:${step.tier}`;
   const named = isInsideGroup(step) ? `${scoped}, within its group,` : scoped;
   const fault = targets === '' ? named : `${named} at ${targets}`;
-  const course = `${fault}, ${endText(step.to)}`;
+  const progress = step.demandsProgress === true ? ' and the other nodes have taken a write' : '';
+  const course = `${fault}, ${endText(step.to)}${progress}`;
   return start === '' ? course : `${start}: ${course}`;
 }
 

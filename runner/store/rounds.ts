@@ -76,6 +76,8 @@ const stepSchema = z.object({
   writesAtSuccessor: z.boolean().exactOptional(),
   /** The clients pause from before the round until the step has ended, so that it meets nodes with nothing to do. */
   idle: z.boolean().exactOptional(),
+  /** The nodes that this kill spares must take a write before it ends. Otherwise the load ends. */
+  demandsProgress: z.boolean().exactOptional(),
   /** Overrides parameters that the nemesis draws, such as `drop`. */
   with: z.record(z.string(), z.unknown()).exactOptional(),
 });

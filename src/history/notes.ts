@@ -253,7 +253,7 @@ export function withoutAuditMark(op: Op, end: number): Op {
   return unmarked;
 }
 
-/** The plan of the core phase, the note that holds it, and the start of the next phase. */
+/** The quorum that had to make progress alone, the note that names it, and the start of the next phase. */
 export function corePhaseOf(ops: readonly Op[]): (CoreNote & { start: Op; end: Op | undefined }) | undefined {
   const start = ops.find((op) => isRunnerNote(op, 'core'));
   const { core, ailments } = fieldsOf(start?.value);

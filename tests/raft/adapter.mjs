@@ -1,4 +1,4 @@
-// The adapter of a small Raft store with seven classic bugs. Its options cover the ways in which such stores differ.
+// The adapter of a small Raft store with nine classic bugs. Its options cover the ways in which such stores differ.
 import { fileURLToPath } from 'node:url';
 import { defineSystem, failed, HttpClient } from 'faultline';
 
@@ -32,6 +32,19 @@ const LEASE_BUG = {
   workloads: WORKLOADS,
   setting: { electionMs: 350, leaseMs: 300 },
 };
+
+const STUCK_BUGS = [
+  ['deadlock-at-step-down', 'A former leader serves no client until it is restarted.'],
+  ['no-timer-after-step-down', 'A former leader does not stand again until it has heard from another node.'],
+].map(([name, meaning]) => ({
+  name,
+  part: 'elections',
+  meaning,
+  kind: 'liveness',
+  symptom: 'Clients are not served.',
+  faults: ['kill', 'pause'],
+  workloads: WORKLOADS,
+}));
 
 const statuses = new HttpClient();
 
@@ -81,7 +94,7 @@ export default defineSystem({
     role: true,
     commit: true,
   },
-  bugs: [...LOSING_BUGS, LEASE_BUG],
+  bugs: [...LOSING_BUGS, LEASE_BUG, ...STUCK_BUGS],
   start: (node, { cluster, systemOptions: options }) => {
     const others = cluster.nodes.filter(({ name }) => name !== node.name);
     const peers = Object.fromEntries(others.map(({ name }) => [name, node.peer(name, 'peer')]));

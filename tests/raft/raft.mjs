@@ -9,6 +9,7 @@ export class Raft {
   role = 'follower';
   leader = null;
   commit = 0;
+  isDeadlocked = false;
   #applied = 0;
   #heardAt = -Infinity;
   #timer;
@@ -122,7 +123,8 @@ export class Raft {
       for (const done of this.#proposed.values()) done({ error: 'deposed' });
       for (const { done } of this.#reads.splice(0)) done({ error: 'not-leader' });
       this.#proposed.clear();
-      this.#restartTimer();
+      this.isDeadlocked = this.bugs.has('deadlock-at-step-down');
+      if (!this.bugs.has('no-timer-after-step-down')) this.#restartTimer();
     }
     this.#become('follower', leader);
   }

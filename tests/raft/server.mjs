@@ -28,7 +28,8 @@ function receive(message, reply) {
 }
 
 function execute(command, respond) {
-  const { leader } = raft;
+  const { leader, isDeadlocked } = raft;
+  if (isDeadlocked) return respond({ error: 'timeout' });
   if (leader === null) return respond({ error: 'not-leader' });
   if (leader !== name && options.followers === 'redirect') return respond({ error: 'not-leader', leader });
   const id = randomUUID();

@@ -127,7 +127,10 @@ export function faultClause(
   const name = nameOf(fault);
   if (isRace(fault)) return `elections were steered${length}`;
   if (abandonsWrites(fault)) return `clients gave up on some calls midway${length}`;
-  if (nemesis === 'transfer') return `${subject(targets.slice(0, 1)).words} was asked to hand over${instant}`;
+  if (nemesis === 'transfer') {
+    const [leader, successor] = [subject(targets.slice(0, 1)).words, targets[1]];
+    return `${leader} was asked to hand over${successor === undefined ? '' : ` to ${successor}`}${instant}`;
+  }
   const [side, ...others] = nemesis === 'partition' ? sidesOf(fault) : [];
   if (side !== undefined && others.length > 0)
     return `${subject(side).words} could not reach ${subject(others.flat()).words}${length}`;

@@ -140,6 +140,21 @@ describe('the cause of a stuck run', () => {
     expect(cause).toBe('n1 logged "WARN no space for entry 13".');
   });
 
+  it("prefers the uncaught error that ends the stuck node's log to the warnings of its peers", async () => {
+    const trace = [
+      'Exception in thread "main" java.lang.RuntimeException: cannot start',
+      '\tat Server.main(Server.java:4)',
+      'Caused by: java.io.IOException: bad digest',
+      '\tat Snapshots.load(Snapshots.java:62)',
+    ];
+    const logs = [
+      { source: 'n1', node: 'n1', lines: trace, omitted: 0 },
+      { source: 'n2', node: 'n2', lines: ['WARN n1 is unreachable', 'WARN n1 is unreachable'], omitted: 0 },
+    ];
+    const { cause } = await judged(STUCK, { readLogs: async () => logs });
+    expect(cause).toBe('n1 logged "Caused by: java.io.IOException: bad digest".');
+  });
+
   it('shortens a path in a quote, and keeps the reason that follows it', async () => {
     const lines = [`IO error: ${'/folder'.repeat(20)}/000003.log: Input/output error`];
     const { cause } = await judged(STUCK, { readLogs: async () => [{ source: 'n1', node: 'n1', lines, omitted: 0 }] });

@@ -8,7 +8,7 @@ import { isRace } from '../../../src/history/race-scenes.js';
 import { servedInPart } from '../../../src/history/served-in-part.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
 import { isLine } from '../../../src/line-kinds.js';
-import { traceMessage } from '../../../src/log-tail.js';
+import { lastTrace, traceMessage } from '../../../src/log-tail.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { placeLines, type LogLine } from '../../analysis/log-lines.js';
@@ -16,6 +16,7 @@ import { logText } from '../../shared/log-text.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { leadersOf, type LeaderSpan } from '../../analysis/spans.js';
 import { clip, plural, showCount, showMs } from '../../shared/text.js';
+import type { LogFile } from '../../store/node-logs.js';
 import type { StoredResults } from '../../store/schema.js';
 import { isDiskError } from './disk-errors.js';
 import type { Diagnosis, Evidence } from './evidence.js';
@@ -88,9 +89,22 @@ export async function stuckCause(evidence: Evidence): Promise<Diagnosis> {
     inAny(noLeader) ??
     leftBehind(standstill) ??
     idleLeader(standstill);
-  const quote = crash?.cause ?? (await tellingLine(standstill)) ?? commonestAnswer(standstill);
-  if (diagnosis === undefined) return { cause: quote, advice: READ_THE_LOGS };
-  return { cause: `${diagnosis.cause} ${quote}`, advice: diagnosis.advice };
+  const story = quorumStory(standstill);
+  // While nodes are down, the logs are full of warnings about them.
+  const line = story.length > 0 ? undefined : await tellingLine(standstill);
+  const quote = crash?.cause ?? line ?? commonestAnswer(standstill);
+  const sentences = [...story, diagnosis?.cause ?? [], quote].flat();
+  return { cause: sentences.join(' '), advice: diagnosis?.advice ?? READ_THE_LOGS };
+}
+
+/** If a round has left a quorum stuck, tells of the kill that left it alone, and of the faults that followed. */
+function quorumStory({ history, results, ailments, from }: Standstill): readonly string[] {
+  if (Object.keys(ailments).length === 0) return [];
+  const kill = history.faults.find((fault) => fault.from < from && from < fault.undoing);
+  if (kill === undefined) return [];
+  const later = history.faults.filter((fault) => kill.from < fault.from && fault.from < from);
+  const sentenceOf = (fault: typeof kill): string => faultSentence(fault, { nodes: results.nodes.length }, history);
+  return [sentenceOf(kill), 'At first, the other nodes took writes by themselves.', ...later.map(sentenceOf)];
 }
 
 /** Whether the run was stuck in the core phase, with enough faulty nodes for the majority of an unreported shard. */
@@ -314,16 +328,26 @@ function steadyLeader({ leaders, from, to }: Standstill): string | undefined {
   return leaders.find((leader) => Math.min(leader.to, to) - Math.max(leader.from, from) > (to - from) / 2)?.node;
 }
 
-/** Quotes the most common warning of the standstill, or else the last error of a node that was stuck. */
+/** Quotes the line of a log that says the most about the standstill. */
 async function tellingLine(standstill: Standstill): Promise<string | undefined> {
-  const logs = await unusualLogs(standstill);
-  const line = commonestWarning(logs, standstill) ?? lastError(logs, onlyStuckNode(standstill));
+  const files = (await standstill.readLogs?.())?.filter(({ node }) => node !== undefined) ?? [];
+  const logs = unusualLogs(files, standstill);
+  const node = onlyStuckNode(standstill);
+  const line = uncaughtError(files, node) ?? commonestWarning(logs, standstill) ?? lastError(logs, node);
   return line && `${line.source} logged "${quoted(line.text)}".`;
 }
 
-/** Reads the nodes' logs up to the end of the standstill. A line that also came before the first fault is routine. */
-async function unusualLogs({ readLogs, history, results, to }: Standstill): Promise<UnusualLogs> {
-  const logs = (await readLogs?.())?.filter(({ node }) => node !== undefined) ?? [];
+/** A program whose main thread has died may live on. The warnings of its peers are then only a consequence. */
+function uncaughtError(files: readonly LogFile[], node: string | undefined): Quote | undefined {
+  for (const { source, lines } of files.filter((file) => file.node === node)) {
+    const trace = lastTrace(lines.join('\n'));
+    if (trace?.isUncaught === true && trace.later.length === 0) return { source, text: logText(trace.message) };
+  }
+  return undefined;
+}
+
+/** The nodes' logs up to the end of the standstill. A line that also came before the first fault is routine. */
+function unusualLogs(logs: readonly LogFile[], { history, results, to }: Standstill): UnusualLogs {
   const { lines, undated } = placeLines(logs, history.recorded, results.zeroWallMs ?? 0);
   const firstFaultNs = history.faults[0]?.from ?? -Infinity;
   const routine = new Set(lines.filter(({ time }) => time < firstFaultNs).map(shapeOf));

@@ -288,6 +288,14 @@ export const FAMILIES: readonly FamilyRule[] = [
     owed: (draw) => draw.once(['hanging-disk']),
   },
   {
+    name: 'bare-quorums',
+    description: 'Disturbs a bare majority, which must recover without the other nodes.',
+    suits: (run) => run.isDefault && run.hasElections && !run.isBundled && run.fixedTimeMs >= LEAST_TIME_MS.longest,
+    share: 10,
+    owed: (draw) => draw.once(['bare-quorum', 'failed-handover']),
+    repeats: (draw, _run, count) => draw.repeats(['bare-quorum'], count),
+  },
+  {
     name: 'long-partitions',
     description: 'Keeps the participants of a transaction apart until they give up on each other.',
     // With fewer nodes, no cut leaves a majority of some shard on each side.

@@ -21,6 +21,6 @@ export const HANGING_DISK: Sequence = {
 };
 
 /** A simulated seed must keep its history. A borrowed node would go on hanging if faultline were killed. */
-function hasOwnRealNodes({ run: { cluster, ownership = ownershipOn(cluster) } }: FaultTable): boolean {
+export function hasOwnRealNodes({ run: { cluster, ownership = ownershipOn(cluster) } }: FaultTable): boolean {
   return traitsOfCluster(cluster).virtual === undefined && ownership.processes === 'ours';
 }

@@ -1,6 +1,7 @@
 import { nemeses } from '../../registry/built-ins.js';
 import type { Step, When } from '../../store/rounds.js';
 import { mayNeedSnapshot } from '../../store/snapshots.js';
+import { BARE_QUORUMS } from './bare-quorum-sequences.js';
 import type { Dice, Sequence } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { HANGING_DISK } from './hanging-disk.js';
@@ -547,6 +548,7 @@ export const SEQUENCES: Readonly<Record<string, Sequence>> = {
   ...SPECIAL,
   'hanging-disk': HANGING_DISK,
   [INTERRUPTED_REJOIN]: INTERRUPTED_REJOIN_SEQUENCE,
+  ...BARE_QUORUMS,
   ...MAINTENANCE,
   ...WINDOWS,
   ...CONNECTIONS,

@@ -63,7 +63,7 @@ export function scriptOf({ concurrency }: Pick<Plan, 'concurrency'>, ops: readon
     load: [...between(load, heal)],
     faults: [...faultsOf(history)],
     core:
-      plan === undefined
+      plan === undefined || core === undefined
         ? null
         : { core: [...plan.core], ailments: { ...plan.ailments }, ops: [...between(core, plan.end)] },
     final: [...between(final, done)],

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Op } from '../../../../src/history/op.js';
 import { ClientProgress } from './client-progress.js';
 
@@ -57,4 +57,59 @@ it('counts only the successes that began after the count started over', () => {
   event(5, 2, 'invoke');
   event(6, 2, 'ok');
   expect(progress.successes).toEqual([1]);
+});
+
+describe('after a round that ended at time 10', () => {
+  type Call = readonly [f: string, node: string, time: number, outcome?: Op['type'], code?: string];
+  const BEFORE: readonly Call[] = [
+    ['write', 'n1', 1, 'ok'],
+    ['read', 'n2', 1, 'ok'],
+  ];
+
+  it.each<[string, readonly Call[], boolean]>([
+    ['nothing has been tried', [], false],
+    ['a call from before has failed', [['read', 'n2', 9, 'fail']], false],
+    ['a call from before hangs', [['read', 'n2', 9]], true],
+    [
+      'one node only fails',
+      [
+        ['write', 'n1', 11, 'ok'],
+        ['read', 'n2', 11, 'fail'],
+      ],
+      true,
+    ],
+    [
+      'a node has answered once',
+      [
+        ['read', 'n2', 11, 'ok'],
+        ['read', 'n2', 12, 'fail'],
+      ],
+      false,
+    ],
+    [
+      'only reads succeed',
+      [
+        ['read', 'n1', 11, 'ok'],
+        ['write', 'n1', 12, 'info'],
+      ],
+      true,
+    ],
+    [
+      'a write is refused by its rules',
+      [
+        ['write', 'n1', 11, 'info'],
+        ['cas', 'n1', 12, 'fail', 'cas-mismatch'],
+      ],
+      false,
+    ],
+    ['a node fails that has never served', [['read', 'n3', 11, 'fail']], false],
+  ])('tells whether the clients keep failing if %s', (_, calls, isFailing) => {
+    const progress = new ClientProgress();
+    for (const [process, [f, node, time, outcome, code = 'down']] of [...BEFORE, ...calls].entries()) {
+      const invoke: Op = { f, value: 1, index: 0, time, process, node, type: 'invoke' };
+      progress.observe(invoke);
+      if (outcome !== undefined) progress.observe({ ...invoke, type: outcome, error: { code } });
+    }
+    expect(progress.keepsFailingSince(10)).toBe(isFailing);
+  });
 });

@@ -1,8 +1,13 @@
 import { isAbandoned } from '../../../../src/history/abandoned.js';
-import { isRefusal } from '../../../../src/history/answered.js';
+import { isAnswered, isRefusal } from '../../../../src/history/answered.js';
 import { changesData } from '../../../../src/history/changes.js';
 import { answeredBy, isClientOp, isLongReader, type Op, type ProcessId } from '../../../../src/history/op.js';
 import { Outage } from './outage.js';
+
+const WRITES = Symbol('writes');
+
+/** The calls of one node's clients, or all writes. */
+type Sort = string | typeof WRITES;
 
 /** Tracks how well the clients are being served. */
 export class ClientProgress {
@@ -21,6 +26,9 @@ export class ClientProgress {
   readonly #answeredNs = new Map<string, number>();
   /** The errors that writes also get without faults, such as a deadlock. */
   readonly #usualErrors = new Set<string | undefined>();
+  /** For each sort of call, when the latest one was invoked that got an answer, and the latest that got none. */
+  readonly #lastAnsweredNs = new Map<Sort, number>();
+  readonly #lastFailedNs = new Map<Sort, number>();
   #hasFaults = false;
   /** When a fault was last healed. A write from before then may still suffer from that fault. */
   #healedNs = -Infinity;
@@ -38,6 +46,7 @@ export class ClientProgress {
     const { node = '', time } = invoke;
     if (changesData(invoke)) this.#observeWrite(invoke, op);
     this.#open.delete(op.process);
+    this.#observeOutcome(invoke, op);
     if (op.type !== 'ok') return;
     if (time >= this.#countedFromNs) this.#successes.set(node, (this.#successes.get(node) ?? 0) + 1);
     this.#servedNs.set(node, time);
@@ -47,6 +56,19 @@ export class ClientProgress {
     this.#wroteNs.set(node, time);
   }
 
+  /** Whether no write, or no call of one node's clients, has been answered since this time, despite attempts. */
+  keepsFailingSince(timeNs: number): boolean {
+    const waiting = [...this.#open.values()].flatMap(sortsOf);
+    // What has never been answered was not broken by a fault.
+    const unanswered = [...this.#lastAnsweredNs].filter(([, answeredNs]) => answeredNs < timeNs);
+    return unanswered.some(([sort]) => waiting.includes(sort) || (this.#lastFailedNs.get(sort) ?? -1) >= timeNs);
+  }
+
+  #observeOutcome(invoke: Op, completion: Op): void {
+    const times = isAnswered({ invoke, completion }) ? this.#lastAnsweredNs : this.#lastFailedNs;
+    for (const sort of sortsOf(invoke)) times.set(sort, Math.max(invoke.time, times.get(sort) ?? 0));
+  }
+
   #observeFault({ f, time }: Op): void {
     if (f === 'start') this.#hasFaults = true;
     if (f === 'stop') this.#healedNs = time;
@@ -54,9 +76,9 @@ export class ClientProgress {
 
   #observeWrite({ node = '', time: beganNs }: Op, { type, f, time, error }: Op): void {
     // A deadlock is an answer, even if it leaves the outcome unknown.
-    const isAnswered = type === 'fail' || (type === 'info' && error?.code.includes('deadlock') === true);
-    if (isAnswered && !this.#hasFaults && this.writes > 0) this.#usualErrors.add(error?.code);
-    if (isAnswered && (isRefusal(f, error) || this.#usualErrors.has(error?.code))) return;
+    const isRejected = type === 'fail' || (type === 'info' && error?.code.includes('deadlock') === true);
+    if (isRejected && !this.#hasFaults && this.writes > 0) this.#usualErrors.add(error?.code);
+    if (isRejected && (isRefusal(f, error) || this.#usualErrors.has(error?.code))) return;
     const ok = type === 'ok';
     for (const [outage, sinceNs] of this.#outages) {
       if (ok || beganNs >= sinceNs) outage.observe({ node, endNs: time, ok });
@@ -109,6 +131,11 @@ export class ClientProgress {
   answeredSince(timeNs: number): readonly string[] {
     return since(this.#answeredNs, timeNs);
   }
+}
+
+function sortsOf(invoke: Op): readonly Sort[] {
+  const { node = '' } = invoke;
+  return changesData(invoke) ? [node, WRITES] : [node];
 }
 
 function since(times: ReadonlyMap<string, number>, timeNs: number): readonly string[] {

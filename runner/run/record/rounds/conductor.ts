@@ -178,8 +178,7 @@ export class Conductor {
     const endNs = run.clock.now();
     this.#stopIfMembersMissing();
     if (!(await awaitRedundancy(this.recording, timer, round))) this.stop();
-    // Further faults could free a node that is stuck, so the final phase judges this state.
-    if (!(await this.#recovery.after(round))) this.stop();
+    if (record.isStuck || !(await this.#recovery.after(round))) this.#stopWhileStuck(round);
     // A controller appoints only replicas that are in sync, and any fault may have dropped one.
     const mayLackReplicas = run.system.appointsLeaders === true || record.elections.some(({ to }) => to !== null);
     if (mayLackReplicas) await this.#recovery.awaitReplicas();
@@ -213,6 +212,13 @@ export class Conductor {
   async #prepare({ steps }: Round): Promise<void> {
     const nemeses = new Set(steps.flatMap(({ fault }) => fault.split('/', 1)));
     await Promise.all([...nemeses].map((name) => this.recording.prepareNemesis(name, this.#context.timer.signal)));
+  }
+
+  /** Further faults could free a node that is stuck, so the final phase judges this state. */
+  #stopWhileStuck({ sequence }: Round): void {
+    const round = `round ${this.#number} (${sequence})`;
+    this.recording.trouble(`the load ended early, because the system did not recover from ${round} in time`);
+    this.stop();
   }
 
   /** Further faults would keep a deployment incomplete. The healing tries again, and starts crashed nodes for that. */

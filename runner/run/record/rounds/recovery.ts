@@ -46,7 +46,7 @@ export class Recovery {
     return this.context.progress.servedSince(timeNs).length >= this.#usual.serving;
   }
 
-  /** Waits until the service is as good as before. Returns false if a patient round has left a node stuck. */
+  /** Waits until the service is as good as before. Returns false if the round has left it stuck. */
   async after({ patient }: Round): Promise<boolean> {
     const { serving, reading, successes } = this.#usual;
     const { timer, progress, recording } = this.context;
@@ -68,7 +68,31 @@ export class Recovery {
     await timer.until(() => allHave(successes) && takesWrites(), timer.recoveryMs, FRESH.pollMs);
     // A node that cannot catch up may still forward writes.
     const allRead = (): boolean => allHave(1) && progress.readSince(endNs).length >= Math.min(reading, running);
-    return patient !== true || timer.until(allRead, recording.livenessBoundMs);
+    if (patient === true && !(await timer.until(allRead, recording.livenessBoundMs))) return false;
+    return this.#getsUnstuck(endNs);
+  }
+
+  /** The next fault could free a node that is stuck, so none comes while clients keep failing. */
+  async #getsUnstuck(endNs: number): Promise<boolean> {
+    if (!this.#mayWaitForBound) return true;
+    const { timer, progress, recording } = this.context;
+    const isStuck = async (): Promise<boolean> => progress.keepsFailingSince(endNs) && (await this.#isUndisturbed());
+    return timer.until(async () => !(await isStuck()), recording.livenessBoundMs - timer.msSince(endNs));
+  }
+
+  /** A simulated seed must keep its history, and an application's load decides for itself when to go on. */
+  get #mayWaitForBound(): boolean {
+    const { parts, livenessBoundMs } = this.context.recording;
+    if (parts.provider.virtual !== undefined || parts.workload.steersItself === true) return false;
+    return this.patienceMs === livenessBoundMs;
+  }
+
+  /** Whether all nodes run, and no nemesis with its own pace has a fault in force. */
+  async #isUndisturbed(): Promise<boolean> {
+    const { run, plan, activity } = this.context.recording;
+    if (plan.nemeses.some((name) => activity.hasFault(name))) return false;
+    const states = await Promise.all(run.cluster.nodes.map((node) => node.state()));
+    return states.every((state) => state === 'running');
   }
 
   /** A new leader serves before its replicas follow it. Until they do, none could replace it. */

@@ -46,6 +46,8 @@ export class RoundRecord {
   points: PointsNote | undefined;
   /** Set if the round has done only a part of its work, and goes on with that when it is played again. */
   isUnfinished = false;
+  /** Set if a healthy quorum has made no progress. */
+  isStuck = false;
 
   constructor(
     private readonly round: Round,

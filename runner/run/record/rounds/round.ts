@@ -14,6 +14,7 @@ import type { Bursts } from './bursts.js';
 import { compactLogs, leaveBehind } from './compaction.js';
 import type { Place } from './places.js';
 import type { ClientProgress } from './client-progress.js';
+import { quorumMakesProgress } from './quorum-progress.js';
 import type { Standby } from './standby.js';
 import { RoundRecord, type Hit } from './round-record.js';
 import type { Patience, RoundTimer } from './round-timer.js';
@@ -48,7 +49,7 @@ const STOP_PAUSE_MS = 500;
 export interface RoundContext {
   readonly recording: Pick<
     Recording,
-    'run' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis' | 'changesMembersOfCopy'
+    'run' | 'parts' | 'recorder' | 'nemeses' | 'callNemesis' | 'changesMembersOfCopy' | 'livenessBoundMs' | 'recoveryMs'
   >;
   readonly timer: RoundTimer;
   readonly admin: AdminWatch;
@@ -146,6 +147,7 @@ export class RunningRound {
       if (awaited !== undefined && awaited.after !== step.to.after) await this.#wait(awaited, index);
       await this.#follow(recording.nemeses.get(nemesis)?.course);
       await this.#wait(step.to, index);
+      if (step.demandsProgress === true) this.record.isStuck = !(await quorumMakesProgress(this.context, hit));
       if (beforeFault) await beforeFault({ nemesis, f: 'stop', value: null, isFirst: false }, run, timer.signal);
     }
     hit.endingNs = run.clock.now();
