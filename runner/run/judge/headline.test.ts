@@ -79,6 +79,11 @@ describe('the cause of a stuck run', () => {
       { nodes },
     ],
     [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], { nodes }],
+    [
+      'n2 did not come back after the faults. The cut took back unsynced writes to the file log on n2',
+      powerCut(1.1),
+      { nodes, troubles: ['not up after healing: n2: no answer'] },
+    ],
     ['n1 did not come back', [], { troubles: ['not up after healing: n1: no answer'] }],
     [`The clients' most common error was "busy".`, [], { exercised: { elections: 80, electionsWon: 60 } }],
   ])('%s', async (start, events, facts) => {

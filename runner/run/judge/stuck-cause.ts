@@ -168,13 +168,25 @@ function standstillOf(evidence: Evidence, group?: string): Standstill {
   };
 }
 
-function nodesDown({ results }: Standstill): Diagnosis | undefined {
+function nodesDown({ results, history }: Standstill): Diagnosis | undefined {
   const down = results.troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
   if (down.length === 0) return undefined;
+  const sentence = `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`;
   return {
-    cause: `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`,
+    cause: [sentence, ...damageSinceServed(down, history)].join(' '),
     advice: `Read the log of ${down[0] ?? ''}. If it only starts slowly, raise startMs in the adapter.`,
   };
+}
+
+/** Tells what power failures have done to the data of these nodes since their clients were last served. */
+function damageSinceServed(nodes: readonly string[], history: Evidence['history']): readonly string[] {
+  const { sentTo } = history.recorded.table;
+  const cuts = nodes.flatMap((node) => {
+    const served = lastSuccess(history, (row) => sentTo(row) === node);
+    return history.powerCuts.filter((cut) => cut.node === node && cut.time > served - AT_ONCE_NS);
+  });
+  const damage = cuts.flatMap((cut) => damageOf(cut)).filter(({ isMinor }) => !isMinor);
+  return damage.length === 0 ? [] : [damageText(damage, { namesNodes: true, decimals: 1 })];
 }
 
 /** Finds clients that keep sending an operation to nodes that never serve it, while other nodes still do. */
