@@ -4,7 +4,6 @@ import { FaultlineError } from '../../src/errors.js';
 import { clients, timeLimit, type Generator } from '../../src/generator/index.js';
 import { canonical } from '../../src/history/canonical.js';
 import { changesData } from '../../src/history/changes.js';
-import { commonestError } from '../../src/history/commonest-error.js';
 import { History } from '../../src/history/history.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { partWords, servedInPart } from '../../src/history/served-in-part.js';
@@ -26,8 +25,8 @@ import { clientSettings } from '../../runner/run/record/recording.js';
 import { endOf } from '../../runner/run/record/run-nodes.js';
 import { closeWithin } from '../../runner/run/record/worker.js';
 import { defined } from '../../runner/shared/defined.js';
-import { plural } from '../../runner/shared/text.js';
 import { turns, type Bookmark, type TurnOptions } from './turns.js';
+import { unserved } from './unserved.js';
 
 /** The same as the default of --call-timeout. */
 const CALL_TIMEOUT_MS = 2000;
@@ -84,7 +83,9 @@ export class DoctorTrial {
     const firstEvent = this.#log.size;
     const keys = this.#log.keys.filter((key) => key !== undefined);
     const final = this.#workload.final(this.run, keys, this.#rounds++);
-    const refusal = unserved(await this.#interpret(timeLimit(this.#recoveryMs, final)));
+    await this.#interpret(timeLimit(this.#recoveryMs, final));
+    const operations = History.from(this.#log.all()).clientOperations();
+    const refusal = unserved(operations.filter(({ invoke }) => invoke.index >= firstEvent));
     if (refusal === undefined) await this.#catchUp(firstEvent);
     else await this.#throwIfNodeExited();
     return refusal;
@@ -242,23 +243,4 @@ export class DoctorTrial {
     const isCompletion = isClientOp(op) && op.type !== 'invoke';
     if (isCompletion && this.#busy.has(Number(op.process))) this.unheeded.add(op.f);
   }
-}
-
-/**
- * Describes the operations that never succeeded despite retries, with their most common error. Operations are grouped
- * by name and node. Returns undefined if all succeeded.
- */
-function unserved(completions: readonly Op[]): string | undefined {
-  const served = new Set(completions.flatMap((op) => (op.type === 'ok' ? placeOf(op) : [])));
-  const attempts = completions.filter((op) => !served.has(placeOf(op)));
-  if (attempts.length === 0) return undefined;
-  const error = commonestError(attempts);
-  return (
-    `${[...new Set(attempts.map(placeOf))].join(', ')} never succeeded, ` +
-    `in ${plural(attempts.length, 'attempt')}${error === undefined ? '' : `: ${error.text}`}`
-  );
-}
-
-function placeOf({ f, node }: Op): string {
-  return node === undefined ? f : `${f} at ${node}`;
 }
