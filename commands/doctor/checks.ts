@@ -12,6 +12,7 @@ import { hasLocalProcesses } from '../../runner/registry/cluster-facts.js';
 import { isolationHint } from '../../runner/run/record/isolation.js';
 import { nodeOfThread } from '../../runner/run/record/recording.js';
 import { reviveNodes } from '../../runner/run/record/run-nodes.js';
+import { plural } from '../../runner/shared/text.js';
 import { failure, notChecked, ok, type DoctorFinding } from './finding.js';
 import { checkLosses } from './losses.js';
 import type { DoctorTrial } from './trial.js';
@@ -24,6 +25,8 @@ const SPARE = CLIENTS / 2;
 const OPEN_RESOURCES: readonly string[] = ['TCPSocketWrap', 'TLSWrap', 'PipeWrap', 'ProcessWrap'];
 /** Matches the messages of libraries for a request that they gave up, such as "timeout" or "aborted". */
 const GAVE_UP = /time.?out|abort/i;
+/** The codes of operations that failed before they were sent. */
+const UNSENT: readonly string[] = ['open-failed', 'no-primary'];
 /** The reason for skipping the checks for lost and duplicated writes. */
 export const WRONG = 'the answers were wrong before any fault';
 
@@ -131,13 +134,13 @@ function doubtOf({ run }: DoctorTrial, unanswered: readonly Op[], refusal: strin
   }
   const doubtful = changes.filter(({ type }) => type === 'info').length;
   return doubtful > 0
-    ? ok('time-outs', `${doubtful} unanswered updates to paused nodes were correctly reported as unknown`)
+    ? ok('time-outs', `the client correctly reported ${plural(doubtful, 'unanswered update')} as unknown`)
     : notChecked('time-outs', 'no update reached a paused node');
 }
 
-/** Whether an operation counts as failed only because it timed out. If its client never opened, nothing was sent. */
+/** Whether an operation counts as failed only because it timed out. */
 function failedWithoutAnswer({ type, error }: Op): boolean {
-  if (type !== 'fail' || error?.code === 'open-failed') return false;
+  if (type !== 'fail' || UNSENT.includes(error?.code ?? '')) return false;
   return error?.code === 'timeout' || GAVE_UP.test(error?.message ?? '');
 }
 
