@@ -1,6 +1,6 @@
 /** As much of a target as follows from its options or from a stored plan, without loading or starting anything. */
 import { TEST_OPTIONS } from '../src/options/test-options.js';
-import { isBuiltInSystem } from '../runner/registry/built-ins.js';
+import { isBuiltInSystem, systems } from '../runner/registry/built-ins.js';
 import { BUNDLED_SYSTEM } from '../runner/registry/implied-system.js';
 import type { TargetOutline, TargetTest } from '../runner/run/target.js';
 import type { Remedies, TargetTraits } from '../runner/run/target-traits.js';
@@ -30,6 +30,16 @@ const USE_THE_SERVICES =
 const IN_ADAPTER = { settingsFile: 'the adapter', status: 'status in the adapter' };
 const IN_CLIENT_FILE = { settingsFile: 'a client file', status: 'a client file that exports status' };
 
+/** In `defineSystem`, these are functions of the options. */
+const COMPUTED: readonly string[] = ['promise', 'survivesPower'];
+const asField: Remedies['setting'] = (name, value) => `${name}: ${COMPUTED.includes(name) ? '() => ' : ''}${value}`;
+const asExport: Remedies['setting'] = (name, value) => `export const ${name} = ${value}`;
+
+/** Whether the system is the one that a client file starts. */
+export function hasOwnNodes({ client, system = BUNDLED_SYSTEM }: Pick<TargetSource, 'client' | 'system'>): boolean {
+  return client !== undefined && !Object.hasOwn(systems, system);
+}
+
 export function outlineOf(source: TargetSource, test: TargetTest = DATABASE_TEST): TargetOutline {
   const { deployed } = source;
   return { traits: deployed === undefined ? adapterTraits(source) : deploymentTraits(source, deployed), test };
@@ -55,6 +65,7 @@ function adapterTraits(source: TargetSource): TargetTraits {
     remedies: {
       ...(hasClientFile ? IN_CLIENT_FILE : IN_ADAPTER),
       addStatus: 'Add status to the adapter',
+      setting: hasOwnNodes(source) ? asExport : asField,
       checkClient,
       useLinks: (plan, ofChecker) => `${ofChecker} ${checkClient(plan)}`,
     },
@@ -81,6 +92,7 @@ function deploymentTraits(source: TargetSource, { database, caveat, unstartedUse
     remedies: {
       ...IN_CLIENT_FILE,
       addStatus: 'Export status from a client file',
+      setting: asExport,
       checkClient: (plan) => `Check the client: ${doctorCommand(plan, source)}`,
       useLinks: () => USE_THE_SERVICES,
     },

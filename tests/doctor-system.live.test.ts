@@ -263,7 +263,7 @@ describe('faultline doctor --system', () => {
     const { findings } = await doctor('--plugin', './replicas.mjs', '--system', 'replicas', '-o', 'apart=true');
     expect(findings.find(({ check }) => check === 'answers')).toMatchObject({
       status: 'failed',
-      remedy: expect.stringContaining('set nodes: 1') as string,
+      remedy: expect.stringContaining('write nodes: 1') as string,
     });
     expect(findings.filter(({ status }) => status === 'not-checked').map(({ check }) => check)).toEqual([
       'retries',

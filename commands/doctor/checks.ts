@@ -73,7 +73,7 @@ export async function checkClosing(trial: DoctorTrial, signal: AbortSignal): Pro
   return failure(
     'closing',
     `${CLIENTS} clients were opened and closed, but ${left} connections or processes remain`,
-    "Close the connection in the client's close function: close: (connection) => ...",
+    "Close the connection in the client's function close, which gets what connect has returned.",
   );
 }
 
@@ -121,7 +121,7 @@ function doubtOf({ run }: DoctorTrial, unanswered: readonly Op[], refusal: strin
       'time-outs',
       `${certain.f} got no answer and was reported as failed (${certain.error?.message ?? ''}), but it may still ` +
         'take effect',
-      'Return true from isDefinite, or throw failed(...), only if the request was definitely refused.',
+      'Throw failed(...) only if the request was definitely refused. With defineSystem, the same goes for isDefinite.',
     );
   }
   if (refusal !== undefined) {
@@ -269,21 +269,21 @@ export async function checkRestart(
         'data folder already contains data.',
     );
   }
-  const surprise = durable ? '' : ', although the adapter declares durable: false';
+  const surprise = durable ? '' : ', although durable is false';
   const complaint = refusal ?? (await trial.complaint().catch(messageOf));
   if (complaint === undefined) return ok(check, `acknowledged data is intact after ${event}${surprise}`);
   if (!durable) {
     return ok(
       check,
-      `data is lost after ${event}, as expected with durable: false; do not use the nemeses kill, terminate and ` +
+      `data is lost after ${event}, as expected when durable is false; do not use the nemeses kill, terminate and ` +
         'power',
     );
   }
   return failure(
     check,
     `data is lost after ${event}: ${complaint}`,
-    'Check that the system writes to node.dataDir and syncs to disk. If it keeps its data only in memory, set ' +
-      'durable: false.',
+    'Check that the system writes to node.dataDir and syncs to disk. If it keeps its data only in memory, write ' +
+      `${trial.remedies.setting('durable', 'false')}.`,
   );
 }
 
@@ -315,23 +315,24 @@ export async function checkAnswers(trial: DoctorTrial): Promise<DoctorFinding> {
 }
 
 async function remedyOf(trial: DoctorTrial): Promise<string> {
+  const { setting } = trial.remedies;
   if (trial.nodes.length === 1) return `Check that operations wait for the database to finish. If they do, ${SHAPES}.`;
   if (trial.isRegister && !trial.shares) {
     return (
-      'No node sees writes made through another node. If the nodes are independent stores, set nodes: 1; ' +
-      `otherwise ${SHAPES}.`
+      'No node sees writes made through another node. If the nodes are independent stores, write ' +
+      `${setting('nodes', '1')}; otherwise ${SHAPES}.`
     );
   }
   const promise = await trial.concede();
   if (promise !== undefined) {
     return (
-      `The answers do keep the promise ${promise}. If replicas are allowed to lag, declare that with promise: () ` +
-      `=> '${promise}'. The remaining checks use this promise.`
+      `The answers do keep the promise ${promise}. If replicas are allowed to lag, declare that with ` +
+      `${setting('promise', `'${promise}'`)}. The remaining checks use this promise.`
     );
   }
   if (trial.isRegister) return `The answers do not keep any weaker promise either; ${SHAPES}.`;
   return (
     'If replicas are allowed to lag, remove this workload. Only registers and transactions support weaker ' +
-    `guarantees, such as promise: () => 'monotonic-reads' or 'snapshot-isolation'. Otherwise ${SHAPES}.`
+    `guarantees, such as ${setting('promise', "'monotonic-reads'")} or 'snapshot-isolation'. Otherwise ${SHAPES}.`
   );
 }

@@ -38,8 +38,9 @@ export async function* examineDeployment(
   for (const [index, plan] of plans.entries()) {
     const parts = partsOf(target, plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
-    const examine = plan.app === undefined ? examineRun : tryApplication;
-    const findings = await unlessBreached(run.cluster, signal, (limit) => examine(run, limit, parts.workload));
+    const findings = await unlessBreached(run.cluster, signal, (limit) =>
+      plan.app === undefined ? examineRun(target, run, parts.workload, limit) : tryApplication(run, limit),
+    );
     signal.throwIfAborted();
     yield* findings.map((finding) => ({ workload: plan.workload, ...finding }));
     if (findings.some(isFailure)) return;
@@ -67,12 +68,17 @@ async function tryApplication(run: Run, signal: AbortSignal): Promise<readonly D
   }
 }
 
-async function examineRun(run: Run, signal: AbortSignal, workload: Workload): Promise<readonly DoctorFinding[]> {
+async function examineRun(
+  { traits }: Target,
+  run: Run,
+  workload: Workload,
+  signal: AbortSignal,
+): Promise<readonly DoctorFinding[]> {
   const findings: DoctorFinding[] = [];
   const perform = async (check: string, work: () => Promise<DoctorFinding>): Promise<void> => {
     findings.push(await work().catch((error: unknown) => failure(check, messageOf(error), hintOf(error))));
   };
-  const trial = new DoctorTrial(run, workload, signal);
+  const trial = new DoctorTrial(run, workload, traits.remedies, signal);
   await perform('starts', async () => {
     await startNodes(run, signal);
     return ok('starts', 'every node answers');

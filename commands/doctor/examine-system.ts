@@ -124,7 +124,7 @@ async function* findings(
       'starts',
       run.cluster.nodes.length === 1 ? 'the node answers' : `all ${run.cluster.nodes.length} nodes answer`,
     );
-    const trial = new DoctorTrial(run, workload, signal);
+    const trial = new DoctorTrial(run, workload, target.traits.remedies, signal);
     const links = await watchLinks(run);
     try {
       yield* afterStart(trial, workload, signal);
@@ -168,6 +168,6 @@ function whyNoKill(trial: DoctorTrial, restart: DoctorFinding): string | undefin
   if (isFailure(restart)) return 'the restart check has already failed';
   const { durable, survivesOneLoss, unbearable = {} } = trial.run.system;
   if (survivesOneLoss === true) return unbearable['kill'];
-  if (durable === false) return 'the system does not persist its data (durable: false)';
+  if (durable === false) return 'the system does not persist its data (durable is false)';
   return unbearable['kill'] ?? unbearable['kill all'];
 }

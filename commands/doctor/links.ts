@@ -38,10 +38,10 @@ export async function checkLinks(
   const [detour] = detours;
   if (detour !== undefined) return failure('links', detourWords(detour), `${detour.remedy}.`);
   if (used) return ok('links', 'traffic between the nodes uses the links, so network faults affect it');
-  return silence(run);
+  return silence(trial);
 }
 
-function silence({ cluster, system }: Run): DoctorFinding {
+function silence({ run: { cluster, system }, remedies: { setting } }: DoctorTrial): DoctorFinding {
   const { peerPorts } = system;
   const nowhere = cluster.detours === undefined ? '' : ' and had no direct connections';
   const silent = `the nodes sent nothing over the links between them${nowhere}`;
@@ -50,16 +50,18 @@ function silence({ cluster, system }: Run): DoctorFinding {
     return failure(
       'links',
       unaffected,
-      "Give each node the others' addresses from node.peer. If the nodes do not communicate, set nodes: 1.",
+      "Give each node the others' addresses from node.peer. " +
+        `If the nodes do not communicate, write ${setting('nodes', '1')}.`,
     );
   }
   if (peerPorts.length === 0) return ok('links', `${silent}, so network faults are skipped`);
   const remedies = [
     `Each node must connect to the others at node.peer(..., '${peerPorts[0]}').`,
-    'If the nodes do not communicate, set peerPorts: [].',
+    `If the nodes do not communicate, write ${setting('peerPorts', '[]')}.`,
   ];
   const hasRelays = hasLocalProcesses(cluster.provider) && !cluster.supports('addresses');
-  if (hasRelays) remedies.push("If they communicate over UDP, set needs: ['addresses']; relays carry only TCP.");
+  const addresses = setting('needs', "['addresses']");
+  if (hasRelays) remedies.push(`If they communicate over UDP, write ${addresses}; relays carry only TCP.`);
   return failure('links', unaffected, remedies.join(' '));
 }
 

@@ -24,6 +24,7 @@ import { Recorder } from '../../runner/run/record/recorder.js';
 import { clientSettings } from '../../runner/run/record/recording.js';
 import { endOf } from '../../runner/run/record/run-nodes.js';
 import { closeWithin } from '../../runner/run/record/worker.js';
+import type { Remedies } from '../../runner/run/target-traits.js';
 import { defined } from '../../runner/shared/defined.js';
 import { turns, type Bookmark, type TurnOptions } from './turns.js';
 import { unserved } from './unserved.js';
@@ -37,6 +38,7 @@ const LIMITS = { timeLimitMs: 20_000, memoryLimitBytes: 2 ** 30 };
 /** Performs small batches of operations on real nodes, and records and checks them as a run does. */
 export class DoctorTrial {
   readonly run: Run;
+  readonly remedies: Remedies;
   readonly #workload: Workload;
   readonly #signal: AbortSignal;
   readonly #log = new EventLog();
@@ -58,8 +60,9 @@ export class DoctorTrial {
   /** The weaker promise found by `concede`, which replaces the declared one in later checks. */
   #conceded: string | undefined;
 
-  constructor(run: Run, workload: Workload, signal: AbortSignal) {
+  constructor(run: Run, workload: Workload, remedies: Remedies, signal: AbortSignal) {
     this.run = run;
+    this.remedies = remedies;
     this.#workload = workload;
     this.#signal = signal;
     this.#recorder = new Recorder(run.clock, (op) => this.#record(op));

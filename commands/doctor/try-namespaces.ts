@@ -3,7 +3,7 @@ import { recoveryLimitMs, startLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { stretched } from '../../src/time/timeout-factor.js';
-import { systems } from '../../runner/registry/built-ins.js';
+import { hasOwnNodes } from '../../targets/outline.js';
 import { runTask } from '../../runner/run/controller/outside.js';
 import type { ControllerTask } from '../../runner/run/controller/protocol.js';
 import { partsOf } from '../../runner/run/plan/parts.js';
@@ -50,10 +50,9 @@ export async function tryNamespaces(
   const input = { ...examination, limitMs };
   const problem = await runTask(target, namespacesTask, input, () => undefined, signal).catch(messageOf);
   signal.throwIfAborted();
-  if (problem !== null) return problemFinding(problem, workedOnRelays);
-  const { client, system: name } = examination.plan;
-  const isClientFile = client !== undefined && !Object.hasOwn(systems, name);
-  return successFinding(workedOnRelays, isClientFile ? client : undefined);
+  if (problem !== null) return problemFinding(problem, workedOnRelays, target);
+  const { plan } = examination;
+  return successFinding(workedOnRelays, hasOwnNodes(plan) ? plan.client : undefined);
 }
 
 /** `file` is the client file that starts the nodes, if one does. */
@@ -74,11 +73,12 @@ function successFinding(workedOnRelays: boolean, file: string | undefined): Doct
   };
 }
 
-function problemFinding(problem: string, workedOnRelays: boolean): DoctorFinding {
+function problemFinding(problem: string, workedOnRelays: boolean, { traits }: Target): DoctorFinding {
   if (!workedOnRelays) return notChecked(CHECK, 'The adapter fails both on relays and in namespaces.');
+  const relays = traits.remedies.setting('links', "'relays'");
   return {
     ...notChecked(CHECK, `The adapter stays on relays. A brief try in namespaces failed: ${problem}`),
-    remedy: `${isolationCause(problem)} For details, add --links packets. To skip this check, set links: 'relays'.`,
+    remedy: `${isolationCause(problem)} For details, add --links packets. To skip this check, write ${relays}.`,
   };
 }
 
@@ -94,17 +94,17 @@ export const namespacesTask: ControllerTask<Examination & { readonly limitMs: nu
     const overdue = run.clock.sleep(totalMs, signal).then(() => `it did not finish in ${totalMs / 1000} s`);
     const unhandled = new Promise<never>((_, reject) => process.setUncaughtExceptionCaptureCallback(reject));
     try {
-      return await Promise.race([firstProblem(run, parts.workload, signal), overdue, unhandled]);
+      return await Promise.race([firstProblem(target, run, parts.workload, signal), overdue, unhandled]);
     } finally {
       await Promise.race([tearDown(run), run.clock.sleep(limitMs)]);
     }
   },
 };
 
-async function firstProblem(run: Run, workload: Workload, signal: AbortSignal): Promise<string | null> {
+async function firstProblem(target: Target, run: Run, workload: Workload, signal: AbortSignal): Promise<string | null> {
   await startNodes(run, signal);
   await setUp(run, signal);
-  const trial = new DoctorTrial(run, workload, signal);
+  const trial = new DoctorTrial(run, workload, target.traits.remedies, signal);
   const links = await watchLinks(run);
   let finding = await checkOperations(trial, workload);
   if (finding.status === 'ok') finding = await checkAnswers(trial);

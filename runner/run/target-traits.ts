@@ -44,6 +44,8 @@ export interface Remedies {
   readonly status: string;
   /** The same as an instruction, without a period: "Add status to the adapter". */
   readonly addStatus: string;
+  /** A setting as the user writes it: `durable: false`, or `export const durable = false` in a client file. */
+  readonly setting: (name: string, value: string) => string;
   /** Says how to try the client of this plan by itself. */
   checkClient(plan: Plan): string;
   /** Says what to do if no traffic has used the links. `ofChecker` is the advice of the checker that has noticed. */
