@@ -9,7 +9,7 @@ import { withProgramStatus } from './adapter/program-status.js';
 import { withUsersRules } from './adapter/system.js';
 import { withoutNeedlessDetection } from './detection.js';
 import { withMembers } from './membership/system.js';
-import { ownSystemOf } from './own-nodes.js';
+import { impliesSystem, ownSystemOf } from './own-nodes.js';
 import { sparingOfOwnNodes } from './spared.js';
 import { usualFootprint, withClientFile } from './system.js';
 import type { UserCode } from './user-code.js';
@@ -31,7 +31,7 @@ export function adapterTarget(
     unspared: [],
     storedFields: {},
     ...(ownNodes && { ...sparingOfOwnNodes(ownNodes.spared), storedFields: { ownNodes } }),
-    impliedOptions: [],
+    impliedOptions: impliesSystem({ client: code?.path, system: name }) ? ['system'] : [],
     describe: () => (code === undefined ? [] : [`client: ${code.path}`]),
     system,
     hasReadDetection: false,

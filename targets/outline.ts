@@ -104,9 +104,11 @@ function doctorCommand({ plugins = [], system, cluster, systemOptions }: Plan, s
   const { bugs: _, ...options } = systemOptions;
   const { compose, at } = deployed?.deployment ?? {};
   const where = (compose ?? at)?.join(',');
+  const isImplied = hasOwnNodes(source) && plugins.length === 0;
+  const ofAdapter = isImplied ? [] : [`--system ${system}`];
   return [
     `faultline doctor${pluginFlags(plugins)}`,
-    where === undefined ? `--system ${system}` : `--${cluster} ${shellWord(where)}`,
+    ...(where === undefined ? ofAdapter : [`--${cluster} ${shellWord(where)}`]),
     ...(client === undefined ? [] : [`--client ${shellWord(client)}`]),
     ...(cluster === 'docker' ? ['--cluster docker'] : []),
     ...TEST_OPTIONS.option.format(options).map((setting) => `-o ${shellWord(setting)}`),

@@ -7,6 +7,7 @@ import { systems } from '../runner/registry/built-ins.js';
 import { clientFilesAmongPlugins, hasPluginOf } from '../runner/registry/registered.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import { orList } from '../runner/shared/text.js';
+import { hasOwnNodes, type TargetSource } from './outline.js';
 import { loadClient, type UserCode } from './user-code.js';
 
 type Options = Partial<Pick<TestOptions, 'system' | 'client' | 'app' | (typeof DEPLOYMENT_KEYS)[number]>>;
@@ -39,6 +40,11 @@ export async function ownNodesFor(options: Options): Promise<OwnChoice | undefin
       `Use ${orList(choices.map((choice) => `--client ${choice.client}`))} instead.`,
     );
   return choices[0];
+}
+
+/** Whether `--client` selects this system by itself, so that a command needs no `--system`. */
+export function impliesSystem(choice: Pick<TargetSource, 'client' | 'system'>): boolean {
+  return hasOwnNodes(choice) && !hasPluginOf('system');
 }
 
 /** A plan tells the file's own nodes from those of an adapter by their name alone. */

@@ -54,7 +54,8 @@ describe('a client file that exports start', () => {
   });
 
   it('passes the doctor', async () => {
-    expect(await faultline(`doctor --client ${clientFile('sound.mjs', 'calm')}`)).toContain('Ready');
+    const output = await faultline(`doctor --client ${clientFile('sound.mjs', 'calm')}`);
+    expect(output).toMatch(/Ready: [^]*Next: +\S+ test --client sound.mjs$/m);
   });
 
   it('gets a suite from init', async () => {
@@ -68,17 +69,19 @@ describe('a client file that exports start', () => {
 
   it('may have several nodes and ports', async () => {
     const client = clientFile('three.mjs', 'calm', "export const nodes = 3, ports = ['client', 'peer'];");
-    expect(await faultline(`plan --client ${client}`)).toMatch(/--system three [^]*--nodes 3 /);
+    expect(await faultline(`plan --client ${client}`)).toMatch(/--client three.mjs [^]*--nodes 3 /);
   });
 
   it('may be named as a plug-in, and then replaces a built-in system', async () => {
     const client = clientFile('etcd.mjs', 'calm');
-    expect(await faultline(`plan --plugin ${client} --system etcd`)).toMatch(/--system my-etcd [^]*--nodes 1 /);
+    expect(await faultline(`plan --plugin ${client} --system etcd`)).toMatch(/--client etcd.mjs [^]*--nodes 1 /);
   });
 
   it('yields to --system', async () => {
     const client = clientFile('paxos.mjs', 'calm');
-    expect(await faultline(`plan --client ${client}`)).toMatch(/--system my-paxos [^]*--nodes 1 /);
+    expect(await faultline(`plan --client ${client}`)).toMatch(
+      /--seed \d+ --cluster local --client paxos.mjs [^]*--nodes 1 /,
+    );
     expect(await faultline(`plan --client ${client} --system paxos`)).toMatch(/--client paxos.mjs [^]*--nodes 5 /);
     expect(await faultline(`plan --client ${client} --system paxso`, EXIT.usage)).toContain('unknown system');
   });

@@ -3,6 +3,7 @@ import type { ClusterProvider } from '../../src/control/provider.js';
 import { EXIT } from '../../src/errors.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
+import { impliesSystem } from '../../targets/own-nodes.js';
 import type { Resolved, TargetOptions } from '../../targets/resolve.js';
 import { examinationOf, examineTask, newFolder } from '../doctor/examine-system.js';
 import { isFailure, type DoctorFinding } from '../doctor/finding.js';
@@ -229,7 +230,9 @@ function conclusion(
 }
 
 /** The command that tests the same setup under faults. */
-function testCommand({ system, client, cluster, links, nodes, workload, option = {} }: AdapterOptions): string {
+function testCommand(asked: AdapterOptions): string {
+  const { client, cluster, links, nodes, workload, option = {} } = asked;
+  const system = impliesSystem(asked) ? undefined : asked.system;
   const flags = Object.entries({ system, client, cluster, links, nodes, workload }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );
