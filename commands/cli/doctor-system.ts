@@ -6,7 +6,7 @@ import { NS_PER_MS, realClock } from '../../src/time/clock.js';
 import { impliesSystem } from '../../targets/own-nodes.js';
 import type { Resolved, TargetOptions } from '../../targets/resolve.js';
 import { examinationOf, examineTask, newFolder } from '../doctor/examine-system.js';
-import { isFailure, type DoctorFinding } from '../doctor/finding.js';
+import { isFailure, neverChecked, type DoctorFinding } from '../doctor/finding.js';
 import { groupsRemark } from '../doctor/groups.js';
 import { racesFinding } from '../doctor/races.js';
 import { tryNamespaces, type FirstTry } from '../doctor/try-namespaces.js';
@@ -218,7 +218,7 @@ function conclusion(
     return ['', ...wrap(counts, width), ...linksLines];
   }
   // With --verbose, the skipped checks have been printed already.
-  const unshown = asked.verbose === true ? [] : skipped;
+  const unshown = asked.verbose === true ? [] : neverChecked(findings);
   return [
     ...hang('Ready: ', `the adapter of ${asked.system} passed ${passed}.${more}`, width),
     ...new Set(unshown.map((finding) => findingText(finding, width))),

@@ -40,3 +40,9 @@ export function isFailure({ status }: DoctorFinding): boolean {
 export function notChecked(check: string, detail: string): DoctorFinding {
   return { check, status: 'not-checked', detail };
 }
+
+/** The skipped checks that no other workload has made up for. */
+export function neverChecked(findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
+  const made = new Set(findings.filter(({ status }) => status !== 'not-checked').map(({ check }) => check));
+  return findings.filter(({ check }) => !made.has(check));
+}
