@@ -282,7 +282,7 @@ export class ClientFileSession {
     const watch = this.#watch();
     const answer = await this.#ask('ready', this.file.ready, watch, signal);
     if (answer === false) throw new Error('ready returned false');
-    if (answer !== true) watch.throwIfInDoubt();
+    if (answer !== true) watch.throwIfEndedInDoubt();
   }
 
   #endGuard(): void {

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { request } from 'node:http';
-import { connect as dial, type Socket } from 'node:net';
+import { createServer, request } from 'node:http';
+import { connect as dial, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   failed,
@@ -247,6 +247,11 @@ describe('the trial', () => {
     ['Promise.any', { primary: () => Promise.any([fail('no sentinel')()]) }, 'no sentinel'],
     ['an incomplete cluster', { ready: () => false }, 'ready returned false'],
     [
+      'a ready without await',
+      { ready: ([node]: [Endpoint]) => void read(node, 'k').catch(String) },
+      'got no complete response',
+    ],
+    [
       'hidden read errors',
       { connect, close, read: (db: Db, key: string) => (db.isClosed ? null : read(db, key)) },
       'read hides errors',
@@ -258,6 +263,15 @@ describe('the trial', () => {
     ],
   ])('explains %s', async (_, exports, text) => {
     expect(await complaint((await runOf({ read, write, ...exports })).setup)).toContain(text);
+  });
+
+  it('accepts a ready that waits only for the first answer', async () => {
+    const silent = createServer(() => undefined).listen(0, '127.0.0.1');
+    await once(silent, 'listening');
+    onTestFinished(() => silent.close().closeAllConnections());
+    const slow = { host: '127.0.0.1', port: (silent.address() as AddressInfo).port };
+    const ready = ([node]: [Endpoint]) => Promise.any([read(slow, 'k'), read(node, 'k')]);
+    await expect((await runOf({ read, write, ready })).setup()).resolves.toBeUndefined();
   });
 
   it('names the node that accepts writes', async () => {

@@ -168,7 +168,9 @@ class ClientFileTrial {
   }
 
   async ready(): Promise<void> {
-    const hint = 'ready must return once the cluster is complete, and throw until then.';
+    const hint =
+      'ready must return once the cluster is complete, and throw until then. ' +
+      'If it ignores a failed request on purpose, let it return true.';
     await this.session.ready(this.#within(CALL_MS)).catch(this.#failure('ready failed', hint));
   }
 

@@ -80,6 +80,12 @@ export class Watch {
     for (const exchange of this.exchanges) throwIfInDoubt(exchange);
   }
 
+  /** The same for a function that may wait only for the first of several answers, as with `Promise.any`. */
+  throwIfEndedInDoubt(): void {
+    const ended = this.exchanges.filter(hasEnded);
+    for (const exchange of ended.length > 0 ? ended : this.exchanges) throwIfInDoubt(exchange);
+  }
+
   /**
    * The request on which the result rests, for a function that may try one node after another, or ask several at once.
    */
