@@ -18,3 +18,12 @@ it.each([
 it('mentions namespaces if the output gives no clue', () => {
   expect(isolationHint(IN_NAMESPACES, 'exit code 1', 'Read the log.')).toMatch(/^Read the log\. .* namespaces/);
 });
+
+it.each([
+  ['this feature needs a license', /^Read the log\.$/],
+  ['cannot resolve host keys.example', /without internet/],
+  ['', /namespaces/],
+])('mentions namespaces after an exit only if the output "%s" leaves room for them', (output, hint) => {
+  const exit = `n1 exited during startup (exit code 1). Last output:\n    ${output}`;
+  expect(isolationHint(IN_NAMESPACES, exit, 'Read the log.')).toMatch(hint);
+});

@@ -27,15 +27,23 @@ const SYMPTOMS = [
 /** Namespaces share this machine's files, so they cannot be why a program lacks one of its libraries. */
 const MISSING_LIBRARY = /Cannot find (module|package)|No module named|error while loading shared libraries/;
 
+/** A program that exits with a message has said why, so guesses would only mislead. */
+const LAST_WORDS = /Last output:\s+\S/;
+
 /** Names the likely cause of an error in namespaces, or all possible causes if its text gives no clue. */
 export function isolationCause(text: string): string {
+  return shownCause(text) ?? ANY;
+}
+
+function shownCause(text: string): string | undefined {
   if (text.includes(ONLY_LOOPBACK)) return LOOPBACK;
-  return SYMPTOMS.find(([symptom]) => symptom.test(text))?.[1] ?? ANY;
+  return SYMPTOMS.find(([symptom]) => symptom.test(text))?.[1];
 }
 
 /** Adds the cause to a hint, if the run is in namespaces. */
 export function isolationHint(run: Run, text: string, hint: string): string {
   if (!isIsolated(run) || MISSING_LIBRARY.test(text)) return hint;
+  if (LAST_WORDS.test(text) && shownCause(text) === undefined) return hint;
   const needsPackets = systemNeeds(run.system).includes('addresses') || run.cluster.nodes[0]?.disk.cache !== undefined;
   const way = needsPackets ? '' : " To use this machine's network, add --links relays.";
   return `${hint} ${isolationCause(text)}${way}`.trim();
@@ -48,7 +56,7 @@ export function explained(error: unknown, run: Run): unknown {
   return new FaultlineError(error.code, error.message, {
     cause: error.cause,
     kind: error.exitCode === EXIT.usage ? 'usage' : 'crash',
-    hint: isolationHint(run, `${error.message}\n${opErrorOf(error.cause).message}`, error.hint ?? ''),
+    hint: isolationHint(run, `${opErrorOf(error.cause).message}\n${error.message}`, error.hint ?? ''),
   });
 }
 
