@@ -125,7 +125,7 @@ describe('Progress', () => {
     pass(9_800);
     expect(written).toEqual([]);
     pass(200);
-    expect(written[0]).toMatch(/^testing 10 s of 30 s · calls: \d+ ok, .*leader n3 · faults: n1, n2 cut off\n$/);
+    expect(written[0]).toMatch(/^testing 10 s of 30 s · calls: \d+ answered, .*leader n3 · faults: n1, n2 cut off\n$/);
     made.end();
     pass(20_000);
     expect(written).toHaveLength(1);
@@ -182,7 +182,20 @@ describe('Progress', () => {
     made.event({ index: 2, time: 3, process: 1, type: 'info', f: 'read', value: null });
     made.phase('load');
     pass(10_000);
-    expect(written[0]).toContain('0 ok, 0 failed, 1 unknown, 1 pending');
+    expect(written[0]).toContain('0 answered, 0 failed, 1 unknown, 1 pending');
+    made.end();
+  });
+
+  it('counts a mismatch as an answer', () => {
+    const { made, written, pass } = progress(false);
+    for (const [process, code] of ['cas-mismatch', 'no-primary'].entries()) {
+      const call = { time: 1, process, f: 'cas', value: [1, 2] };
+      made.event({ ...call, index: 2 * process, type: 'invoke' });
+      made.event({ ...call, index: 2 * process + 1, type: 'fail', error: { code } });
+    }
+    made.phase('load');
+    pass(10_000);
+    expect(written[0]).toContain('1 answered, 1 failed, 0 unknown, 0 pending');
     made.end();
   });
 });

@@ -270,8 +270,9 @@ export class Progress {
   }
 
   #outcomes(): string {
-    const { ok, fail, info, open } = this.#tally;
-    return `${showCount(ok)} ok, ${showCount(fail)} failed, ${showCount(info)} unknown, ${showCount(open)} pending`;
+    const { ok, refused, fail, info, open } = this.#tally;
+    const ended = `${showCount(ok + refused)} answered, ${showCount(fail - refused)} failed`;
+    return `${ended}, ${showCount(info)} unknown, ${showCount(open)} pending`;
   }
 }
 

@@ -1,4 +1,5 @@
 import { adminWords, isAdminEvent } from '../../../src/history/admin.js';
+import { isRefusal } from '../../../src/history/answered.js';
 import {
   groupsNote,
   isRunnerNote,
@@ -31,6 +32,8 @@ export class Tally {
   invoked = 0;
   ok = 0;
   fail = 0;
+  /** The failures that are ordinary answers, such as that of a cas whose value did not match. */
+  refused = 0;
   info = 0;
   /** The time of the newest event, in nanoseconds since the run started. */
   time = 0;
@@ -73,6 +76,7 @@ export class Tally {
     if (typeof op.process !== 'number') this.#note(op);
     else if (op.type === 'invoke') this.invoked += 1;
     else this[op.type] += 1;
+    if (op.type === 'fail' && isRefusal(op.f, op.error)) this.refused += 1;
   }
 
   #note(op: Op): void {
