@@ -20,6 +20,7 @@ describe('describeExit', () => {
     [1, '!!!!\nSTORE PANIC\n!!!!\n\nThe log has a gap.', 'STORE PANIC: The log has a gap'],
     [2, 'panic: nil map\n\ngoroutine 1 [running]:\nmain.main()', 'panic: nil map'],
     [101, "thread 'main' panicked at a.rs:1:2:\nno entry", "thread 'main' panicked at a.rs:1:2: no entry"],
+    [101, `thread 'main' panicked at ${'/deep'.repeat(60)}/a.rs:1:2:\nno entry`, 'panicked at a.rs:1: no entry'],
     [1, 'Traceback (most recent call last):\n  File "a.py", line 1\nAssertionError: gap', 'AssertionError: gap'],
     ['SIGSEGV', 'became the leader', undefined],
     ['SIGSEGV', 'error dialing n2: connection refused', undefined],

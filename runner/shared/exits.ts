@@ -9,6 +9,7 @@ import type { LogPattern, LogPatterns } from '../../src/plugin/log-patterns.js';
 import { hide } from '../../src/secrets/hide.js';
 import { clip, printable } from './text.js';
 import { logMessage } from './log-text.js';
+import { withShortPanic } from './panics.js';
 
 const FATAL_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
 /** These come from outside, as from the kernel when memory is short. */
@@ -81,7 +82,8 @@ export function describeFailedStart(exit: UnexpectedExit, rule: CrashRule = {}):
 }
 
 function quoted(line: string): string {
-  return clip(printable(hide(line)), MAX_LINE).replace(/\.$/, '');
+  const whole = printable(hide(line));
+  return clip(whole.length > MAX_LINE ? withShortPanic(whole) : whole, MAX_LINE).replace(/\.$/, '');
 }
 
 /** An exception has its own message, so the report before it does not speak for it. */
@@ -169,7 +171,7 @@ export function isDeliberate({ reason, own }: Report, blame = patternsOf('blame'
 
 /** `(SIGABRT): "Assertion failed"` */
 export function exitWords({ how, line }: ExitNote): string {
-  return line === undefined ? `(${how})` : `(${how}): "${line}"`;
+  return line === undefined ? `(${how})` : `(${how}): "${withShortPanic(line)}"`;
 }
 
 function signalOf({ signal, code }: UnexpectedExit): string | undefined {

@@ -11,6 +11,7 @@ it.each([
   ['east lost 10.0.0.2:4001', 'west lost 10.0.0.13:4002'],
   ['member 8e9e05c52164694d is gone', 'member a1b2c3d4e5f60718 is gone'],
   ['no 123e4567-e89b-12d3-a456-426614174000', 'no fedcbaab-abcd-4bcd-8bcd-00aabbccddee'],
+  ["thread 'main' (7) panicked at /a/db/log.rs:6:9: gap", "thread 'pool' panicked at src/log.rs:6:9: gap"],
   [`1 ${'long '.repeat(50)}li…`, `1000000 ${'long '.repeat(49)}l…`],
 ])('gives "%s" and "%s" one name, which names both', (one, other) => {
   expect(name(one)).toBe(name(other));
@@ -19,10 +20,16 @@ it.each([
 
 it.each([
   ['log.c:12: Assertion failed', 'log.c:120: Assertion failed'],
+  ["thread 'main' panicked at log.rs:6:9: gap", "thread 'main' panicked at log.rs:61:9: gap"],
   ['panic: bad index 7', 'panic: bad term 7'],
 ])('tells "%s" from "%s"', (one, other) => {
   expect(name(one)).not.toBe(name(other));
   expect(isNamed(crash(other), name(one), NODES)).toBe(false);
+});
+
+it('knows a panic by the longer name that earlier versions gave it', () => {
+  const finding = crash("thread 'main' (7) panicked at /b/db-1.2/log.rs:6:9: gap");
+  expect(isNamed(finding, "thread 'main' (#) panicked at /a/db-#/log.rs:6:#: gap")).toBe(true);
 });
 
 it('does not look for a kind in a log line', () => {

@@ -9,6 +9,7 @@ import { faultsNear, onsetOf, startOf } from '../../analysis/incident-faults.js'
 import { placeOf, POLL_NS, type Incident } from '../../analysis/incident.js';
 import type { LogLine } from '../../analysis/log-lines.js';
 import { turnsIn } from '../../analysis/roles.js';
+import { withShortPanic } from '../../shared/panics.js';
 import type { StoredResults } from '../../store/schema.js';
 import { distance } from '../messages/nearest.js';
 
@@ -109,7 +110,8 @@ function isDuring({ source, time }: LogLine, { node, after, seen }: RoleChange):
 function quotedLine({ quote, at }: Incident, log: readonly LogLine[]): LogLine | undefined {
   if (quote === undefined) return undefined;
   const start = quote.replace(/^…/, '').slice(0, QUOTE_CHARS);
-  const isQuoted = (text: string): boolean => text.includes(start) || quote.startsWith(`${text.trim()}: `);
+  const isPart = (text: string): boolean => text.includes(start) || quote.startsWith(`${text.trim()}: `);
+  const isQuoted = (text: string): boolean => isPart(text) || isPart(withShortPanic(text).replace(/:$/, ''));
   const matches = log.filter(({ source, text }) => source === at.node && isQuoted(text));
   return matches.findLast(({ time }) => time <= at.time) ?? matches[0];
 }

@@ -65,6 +65,12 @@ describe('the checker of crashes', () => {
     expect(details?.['time']).toBe(6e9);
   });
 
+  it('keeps the message of a panic in the headline', async () => {
+    const line = `thread 'main' (117) panicked at ${'/deep'.repeat(20)}/pages.rs:617:9: assertion failed: !dirty`;
+    const { anomalies } = await check(crash(5, line));
+    expect(anomalies[0]?.brief).toBe('n1 crashed: "panicked at pages.rs:617: assertion failed: !dirty".');
+  });
+
   it('does not count a plain exit', async () => {
     expect((await check(crash(5, 'bye', { isCrash: false }))).valid).toBe(true);
   });

@@ -8,6 +8,7 @@ import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { exitWords } from '../../shared/exits.js';
 import { nameOf } from '../../shared/finding-names.js';
 import { MAX_SENTENCE } from '../../shared/findings.js';
+import { withShortPanic } from '../../shared/panics.js';
 import { andList, clip, plural } from '../../shared/text.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { Plan } from '../../store/schema.js';
@@ -114,7 +115,7 @@ function findingOf(crash: Exit, scene: Scene): Anomaly {
   const exception = line === undefined ? `'${how}'` : 'the line';
   return {
     kind: CRASH,
-    brief: line === undefined ? `${start} with ${how}.` : `${start}: "${clip(line, room)}".`,
+    brief: line === undefined ? `${start} with ${how}.` : `${start}: "${clip(withShortPanic(line), room)}".`,
     message: `${start} ${exitWords(crash)}. ${causeOf(crash, scene)}`,
     quote: line ?? how,
     advice:
