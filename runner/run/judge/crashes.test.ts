@@ -71,6 +71,14 @@ describe('the checker of crashes', () => {
     expect(anomalies[0]?.brief).toBe('n1 crashed: "panicked at pages.rs:617: assertion failed: !dirty".');
   });
 
+  it('tells a failed start once, and does not call it deliberate', async () => {
+    const point = { phase: 'serving', side: 'after', step: 'rename', path: 'levels' };
+    const starts = [12, 13].map((s) => crash(s, 'no levels', { failedStart: 'no levels' }));
+    const { anomalies, details } = await check(...fault('kill', 'one', { point }), ...starts);
+    expect(details?.['cause']).toMatch(/^At 11.00 s, n1 was crashed [^.]*\. Its next start failed at 12.00 s\.$/);
+    expect(anomalies[0]?.advice).toMatch(/^A node must be able to start .* folder nodes\/n1\/log\/\.$/);
+  });
+
   it('does not count a plain exit', async () => {
     expect((await check(crash(5, 'bye', { isCrash: false }))).valid).toBe(true);
   });

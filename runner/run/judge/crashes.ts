@@ -112,18 +112,22 @@ function findingOf(crash: Exit, scene: Scene): Anomaly {
   const verb = failedStart === undefined ? 'crashed' : 'failed to restart';
   const start = `${node} ${verb}${isInTrial(crash, scene) ? ' during the trial' : ''}`;
   const room = MAX_SENTENCE - `${start}: "".`.length;
-  const exception = line === undefined ? `'${how}'` : 'the line';
   return {
     kind: CRASH,
     brief: line === undefined ? `${start} with ${how}.` : `${start}: "${clip(withShortPanic(line), room)}".`,
     message: `${start} ${exitWords(crash)}. ${causeOf(crash, scene)}`,
     quote: line ?? how,
-    advice:
-      `Read nodes/${node}/log in the run's folder. ` +
-      `If the node stops like this on purpose, add ${exception} to ignoredLogPatterns.`,
+    advice: adviceOn(crash),
     ops: [event],
     rank: RANK,
   };
+}
+
+function adviceOn({ node, how, line, failedStart }: Exit): string {
+  const readLog = `Read the node's log, which the run keeps in the folder nodes/${node}/log/.`;
+  if (failedStart !== undefined) return `A node must be able to start on the files that a crash has left. ${readLog}`;
+  const exception = line === undefined ? `'${how}'` : 'its message';
+  return `${readLog} If the node stops like this on purpose, add ${exception} to ignoredLogPatterns.`;
 }
 
 function remarkOf(crash: Exit, excuse: Excuse | undefined): readonly Anomaly[] {
@@ -149,12 +153,13 @@ function causeOf(crash: Exit, scene: Scene): string {
   const isFaultFree = history.faults.every(({ startIndex }) => startIndex > crash.event);
 
   const { node, time, failedStart } = crash;
-  const atPoint = recoveryStory(node, time, history);
+  const isFailedStart = failedStart !== undefined;
+  const atPoint = recoveryStory(node, time, history, isFailedStart);
   const sentences = [isFaultFree ? BEFORE_FAULTS : (atPoint ?? faultBefore(crash, plan, history))];
   if (failedStart?.includes('\n') === true) sentences.push(lastLinesSentence(failedStart));
   if (others.size > 0) sentences.push(`${andList([...others])} crashed in the same way.`);
   if (sequel !== undefined) sentences.push(`After a restart, ${crash.node} exited again ${exitWords(sequel)}.`);
-  else if (isRepeated) sentences.push(`After a restart, ${crash.node} crashed again.`);
+  else if (isRepeated && !isFailedStart) sentences.push(`After a restart, ${crash.node} crashed again.`);
   return sentences.join(' ');
 }
 

@@ -72,12 +72,18 @@ function lossText(crashes: readonly Crash[], { from, at }: Incident, history: An
 }
 
 /** If the last fault before some time crashed this node at a point, tells of it and of the first crash of its round. */
-export function recoveryStory(node: string, timeNs: number, history: AnalyzedHistory): string | undefined {
+export function recoveryStory(
+  node: string,
+  timeNs: number,
+  history: AnalyzedHistory,
+  isFailedStart: boolean,
+): string | undefined {
   const lastFaultNs = history.faults.findLast(({ from }) => from <= timeNs)?.from ?? timeNs;
   const roundNs = roundStartAt(lastFaultNs, history);
   const crashes = crashesIn(history).filter((one) => one.node === node && roundNs <= one.time && one.time <= timeNs);
   if (crashes.length === 0) return undefined;
-  return `${crashes.filter(isTelling).map(crashSentence).join(' ')} It exited by itself at ${moment(timeNs)}.`;
+  const end = isFailedStart ? 'Its next start failed' : 'It exited by itself';
+  return `${crashes.filter(isTelling).map(crashSentence).join(' ')} ${end} at ${moment(timeNs)}.`;
 }
 
 /** Tells of the crash at a point after which a node that once served has never served again, if there is one. */

@@ -1,4 +1,5 @@
 /** Tells how a power failure put a node out of service. */
+import { pointIn } from '../../../src/history/crash-points.js';
 import { isJournal } from '../../../src/history/data-files.js';
 import type { Key } from '../../../src/history/op.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
@@ -7,6 +8,7 @@ import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
 import type { Plan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
+import { moment } from './fault-phrase.js';
 import { CURES, kindToCure, knownRisk, mayHaveReordered, withOrderAdvice, ZERO_TAIL_KIND } from './power-advice.js';
 import { damageOf, damageText, fileWords, mainDamage, zerosWords, type Damage } from './power-damage.js';
 import { crashOf } from './stuck-cause.js';
@@ -27,7 +29,8 @@ export function outageStory(plan: Plan, evidence: Evidence, usual: Diagnosis): D
   const cut = history.powerCuts.find((one) => (preventedStart(one, evidence) || endedKey(one)) && didHarm(one));
   if (cut === undefined) return undefined;
   const served = key === undefined ? 'never served' : `never served ${clip(String(key), 30)}`;
-  const { cause, advice } = storyOf(plan, cut, preventedStart(cut, evidence) ? 'did not start' : served);
+  const outcome = preventedStart(cut, evidence) ? 'did not start' : served;
+  const { cause, advice } = storyOf(plan, cut, outageSentence(cut, outcome));
   const crash = crashOf(results.nodes, cut.node);
   return { cause: `${cause} ${crash === undefined ? usual.cause : `It crashed ${crash}.`}`, advice };
 }
@@ -36,12 +39,24 @@ export function outageStory(plan: Plan, evidence: Evidence, usual: Diagnosis): D
 export function failedStartStory(
   plan: Plan,
   evidence: Evidence,
-  { node, time }: Readonly<Record<string, unknown>> = {},
+  { node, time, isAtPoint }: Readonly<Record<string, unknown>> = {},
 ): Diagnosis | undefined {
   const cut = evidence.history.powerCuts.find((one) => one.node === node && preventedStart(one, evidence));
   if (cut === undefined || !didHarm(cut)) return undefined;
   const wasLoggedEarlier = typeof time === 'number' && time < cut.time;
-  return wasLoggedEarlier ? undefined : storyOf(plan, cut, 'did not start');
+  if (wasLoggedEarlier) return undefined;
+  // The story of the crash points has told that the start failed.
+  return storyOf(plan, cut, isAtPoint === true ? cutSentence(cut) : outageSentence(cut, 'did not start'));
+}
+
+function outageSentence(cut: NodeCut, outcome: string): string {
+  return `${cut.node} ${outcome} again after it lost power at ${showTime(cut.time, 1)}${momentWords(cut)}.`;
+}
+
+function cutSentence(cut: NodeCut): string {
+  const { from, details } = cut.fault;
+  if (pointIn(details) !== undefined) return `The crash at ${moment(from)} was a power failure.`;
+  return `${cut.node} had lost power at ${moment(cut.time)}${momentWords(cut)}.`;
 }
 
 function didHarm(cut: NodeCut): boolean {
@@ -49,11 +64,11 @@ function didHarm(cut: NodeCut): boolean {
   return hasZeros || cut.after !== undefined || mayHaveReordered(cut) || damageOf(cut).some(({ isMinor }) => !isMinor);
 }
 
-function storyOf(plan: Plan, cut: NodeCut, outcome: string): Diagnosis {
+function storyOf(plan: Plan, cut: NodeCut, opening: string): Diagnosis {
   const zeros = zerosWords(cut, WORDING);
   const damage = mainDamage(damageOf(cut)).filter((one) => one.kind !== 'unsynced' || (one.file.zeros ?? 0) === 0);
   const sentences = [
-    `${cut.node} ${outcome} again after it lost power at ${showTime(cut.time, 1)}${momentWords(cut)}.`,
+    opening,
     damageText(damage, WORDING),
     zeros && `The cut left ${zeros}, in place of unsynced data.`,
   ];

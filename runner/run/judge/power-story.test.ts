@@ -480,6 +480,14 @@ describe('a node that never serves again', () => {
       };
       expect(failedStartStory(PLAN, { ...evidence, traits: OWN_TRAITS }, { node, time })?.cause).toBe(cause);
     });
+
+    it('does not repeat that the start after a crash point has failed', async () => {
+      const events = [write(1, 1), zeroed('x.aof'), ...refused];
+      const history = new AnalyzedHistory(History.from(opsOf(events)), undefined);
+      const evidence = { results: await judged(events, plan, facts), history, traits: OWN_TRAITS };
+      const story = failedStartStory(PLAN, evidence, { node: 'n1', time: 4e9, isAtPoint: true });
+      expect(story?.cause).toMatch(/^n1 had lost power at 3.40 s\. The cut left/);
+    });
   });
 
   it('is explained if only one key is stuck', async () => {
