@@ -4,6 +4,7 @@ import { isRace } from '../../src/history/race-scenes.js';
 import { NS_PER_S } from '../../src/time/clock.js';
 import type { StoredResults } from '../store/schema.js';
 import type { AnalyzedHistory } from './analyzed-history.js';
+import { mayHaveUsedDamage } from './damage.js';
 import { placeOf, type Incident } from './incident.js';
 import { stateUnder, type FaultSpan } from './spans.js';
 
@@ -33,8 +34,8 @@ export function faultsNear(incident: Incident, run: CheckedRun): readonly FaultS
     if (fault === lastDamage || isRecentHang(fault, incident)) return true;
     if (fault.to < startOf(incident)) return false;
     if (isRace(note) || nemesis === 'members') return true;
-    // The node that answers may have fetched the data from one that runs on damaged files.
-    if (mayBeLoaded(fault)) return true;
+    // A node that runs on damaged files may have passed on its data, or voted for a leader that lacks some.
+    if (mayHaveUsedDamage(note)) return true;
     if (abandonsWrites(note) || note.effect?.observed === false) return false;
     if (isAnyNear || (isAboutQuorum && harm.losesData)) return true;
     const isBetweenThem = near.some((to = '') => near.some((from = '') => note.grudge?.[to]?.includes(from)));
@@ -50,10 +51,9 @@ function lastDamageBefore({ at }: Incident, run: CheckedRun): FaultSpan | undefi
   );
 }
 
-/** Whether a node ran on a damaged file, and was not seen to leave it unread. */
-function mayBeLoaded({ note: { details, effect } }: FaultSpan): boolean {
-  const isUnread = details['isUnread'] === true && effect?.observed === false;
-  return details['awaitsReads'] === true && !isUnread;
+/** Whether a node was left to serve from a damaged file. */
+function mayBeLoaded({ note }: FaultSpan): boolean {
+  return note.details['awaitsReads'] === true && mayHaveUsedDamage(note);
 }
 
 /** A replaced leader whose disk hung may take as long again to carry out what it decided meanwhile. */

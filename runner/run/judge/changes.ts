@@ -2,6 +2,7 @@
 import { groupBy } from '../../../src/history/group-by.js';
 import { compactionNote, exitNote } from '../../../src/history/notes.js';
 import { groupWords } from '../../analysis/cut-words.js';
+import { mayHaveUsedDamage } from '../../analysis/damage.js';
 import type { Election } from '../../analysis/elections.js';
 import { lastBegun } from '../../analysis/in-order.js';
 import { faultsNear, nodesNear, onsetOf, RECENT_NS, startOf } from '../../analysis/incident-faults.js';
@@ -17,6 +18,7 @@ const MAX_NAME = 40;
 
 /** The sorts of change, the most telling first. */
 const SORTS = [
+  'damage',
   'fallen term',
   'crash',
   'election',
@@ -38,10 +40,11 @@ interface Change {
   readonly sentence: string;
 }
 
-/** A sentence for each of the most telling changes, in order of time. */
+/** A sentence for each of the most telling changes. Destroyed data comes first, and the rest in order of time. */
 export function changeSentences(incident: Incident, evidence: Evidence): readonly string[] {
   const changes = changesOf(incident, evidence);
-  const told = mostTelling(changes, incident).toSorted((a, b) => a.from - b.from);
+  const rank = ({ sort }: Change): number => (sort === 'damage' ? 0 : 1);
+  const told = mostTelling(changes, incident).toSorted((a, b) => rank(a) - rank(b) || a.from - b.from);
   const more = changes.length - told.length;
   const sentences = told.map(({ sentence }) => sentence);
   return more === 0 ? sentences : [...sentences, `The timeline has ${plural(more, 'more change')}.`];
@@ -112,6 +115,7 @@ function faultChange(fault: FaultSpan, leader: string | undefined, evidence: Evi
   const from = onsetOf(fault, evidence);
   const sentence = faultSentence(note, { nodes: evidence.results.nodes.length, leader }, evidence.history);
   const subject = `${note.nemesis} ${note.targets.join()}`;
+  if (mayHaveUsedDamage(note)) return { sort: 'damage', subject, from, to, sentence };
   const isSlight = harm.part === 'links' && harm.state === 'disturbed';
   return { sort: isSlight ? 'other' : (harm.part ?? 'other'), subject, from, to, sentence };
 }

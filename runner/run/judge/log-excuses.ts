@@ -1,11 +1,12 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line, or to crash. */
-import { nemesisOf, type FaultNote, type RecordedFault } from '../../../src/history/faults.js';
+import { nemesisOf, type RecordedFault } from '../../../src/history/faults.js';
 import type { Operation } from '../../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../../src/history/race-scenes.js';
 import { SpanIndex, type Span } from '../../../src/history/spans.js';
 import { isLine } from '../../../src/line-kinds.js';
 import { NS_PER_S } from '../../../src/time/clock.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
+import { ranOnDamage, someTargetRanOnDamage } from '../../analysis/damage.js';
 import { remembered } from '../../shared/remembered.js';
 import type { Plan } from '../../store/schema.js';
 
@@ -30,8 +31,6 @@ export type Excuse = keyof typeof EXCUSES;
 /** A program may take this long to give up after an error, and its log to arrive. */
 const GRACE_NS = 3 * NS_PER_S;
 const STRAINS = ['disk-damage', 'full-disk', 'slow-disk', 'out-of-memory'];
-/** The kinds of damage that a node must cope with by itself. */
-const BEARABLE = ['torn-tail'];
 const COMPLAINT =
   /corrupt|damag|checksum|\bcrc|\btorn|truncat|no space|enospc|\beio\b|i\/o error|input\/output|f(data)?sync|\bwal\b/i;
 const TORN_WRITE =
@@ -160,14 +159,4 @@ function restartedItsTargets({ harm, scene, healed }: FaultScene): boolean {
 /** A lack of memory and a slow disk leave the files as they are. */
 function canDamageFiles({ kind, harm }: RecordedFault): boolean {
   return harm.state !== 'killed' && kind !== 'slow-fsync';
-}
-
-function someTargetRanOnDamage(fault: RecordedFault): boolean {
-  return fault.targets.some((target) => ranOnDamage(fault, target));
-}
-
-/** Putting the original bytes back does not undo what such a node has made of them. */
-export function ranOnDamage({ kind, details: { damage, refused } }: FaultNote, node: string): boolean {
-  const hasRefused = Array.isArray(refused) && refused.includes(node);
-  return Object.hasOwn(damage ?? {}, node) && !BEARABLE.includes(kind) && !hasRefused;
 }

@@ -160,6 +160,27 @@ describe('a damaged file that a node ran on', () => {
   });
 });
 
+describe('a node that has lost its files', () => {
+  const wiped = (more = {}) =>
+    fault('disk', 11.5, 13, ['n3'], { kind: 'lost-directory', damage: { n3: { files: [] } }, effect: unseen, ...more });
+  const others = [FAILOVER, fault('kill', 10, 11, ['n2']), fault('clock', 10, 11, ['n2'])];
+
+  it('comes before all other changes, even if it gave none of the answers', async () => {
+    const { cause } = await judged([STALE, ...others, wiped()]);
+    expect(cause).toContain('at 12.10 s. n3 was left without its files from 11.50 s to 13.00 s. ');
+  });
+
+  it("can be excluded in the user's file", async () => {
+    const { advice } = await judged([STALE, wiped()], { system: 'mydb', client: 'mydb.mjs' });
+    expect(advice).toContain("export const unbearable = { 'disk/lost-directory': 'the reason' }");
+  });
+
+  it('is left out if it has refused to start', async () => {
+    const { cause, advice } = await judged([STALE, wiped({ refused: ['n3'] })], { system: 'mydb', client: 'mydb.mjs' });
+    expect(`${cause} ${advice}`).not.toMatch(/its files|unbearable/);
+  });
+});
+
 describe('a full disk', () => {
   const full = (node: string) => fault('disk', 3, 4, [node], { kind: 'full-disk', effect: seen });
   const restart = fault('kill', 10, 11, ['n2']);

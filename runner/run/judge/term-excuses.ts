@@ -4,9 +4,9 @@ import { harmByName } from '../../../src/history/harm.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { groupsNote, restartNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
+import { ranOnDamage } from '../../analysis/damage.js';
 import type { Plan } from '../../store/schema.js';
 import type { TargetTraits } from '../target-traits.js';
-import { ranOnDamage } from './log-excuses.js';
 
 const NOT_DURABLE = 'a node was restarted, and the system is not durable';
 /** A new member remembers no votes, and the only member of a cluster needs none. */
