@@ -1,3 +1,4 @@
+import { hasDisposableData } from '../../src/control/ownership.js';
 import { messageOf, hintOf } from '../../src/errors.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
@@ -8,9 +9,10 @@ import type { Target } from '../../runner/run/target.js';
 import { ownershipIn, type StoredPlan } from '../../runner/store/schema.js';
 import { tearDownClient } from '../../runner/shared/client-hooks.js';
 import { checkClosing, checkOperations } from './checks.js';
-import { examinationOf, hasLeader } from './examine-system.js';
+import { checkControl, controlsOf } from './controls.js';
+import { examinationOf } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
-import { checkLeader } from './leaders.js';
+import { checkLeader, hasLeader } from './leaders.js';
 import { DoctorTrial } from './trial.js';
 import { unlessBreached } from '../../runner/shared/breach.js';
 
@@ -95,6 +97,9 @@ async function examineRun(
   if (!findings.some(isFailure)) {
     if (hasLeader(run.system, trial.nodes.length)) await perform('leader', () => checkLeader(run, signal));
     await perform('closing', () => checkClosing(trial, signal));
+    const mayControl = traits.hasUsersDriver && hasDisposableData(run.cluster);
+    const controls = mayControl ? controlsOf(run.system, trial.nodes.length) : [];
+    for (const control of controls) await perform(control, () => checkControl(control, trial, signal));
   }
   await trial.close();
   await perform('removal', async () => {

@@ -2,7 +2,6 @@ import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, hintOf } from '../../src/errors.js';
-import type { System } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
 import type { ControllerTask } from '../../runner/run/controller/protocol.js';
@@ -21,18 +20,23 @@ import {
   checkUnreachable,
   WRONG,
 } from './checks.js';
+import { checkControl, controlsOf, type Control } from './controls.js';
 import { failure, isFailure, notChecked, ok, type DoctorFinding } from './finding.js';
-import { checkLeader } from './leaders.js';
+import { checkLeader, hasLeader } from './leaders.js';
 import { checkLinks, watchLinks } from './links.js';
+import { checkOptional, OPTIONAL, optionalOperations } from './optional-operations.js';
 import { DoctorTrial } from './trial.js';
 
-/** All checks, in order. Each depends on the earlier ones. `links` and `leader` need more than one node. */
+/** All checks, in order. Each depends on the earlier ones. */
 const CHECKS = [
   'starts',
   'operations',
   'leader',
   'answers',
   'closing',
+  OPTIONAL,
+  'compact',
+  'transfer',
   'time-outs',
   'deadlines',
   'retries',
@@ -49,6 +53,12 @@ export interface Examination {
   readonly plan: StoredPlan;
   readonly runId: string;
   readonly runDir: string;
+}
+
+/** What the user's code offers besides the operations of the usual load. */
+interface Extras {
+  readonly operations: readonly string[];
+  readonly controls: readonly Control[];
 }
 
 /** Creates a folder for the data and logs of the nodes. */
@@ -83,9 +93,8 @@ async function* examineSystem(
   signal: AbortSignal,
 ): AsyncGenerator<DoctorFinding> {
   const { plan } = examination;
-  const { workload, nodes } = plan;
-  const reported = new Set<string>(nodes === 1 ? ['links'] : []);
-  if (!hasLeader(target.system, nodes)) reported.add('leader');
+  const { workload } = plan;
+  const reported = new Set(needlessChecks(target, plan));
   let why = 'an earlier check must pass first';
   try {
     for await (const finding of findings(target, examination, signal)) {
@@ -103,9 +112,22 @@ async function* examineSystem(
   for (const check of unreported) yield { workload, ...notChecked(check, why) };
 }
 
-/** Whether the leader check applies. */
-export function hasLeader(system: System, nodeCount: number): boolean {
-  return nodeCount > 1 && system.primaries !== undefined;
+function extrasOf({ system, traits }: Target, plan: StoredPlan): Extras {
+  if (!traits.hasUsersDriver) return { operations: [], controls: [] };
+  return { operations: optionalOperations(plan), controls: controlsOf(system, plan.nodes) };
+}
+
+/** The checks for which the system has nothing to check. */
+function needlessChecks(target: Target, plan: StoredPlan): readonly string[] {
+  const { operations, controls } = extrasOf(target, plan);
+  const isNeeded = {
+    links: plan.nodes > 1,
+    leader: hasLeader(target.system, plan.nodes),
+    [OPTIONAL]: operations.length > 0,
+    compact: controls.includes('compact'),
+    transfer: controls.includes('transfer'),
+  };
+  return Object.entries(isNeeded).flatMap(([check, needed]) => (needed ? [] : check));
 }
 
 async function* findings(
@@ -127,7 +149,7 @@ async function* findings(
     const trial = new DoctorTrial(run, workload, target.traits.remedies, signal);
     const links = await watchLinks(run);
     try {
-      yield* afterStart(trial, workload, signal);
+      yield* afterStart(trial, workload, extrasOf(target, plan), signal);
       if (links !== undefined) yield await checkLinks(trial, links, signal);
     } finally {
       if (typeof links === 'object') await links[Symbol.asyncDispose]();
@@ -144,7 +166,12 @@ async function* findings(
   }
 }
 
-async function* afterStart(trial: DoctorTrial, workload: Workload, signal: AbortSignal): AsyncGenerator<DoctorFinding> {
+async function* afterStart(
+  trial: DoctorTrial,
+  workload: Workload,
+  extras: Extras,
+  signal: AbortSignal,
+): AsyncGenerator<DoctorFinding> {
   const operations = await checkOperations(trial, workload);
   yield operations;
   const { run } = trial;
@@ -152,6 +179,7 @@ async function* afterStart(trial: DoctorTrial, workload: Workload, signal: Abort
   yield await checkAnswers(trial);
   yield await checkClosing(trial, signal);
   if (isFailure(operations)) return;
+  yield* checkExtras(trial, workload, extras, signal);
   const timeouts = await checkTimeouts(trial, workload);
   yield* timeouts;
   if (timeouts.some((finding) => finding.check === 'retries' && isFailure(finding))) return;
@@ -160,6 +188,17 @@ async function* afterStart(trial: DoctorTrial, workload: Workload, signal: Abort
   yield* await checkUnreachable(trial);
   const why = whyNoKill(trial, restart);
   yield why === undefined ? await checkRestart(trial, 'SIGKILL', signal) : notChecked('kill', why);
+}
+
+async function* checkExtras(
+  trial: DoctorTrial,
+  workload: Workload,
+  { operations, controls }: Extras,
+  signal: AbortSignal,
+): AsyncGenerator<DoctorFinding> {
+  if (operations.length > 0)
+    yield trial.wrong ? notChecked(OPTIONAL, WRONG) : await checkOptional(trial.run, workload, operations, signal);
+  for (const control of controls) yield await checkControl(control, trial, signal);
 }
 
 /** Explains why killing all nodes would tell nothing new, if that is so. */

@@ -1,5 +1,5 @@
 import { groupsOf } from '../../src/plugin/groups.js';
-import type { Run } from '../../src/plugin/system.js';
+import type { Run, System } from '../../src/plugin/system.js';
 import { whoLeads } from '../../src/plugin/who-leads.js';
 import { andList } from '../../src/text.js';
 import { waitUntil } from '../../src/time/wait.js';
@@ -12,6 +12,11 @@ import { termFailure } from './terms.js';
 const ELECTION_MS = 5000;
 /** After the first elections, a loser may claim to lead for a moment. */
 const SETTLE_MS = 1000;
+
+/** Whether the leader check applies. */
+export function hasLeader(system: System, nodeCount: number): boolean {
+  return nodeCount > 1 && system.primaries !== undefined;
+}
 
 /** Checks that the adapter reports the leader, or that of each group, so that faults can target it. */
 export async function checkLeader(run: Run, signal: AbortSignal): Promise<DoctorFinding> {
