@@ -17,7 +17,7 @@ import { schemaOf, type OptionDefaults } from './system-options.js';
 export type CommandLine = readonly [program: string, ...rest: string[]];
 
 /** The methods that faultline awaits. They may return a value or a promise. */
-const AWAITED = ['transfer', 'powerLoss'] as const;
+const AWAITED = ['transfer', 'compact', 'powerLoss'] as const;
 type AwaitedPart = 'primaries' | (typeof AWAITED)[number];
 /** The methods that must be synchronous, because faultline calls them while planning or in the middle of a decision. */
 const SYNCHRONOUS = ['promise', 'advice', 'quorum', 'electionTimeoutMs', 'appendOnlyFiles', 'survivesPower'] as const;
@@ -85,6 +85,8 @@ export type SystemDraft<Options = unknown, C = unknown, F extends string = strin
   primaries?(run: Run<NoInfer<Options>>, signal: AbortSignal): readonly string[] | Promise<readonly string[]>;
   /** Asks the leader to hand over leadership, and returns a description of its response. Throws if it refuses. */
   transfer?(leader: string, to: Maybe<Node>, run: Run<NoInfer<Options>>, signal: AbortSignal): Promise<string> | string;
+  /** Makes a node take a snapshot and discard its log. */
+  compact?(node: Node, run: Run<NoInfer<Options>>, signal: AbortSignal): Promise<void> | void;
   /** Discards a stopped node's unsynced data, and returns a description of the lost data. */
   powerLoss?(node: Node, run: Run<NoInfer<Options>>): string | Promise<string>;
   /**
