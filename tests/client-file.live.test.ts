@@ -55,6 +55,21 @@ it('finds a correct server valid despite status 503, error events and open handl
   expect(stored('runner.log')).toContain('unhandled error: lost ***');
 });
 
+it('finds a server that damages the end of some large values', async () => {
+  const source = `${FUNCTIONS} export { read, write }; export const valueBytes = 100_000;`;
+  const { store, flags } = await target('sized.mjs', source);
+  // The values of the trial are longer, and stay intact.
+  store.data.set = (key, value) => {
+    const isDamaged = value.length > 1000 && value.length < 50_000;
+    return Map.prototype.set.call(store.data, key, isDamaged ? value.slice(0, 1000) : value) as Map<string, string>;
+  };
+  const load = ['--seed', '1', '--rate', '1000', '--liveness-bound', '1s', '--results', join(folder, 'sized')];
+  const { stdout, stderr, exitCode } = await faultline('test', ...flags, ...load);
+  const said = `${stdout} ${stderr}`.replace(/\s+/g, ' ');
+  expect(said).toMatch(/INVALID At \S+, read returned the value \d+ with 1,000 instead of [\d,]+ bytes/);
+  expect(exitCode).toBe(1);
+});
+
 it.each([
   ['atomic', '', 0],
   // The clients start together, so this shows however few operations a busy machine allows.

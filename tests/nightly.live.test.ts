@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { readIndex } from '../runner/store/run-index.js';
+import { textFor } from '../targets/client-file/value-text.js';
 import { BIN, scratchFolder } from './command.js';
 import { github } from './nightly/github.js';
 import { gitlab } from './nightly/gitlab.js';
@@ -14,7 +15,7 @@ const template = join(folder, 'template');
 const SUITE = 'faultline.suite.yaml';
 const SERVER = 'store/server.mjs';
 const CORRECT = 'answer(200, values.get(key) ?? null)';
-const BROKEN = 'answer(200, -4711)';
+const BROKEN = `answer(200, '${textFor(-4711, 20)}')`;
 
 const ENTRIES = '  - name: no faults\n  - name: one fault\n    seeds: 1\n';
 

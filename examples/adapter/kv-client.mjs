@@ -13,6 +13,9 @@ export const durable = false;
 // If several nodes copy each other's memory, export survivesOneLoss = true and ready(nodes) instead.
 // Each local node gets its own address where the machine allows it. It has no internet access there.
 export const links = 'packets';
+// The largest value that the system accepts. Values are then text of many sizes, which fills pages, buffers and files.
+// Remove this only if the system stores nothing but numbers.
+export const valueBytes = 1_000_000;
 
 // A container cannot see this machine's files, so each node gets a copy.
 export const install = (node) => node.upload(SERVER, program(node));

@@ -1,5 +1,9 @@
 // A faultline client. Replace the two requests with those of your system.
-// Keys are strings and values are numbers. Do not retry or catch errors: faultline needs to see them.
+// Keys and values are strings. Do not retry or catch errors: faultline needs to see them.
+
+// The largest value that the system accepts. Values then have many sizes, which fills pages, buffers and files.
+// If the system stores nothing but numbers, remove this, and values will be 32-bit integers.
+export const valueBytes = 1_000_000;
 
 // Returns the stored value, or null if there is none.
 export async function read({ host, port }, key) {

@@ -80,3 +80,6 @@ function anyOf(...patterns: readonly RegExp[]): RegExp {
 
 /** The error code of an answer that has the wrong form, if the client is trusted to have passed it on faithfully. */
 export const MALFORMED = 'malformed-answer';
+
+/** The error code of an answer with a value that was written, but whose text has changed since. */
+export const DAMAGED_VALUE = 'damaged-value';

@@ -80,8 +80,9 @@ function adviceOnRequest(session: ClientFileSession, call: Call): string {
     return `Check the request. The program exports no connect, so ${f} gets the node instead of a connection.`;
   if (refusal !== undefined) return `If it is refused, ${f} must return false instead of throwing.`;
   if (result === 'records') return `Check the request. At or beyond the end, ${f} must return [] instead of throwing.`;
+  const values = session.sizes === undefined ? 'signed 32-bit numbers' : 'text, because the file exports valueBytes';
   if (session.isWrite(call))
-    return 'Check the request. Keys are strings, and may be written many times. Values are signed 32-bit numbers.';
+    return `Check the request. Keys are strings, and may be written many times. Values are ${values}.`;
   if (result === 'ignored') return `Check the request. ${f} must also work a second time.`;
   if (isProgram) return `Check the request. For a missing key, ${f} must return nothing instead of an error.`;
   return `Check the request. For a missing key, ${f} must return null instead of throwing, as with rows[0]?.value.`;

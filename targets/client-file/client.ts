@@ -1,6 +1,6 @@
 import type { Node } from '../../src/control/cluster.js';
 import { isUsageError } from '../../src/errors.js';
-import { MALFORMED } from '../../src/history/answered.js';
+import { DAMAGED_VALUE, MALFORMED } from '../../src/history/answered.js';
 import { READ_REPLICA } from '../../src/history/replicas.js';
 import { Failed, failureOf, opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../src/plugin/client.js';
@@ -13,7 +13,7 @@ import { withoutPrefix } from './log-transactions.js';
 import { mistake, orTrustClient } from './mistake.js';
 import { resultOf } from './rules.js';
 import type { ClientFileSession } from './session.js';
-import { argumentsOf, outcomeOf } from './values.js';
+import { argumentsOf, numberOf, numberOfText, outcomeOf } from './values.js';
 
 interface Attempt {
   readonly outcome: Outcome;
@@ -189,13 +189,16 @@ async function callProgram(
 /** After the trial, a result of the wrong form is either the server's fault, or an error that the file let pass. */
 function interpret(session: ClientFileSession, call: Call, result: unknown): Outcome {
   const form = session.formOf(call.f);
+  const toNumber = session.sizes === undefined ? numberOf : numberOfText;
   try {
     // The results of a log's transaction name its partitions as the file knows them.
-    return outcomeOf(form, isLogTransaction(form, call) ? session.asStored(call) : call, result);
+    return outcomeOf(form, isLogTransaction(form, call) ? session.asStored(call) : call, result, toNumber);
   } catch (error) {
     if (session.isOnTrial || !isUsageError(error)) throw error;
     // Any data is a valid identifier, so only the file can have spoiled it.
     if (form.result === 'identifier') throw error;
+    // The trial has shown that the file passes on the longest text whole.
+    if (error.code === DAMAGED_VALUE) return { type: 'info', error: { code: DAMAGED_VALUE, message: error.message } };
     if (!session.file.isTrusted) throw mistake(error.message, orTrustClient(error.hint));
     return { type: 'info', error: { code: MALFORMED, message: error.message } };
   }

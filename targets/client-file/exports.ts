@@ -44,6 +44,8 @@ export interface ClientFile {
   readonly handledStatuses: Readonly<Record<string, readonly number[]>>;
   /** Whether a wrong answer in the trial and a malformed one in the load are blamed on the server. */
   readonly isTrusted: boolean;
+  /** The largest value that the system accepts, if the file takes text instead of numbers. */
+  readonly valueBytes: number | undefined;
   readonly status: StatusExport;
   readonly admin: Admin<FileNode> | undefined;
   readonly controls: FileControls;
@@ -102,6 +104,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     ready: settings.ready,
     handledStatuses: handledStatusesOf(settings, available),
     isTrusted: settings.trustClient === true,
+    valueBytes: settings.valueBytes,
     status,
     admin: adminExport(exports),
     controls,

@@ -27,6 +27,7 @@ import { clientPortOf, fileNode, isCopy, isLoopback, leadsTo, nodesMatching } fr
 import { withPauseStep } from './pause-step.js';
 import { doubtAboutFailure, missingAwait, type Answer } from './rules.js';
 import { Setups } from './setups.js';
+import { SIZED_WORKLOADS, ValueSizes } from './value-sizes.js';
 import { throwIfError, withKeys } from './values.js';
 import { isRejection, statusError, Watch } from './watch.js';
 
@@ -71,6 +72,8 @@ export class ClientFileSession {
   readonly clientPlace: Cluster['clientPlace'];
   /** Undefined if the driver cannot be watched, or has no choice because there is only one node. */
   readonly routing: Routing | undefined;
+  /** Set if the file gets text instead of numbers. */
+  readonly sizes: ValueSizes | undefined;
   /** The keys that may have been written, with their prefix. */
   readonly keys = new Set<string>();
   /** The keys for which the file's `create` has returned, without their prefix. */
@@ -103,6 +106,8 @@ export class ClientFileSession {
     const { cluster, system, workload } = run;
     this.workload = workloads[workload] as Workload;
     this.functions = file.workloads[workload] ?? {};
+    if (file.valueBytes !== undefined && SIZED_WORKLOADS.includes(workload))
+      this.sizes = new ValueSizes(file.valueBytes, workload, run.seed);
     this.nodes = clientNodes(cluster);
     this.#port = clientPortOf(system);
     this.#mayMissCopy = isCopy(cluster);
@@ -154,14 +159,15 @@ export class ClientFileSession {
     return `${this.run.id}-${key}`;
   }
 
-  /** The call with the keys that the file sees. Those that it writes are noted for `remove`. */
+  /** The call with the keys and values that the file sees. The keys that it writes are noted for `remove`. */
   asStored(call: Call): Call {
     const { keyless = false, isName = false, spansPartitions = false } = this.formOf(call.f);
     if (spansPartitions) return withPrefix(call, this.storedKey(''));
     const value = isName ? this.storedKey(String(call.value)) : call.value;
     if (keyless) return { f: call.f, value };
     const isWrite = this.isWrite(call);
-    const stored = withKeys(isName ? { ...call, value } : call, this.workload.name, (key) => {
+    const sized = this.sizes?.withTexts(call) ?? call;
+    const stored = withKeys(isName ? { ...call, value } : sized, this.workload.name, (key) => {
       const name = this.storedKey(key);
       if (isWrite) this.keys.add(name);
       return name;

@@ -27,6 +27,7 @@ const SETTINGS = z
     command: z.tuple([name], z.string()),
     handledStatuses: z.record(name, z.array(z.int().refine(mayBeHandled))),
     trustClient: z.boolean(),
+    valueBytes: z.int().min(100),
     detectionMs: milliseconds,
     leaseMs: milliseconds,
     compactsAfter: z.int().positive(),
@@ -74,6 +75,12 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
     example: 'true',
     meaning:
       'Blames wrong answers in the trial, and malformed ones in ' + 'the load, on the server rather than on the file.',
+  },
+  valueBytes: {
+    example: '1_000_000',
+    meaning:
+      'The largest value that the system accepts. `register` and `list-append` then write [text of many ' +
+      'sizes](../guide/your-own-system.md#large-values) instead of numbers.',
   },
   command: {
     example: "['python3', 'client.py']",

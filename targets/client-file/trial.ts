@@ -10,7 +10,7 @@ import type { Client } from '../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
 import { ABORTED_ON_PURPOSE } from '../../src/plugin/log-transactions.js';
 import type { TrialCall, TrialStep } from '../../src/plugin/workload.js';
-import { formatDuration } from '../../src/text.js';
+import { formatDuration, plural } from '../../src/text.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { retry } from '../../src/time/retry.js';
 import { stretched, unstretched } from '../../src/time/timeout-factor.js';
@@ -26,6 +26,7 @@ import type { Launch } from './program/launch.js';
 import { relayedClient } from './program/relayed.js';
 import type { ClientFileSession, Hook } from './session.js';
 import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
+import type { ValueSizes } from './value-sizes.js';
 import { argumentsOf } from './values.js';
 
 const CALL_MS = 5000;
@@ -37,6 +38,9 @@ const WRONG_ANSWER = 'wrong-answer';
 /** How often the script is repeated after a wrong answer, and how long its reads may lag behind then. */
 const REPEATS = 5;
 const REPEAT_LAG_MS = 200;
+/** Each attempt with the largest values may store megabytes, and the system has just worked, so there are few. */
+const LARGEST_VALUES_MS = 3000;
+const LOWER_SIZE = 'Lower valueBytes to what the system accepts. A cas has two such values in one request.';
 
 /**
  * Prepares a run: waits for `ready`, calls `setup`, and tries each operation at each node. A cluster that is still
@@ -65,7 +69,7 @@ function fixedKeysOf({ workload, run }: ClientFileSession): readonly string[] {
 }
 
 async function tryOperations(trial: ClientFileTrial, session: ClientFileSession): Promise<void> {
-  const { nodes } = session;
+  const { nodes, sizes } = session;
   const launch = session.file.program?.launch;
   // A container cannot reach the relay, but every address that it may know leads to the copy.
   if (launch?.isInside === false) await trial.tryThroughRelay(launch);
@@ -73,6 +77,7 @@ async function tryOperations(trial: ClientFileTrial, session: ClientFileSession)
   let key = '';
   for (const node of nodes) key = await trial.retry((attempt) => trial.runScript(node, attempt));
   for (const node of nodes.slice(0, -1)) await trial.retry(() => trial.readElsewhere(node, key));
+  if (sizes !== undefined) await trial.retry(() => trial.tryLargestValues(sizes), 'the trial', LARGEST_VALUES_MS);
   if (session.functions['connect'] !== undefined && session.programs === undefined)
     await trial.retry(() => trial.refuseHiddenErrors());
   if (session.programs === undefined) await trial.retry(() => trial.refusePartialCommits());
@@ -300,6 +305,31 @@ class ClientFileTrial {
     const when = `for a key written at ${labelOf(this.session.nodes.at(-1) as Node)}`;
     const hint = 'The nodes do not seem to share their data. Check their replication, or test only one cluster.';
     await this.#withClient(node, (client) => this.#expect(client, node, key, { ...last, when, hint }));
+  }
+
+  /** A value that the system refuses would only waste calls, but one that it cannot return in time would look stuck. */
+  async tryLargestValues(sizes: ValueSizes): Promise<void> {
+    const { session } = this;
+    const { clock, callTimeoutMs = Infinity } = session.run;
+    const node = session.nodes[0] as Node;
+    const steps = sizes.trial.filter(({ needs = [] }) => needs.every((f) => session.has(f)));
+    const read = steps.at(-1) as TrialStep;
+    const key = `trial${keyCount++}`;
+    try {
+      await this.#withClient(node, async (client) => {
+        for (const step of steps) await this.#expect(client, node, key, step);
+        const startNs = clock.now();
+        await this.#perform(client, node, key, read);
+        const tookMs = Math.round((clock.now() - startNs) / NS_PER_MS);
+        if (tookMs > callTimeoutMs / 2)
+          throw setback(`${read.f} takes ${formatDuration(tookMs)}, which is more than half of the call timeout`);
+      });
+    } catch (error) {
+      if (!(error instanceof FaultlineError)) throw error;
+      const message = `with values of ${plural(sizes.largest, 'byte')}, ${error.message}`;
+      const named = setback(message, LOWER_SIZE, error.code);
+      throw isUsageError(error) ? error : named;
+    }
   }
 
   /**

@@ -11,8 +11,11 @@ import type { OperationForm } from '../../src/plugin/workload.js';
 import { mistake, show } from './mistake.js';
 import { withoutPauseResult } from './pause-step.js';
 import { completedRanges } from './range-results.js';
+import { numberInText } from './value-text.js';
 
 type Named = Map<string, unknown> | Readonly<Record<string, unknown>>;
+/** Converts one stored value, or throws a usage error. */
+type ToNumber = (f: string, result: unknown) => number | null;
 
 /** A decimal number, which may be in double quotes as in JSON. The second group has the number. */
 const NUMBER = /^("?)(-?\d+(?:\.\d+)?)\1$/;
@@ -48,13 +51,13 @@ export function argumentsOf(form: OperationForm, { f, key, value }: Call): reado
 }
 
 /** Interprets what a function returned. Throws a usage error if it makes no sense, and an Error if it reports one. */
-export function outcomeOf(form: OperationForm, call: Call, result: unknown): Outcome {
+export function outcomeOf(form: OperationForm, call: Call, result: unknown, toNumber: ToNumber = numberOf): Outcome {
   const { f } = call;
   if (isLogTransaction(form, call)) return result === false ? ABORTED : transactionOutcome(f, call, result);
   const steps = stepsOf(call);
   if (steps !== undefined) {
     if (result === false) return ABORTED;
-    return { type: 'ok', value: completedSteps(form, f, steps, withoutPauseResult(call, result)) };
+    return { type: 'ok', value: completedSteps(form, f, steps, withoutPauseResult(call, result), toNumber) };
   }
   const ranges = rangeStepsOf(call);
   if (ranges !== undefined) {
@@ -69,7 +72,7 @@ export function outcomeOf(form: OperationForm, call: Call, result: unknown): Out
   const mustExist = form.keyless === true && isStoredData(form);
   if (mustExist && isNothing(textOf(result)))
     return { type: 'fail', error: { code: 'aborted', message: `${f} returned ${show(result)}` } };
-  return { type: 'ok', value: valueOf(form, call, result) };
+  return { type: 'ok', value: valueOf(form, call, result, toNumber) };
 }
 
 function isStoredData({ result }: OperationForm): boolean {
@@ -77,7 +80,7 @@ function isStoredData({ result }: OperationForm): boolean {
 }
 
 /** Converts the result of a successful call to the value that the history records. */
-function valueOf(form: OperationForm, { f, value }: Call, result: unknown): unknown {
+function valueOf(form: OperationForm, { f, value }: Call, result: unknown, toNumber: ToNumber): unknown {
   if (form.result === undefined) {
     requirePlainData(f, result);
     return result === undefined ? value : result;
@@ -92,7 +95,7 @@ function valueOf(form: OperationForm, { f, value }: Call, result: unknown): unkn
     case 'records':
       return logResult(form.result, f, result);
     case 'number':
-      return numberOf(f, result);
+      return toNumber(f, result);
     case 'list':
       // Data without a key may name its own parts, as a bank names its accounts.
       return form.keyless === true && isNamed(result) ? numbersByName(f, result) : listOf(f, result);
@@ -107,7 +110,13 @@ function requirePlainData(f: string, result: unknown): void {
 }
 
 /** Accepts the steps with their reads filled in, one result for each step, or one for each read. */
-function completedSteps(form: OperationForm, f: string, steps: readonly TransactionStep[], result: unknown): unknown {
+function completedSteps(
+  form: OperationForm,
+  f: string,
+  steps: readonly TransactionStep[],
+  result: unknown,
+  toNumber: ToNumber,
+): unknown {
   const hasLists = form.result === 'list' || form.result === 'unordered';
   const reads = steps.filter(isReadStep);
   if (reads.length === 0) return steps;
@@ -121,7 +130,7 @@ function completedSteps(form: OperationForm, f: string, steps: readonly Transact
     const isWholeStep = Array.isArray(item) && item[0] === kind;
     const value: unknown = isWholeStep ? item[2] : item;
     const isList = hasLists || (Array.isArray(value) && value.length > 0);
-    return [kind, key, isList ? listOf(f, value) : numberOf(f, value)];
+    return [kind, key, isList ? listOf(f, value, toNumber) : toNumber(f, value)];
   });
 }
 
@@ -146,7 +155,7 @@ function isNothing(text: string | undefined): boolean {
   return text !== undefined && ['', 'null', 'NaN', 'false'].includes(text);
 }
 
-function numberOf(f: string, result: unknown): number | null {
+export function numberOf(f: string, result: unknown): number | null {
   if (Array.isArray(result) && result.length <= 1) return numberOf(f, result[0]);
   const text = textOf(result);
   if (isNothing(text)) return null;
@@ -155,11 +164,19 @@ function numberOf(f: string, result: unknown): number | null {
   throw mistake(`${f} returned ${show(result)} instead of a number`, adviceFor(result));
 }
 
-function listOf(f: string, result: unknown): readonly number[] {
+/** The same for a file that gets text instead of numbers. */
+export function numberOfText(f: string, result: unknown): number | null {
+  if (Array.isArray(result) && result.length <= 1) return numberOfText(f, result[0]);
+  const text = textOf(result);
+  if (text === undefined) throw mistake(`${f} returned ${show(result)} instead of text`, adviceFor(result));
+  return isNothing(text) ? null : numberInText(f, text);
+}
+
+function listOf(f: string, result: unknown, toNumber: ToNumber = numberOf): readonly number[] {
   const text = textOf(result);
   const items: unknown = result instanceof Set ? [...result] : (text?.split(LIST_PUNCTUATION) ?? result);
   if (!Array.isArray(items)) throw mistake(`${f} returned ${show(result)} instead of an array`, adviceFor(result));
-  return items.flatMap((item) => numberOf(f, item) ?? []);
+  return items.flatMap((item) => toNumber(f, item) ?? []);
 }
 
 /** Refuses results that would make different identifiers look equal. */

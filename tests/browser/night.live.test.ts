@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { listen } from '../../commands/server/listen.js';
 import { RunFolder } from '../../runner/store/run-folder.js';
 import { indexRows } from '../../runner/store/run-index.js';
+import { textFor } from '../../targets/client-file/value-text.js';
 import { BIN, scratchFolder } from '../command.js';
 import { github } from '../nightly/github.js';
 import { put, textOf, type Morning } from '../nightly/machine.js';
@@ -47,7 +48,7 @@ describe.skipIf(chromiumPath === undefined)(`the page of a night${skipReason}`, 
     edit('.github/workflows/faultline.yml', /shard: \[.*?\]/, 'shard: [1, 2]');
     const cache = new Map<string, string>();
     first = await github({ repository, cache, number: 1, revision: 'aaaaaaa' });
-    edit('store/server.mjs', 'answer(200, values.get(key) ?? null)', 'answer(200, -4711)');
+    edit('store/server.mjs', 'answer(200, values.get(key) ?? null)', `answer(200, '${textFor(-4711, 20)}')`);
     second = await github({ repository, cache, number: 2, revision: 'bbbbbbb' });
     expect(second.codes.at(-1), second.logs.join('\n')).toBe(1);
     renameSync(second.results, artifact);

@@ -28,6 +28,13 @@ it("reports a node's first malformed answer, with the previous failure of the sa
   ]);
 });
 
+it('reports a damaged value as a finding of its own', async () => {
+  const damage = { code: 'damaged-value', message: 'read returned the value 7 with 10 instead of 20 bytes' };
+  expect(await check(...read(0, 'info', damage))).toMatchObject([
+    { valid: false, anomalies: [{ kind: 'damaged-value', brief: `At n2, ${damage.message}.` }] },
+  ]);
+});
+
 it('keeps a run from being valid after a wrong answer in its trial', async () => {
   const note = { process: 'runner', type: 'info', f: 'wrong-in-trial', value: 'read returned 42' };
   expect(await check(note)).toMatchObject([{ valid: 'unknown', summary: 'read returned 42' }]);

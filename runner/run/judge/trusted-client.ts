@@ -1,5 +1,5 @@
-/** Judges what would be blamed on a client file, if that file did not set `trustClient`. */
-import { MALFORMED } from '../../../src/history/answered.js';
+/** Judges damaged values, and what would be blamed on a client file if that file did not set `trustClient`. */
+import { DAMAGED_VALUE, MALFORMED } from '../../../src/history/answered.js';
 import type { History } from '../../../src/history/history.js';
 import { isRunnerNote, WRONG_IN_TRIAL } from '../../../src/history/notes.js';
 import type { OperationList } from '../../../src/history/operation-list.js';
@@ -11,9 +11,23 @@ import { clip, plural } from '../../shared/text.js';
 /** A reply that makes no sense may explain the wrong values around it, so it comes before them. */
 const RANK = -1;
 
+/** By the error code of the answer, which is also the kind of its finding. */
+const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
+  [
+    MALFORMED,
+    'Look for corrupt data, a reply to another request, or state that a connection keeps after an error. ' +
+      'If this is how the server reports an error, let the client file throw.',
+  ],
+  [
+    DAMAGED_VALUE,
+    'Look for a write that was stored only in part, or a buffer that was reused. ' +
+      'If a connection has ended in the middle of this answer, let the client file throw.',
+  ],
+]);
+
 export const answerChecker: Checker = {
   name: 'answers',
-  description: 'Every answer has the form that its operation returns.',
+  description: 'Every answer has the form that its operation returns, and its values are intact.',
   judges: 'safety',
   check: (history) => Promise.resolve(checkAnswers(history)),
   stands: () => true,
@@ -30,7 +44,7 @@ export function trustedClientCheckers(history: History): readonly Checker[] {
 
 function malformedIn({ clients, table }: History): OperationList {
   const { outcome, errorOf } = table;
-  return clients.where((row) => outcome[row] === OUTCOME.info && errorOf(row)?.code === MALFORMED);
+  return clients.where((row) => outcome[row] === OUTCOME.info && ADVICE.has(errorOf(row)?.code));
 }
 
 function checkAnswers(history: History): CheckResult {
@@ -54,13 +68,12 @@ function findingOf(row: number, { clients, table }: History): Anomaly {
   const sentences = [`At ${table.answeredBy(row) ?? 'one node'}, ${completion.error?.message}.`];
   if (failure !== undefined) sentences.push(`The same client's previous call had failed with "${failure.code}".`);
   const message = sentences.join(' ');
+  const kind = completion.error?.code ?? MALFORMED;
   return {
-    kind: MALFORMED,
+    kind,
     brief: clip(message, MAX_SENTENCE),
     message,
-    advice:
-      'Look for corrupt data, a reply to another request, or state that a connection keeps after an error. ' +
-      'If this is how the server reports an error, let the client file throw.',
+    advice: ADVICE.get(kind) ?? '',
     ops: [...(previous ? [previous.invoke.index] : []), invoke.index],
     culprit: invoke.index,
     rank: RANK,
