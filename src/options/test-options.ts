@@ -93,7 +93,9 @@ export const TEST_OPTIONS = {
     flag: '--workload <names>',
     group: 'Load',
     help: 'workloads to run, separated by commas, or all; with --runs, they take turns',
-    defaultText: "the system's first workload; several runs on real nodes also use its other workloads",
+    defaultText:
+      "the system's first workload, or list-append if a client file exports txn and the data is disposable; several " +
+      'runs on real nodes also use the other workloads',
     ...NAMES,
     suiteHelp: 'workloads to run; they take turns across the seeds of an entry',
   },

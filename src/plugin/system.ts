@@ -401,6 +401,10 @@ export interface ClientAdapter<Options = unknown> {
   readonly operations?: readonly string[];
   /** Returns true if a run cannot have `deleteKey` or `readReplica`, although `operations` lists it. */
   withholds?(f: string, run: { workload: string; options: unknown; isSimulated: boolean }): boolean;
+  /** The workload of a first run on real nodes whose data is disposable, if the options fit it. */
+  readonly preferredWorkload?: string;
+  /** Returns sentences that say what a valid run of this workload has left untested, and how to test it. */
+  untestedIn?(workload: string): readonly string[];
   /** The operations that change nothing. Defaults to `read`. */
   readonly readOnly?: readonly string[];
 }

@@ -4,8 +4,10 @@ import type { DeployedSystem } from '../../src/plugin/known-database.js';
 import type { Run } from '../../src/plugin/system.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { LINEARIZABLE } from '../../runner/registry/promises.js';
+import { defined } from '../../runner/shared/defined.js';
 import { plural } from '../../runner/shared/text.js';
 import { FileClient } from './client.js';
+import { preferredWorkloadOf, untestedIn } from './coverage.js';
 import type { ClientFile } from './exports.js';
 import { stuckProgram } from './program/second-opinion.js';
 import { ClientFileSession, type Connection } from './session.js';
@@ -49,6 +51,8 @@ export function systemOf(file: ClientFile): DeployedSystem {
     probe: (run, signal) => inSession(run, (session) => probe(session, signal)),
     client: {
       ...(operations === undefined ? {} : { operations }),
+      ...defined({ preferredWorkload: preferredWorkloadOf(file) }),
+      untestedIn: (workload) => untestedIn(file, workload),
       withholds: (f, { workload }) => file.command === undefined && file.workloads[workload]?.[f] === undefined,
       setup: (run, signal) => inSession(run, (session) => prepare(session, signal)),
       // Every call into the file has its own limit.

@@ -19,6 +19,7 @@ export function optionalChecks(
   const used = wanted.filter((f) => hasOperation(choices, f));
   const missing = wanted.filter((f) => !used.includes(f));
   const notes = [
+    ...(choices.system.client.untestedIn?.(choices.workload.name) ?? []),
     ...(missing.length > 0 ? [missingWords(missing, choices)] : []),
     ...(offered.includes(DELETE_KEY) && !mayDelete(choices) ? [WEAK_PROMISE] : []),
   ];

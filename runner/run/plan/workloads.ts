@@ -26,7 +26,7 @@ export function workloadsOf(target: Target, options: Options): readonly string[]
 
 /**
  * Returns the workloads of consecutive runs. Without --workload, the system's first is followed on real nodes by those
- * that work with these options and can reveal the requested bugs.
+ * that work with these options and can reveal the requested bugs. If the client prefers one of those, it comes first.
  */
 export function workloadCycle(
   target: Target,
@@ -39,7 +39,18 @@ export function workloadCycle(
   if (provider.virtual !== undefined) return offered.slice(0, 1);
   const isUseful = (name: string): boolean =>
     isUsable(target, name, options, promiseFor) && revealsBugs(name, options, system);
-  return withPreferredBetween(offered.filter((name, index) => index === 0 || isUseful(name)));
+  const preferred = clientsChoice(target, options);
+  const first = offered.find((name) => name === preferred && isUseful(name)) ?? offered[0];
+  if (first === undefined) return [];
+  return withPreferredBetween([first, ...offered.filter((name) => name !== first && isUseful(name))]);
+}
+
+/** The workload that the client prefers, if that counts in this run. */
+function clientsChoice({ system, ownership }: Target, { promise }: Options): string | undefined {
+  // Its load may be ten times as high, which nodes with the user's data do not get unasked.
+  if (ownership.data !== 'disposable') return undefined;
+  // With --promise, the first workload that knows that promise is meant.
+  return promise === undefined ? system.client.preferredWorkload : undefined;
 }
 
 /** Returns the workloads that --workload names. Throws a usage error for one that the system does not support. */

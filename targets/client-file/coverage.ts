@@ -1,0 +1,38 @@
+/** Which of a client file's workloads a first run should take, and what a run of one of them leaves untested. */
+import { andList, orList } from '../../src/text.js';
+import { LINEARIZABLE } from '../../runner/registry/promises.js';
+import type { ClientFile } from './exports.js';
+import { SIZED_WORKLOADS } from './value-sizes.js';
+
+const TRANSACTIONS = 'list-append';
+const SMALL_VALUES = 'All values were small numbers; to test large ones, export valueBytes.';
+
+/**
+ * Transactions exercise more of a system than single calls do. But those without a level are held to the strictest one,
+ * which a file that promises less of its other workloads has hardly meant.
+ */
+export function preferredWorkloadOf(file: ClientFile): string | undefined {
+  const exported = exportedBy(file);
+  if (!exported.includes(TRANSACTIONS)) return undefined;
+  const isWeakElsewhere = exported.some((name) => ![undefined, LINEARIZABLE].includes(file.promise(name)));
+  return isWeakElsewhere && file.promise(TRANSACTIONS) === undefined ? undefined : TRANSACTIONS;
+}
+
+/** Sentences for a valid run of this workload. */
+export function untestedIn(file: ClientFile, workload: string): readonly string[] {
+  const others = exportedBy(file).filter((name) => name !== workload);
+  const hasOnlySmallValues = file.valueBytes === undefined && SIZED_WORKLOADS.includes(workload);
+  return [
+    ...(others.length > 0 ? [otherWorkloadsSentence(others)] : []),
+    ...(hasOnlySmallValues ? [SMALL_VALUES] : []),
+  ];
+}
+
+/** The operations of a `command` do not show which workloads it means. */
+function exportedBy({ command, workloads }: ClientFile): readonly string[] {
+  return command === undefined ? Object.keys(workloads) : [];
+}
+
+function otherWorkloadsSentence(names: readonly string[]): string {
+  return `The client also has ${andList(names)}, which this run did not test; use --workload ${orList(names)}.`;
+}
