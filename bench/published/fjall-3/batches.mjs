@@ -6,6 +6,7 @@ const SERVER = fileURLToPath(new URL('bin/server', import.meta.url));
 export const name = 'fjall-3-batches';
 export const nodes = 1;
 export const links = 'packets';
+export const valueBytes = 1_000_000;
 // The server answers a write only after its commit has been synced.
 export const survivesPower = true;
 export const unbearable = {
