@@ -39,6 +39,10 @@ export interface PointsNote {
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
 const WORD = /[a-z\d]+/gi;
 const LONG_HEXADECIMAL = /^[\da-f]{6,}$/i;
+/** The random letters of temporary files follow `tmp`, or are the six of `mkstemp`, in which the case is mixed. */
+const AFTER_TMP = /^te?mp[a-z\d]{6,}$/i;
+const OF_MKSTEMP = /^(?=.*[a-z][A-Z])[A-Za-z\d]{6}$/;
+const GENERATED = [LONG_HEXADECIMAL, AFTER_TMP, OF_MKSTEMP];
 const NUMBERED_NAME = /^([A-Z]?[a-z]*|[A-Z]+)\d+$/;
 
 /** Replaces the numbers and generated names in a path, so that `wal/0003-1a2f.wal` becomes `wal/#-#.wal`. */
@@ -47,7 +51,7 @@ export function kindOfFile(path: string): string {
 }
 
 function withoutNumber(word: string): string {
-  if (LONG_HEXADECIMAL.test(word)) return '#';
+  if (GENERATED.some((pattern) => pattern.test(word))) return '#';
   if (!/\d/.test(word)) return word;
   return `${NUMBERED_NAME.exec(word)?.[1] ?? ''}#`;
 }

@@ -18,6 +18,9 @@ it.each([
   ['segment12.dat', 'segment#.dat'],
   ['tmp/0f8fad5b-d9cb-469f-abcd-70867728950e/part', 'tmp/#/part'],
   ['state.x7Qp2z', 'state.#'],
+  ['state.xkQpRz', 'state.#'],
+  ['tables/.tmpqrcaxz', 'tables/.#'],
+  ['templates/WiredTiger.turtle', 'templates/WiredTiger.turtle'],
   ['data/db', 'data/db'],
 ])('takes %s for a file of the kind %s', (path, kind) => {
   expect(kindOfFile(path)).toBe(kind);
