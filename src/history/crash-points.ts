@@ -4,6 +4,8 @@ import { UPDATE_STEPS } from './power.js';
 
 /** `extend` makes a file longer without writing to it. */
 export const POINT_STEPS = [...UPDATE_STEPS, 'extend'] as const;
+/** The changes of a name or a size, which become durable through the journal of the file system. */
+export const JOURNAL_STEPS = ['create', 'extend', 'truncate', 'rename', 'remove'] as const;
 export const POINT_SIDES = ['before', 'after'] as const;
 /** `catching-up` is the start of a node that needs a snapshot. */
 export const POINT_PHASES = ['serving', 'starting', 'catching-up'] as const;
@@ -14,10 +16,14 @@ export interface FileOperation {
   readonly path: string;
   /** The new path of a rename. */
   readonly to?: string | undefined;
+  /** For a sync, the last change of the file's name or size that is not durable yet, or of a name in the folder. */
+  readonly follows?: (typeof JOURNAL_STEPS)[number] | undefined;
 }
 
 export interface FilePoint extends FileOperation {
   readonly side: (typeof POINT_SIDES)[number];
+  /** Set for a cut in a sync that has stored all overwritten pages, but not the latest names and sizes. */
+  readonly overtakes?: true | undefined;
 }
 
 export interface CrashPoint extends FilePoint {
@@ -57,8 +63,8 @@ function withoutNumber(word: string): string {
 }
 
 /** Equal points have the same key, whatever their phase. */
-export function keyOfPoint({ side, step, path, to = '' }: FilePoint): string {
-  return `${side}\0${step}\0${path}\0${to}`;
+export function keyOfPoint({ side, step, path, to, follows, overtakes }: FilePoint): string {
+  return [side, step, path, to, follows, overtakes].join('\0');
 }
 
 export function keyWithPhase(point: CrashPoint): string {

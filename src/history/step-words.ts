@@ -16,7 +16,17 @@ export function nameStep({ step, path, to }: FileOperation, show = (text: string
 
 /** "right before the rename of state.tmp to state, while it was starting" */
 export function namePoint(point: CrashPoint): string {
-  const step = nameStep(point, (path) => (path === '.' ? 'its data folder' : path));
   const phase = point.phase === 'serving' ? '' : `, while it was ${point.phase.replace('-', ' ')}`;
-  return `right ${point.side} ${step}${phase}`;
+  return momentOf(point) + phase;
+}
+
+function momentOf(point: CrashPoint): string {
+  const step = nameStep(point, (path) => (path === '.' ? 'its data folder' : path));
+  const change = point.follows && (NOUNS[point.follows] ?? point.follows);
+  if (point.overtakes === true) {
+    const lost = change === undefined ? 'the new names and sizes' : `the last ${change}`;
+    return `during ${step}, when overwritten pages had reached the disk without ${lost}`;
+  }
+  if (change === undefined) return `right ${point.side} ${step}`;
+  return `right ${point.side} ${step} that followed ${point.follows === 'extend' ? 'an' : 'a'} ${change}`;
 }

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import type { CachedFolder } from './cached-folder.js';
 import { ALLOCATE, NAME_AT, SET, type Request } from './fuse-calls.js';
 import type { AskedChange } from './point-watch.js';
-import { shown, type Tree } from './tree.js';
+import { shown, type Entry, type Tree } from './tree.js';
 
 /** Undefined if the request changes no name, size or data, makes none durable, or concerns a removed file. */
 export function askedChange(request: Request, folder: CachedFolder): AskedChange | undefined {
@@ -31,11 +31,16 @@ function fileChange(request: Request, folder: CachedFolder): AskedChange | undef
   const place = tree.placeOf(entry);
   if (place === undefined && entry !== tree.root) return undefined;
   const path = shown(place);
-  if (request.name === 'fsync' || request.name === 'fsyncdir')
-    return folder.hasUnsyncedChanges(entry) ? { step: 'sync', path, hasData: true } : undefined;
+  if (request.name === 'fsync' || request.name === 'fsyncdir') return syncOf(entry, path, folder);
   const { size } = fs.lstatSync(tree.pathOf(entry));
   const step = stepOf(request, size);
   return step && { step, path, hasData: size > 0 || request.name === 'write' };
+}
+
+function syncOf(entry: Entry, path: string, folder: CachedFolder): AskedChange | undefined {
+  const follows = folder.lastUnsyncedStep(entry);
+  if (follows === undefined && folder.unsyncedPath(entry) === undefined) return undefined;
+  return { step: 'sync', path, follows, hasData: true, mayOvertake: folder.mayOvertakeJournal(entry) };
 }
 
 function stepOf(request: Request, size: number): AskedChange['step'] | undefined {

@@ -119,3 +119,24 @@ it('does not say that a write has overtaken mapped pages, whose age is unknown',
   expect(overtaken.length).toBeGreaterThan(50);
   expect(overtaken.flatMap(({ loss }) => loss.keptLastWrite ?? [])).toEqual([]);
 });
+
+/** Shrinks a file of three pages to one, extends it to two, overwrites its header, and cuts in the sync of that. */
+function afterResize(seed: number, isOvertaken: boolean): string {
+  const path = mkdtempSync(join(scratch, 'data-'));
+  const folder = new CachedFolder(path, () => 0);
+  const file = folder.create({ folder: folder.tree.root, name: 'db' }, (db) => writeFileSync(db, 'o'.repeat(3 * PAGE)));
+  folder.flush();
+  folder.resize(file, PAGE);
+  folder.resize(file, 2 * PAGE);
+  folder.write(file, Buffer.from('n'), 0);
+  expect([folder.lastUnsyncedStep(file), folder.mayOvertakeJournal(file)]).toEqual(['extend', true]);
+  folder.cut({ seed }, 'held-sync', isOvertaken ? file : undefined);
+  const text = readFileSync(join(path, 'db'), 'utf8');
+  return `${text[0]}${text.length / PAGE}`;
+}
+
+it('a cut in a held sync can keep an overwritten page without the new size, and does so on request', () => {
+  const outcomes = (isOvertaken: boolean) => Array.from({ length: 50 }, (_, seed) => afterResize(seed, isOvertaken));
+  expect(new Set(outcomes(true))).toEqual(new Set(['n1']));
+  expect(new Set(outcomes(false))).toEqual(new Set(['o2', 'n2', 'n3']));
+});

@@ -7,7 +7,7 @@ import {
   type PowerLoss,
   type UpdateStep,
 } from '../../../src/index.js';
-import { holdsData } from '../../../src/internal.js';
+import { holdsData, type FileOperation } from '../../../src/internal.js';
 import { DirtyFile, type Luck, type Restored, type Tail } from './dirty-file.js';
 import { DurableLog } from './durable-log.js';
 import { refusal, shown, Tree, type Entry, type Place } from './tree.js';
@@ -23,6 +23,10 @@ const MOST_SYNCED_PATHS = 10_000;
 const DATA_STEPS: readonly Interrupted[] = ['overwrite', 'write', 'sync'];
 /** How often the last write before a held sync is sure to survive. It is usually the one that commits the others. */
 const LAST_WRITE_SHARE = 0.75;
+/** How often overwritten pages overtake the journal in a held sync, if they can and the cut does not ask for that. */
+const OVERTAKING_SHARE = 0.25;
+/** Every overwritten page has reached the disk, but no appended one. */
+const ONLY_OVERWRITES: Luck = { size: () => 0, page: () => 1 };
 
 /** Where a cut meets an update: right after one of its steps, or in a sync that was held back. */
 export type Interrupted = UpdateStep | 'held-sync';
@@ -153,6 +157,7 @@ export class CachedFolder {
   write(file: Entry, bytes: Buffer, at: number, isMapped = false): number {
     const dirty = this.#keep(file, at, at + bytes.length, true);
     dirty.hasMappedWrites ||= isMapped;
+    dirty.hasOverwrites ||= at < dirty.size;
     if (!isMapped) this.#lastWritten = file;
     const { size } = dirty;
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
@@ -195,10 +200,17 @@ export class CachedFolder {
     return place && shown(place);
   }
 
-  /** Whether the data, the size or the name of a file is not durable yet, or a name in a folder. */
-  hasUnsyncedChanges(entry: Entry): boolean {
-    if (this.#dirty.has(entry) || this.#journaled.has(entry)) return true;
-    return this.#journal.some(({ places }) => places.some(({ folder }) => folder === entry));
+  /** The last change that is not durable yet of the size or the name of a file, or of a name in a folder. */
+  lastUnsyncedStep(entry: Entry): FileOperation['follows'] {
+    const change = this.#journal.findLast((each) => concerns(each, entry));
+    return change && ((change.step?.step ?? 'extend') as FileOperation['follows']);
+  }
+
+  /** Whether a sync of the entry could store overwritten pages, and be cut before it has stored names and sizes. */
+  mayOvertakeJournal(entry?: Entry): boolean {
+    const kept = Math.max(this.#keptIfOvertaken(entry), this.#keptByLenience);
+    if (kept === this.#journal.length) return false;
+    return [...this.#dirty.values()].some(({ hasOverwrites }) => hasOverwrites);
   }
 
   /** An fsync of a file, or with `isDataOnly` an fdatasync. */
@@ -243,22 +255,28 @@ export class CachedFolder {
   /**
    * Takes back what is not durable. `interrupted` is the last step of an update, which gets its worst case: the new
    * pages of an overwrite without the new size, the journal without the data, or the last write without earlier ones.
+   * With `overtaken`, all overwritten pages survive, but not the last change of that entry's name or size.
    */
-  cut(request: PowerCut, interrupted?: Interrupted): Cut {
+  cut(request: PowerCut, interrupted?: Interrupted, overtaken?: Entry): Cut {
     const { seed, strict = false } = request;
     const tail = tailOf(request);
     const atMs = this.#nowMs();
     const random = seed === undefined ? undefined : Random.fromSeed(seed);
     const interruptsJournal = interrupted !== undefined && !DATA_STEPS.includes(interrupted);
+    const mayOvertake = interrupted === 'held-sync' && tail === 'usual' && this.mayOvertakeJournal();
+    const overtakesByLuck = mayOvertake && (random?.fork('overtaking').float() ?? 1) < OVERTAKING_SHARE;
+    const overtakes = overtaken !== undefined || overtakesByLuck;
     // A file's new size reaches the disk only after all that precedes it in the journal.
-    const { undone, truncated, spared } = this.#cutJournal(random, strict, interruptsJournal || tail !== 'usual');
+    const whole = interruptsJournal || tail !== 'usual' ? this.#journal.length : undefined;
+    const { undone, truncated, spared } = this.#cutJournal(random, strict, overtakes ? this.#keptIfOvertaken(overtaken) : whole);
     const changed = [...this.#dirty.keys(), ...this.#journaled];
     const before = this.#dirtyFilesAsSeen();
 
     for (const change of undone.toReversed()) change.undo();
     this.#commit();
-    const luck = luckOf(random, interrupted, tail);
-    const favorsLast = interrupted === 'held-sync' && this.#canOvertake() && (random?.float() ?? 1) < LAST_WRITE_SHARE;
+    const luck = overtakes ? ONLY_OVERWRITES : luckOf(random, interrupted, tail);
+    const mayFavorLast = interrupted === 'held-sync' && !overtakes && this.#canOvertake();
+    const favorsLast = mayFavorLast && (random?.float() ?? 1) < LAST_WRITE_SHARE;
     const files = this.#loseWrites(before, luck, { tail, favorsLast }, atMs);
     this.#renames = new WeakMap();
 
@@ -293,15 +311,25 @@ export class CachedFolder {
     return dirty !== undefined && (!isDataOnly || dirty.size !== fs.fstatSync(this.tree.open(file)).size);
   }
 
-  /** Decides how much of the journal has reached the disk, and removes the rest from it. */
-  #cutJournal(random: Random | undefined, isStrict: boolean, keepsAll: boolean): CutJournal {
+  /** The earlier changes survive, because undoing a truncation too would hide the loss of the extension after it. */
+  #keptIfOvertaken(entry: Entry | undefined): number {
+    const last = this.#journal.findLastIndex((change) => entry !== undefined && concerns(change, entry));
+    return Math.max(0, last);
+  }
+
+  /** Unless a cut is strict, the rename of a synced file survives without a sync of its folder. */
+  get #keptByLenience(): number {
+    return this.#journal.findLastIndex(({ isCareful }) => isCareful === true) + 1;
+  }
+
+  /** Decides how many changes of the journal have reached the disk, unless `wanted` says so, and removes the rest. */
+  #cutJournal(random: Random | undefined, isStrict: boolean, wanted: number | undefined): CutJournal {
     const journal = this.#journal;
     // Always drawn, so that the later draws do not depend on the other arguments.
     const keptByLuck = random?.pick([0, journal.length, random.int(journal.length + 1)]) ?? 0;
-    // Unless the cut is strict, the rename of a synced file survives without a sync of its folder.
-    const keptByLenience = isStrict ? 0 : journal.findLastIndex(({ isCareful }) => isCareful === true) + 1;
-    let kept = isStrict ? 0 : Math.max(keptByLenience, keptByLuck);
-    if (keepsAll || this.#lacksRoom()) kept = journal.length;
+    const keptByLenience = isStrict ? 0 : this.#keptByLenience;
+    let kept = Math.max(keptByLenience, wanted ?? (isStrict ? 0 : keptByLuck));
+    if (this.#lacksRoom()) kept = journal.length;
     this.#journal = journal.slice(0, kept);
     return {
       undone: journal.slice(kept),
@@ -432,6 +460,10 @@ export class CachedFolder {
   }
 }
 
+function concerns({ entries, places }: Change, entry: Entry): boolean {
+  return entries.includes(entry) || places.some(({ folder }) => folder === entry);
+}
+
 function tailOf({ zeros = false, sectors = false }: PowerCut): Tail {
   if (zeros) return 'zeros';
   return sectors ? 'sector' : 'usual';
@@ -439,7 +471,7 @@ function tailOf({ zeros = false, sectors = false }: PowerCut): Tail {
 
 /** In half of the seeded cuts, and in all that hold a sync or end at a sector, some of the unsynced data survives. */
 function luckOf(random: Random | undefined, interrupted: Interrupted | undefined, tail: Tail): Luck {
-  if (interrupted === 'overwrite') return { size: () => 0, page: () => 1 };
+  if (interrupted === 'overwrite') return ONLY_OVERWRITES;
   const isAlwaysPartial = interrupted === 'held-sync' || tail === 'sector';
   const isPartial = random !== undefined && (isAlwaysPartial || random.float() < 0.5);
   const chance = isPartial ? () => random.float() : () => 0;

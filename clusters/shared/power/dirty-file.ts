@@ -42,6 +42,8 @@ export class DirtyFile {
   replacement: FileStep | undefined;
   /** The kernel hands over the pages of a mapping late, so nothing shows when the program changed them. */
   hasMappedWrites = false;
+  /** Whether a write has begun within the durable size. */
+  hasOverwrites = false;
   /** The memory that its pages take. */
   keptBytes = 0;
   /** The durable size. */

@@ -21,6 +21,7 @@ import { FuseCalls, MOST_WRITTEN, NOTHING, pack, Request } from './fuse-calls.js
 import { PointWatch } from './point-watch.js';
 import { fileAt, ReadWatch } from './read-watch.js';
 import { BAIT, watchSyncs } from './sync-watch.js';
+import type { Entry } from './tree.js';
 
 const { EINTR, ENOSYS } = constants.errno;
 const { SIGKILL } = constants.signals;
@@ -48,7 +49,7 @@ export class FuseServer implements WriteCache {
   #waiting: Map<bigint, Request> | undefined;
   #thawTimer: NodeJS.Timeout | undefined;
   /** Where the disk was frozen. */
-  #frozenAt: { readonly step: Interrupted; readonly path: string } | undefined;
+  #frozenAt: { readonly step: Interrupted; readonly path: string; readonly overtaken?: Entry } | undefined;
   /** Receives the path of each changed file that the program asks to sync, before that is done. */
   #beforeSync: ((path: string) => void) | undefined;
   #bait: { readonly id: number; readonly dirty: () => Promise<void> } | undefined;
@@ -150,6 +151,7 @@ export class FuseServer implements WriteCache {
     const beganNs = this.#clock.now();
     const interrupted = request.seed === undefined ? undefined : this.#frozenAt?.step;
     const heldSync = this.#frozenAt?.step === 'held-sync' ? this.#frozenAt.path : undefined;
+    const overtaken = this.#frozenAt?.overtaken;
     this.#thaw();
     // The changed pages of a mapped file arrive only when it is closed.
     const open = (): readonly string[] => this.#calls.openForWriting();
@@ -158,7 +160,7 @@ export class FuseServer implements WriteCache {
       throw new FaultlineError('still-open', `another process is still writing to ${open().slice(0, 3).join(', ')}`);
     });
     if (this.#blind > 0) this.#folder.writeBack(0);
-    const { loss, places, entries, atMs } = this.#folder.cut(request, interrupted);
+    const { loss, places, entries, atMs } = this.#folder.cut(request, interrupted, overtaken);
     for (const { folder, name } of places) {
       const text = Buffer.from(`${name}\0`, 'latin1');
       await this.#notify(FORGET_NAME, Buffer.concat([pack(BigInt(folder.id), name.length, 0), text]));
@@ -183,13 +185,14 @@ export class FuseServer implements WriteCache {
 
   #passTrap(request: Request): void {
     const change = tryOr(() => askedChange(request, this.#folder), undefined);
-    const side = change && this.#points.meet(change);
+    const { side, overtakes } = (change && this.#points.meet(change)) ?? {};
     if (side !== 'before') this.#answer(request);
     if (change === undefined || side === undefined) return;
     this.#waiting = new Map(side === 'before' ? [[request.unique, request.copy()]] : []);
     const { step, path } = change;
     if (side === 'after' && step !== 'extend') this.#frozenAt = { step, path };
     if (side === 'before' && request.name === 'fsync') this.#frozenAt = { step: 'held-sync', path };
+    if (overtakes === true) this.#frozenAt = { step: 'held-sync', path, overtaken: this.#folder.tree.get(request.entryId) };
   }
 
   #announceSync({ entryId }: Request): void {

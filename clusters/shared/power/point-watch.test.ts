@@ -27,29 +27,38 @@ it.each([
 });
 
 it('stops a program on each side of an operation, and then lets it pass', () => {
-  const sides = [[], [BEFORE], [BEFORE, AFTER]].map((except) => watchWith({ except }).meet(WRITE));
+  const sides = [[], [BEFORE], [BEFORE, AFTER]].map((except) => watchWith({ except }).meet(WRITE)?.side);
   expect(sides).toEqual(['before', 'after', undefined]);
 });
 
 it('waits for a pinned point, and reports the others', () => {
   const watch = watchWith({ only: [AFTER] });
   expect(watch.meet({ ...WRITE, path: 'index' })).toBeUndefined();
-  expect(watch.meet(WRITE)).toBe('after');
+  expect(watch.meet(WRITE)).toEqual(AFTER);
   expect(watch.state).toMatchObject({ held: AFTER, seen: { length: 4 } });
 });
 
 it('leaves a kind of file for later until it has been seen with data', () => {
   const create: AskedChange = { step: 'create', path: 'log/18.wal', hasData: false };
   const watch = watchWith({ except: [BEFORE, AFTER] });
-  expect([create, WRITE, create].map((change) => watch.meet(change))).toEqual([undefined, undefined, 'before']);
-  expect(watchWith({ takesEmpty: true }).meet(create)).toBe('before');
+  expect([create, WRITE, create].map((change) => watch.meet(change)?.side)).toEqual([undefined, undefined, 'before']);
+  expect(watchWith({ takesEmpty: true }).meet(create)?.side).toBe('before');
 });
 
 it('ignores process IDs, and syncs unless the power is cut', () => {
   const sync: AskedChange = { ...WRITE, step: 'sync' };
   expect(watchWith({}).meet({ ...WRITE, path: 'server.pid' })).toBeUndefined();
   expect(watchWith({}).meet(sync)).toBeUndefined();
-  expect(watchWith({ hasSyncs: true }).meet(sync)).toBe('before');
+  expect(watchWith({ hasSyncs: true }).meet(sync)?.side).toBe('before');
+});
+
+it('tells a sync that follows an extension from a routine one, and owes it a cut that loses only the size', () => {
+  const routine = [BEFORE, AFTER].map((point) => ({ ...point, step: 'sync' }) as const);
+  const watch = watchWith({ hasSyncs: true, except: routine });
+  expect(watch.meet({ ...WRITE, step: 'sync' })).toBeUndefined();
+  const held = watch.meet({ ...WRITE, step: 'sync', follows: 'extend', mayOvertake: true });
+  expect(held).toEqual({ ...routine[0], follows: 'extend', overtakes: true });
+  expect(watch.state.seen).toHaveLength(5);
 });
 
 it('has a bounded table for a program that makes up names without digits', () => {

@@ -19,6 +19,8 @@ const PID_FILE = /\.pid$/;
 export interface AskedChange extends FileOperation {
   /** Whether the file has any contents, or is about to get some. */
   readonly hasData: boolean;
+  /** Whether it is a sync in which overwritten pages could reach the disk before a name or a size. */
+  readonly mayOvertake?: boolean;
 }
 
 /** Turns a program's changes into points, and decides at which of them it is stopped. */
@@ -47,23 +49,32 @@ export class PointWatch {
     this.#seen.clear();
   }
 
-  /** Returns on which side of the change the program must be stopped, if on any. */
-  meet({ step, path, to, hasData }: AskedChange): FilePoint['side'] | undefined {
+  /** Returns the point of the change at which the program must be stopped, if there is one. */
+  meet({ step, path, to, follows, hasData, mayOvertake }: AskedChange): FilePoint | undefined {
     if (this.#trap === undefined || this.#seen.size >= MOST_POINTS) return undefined;
     if (PID_FILE.test(path)) return undefined;
     if (step === 'sync' && !this.#trap.hasSyncs) return undefined;
-    const operation = { step, path: this.#kindOf(path), ...(to !== undefined && { to: this.#kindOf(to) }) };
-    const points = POINT_SIDES.map((side) => ({ side, ...operation }));
+    const operation = {
+      step,
+      path: this.#kindOf(path),
+      ...(to !== undefined && { to: this.#kindOf(to) }),
+      ...(follows !== undefined && { follows }),
+    };
+    const points: FilePoint[] = POINT_SIDES.map((side) => ({ side, ...operation }));
+    if (mayOvertake === true) points.unshift({ side: 'before', ...operation, overtakes: true });
     for (const point of points) this.#seen.set(keyOfPoint(point), point);
 
     if (hasData) this.#kindsWithData.add(operation.path);
     if (!this.#trap.takesEmpty && !this.#kindsWithData.has(operation.path)) return undefined;
-    this.#held = points.find((point) => this.#takes(keyOfPoint(point)));
-    return this.#held?.side;
+    this.#held = points.find((point) => this.#takes(point));
+    return this.#held;
   }
 
-  #takes(key: string): boolean {
-    return this.#only?.has(key) !== false && !this.#except.has(key);
+  #takes(point: FilePoint): boolean {
+    if (this.#except.has(keyOfPoint(point))) return false;
+    // The points of older runs do not say what a sync follows.
+    const forms = [point, { ...point, follows: undefined }];
+    return forms.some((form) => this.#only?.has(keyOfPoint(form)) !== false);
   }
 
   #kindOf(path: string): string {
