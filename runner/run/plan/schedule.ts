@@ -13,7 +13,7 @@ import { defined } from '../../shared/defined.js';
 import { lookUp } from '../../shared/suggest.js';
 import { COMPLETE } from '../../store/families.js';
 import { owedMsOf } from '../../store/round-length.js';
-import { CRASH_POINTS, nemesesIn, type Round } from '../../store/rounds.js';
+import { CRASH_POINTS, crashesAtPoints, nemesesIn, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
 import type { PlannedSchedule, ScheduleSetting } from '../target.js';
@@ -245,7 +245,9 @@ function chooseLength(plan: Plan, options: Options, drawn: DrawnFamilies, system
   const slowMs = Math.min(MAX_SLOW_LOAD_MS, DETECTIONS * detectionMs);
   // Without a failover, nothing is measured, so the length of the rounds is known now.
   const electionMs = expectsFailover(plan, system) ? QUICK_ELECTION_MS : detectionMs || GUESSED_ELECTION_MS;
-  const owedMs = 1000 * Math.round(owedMsOf(drawn, electionMs) / 1000);
+  // A single node has little else to repeat, so it must not be given time for points that it may not have.
+  const rounds = plan.nodes === 1 ? drawn.rounds.filter((round) => !crashesAtPoints(round)) : drawn.rounds;
+  const owedMs = 1000 * Math.round(owedMsOf({ ...drawn, rounds }, electionMs) / 1000);
   return { timeMs: Math.max(USUAL_LOAD_MS, slowMs, owedMs, plan.timeMs), leastTimeMs: LEAST_LOAD_MS };
 }
 
