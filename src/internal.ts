@@ -113,9 +113,12 @@ export {
   keyOfPoint,
   kindOfFile,
   POINT_SIDES,
+  STOPS,
   type CrashPoint,
+  type FileError,
   type FileOperation,
   type FilePoint,
 } from './history/crash-points.js';
+export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
 export type { ClientPlace, RunningClient } from './control/client-place.js';
 export { CLIENT_LINKS } from './control/capability.js';

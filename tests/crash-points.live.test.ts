@@ -9,6 +9,7 @@ import { faultline, scratchFolder } from './command.js';
 
 const BRITTLE = ['--plugin', join(import.meta.dirname, 'checkpoints/adapter.mjs')];
 const ONLY_POINTS = ['--schedule', 'crash-points'];
+const ONLY_ERRORS = ['--nemesis', 'disk/file-error', ...ONLY_POINTS];
 const PAXOS = ['--nodes', '1', '-o', 'snapshotEvery=25', ...ONLY_POINTS];
 const IN_CHECKPOINT = /crashed right (before a write to|after the (truncation|creation) of) manifest/;
 const obstacle = fuseObstacle();
@@ -80,5 +81,28 @@ describe.skipIf(obstacle).concurrent(titled('crash points', obstacle), { timeout
   it('do no harm to the correct service', { tags: 'long' }, async () => {
     const { exitCode, output } = await run('correct', 'test', ...PAXOS);
     expect(exitCode, output).toBe(EXIT.valid);
+  });
+});
+
+describe.skipIf(obstacle).concurrent(titled('errors at points', obstacle), { timeout: 200_000 }, () => {
+  const FAILED_WRITE =
+    /n1 had a disk error: a write to (log|manifest) failed with ENOSPC\. It exited, and was restarted/;
+
+  it('harm a store that does not clean up after a failed write', async () => {
+    const { exitCode, output, results } = await run('torn', 'test', ...BRITTLE, ...ONLY_ERRORS);
+    expect(exitCode, output).toBe(EXIT.invalid);
+    expect(results.cause).toMatch(FAILED_WRITE);
+  });
+
+  it('do no harm to its careful twin, which exits with a stack trace', async () => {
+    const { exitCode, output } = await run('tidy', 'test', ...BRITTLE, ...ONLY_ERRORS, '-o', 'careful=true');
+    expect(exitCode, output).toBe(EXIT.valid);
+    expect(output).toMatch(/disk errors at \d+ of \d+ points/);
+  });
+
+  it.for(['replay', 'shrink'])('are repeated by %s', { tags: 'long' }, async (command) => {
+    const found = await run(command, 'test', ...BRITTLE, ...ONLY_ERRORS);
+    const { output, results } = await run(command, command, found.dir);
+    expect(results.cause, output).toMatch(FAILED_WRITE);
   });
 });

@@ -3,7 +3,7 @@ import { accessOf, nodeCountOf } from '../../src/options/host-options.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
 import type { TargetOptions } from '../../targets/resolve.js';
 import { chooseLinks } from '../../runner/run/plan/links.js';
-import { namesCrashPoints } from '../../runner/run/plan/crash-points.js';
+import { namesPoints } from '../../runner/run/plan/crash-points.js';
 import { keepsPower } from '../../runner/run/plan/power.js';
 import type { Target } from '../../runner/run/target.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
@@ -38,7 +38,7 @@ function requestFor(options: TargetOptions, { system, provider, deployment }: Ta
     nodeCount: nodeCountOf(options, system.nodes),
     packages: hasOurImage ? (system.packages ?? []) : [],
     ...defined({ deployment, pull: options.pull }),
-    ...(keepsPower(options.nemesis, system) && !namesCrashPoints(options) ? { keepsPower: true } : {}),
+    ...(keepsPower(options.nemesis, system) && !namesPoints(options) ? { keepsPower: true } : {}),
     ...defined({ access: accessOf(options), links: chooseLinks(options, system, provider).links }),
   };
 }

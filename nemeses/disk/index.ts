@@ -1,9 +1,11 @@
 import { z } from 'zod';
 import { type Random, defineNemesis, majoritySize, minoritySize, type FaultKind, type Run } from '../../src/index.js';
-import { nodesInScope } from '../../src/internal.js';
+import { FILE_ERROR_KIND, nodesInScope, STOPS } from '../../src/internal.js';
+import { AT_POINT } from '../shared/downing.js';
 import { damageable, DamageFault } from './damage-fault.js';
 import { drawLuck, isDamage } from './damage-kinds.js';
 import { luckSchema } from './damage.js';
+import { FileErrorFault } from './file-error-fault.js';
 import { fileKindsOf } from './file-kinds.js';
 import { StrainFault } from './strain-fault.js';
 
@@ -44,6 +46,14 @@ const KINDS = {
     lengthFactor: ({ cluster, timeMs, nemeses }) =>
       cluster.nodes[0]?.instance !== undefined && timeMs >= 60_000 && nemeses.length === 1 ? 4 : 1,
   },
+  [FILE_ERROR_KIND]: {
+    description:
+      'Makes one file operation of one node fail once, with ENOSPC or EIO. The node may refuse work or exit. ' +
+      'It is then restarted, and must have all that it has acknowledged.',
+    ...ON_DATA,
+    lengthFactor: 0.5,
+    when: ({ cluster }) => cluster.nodes.some(({ disk }) => disk.cache?.failHeld !== undefined),
+  },
   'misdirected-write': {
     description:
       'Copies one chunk of a file over another, with its checksums, and restarts the node. ' +
@@ -60,29 +70,34 @@ const KINDS = {
   },
 } satisfies Record<string, FaultKind>;
 
-const schema = z.object({
+const schema = AT_POINT.extend({
   whom: z.enum(['one', 'minority', 'majority']).optional(),
   luck: z.array(luckSchema).readonly().optional(),
   /** The kind of file to damage at each target, whether or not it is its turn. */
   inFiles: z.array(z.string()).readonly().optional(),
   delayMs: z.number().positive().optional(),
   hangs: z.boolean().optional(),
+  evicts: z.boolean().optional(),
+  stopsBy: z.enum(STOPS).optional(),
 });
 
+const RUNNING = { states: ['running'], unreserved: true } as const;
 const DELAYS_MS = [20, 500] as const;
 
 /** Damages, fills and slows down disks. Damage to durable data is undone, and by default hits at most a minority. */
 export const diskNemesis = defineNemesis({
   name: 'disk',
   description:
-    'Damages files, leaves torn writes, fills disks, and makes fsync slow or fail. ' +
+    'Damages files, leaves torn writes, fills disks, makes fsync slow, and makes file operations fail. ' +
     'Damaged files are restored afterward. By default, at most a minority of the nodes is damaged.',
   needs: ['kill', 'disk-damage'],
   stateLabel: 'disk damaged',
   kinds: KINDS,
   parameters: { schema, draw },
   owesFaults: (run) => fileKindsOf(run).isAnyOwed,
-  prepare: ({ kind, order, whom = 'one', luck = [], inFiles = [], delayMs = DELAYS_MS[0], hangs = false }, run) => {
+  prepare: (start, run) => {
+    const { kind, order, whom = 'one', luck = [], inFiles = [], delayMs = DELAYS_MS[0], hangs = false } = start;
+    if (kind === FILE_ERROR_KIND) return new FileErrorFault(run, { ...start, rule: RUNNING });
     if (!isDamage(kind)) return new StrainFault(run, { kind, order, delayMs, hangs });
     const aim = { kind, order, count: Math.max(1, sizes(run)[whom]), luck, inFiles };
     return new DamageFault(run, { ...aim, order: damageable(run, aim) });
@@ -93,6 +108,7 @@ export const diskNemesis = defineNemesis({
 function draw(kind: string, random: Random, run: Run): object {
   if (kind === 'slow-fsync')
     return { delayMs: Math.round(DELAYS_MS[0] * (DELAYS_MS[1] / DELAYS_MS[0]) ** random.float()) };
+  if (kind === FILE_ERROR_KIND) return { stopsBy: random.pick(STOPS) };
   if (!isDamage(kind)) return {};
   const size = sizes(run);
   // Target a majority only occasionally, because there is little to observe while it is down.

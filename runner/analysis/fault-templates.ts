@@ -52,6 +52,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
 /** Faults whose length says nothing. They happen at one moment, or do their work before they count as begun. */
 const EVENTS: Readonly<Record<string, string>> = {
   'disk/torn-tail': '@ restarted with a torn write in its log',
+  'disk/file-error': '@ restarted after a failed file operation',
   'jam/outgoing': 'Messages from @ [were] held back',
   'jam/incoming': 'Messages to @ [were] held back',
   'jam/to-peers': 'Messages from @ to some nodes [were] held back',

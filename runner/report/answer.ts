@@ -6,7 +6,7 @@ import { resultAnswer } from '../shared/result-answer.js';
 import { clip, plural, showCount, showMs } from '../shared/text.js';
 import type { StoredFault, StoredResults } from '../store/schema.js';
 import { MARKED_LABEL, NodeNames } from '../store/node-names.js';
-import { crashedText, noPointsText } from './crash-points.js';
+import { crashedText, errorsText, noPointsText } from './crash-points.js';
 import { portionText } from './portion.js';
 import { untestedText } from './rounds.js';
 import { unstartedText } from './verdict.js';
@@ -82,13 +82,13 @@ export function adviceAfterValid({ advice, faults, rounds }: StoredResults): str
 function validExtent(results: StoredResults): readonly string[] {
   const { operations, leaderChanges, failoverEvidence, figures, faults, bursts } = results;
   const failover = failoverEvidence ?? (leaderChanges === 0 ? undefined : plural(leaderChanges, 'leader change'));
-  const crashed = crashedText(results);
+  const atPoints = [crashedText(results), errorsText(results)].filter((text) => text !== undefined);
   const recoveryMs = faults.length === 0 ? null : (figures?.recoveryMs ?? null);
   return [
     ...remarksOf(results),
     ...(failover === undefined || results.tests !== undefined ? [] : [failover]),
     ...(results.reachEvidence ?? []),
-    ...(crashed === undefined ? [] : [crashed]),
+    ...atPoints,
     `${showCount(operations.reduce((sum, { ok }) => sum + ok, 0))} operations ok`,
     ...writesOf(results),
     ...(bursts === undefined ? [] : [`bursts of ${plural(bursts.medianOkPerSecond, 'operation')} a second`]),

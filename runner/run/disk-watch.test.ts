@@ -51,10 +51,12 @@ it.each([
   ['kill', 'unknown', 'java.io.IOException: Disk quota exceeded', true],
   ['kill', 'valid', 'write /data/wal: no space left on device', false],
   ['kill', 'invalid', 'inotify_add_watch: No space left on device', false],
+  ['disk/file-error', 'invalid', 'write /data/wal: no space left on device', false],
   ['disk/full-disk', 'invalid', 'write /data/wal: no space left on device', false],
 ])('with %s, withholds the verdict %s if a node logs "%s": %s', async (nemesis, verdict, line, withholds) => {
   using disk = watch('docker', nemesis);
-  const results = { verdict, nodes: [] } as unknown as StoredResults;
+  const [name, kind] = nemesis.split('/');
+  const results = { verdict, nodes: [], faults: [{ nemesis: name, kind }] } as unknown as StoredResults;
   const logs = () => Promise.resolve([{ source: 'n2', node: 'n2', lines: ['ready', line], omitted: 0 }]);
   const outcome = await disk.confirmResults(results, logs).then(() => 'kept', failureText);
   expect(outcome).toMatch(withholds ? /^n2 ran out of disk space/ : 'kept');

@@ -1,5 +1,6 @@
 import { messageOf } from '../../src/errors.js';
 import { hasLocalProcesses } from '../registry/cluster-facts.js';
+import { isFileError } from '../../src/history/file-errors.js';
 import { diskError, isFull, noRoom, ranOut } from '../shared/full-disk.js';
 import type { LogFile } from '../store/node-logs.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
@@ -52,9 +53,12 @@ export class DiskWatch implements Disposable {
   }
 
   /** Throws if the nodes' logs show that a full disk, such as the engine's, may have decided the results. */
-  async confirmResults({ verdict, nodes }: StoredResults, logs: () => Promise<readonly LogFile[]>): Promise<void> {
+  async confirmResults(
+    { verdict, nodes, faults }: StoredResults,
+    logs: () => Promise<readonly LogFile[]>,
+  ): Promise<void> {
     if (verdict === 'valid' && nodes.every(({ unexpectedExits }) => unexpectedExits.length === 0)) return;
-    if (!this.#trustsNodes()) return;
+    if (!this.#trustsNodes() || faults.some(isFileError)) return;
     for (const { node, lines } of await logs()) {
       const failure = node === undefined ? undefined : ranOut(node, lines, this.#dataDir);
       if (failure !== undefined) throw failure;

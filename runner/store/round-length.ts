@@ -1,7 +1,7 @@
 /** Estimates how long rounds take. `electionMs` is the time that the system needs to replace its leader. */
 import { minoritySize } from '../../src/control/grudges.js';
 import type { StoredFamily } from './families.js';
-import { crashesAtPoints, isRace, nemesesIn, PROBE, type Round, type When } from './rounds.js';
+import { crashesAtPoints, failsAtPoints, isRace, nemesesIn, PROBE, type Round, type When } from './rounds.js';
 import type { StoredPlan } from './schema.js';
 import { GUESSED_ELECTION_MS, loadLimitMs, usualLoadMs } from './timing.js';
 
@@ -13,6 +13,8 @@ const RECOVERY = { ms: 500, elections: 0.5 };
 const REJOIN_MS = 7000;
 /** The crashes at all points of a tier, at enough of them to be worth a start, and at the few of a replayed round. */
 const POINTS_MS = { all: 30_000, some: 10_000, pinned: 5000 };
+/** The errors at all points of a tier. */
+const ERRORS_MS = 15_000;
 
 /** When the fault of a step begins and ends. */
 interface Span {
@@ -27,7 +29,8 @@ function delayMsOf({ plus = 0, ms, leastMs = 0, mostMs = Infinity }: When, elect
 
 export function roundMs(round: Round, electionMs: number): number {
   const { steps, points } = round;
-  if (crashesAtPoints(round)) return points === undefined ? POINTS_MS.all : POINTS_MS.pinned;
+  if (points !== undefined) return POINTS_MS.pinned;
+  if (crashesAtPoints(round)) return failsAtPoints(round) ? ERRORS_MS : POINTS_MS.all;
   const spans: Span[] = [];
   const timeOf = (when: When, baseMs: number): number => {
     const { after = 'started', step } = when;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { crashPointSchema } from '../../src/control/point-schemas.js';
+import { FILE_ERROR } from '../../src/history/file-errors.js';
 import { GOALS, MISSES } from '../../src/history/rounds.js';
 
 /** The rounds that measure a failover, that take the first faults to every tier, and that take them to every shard. */
@@ -18,6 +19,8 @@ export const MESSAGE_SEQUENCES: readonly string[] = [...CONNECTION_SEQUENCES, ..
 export const POWER_CYCLE = 'power-cycle';
 /** The rounds that crash a node at its file operations, with their family and their schedule. */
 export const CRASH_POINTS = 'crash-points';
+/** The family of those of them that let the operation fail first. */
+export const ERROR_POINTS = 'error-points';
 
 /** A point in a round. Lengths are in elections: the time that the system takes to replace a leader. */
 const whenSchema = z.object({
@@ -177,6 +180,11 @@ export function isRace({ steps }: Pick<Round, 'steps'>): boolean {
 
 export function crashesAtPoints({ sequence }: Pick<Round, 'sequence'>): boolean {
   return sequence === CRASH_POINTS;
+}
+
+/** Whether a round of points lets their operations fail. */
+export function failsAtPoints(round: Pick<Round, 'sequence' | 'steps'>): boolean {
+  return crashesAtPoints(round) && round.steps[0]?.fault === FILE_ERROR;
 }
 
 /** Whether a step cuts a node off only from its own group. */

@@ -349,6 +349,8 @@ export const resultsSchema = z.object({
   rounds: playedRoundsSchema.exactOptional(),
   portion: portionSchema.exactOptional(),
   crashPoints: crashPointsSchema.exactOptional(),
+  /** The same for the points at which an operation can fail. `crashes` counts the errors. */
+  errorPoints: crashPointsSchema.exactOptional(),
   /** Says why deletes or the nodes' own copies were not tested. */
   untestedNote: z.string().exactOptional(),
   /** The services of a compose project that use the nodes, but were not started. */

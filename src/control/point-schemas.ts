@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { JOURNAL_STEPS, POINT_PHASES, POINT_SIDES, POINT_STEPS } from '../history/crash-points.js';
+import { FILE_ERRORS, JOURNAL_STEPS, POINT_PHASES, POINT_SIDES, POINT_STEPS, STOPS } from '../history/crash-points.js';
 
 export const filePointSchema = z.object({
   side: z.enum(POINT_SIDES),
@@ -8,6 +8,10 @@ export const filePointSchema = z.object({
   to: z.string().optional(),
   follows: z.enum(JOURNAL_STEPS).optional(),
   overtakes: z.literal(true).optional(),
+  error: z.enum(FILE_ERRORS).optional(),
 });
 
-export const crashPointSchema = filePointSchema.extend({ phase: z.enum(POINT_PHASES) });
+export const crashPointSchema = filePointSchema.extend({
+  phase: z.enum(POINT_PHASES),
+  stopsBy: z.enum(STOPS).optional(),
+});

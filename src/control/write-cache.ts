@@ -22,6 +22,8 @@ export interface Trap {
   readonly hasSyncs: boolean;
   /** Whether it also stops at the kinds of file that have never been seen to hold data. */
   readonly takesEmpty: boolean;
+  /** Set if each operation has one point, at which it can fail. Without `takesEmpty`, changes of names are left out. */
+  readonly fails?: boolean | undefined;
 }
 
 export interface TrapState {
@@ -52,6 +54,13 @@ export interface WriteCache {
    */
   setTrap?(trap?: Trap): Promise<void>;
   checkTrap?(): Promise<TrapState>;
+  /** Fails the operation that a trap with `fails` is holding, and removes the trap. Returns whether there was one. */
+  failHeld?(): Promise<boolean>;
+  /**
+   * Call it once the program has stopped after such an error. With `evicts`, a file loses the pages of a failed sync if
+   * a later sync has succeeded without them. Returns the path of that file if it has lost any.
+   */
+  endError?(evicts: boolean): Promise<string | undefined>;
   /** Watches whether the program reads the byte `at` of a file, or without `at` opens it. This ends the last watch. */
   watchRead?(path: string, at?: number): Promise<void>;
   wasRead?(): Promise<boolean>;

@@ -9,6 +9,10 @@ export const JOURNAL_STEPS = ['create', 'extend', 'truncate', 'rename', 'remove'
 export const POINT_SIDES = ['before', 'after'] as const;
 /** `catching-up` is the start of a node that needs a snapshot. */
 export const POINT_PHASES = ['serving', 'starting', 'catching-up'] as const;
+export const FILE_ERRORS = ['ENOSPC', 'EIO'] as const;
+export type FileError = (typeof FILE_ERRORS)[number];
+/** The ways in which a node is stopped after an error. */
+export const STOPS = ['shutdown', 'kill'] as const;
 
 /** An operation on a kind of file. Its paths are patterns: see `kindOfFile`. */
 export interface FileOperation {
@@ -24,10 +28,14 @@ export interface FilePoint extends FileOperation {
   readonly side: (typeof POINT_SIDES)[number];
   /** Set for a cut in a sync that has stored all overwritten pages, but not the latest names and sizes. */
   readonly overtakes?: true | undefined;
+  /** Set if the operation fails with this error, in place of a crash. */
+  readonly error?: FileError | undefined;
 }
 
 export interface CrashPoint extends FilePoint {
   readonly phase: (typeof POINT_PHASES)[number];
+  /** How the node is stopped after an error. It is no part of the point's key. */
+  readonly stopsBy?: (typeof STOPS)[number] | undefined;
 }
 
 /** What one round has added to the table of a tier. The note of its end stores that. */
@@ -35,6 +43,8 @@ export interface PointsNote {
   readonly tier?: string;
   /** The role of the node that was crashed. */
   readonly at: 'leader' | 'follower';
+  /** Set if the round fails operations, and has a table of its own for that. */
+  readonly fails?: true;
   readonly crashed: readonly CrashPoint[];
   /** The points that a node has reached for the first time. */
   readonly discovered: readonly CrashPoint[];

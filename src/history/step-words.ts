@@ -16,12 +16,31 @@ export function nameStep({ step, path, to }: FileOperation, show = (text: string
 
 /** "right before the rename of state.tmp to state, while it was starting" */
 export function namePoint(point: CrashPoint): string {
-  const phase = point.phase === 'serving' ? '' : `, while it was ${point.phase.replace('-', ' ')}`;
-  return momentOf(point) + phase;
+  return momentOf(point) + phaseOf(point);
+}
+
+/** "a write to wal/#.log failed with ENOSPC" */
+export function nameFailure(point: CrashPoint): string {
+  const phase = point.phase === 'serving' ? '' : ' during a start';
+  return `${nameStep(point, showFolder)} failed with ${point.error}${phase}`;
+}
+
+/** "n1 was crashed right before a write to log", or "n1 had a disk error: a write to log failed with ENOSPC" */
+export function pointClause(node: string, point: CrashPoint): string {
+  if (point.error === undefined) return `${node} was crashed ${namePoint(point)}`;
+  return `${node} had a disk error: ${nameFailure(point)}`;
+}
+
+function showFolder(path: string): string {
+  return path === '.' ? 'its data folder' : path;
+}
+
+function phaseOf({ phase }: CrashPoint): string {
+  return phase === 'serving' ? '' : `, while it was ${phase.replace('-', ' ')}`;
 }
 
 function momentOf(point: CrashPoint): string {
-  const step = nameStep(point, (path) => (path === '.' ? 'its data folder' : path));
+  const step = nameStep(point, showFolder);
   const change = point.follows && (NOUNS[point.follows] ?? point.follows);
   if (point.overtakes === true) {
     const lost = change === undefined ? 'the new names and sizes' : `the last ${change}`;

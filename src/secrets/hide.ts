@@ -22,9 +22,9 @@ const LABEL_HINT = new RegExp(`${FIELD_HINT.source}|://|@|basic |bearer |identif
 const COMPOUND = /^[a-z]+([/-][a-z\d]+)+$/;
 /** The fields of faultline's records that hold one of its own words. */
 const OWN_FIELDS = new Set(
-  `after at beside broken by call code damage database earlier effect expected f fault faults follows goals judges kind kinds
-  links mark miss model name named nemeses nemesis outcome phase played process protocol pull reason shortage side sort
-  step system tcpBackoff type valid verb verdict workload`.split(/\s+/),
+  `after at beside broken by call code damage database earlier effect expected f fault faults follows goals judges
+  kind kinds links mark miss model name named nemeses nemesis outcome phase played process protocol pull reason shortage
+  side sort step stopsBy system tcpBackoff type valid verb verdict workload`.split(/\s+/),
 );
 const WORD = /^[a-z]{1,14}$/;
 

@@ -1,10 +1,11 @@
 import type { Capability } from '../../src/control/capability.js';
 import type { Instance } from '../../src/control/deployment.js';
+import { namesFileError } from '../../src/history/file-errors.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import type { KnownDatabase } from '../../src/plugin/known-database.js';
 import { leastNodes, needsOf, type Nemesis } from '../../src/plugin/nemesis.js';
 import { nemeses } from '../../runner/registry/built-ins.js';
-import { wantsCrashPoints, type PointOptions } from '../../runner/run/plan/crash-points.js';
+import { wantsCrashPoints, wantsErrorPoints, type PointOptions } from '../../runner/run/plan/crash-points.js';
 import { wantsWatchedReads } from '../../runner/run/plan/watched-reads.js';
 import { FULL_DISK } from '../../runner/store/deployed.js';
 
@@ -23,8 +24,9 @@ export function possibleNeeds(options: FaultOptions, nodeCount: number): readonl
   const names = words.map((word) => word.split('/')[0]);
   const isChosen = ({ name }: Nemesis): boolean => names.includes('all') || names.includes(name);
   const chosen = Object.values(nemeses).filter((nemesis) => isChosen(nemesis) && leastNodes(nemesis) <= nodeCount);
-  const forReads = wantsWatchedReads(options) ? (['power-loss'] as const) : [];
-  return [...new Set([...needsOf(chosen), ...forReads])].filter(
+  const watchesFiles = wantsWatchedReads(options) || wantsErrorPoints(options) || namesFileError(words);
+  const forFiles = watchesFiles ? (['power-loss'] as const) : [];
+  return [...new Set([...needsOf(chosen), ...forFiles])].filter(
     (need) => need !== 'full-disk' || words.includes(FULL_DISK),
   );
 }

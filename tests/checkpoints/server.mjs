@@ -1,5 +1,6 @@
-// A set store whose log is sound. Unless it is careful, it rewrites its manifest in place at each checkpoint.
-import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+// A set store. Unless it is careful, it rewrites its manifest in place at each checkpoint, and appends to a log whose
+// last line a failed write has left incomplete.
+import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 
 const { careful, folder, client } = JSON.parse(process.argv[2]);
@@ -14,6 +15,7 @@ if (existsSync(manifest) && readFileSync(manifest, 'utf8') === '') {
   process.exit(1);
 }
 
+if (careful && existsSync(log)) truncateSync(log, readFileSync(log).lastIndexOf('\n') + 1);
 const lines = existsSync(log) ? readFileSync(log, 'utf8').split('\n') : [];
 
 function checkpoint() {

@@ -140,3 +140,21 @@ it('a cut in a held sync can keep an overwritten page without the new size, and 
   expect(new Set(outcomes(true))).toEqual(new Set(['n1']));
   expect(new Set(outcomes(false))).toEqual(new Set(['o2', 'n2', 'n3']));
 });
+
+it.each([
+  ['loses the page that was not written again, although a later sync has succeeded', true, true, 'ow'],
+  ['keeps its pages if the program has given up on the file', false, true, 'nw'],
+  ['keeps its pages while they stay in the cache', true, false, 'nw'],
+])('a failed sync %s', (_, syncsAgain, evicts, pages) => {
+  const path = mkdtempSync(join(scratch, 'data-'));
+  const folder = new CachedFolder(path, () => 0);
+  const file = folder.create({ folder: folder.tree.root, name: 'db' }, (db) => writeFileSync(db, 'o'.repeat(2 * PAGE)));
+  folder.flush();
+  folder.write(file, Buffer.alloc(2 * PAGE, 'n'), 0);
+  folder.failSync(file);
+  folder.write(file, Buffer.from('w'), PAGE);
+  if (syncsAgain) folder.syncFile(file, true);
+  expect(folder.endFailedSync(evicts)).toBe(pages === 'ow' ? file : undefined);
+  const text = readFileSync(join(path, 'db'), 'utf8');
+  expect(`${text[0]}${text[PAGE]}`).toBe(pages);
+});

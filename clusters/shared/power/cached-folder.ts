@@ -10,6 +10,7 @@ import {
 import { holdsData, type FileOperation } from '../../../src/internal.js';
 import { DirtyFile, type Luck, type Restored, type Tail } from './dirty-file.js';
 import { DurableLog } from './durable-log.js';
+import { FailedSync } from './failed-sync.js';
 import { refusal, shown, Tree, type Entry, type Place } from './tree.js';
 
 /** Changes of this age have reached the disk without a sync, as on Linux. */
@@ -103,6 +104,7 @@ export class CachedFolder {
   readonly #durable: DurableLog;
   /** Mapped pages do not count, because they arrive long after the program changed them. */
   #lastWritten: Entry | undefined;
+  #failedSync: FailedSync | undefined;
   #keptBytes = 0;
   #hasData = false;
 
@@ -159,6 +161,7 @@ export class CachedFolder {
     dirty.hasMappedWrites ||= isMapped;
     dirty.hasOverwrites ||= at < dirty.size;
     if (!isMapped) this.#lastWritten = file;
+    this.#failedSyncOf(file)?.noteChange(at, at + bytes.length);
     const { size } = dirty;
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
     dirty.noteWrite(at + written);
@@ -176,6 +179,7 @@ export class CachedFolder {
     const descriptor = this.tree.open(file);
     const from = fs.fstatSync(descriptor).size;
     if (to === from) return;
+    if (to < from) this.#failedSyncOf(file)?.noteChange(to, from);
     if (this.#keptBytes + from - to > MOST_KEPT_BYTES) {
       fs.ftruncateSync(descriptor, to);
       return this.writeBack(0);
@@ -218,6 +222,7 @@ export class CachedFolder {
     const dirty = this.#dirty.get(file);
     if (this.#journal.length > 0 && this.#needsJournal(file, isDataOnly)) this.#commit();
     this.#syncedMs.set(file, this.#nowMs());
+    this.#failedSyncOf(file)?.passOver();
     this.#makeDurable(file);
     const place = this.tree.placeOf(file);
     if (place === undefined) return;
@@ -226,6 +231,22 @@ export class CachedFolder {
     // Whatever its name, a file that the program syncs matters to it.
     this.#hasData ||= dirty !== undefined && !/\.(pid|lock)$/.test(place.name);
     this.onStep({ step: 'sync', path });
+  }
+
+  /** A sync that fails makes nothing durable. */
+  failSync(entry: Entry): void {
+    const dirty = this.#dirty.get(entry);
+    this.#failedSync = dirty && new FailedSync(entry, dirty.durablePages);
+  }
+
+  /** Forgets the last failed sync. With `evicts`, its pages may be lost, and their file is then returned. */
+  endFailedSync(evicts: boolean): Entry | undefined {
+    const failed = this.#failedSync;
+    this.#failedSync = undefined;
+    if (failed === undefined || !evicts || this.tree.placeOf(failed.file) === undefined) return undefined;
+    const hasLost = failed.evict(this.tree.open(failed.file));
+    this.tree.close(failed.file);
+    return hasLost ? failed.file : undefined;
   }
 
   syncFolder(folder: Entry): void {
@@ -268,7 +289,11 @@ export class CachedFolder {
     const overtakes = overtaken !== undefined || overtakesByLuck;
     // A file's new size reaches the disk only after all that precedes it in the journal.
     const whole = interruptsJournal || tail !== 'usual' ? this.#journal.length : undefined;
-    const { undone, truncated, spared } = this.#cutJournal(random, strict, overtakes ? this.#keptIfOvertaken(overtaken) : whole);
+    const { undone, truncated, spared } = this.#cutJournal(
+      random,
+      strict,
+      overtakes ? this.#keptIfOvertaken(overtaken) : whole,
+    );
     const changed = [...this.#dirty.keys(), ...this.#journaled];
     const before = this.#dirtyFilesAsSeen();
 
@@ -295,6 +320,10 @@ export class CachedFolder {
     };
     const places = distinctPlaces(undone);
     return { loss, atMs, places, entries: new Set([...changed, ...places.map(({ folder }) => folder)]) };
+  }
+
+  #failedSyncOf(file: Entry): FailedSync | undefined {
+    return this.#failedSync?.file === file ? this.#failedSync : undefined;
   }
 
   #notePathSynced(path: string): void {

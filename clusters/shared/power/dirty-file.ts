@@ -69,6 +69,10 @@ export class DirtyFile {
     return this.#changes.length;
   }
 
+  get durablePages(): ReadonlyMap<number, Buffer> {
+    return this.#pages;
+  }
+
   /** Where the last change ended. */
   get lastEnd(): number | undefined {
     return this.#changes.at(-1)?.end;

@@ -7,6 +7,8 @@ import { refusal, shown, type Entry, type Place } from './tree.js';
 export const MOST_WRITTEN = 2 ** 20;
 /** The length of a request's header. */
 const BODY = 40;
+/** Where the data of a write begins. */
+const WRITE_DATA_AT = 40;
 /** How long the kernel may cache names and attributes, in seconds. A cut makes it forget those that change. */
 const CACHED_S = 86_400;
 const { O_DIRECT, O_DSYNC, O_RDWR, O_WRONLY, S_IFMT, S_IFREG } = fs.constants;
@@ -49,6 +51,11 @@ export class Request {
   /** A copy that stays valid when the next request is read. */
   copy(): Request {
     return new Request(Buffer.from(this.from(-BODY)));
+  }
+
+  /** A copy of a write that has only its first bytes. */
+  shortenedTo(bytes: number): Request {
+    return new Request(Buffer.from(this.from(-BODY)), BODY + WRITE_DATA_AT + bytes);
   }
 
   get unique(): bigint {
@@ -248,7 +255,7 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
   write(request: Request): Buffer {
     const file = this.#entry(request);
     const isMapped = (request.u32(20) & WRITE_CACHE) !== 0;
-    const written = this.#folder.write(file, request.from(40), request.u64(8), isMapped);
+    const written = this.#folder.write(file, request.from(WRITE_DATA_AT), request.u64(8), isMapped);
     // Other synchronous writes are followed by a request for an fsync.
     if ((request.u32(32) & O_DSYNC) !== 0 && (request.u32(32) & O_DIRECT) !== 0) this.#folder.syncFile(file, true);
     return pack(written, 0);

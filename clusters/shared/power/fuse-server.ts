@@ -11,17 +11,18 @@ import {
   type UpdateStep,
   type WriteCache,
 } from '../../../src/index.js';
-import { holdsData, stretched, type Trap, type TrapState } from '../../../src/internal.js';
+import { holdsData, stretched, type FileError, type Trap, type TrapState } from '../../../src/internal.js';
 import { readOrEmpty, tryOr } from '../fallback.js';
 import { askedChange } from './asked-change.js';
 import type { CachedFolder, Interrupted } from './cached-folder.js';
 import { readDevice } from './device.js';
 import { PAGE } from './dirty-file.js';
+import { errnoOf, ShortWrite, storedBytes } from './failing-call.js';
 import { FuseCalls, MOST_WRITTEN, NOTHING, pack, Request } from './fuse-calls.js';
 import { PointWatch } from './point-watch.js';
 import { fileAt, ReadWatch } from './read-watch.js';
 import { BAIT, watchSyncs } from './sync-watch.js';
-import type { Entry } from './tree.js';
+import { shown, type Entry } from './tree.js';
 
 const { EINTR, ENOSYS } = constants.errno;
 const { SIGKILL } = constants.signals;
@@ -47,6 +48,9 @@ export class FuseServer implements WriteCache {
   #reads: ReadWatch | undefined;
   /** While the disk is frozen, the changes that wait, by their IDs. */
   #waiting: Map<bigint, Request> | undefined;
+  /** The request at which a trap holds the program. */
+  #trapped: Request | undefined;
+  #shortWrite: ShortWrite | undefined;
   #thawTimer: NodeJS.Timeout | undefined;
   /** Where the disk was frozen. */
   #frozenAt: { readonly step: Interrupted; readonly path: string; readonly overtaken?: Entry } | undefined;
@@ -136,6 +140,23 @@ export class FuseServer implements WriteCache {
     return this.#points.state;
   }
 
+  async failHeld(): Promise<boolean> {
+    const error = this.#points.state.held?.error;
+    const request = this.#trapped;
+    const isHeld = error !== undefined && request !== undefined && this.#waiting?.delete(request.unique) === true;
+    if (isHeld) this.#fail(request, error);
+    await this.setTrap();
+    return isHeld;
+  }
+
+  async endError(evicts: boolean): Promise<string | undefined> {
+    this.#shortWrite = undefined;
+    const file = this.#folder.endFailedSync(evicts);
+    if (file === undefined) return undefined;
+    await this.#notify(FORGET_FILE, pack(BigInt(file.id), 0n, 0n));
+    return shown(this.#folder.tree.placeOf(file));
+  }
+
   async watchRead(path: string, at?: number): Promise<void> {
     const file = fileAt(this.#folder.tree, path);
     // The layer hears nothing of a read from the kernel's cache.
@@ -188,11 +209,32 @@ export class FuseServer implements WriteCache {
     const { side, overtakes } = (change && this.#points.meet(change)) ?? {};
     if (side !== 'before') this.#answer(request);
     if (change === undefined || side === undefined) return;
-    this.#waiting = new Map(side === 'before' ? [[request.unique, request.copy()]] : []);
+    this.#trapped = side === 'before' ? request.copy() : undefined;
+    this.#waiting = new Map(this.#trapped && [[request.unique, this.#trapped]]);
     const { step, path } = change;
     if (side === 'after' && step !== 'extend') this.#frozenAt = { step, path };
     if (side === 'before' && request.name === 'fsync') this.#frozenAt = { step: 'held-sync', path };
-    if (overtakes === true) this.#frozenAt = { step: 'held-sync', path, overtaken: this.#folder.tree.get(request.entryId) };
+    if (overtakes === true)
+      this.#frozenAt = { step: 'held-sync', path, overtaken: this.#folder.tree.get(request.entryId) };
+  }
+
+  #fail(request: Request, error: FileError): void {
+    const { tree } = this.#folder;
+    const entry = tree.get(request.entryId);
+    if (request.name === 'fsync') this.#folder.failSync(entry);
+    const isWrite = request.name === 'write';
+    const stored = isWrite ? storedBytes(request.u64(8), request.u32(16), fs.lstatSync(tree.pathOf(entry)).size) : 0;
+    if (stored === 0) return this.#reply(request.unique, errnoOf(error));
+    this.#answer(request.shortenedTo(stored));
+    this.#shortWrite = new ShortWrite(request, stored);
+  }
+
+  /** Whether the request writes the rest of a short write. Only the next write to that file can. */
+  #continuesShortWrite(request: Request): boolean {
+    const short = this.#shortWrite;
+    if (short?.concerns(request) !== true) return false;
+    this.#shortWrite = undefined;
+    return short.isRest(request);
   }
 
   #announceSync({ entryId }: Request): void {
@@ -245,6 +287,7 @@ export class FuseServer implements WriteCache {
   #answer(request: Request, isRetry = false): void {
     const { name, unique } = request;
     if (name === undefined || name === 'interrupt') return this.#reply(unique, -ENOSYS);
+    if (this.#continuesShortWrite(request)) return this.#reply(unique, errnoOf('ENOSPC'));
     let body: Buffer | undefined;
     try {
       body = this.#calls[name](request);

@@ -77,6 +77,8 @@ function main(folder: string, mountPoint: string): void {
     freezeBeforeSync: ({ skipped, patienceMs }) => server.freezeBeforeSync(skipped, patienceMs),
     setTrap: ({ trap }) => server.setTrap(trap),
     checkTrap: () => server.checkTrap(),
+    failHeld: () => server.failHeld(),
+    endError: ({ evicts }) => server.endError(evicts),
     watchRead: ({ path, at }) => server.watchRead(path, at),
     wasRead: () => server.wasRead(),
     cut: (request) => server.cut(request),

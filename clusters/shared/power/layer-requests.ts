@@ -34,7 +34,13 @@ const loss = z.object({
   hasData: z.boolean(),
 });
 const points = z.array(filePointSchema).readonly();
-const trap = z.object({ only: points.optional(), except: points, hasSyncs: z.boolean(), takesEmpty: z.boolean() });
+const trap = z.object({
+  only: points.optional(),
+  except: points,
+  hasSyncs: z.boolean(),
+  takesEmpty: z.boolean(),
+  fails: z.boolean().optional(),
+});
 
 /** The time for a request, which is long enough to take back thousands of files on a busy machine. */
 const REPLY_MS = 60_000;
@@ -50,6 +56,8 @@ export const LAYER_REQUESTS = {
   freezeBeforeSync: request({ skipped: z.int(), patienceMs: z.number() }, z.boolean(), REPLY_MS),
   setTrap: request({ trap: trap.optional() }, DONE, REPLY_MS),
   checkTrap: request({}, z.object({ held: filePointSchema.optional(), seen: points }), REPLY_MS),
+  failHeld: request({}, z.boolean(), REPLY_MS),
+  endError: request({ evicts: z.boolean() }, maybe(z.string()), REPLY_MS),
   watchRead: request({ path: z.string(), at: z.int().optional() }, DONE, REPLY_MS),
   wasRead: request({}, z.boolean(), REPLY_MS),
   cut: request(

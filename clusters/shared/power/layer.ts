@@ -64,6 +64,8 @@ export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<R
     freezeBeforeSync: (skipped, patienceMs) => layer.freezeBeforeSync({ skipped, patienceMs }).catch(lose),
     setTrap: (trap) => layer.setTrap({ trap }).catch(lose),
     checkTrap: () => layer.checkTrap().catch(lose),
+    failHeld: () => layer.failHeld().catch(lose),
+    endError: (evicts) => layer.endError({ evicts }).catch(lose),
     watchRead: (path, at) => layer.watchRead({ path, at }).catch(lose),
     wasRead: () => layer.wasRead().catch(lose),
     cut: (request) => {

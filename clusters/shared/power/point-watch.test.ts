@@ -66,3 +66,11 @@ it('has a bounded table for a program that makes up names without digits', () =>
   for (let length = 1; length < 200; length++) watch.meet({ ...WRITE, path: `objects/${'x'.repeat(length)}` });
   expect(watch.state.seen).toHaveLength(2 * (MOST_KINDS_IN_FOLDER + 1));
 });
+
+it('has one error for each operation, and leaves those of names for later', () => {
+  const remove: AskedChange = { ...WRITE, step: 'remove' };
+  expect(watchWith({ fails: true }).meet(WRITE)).toEqual({ ...BEFORE, error: 'ENOSPC' });
+  expect(watchWith({ fails: true, except: [BEFORE] }).meet(WRITE)).toBeUndefined();
+  expect(watchWith({ fails: true }).meet(remove)).toBeUndefined();
+  expect(watchWith({ fails: true, takesEmpty: true }).meet(remove)?.error).toBe('EIO');
+});

@@ -1,4 +1,5 @@
 import {
+  errorOf,
   keyOfPoint,
   kindOfFile,
   POINT_SIDES,
@@ -14,6 +15,9 @@ export const MOST_KINDS_IN_FOLDER = 24;
 const MOST_POINTS = 2000;
 /** Many servers refuse on purpose to start beside an empty one, and leave its removal to their supervisor. */
 const PID_FILE = /\.pid$/;
+
+/** Errors of these operations matter most, so they come first. */
+const DATA_STEPS: readonly FileOperation['step'][] = ['write', 'overwrite', 'sync', 'extend'];
 
 /** A change that a program has asked for, with its real paths. */
 export interface AskedChange extends FileOperation {
@@ -50,22 +54,19 @@ export class PointWatch {
   }
 
   /** Returns the point of the change at which the program must be stopped, if there is one. */
-  meet({ step, path, to, follows, hasData, mayOvertake }: AskedChange): FilePoint | undefined {
+  meet(change: AskedChange): FilePoint | undefined {
+    const { step, path, to, hasData } = change;
     if (this.#trap === undefined || this.#seen.size >= MOST_POINTS) return undefined;
     if (PID_FILE.test(path)) return undefined;
     if (step === 'sync' && !this.#trap.hasSyncs) return undefined;
-    const operation = {
-      step,
-      path: this.#kindOf(path),
-      ...(to !== undefined && { to: this.#kindOf(to) }),
-      ...(follows !== undefined && { follows }),
-    };
-    const points: FilePoint[] = POINT_SIDES.map((side) => ({ side, ...operation }));
-    if (mayOvertake === true) points.unshift({ side: 'before', ...operation, overtakes: true });
+    const { fails = false, takesEmpty } = this.#trap;
+    const operation = { step, path: this.#kindOf(path), ...(to !== undefined && { to: this.#kindOf(to) }) };
+    const points = fails ? [errorPoint(operation)] : crashPoints(operation, change);
     for (const point of points) this.#seen.set(keyOfPoint(point), point);
 
     if (hasData) this.#kindsWithData.add(operation.path);
-    if (!this.#trap.takesEmpty && !this.#kindsWithData.has(operation.path)) return undefined;
+    if (!takesEmpty && !this.#kindsWithData.has(operation.path)) return undefined;
+    if (!takesEmpty && fails && !DATA_STEPS.includes(step)) return undefined;
     this.#held = points.find((point) => this.#takes(point));
     return this.#held;
   }
@@ -88,4 +89,15 @@ export class PointWatch {
     }
     return parts.join('/');
   }
+}
+
+function errorPoint(operation: FileOperation): FilePoint {
+  return { side: 'before', ...operation, error: errorOf(operation.step) };
+}
+
+/** The rarest outcome comes first, because the operation may not come again. */
+function crashPoints(plain: FileOperation, { follows, mayOvertake }: AskedChange): readonly FilePoint[] {
+  const operation = { ...plain, ...(follows !== undefined && { follows }) };
+  const sides = POINT_SIDES.map((side) => ({ side, ...operation }));
+  return mayOvertake === true ? [{ side: 'before', ...operation, overtakes: true }, ...sides] : sides;
 }

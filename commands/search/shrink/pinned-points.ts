@@ -23,7 +23,7 @@ export function withPinnedPoints(plan: StoredPlan, { notes }: History): StoredPl
   // The replay may be slower than the original, and must still get to the last point.
   const families = (plan.families ?? []).map((family) => {
     const { budgetMs: _budgetMs, ...unbounded } = family;
-    return family.name === pinned[0]?.family ? unbounded : family;
+    return pinned.some((round) => round.family === family.name) ? unbounded : family;
   });
   return { ...plan, families, rounds: [...rounds.filter((round) => !crashesAtPoints(round)), ...pinned] };
 }

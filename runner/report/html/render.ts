@@ -22,7 +22,7 @@ import { progressFigure } from './progress.js';
 import { proofFigure } from './proof.js';
 import { roundsPointer, roundsSection, scheduleSection, symptomOf } from './rounds.js';
 import { otherKinds } from './story.js';
-import { crashPointsSection } from './crash-points.js';
+import { crashPointsSection, errorPointsSection } from './crash-points.js';
 import { html, Markup } from './escape.js';
 import { figuresLine, figuresSection, filesSection, planSection } from './tables.js';
 import { latenciesSection } from './latencies.js';
@@ -133,7 +133,8 @@ function pageOf(input: ReportInput, history: AnalyzedHistory, logs: PlacedLogs, 
     ${levels}${tiers}${groups}
     ${rounds && tests && scheduleSection(rounds, abridgement)}
     ${rounds && !tests && roundsSection(rounds, symptom, circumstances, abridgement)}
-    ${crashPointsSection(results)}${checkersSection(results, findings)}${figuresSection(results)}
+    ${crashPointsSection(results)}${errorPointsSection(results)}
+    ${checkersSection(results, findings)}${figuresSection(results)}
     ${incident === undefined && timeline}
     ${latenciesSection(history.recorded, results, chartsBlock(data))}
     ${faultsSection(results, history.powerCuts, spans.names, abridgement)}
@@ -163,7 +164,7 @@ function aboutRun({ results, plan, bugs = [] }: ReportInput): Markup {
 
 function contents(
   parts: Record<'incident' | 'lead' | 'levels' | 'tiers' | 'groups', object | undefined>,
-  { rounds, tests, crashPoints }: StoredResults,
+  { rounds, tests, crashPoints, errorPoints }: StoredResults,
 ): Markup {
   const links = [
     ...(parts.incident ? [['timeline', 'Incident'] as const] : []),
@@ -173,6 +174,7 @@ function contents(
     ...(parts.groups ? [['groups', 'Groups'] as const] : []),
     ...(rounds === undefined ? [] : [['rounds', tests ? 'Schedule' : 'Rounds'] as const]),
     ...(crashPoints?.table.length ? [['crash-points', 'Crash points'] as const] : []),
+    ...(errorPoints?.table.length ? [['error-points', 'Disk errors'] as const] : []),
     ['checkers', 'Checkers'],
     ...(parts.incident ? [] : [['timeline', 'Timeline'] as const]),
     ['latencies', 'Latencies'],

@@ -24,7 +24,7 @@ it('says that points may remain while any table is unfinished', () => {
 });
 
 it('says the same if the run did not get to the table of another tier', () => {
-  const round = { sequence: 'crash-points', owed: 'once' };
-  const plan = { rounds: [round, round] } as Plan;
+  const round = { sequence: 'crash-points', steps: [], owed: 'once' };
+  const plan = { rounds: [round, round] } as unknown as Plan;
   expect(crashPointsIn(plan, installment(0, true))?.isUnfinished).toBe(true);
 });

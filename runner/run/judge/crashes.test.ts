@@ -95,6 +95,14 @@ describe('the checker of crashes', () => {
     expect((await check(...faults, counted)).valid).toBe(false);
   });
 
+  it('counts a failed start after a failed file operation, and names that operation', async () => {
+    const point = { phase: 'serving', side: 'before', step: 'sync', path: 'wal', error: 'EIO', stopsBy: 'kill' };
+    const error = fault('disk', 'file-error', { point, killed: ['n1'] });
+    const { valid, details } = await check(...error, crash(20.5, 'corrupt wal', { failedStart: 'corrupt wal' }));
+    expect(valid).toBe(false);
+    expect(details?.['cause']).toMatch(/the sync of wal failed with EIO\. It ran on until it was killed at 11/);
+  });
+
   it('waits for a fault that has not named its targets yet', async () => {
     expect((await check(...fault('disk', 'full-disk').slice(0, 1), crash(10.5))).valid).toBe(true);
   });

@@ -1,5 +1,6 @@
 /** Judges the exits that the history has noted. It needs no logs, so it also runs during the load. */
 import { isFaultEvent } from '../../../src/history/faults.js';
+import { isFileError } from '../../../src/history/file-errors.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { exitNote, phaseStart, type ExitNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
@@ -63,7 +64,8 @@ function exitIn(op: Op): readonly Exit[] {
 
 function checkCrashes(scene: Scene): CheckResult {
   const { plan, history, exits } = scene;
-  const excuses = new LogExcuses(plan, history);
+  // The exit that such an error allows is expected, and has no note. The next start must work.
+  const excuses = new LogExcuses(plan, history, (fault) => !isFileError(fault));
   const excuseOf = ({ node, how, line = how, time }: Exit): Excuse | undefined =>
     excuses.excuseForCrash(node, line, time);
   const settledUntil = firstOpenFault(history);

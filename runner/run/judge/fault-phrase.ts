@@ -1,13 +1,13 @@
 import type { Tier } from '../../../src/control/tiers.js';
 import { abandonsWrites } from '../../../src/history/abandoned.js';
-import { pointIn } from '../../../src/history/crash-points.js';
+import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
 import type { RecordedFault } from '../../../src/history/faults.js';
 import { isRecord } from '../../../src/history/is-record.js';
 import { namesNodes, splitKind } from '../../../src/history/node-groups.js';
 import type { LeaderNote } from '../../../src/history/notes.js';
 import { isRace } from '../../../src/history/race-scenes.js';
 import { scopeIn } from '../../../src/history/scope.js';
-import { namePoint } from '../../../src/history/step-words.js';
+import { pointClause } from '../../../src/history/step-words.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import {
   cutOf,
@@ -67,7 +67,7 @@ export function faultPhrase(fault: RecordedFault, setting: Setting, length: stri
     );
   if (nemesis === 'partition' && namesNodes(kind)) return namedCut(kind, setting) + length;
   const point = pointIn(fault.details);
-  if (point !== undefined) return `${andList(targets)} was crashed ${namePoint(point)}`;
+  if (point !== undefined) return pointClause(andList(targets), point);
   const phrase = faultTemplate(name, harm, length);
   if (hasParts) return sentence(phrase, subjectOf(targets, fault, setting), setting);
   return started(phrase.replace('@', whom(targets, setting)), setting);
@@ -92,9 +92,28 @@ export function faultSentence(fault: RecordedFault, setting: Setting, history: A
     if (effect?.observed === false) return `${request}, but never confirmed.`;
     return end === undefined ? `${request}.` : `${request}, and rejoining began at ${end}.`;
   }
+  const point = pointIn(fault.details);
+  if (point?.error !== undefined) return errorSentences(fault, point, history);
   const begin = moment(from);
   const clause = faultClause(fault, subject, timesWords(fault, begin, end), ` at ${begin}`);
   return `${started(clause, setting)}${filesClause(fault)}.`;
+}
+
+/** Tells which operation of a node failed, and what became of that node. */
+export function errorSentences(fault: RecordedFault, point: CrashPoint, history: AnalyzedHistory): string {
+  const { targets, from, details } = fault;
+  const stop = point.stopsBy === 'shutdown' ? 'shut down' : 'killed';
+  const end = details['hasExited'] === true ? 'It exited' : `It ran on until it was ${stop} at ${moment(from)}`;
+  const sentences = [
+    `At ${moment(history.onsetOf(fault))}, ${pointClause(andList(targets), point)}.`,
+    `${end}, and was restarted.`,
+  ];
+  const { evicted } = details;
+  if (typeof evicted === 'string')
+    sentences.push(
+      `Linux does not repeat the writes of a failed sync, so ${evicted} lacked them despite a later sync.`,
+    );
+  return sentences.join(' ');
 }
 
 /** The name by which the templates know a fault. */

@@ -29,7 +29,7 @@ import type { TargetOutline } from '../target.js';
 import { isUsersSystem, type TargetTraits } from '../target-traits.js';
 import { adminChecker } from './admin-calls.js';
 import { planContext } from './check-context.js';
-import { crashPointsIn } from './crash-points.js';
+import { crashPointsIn, errorPointsIn } from './crash-points.js';
 import { crashCheckers } from './crashes.js';
 import { preferFaultFree } from './fault-free.js';
 import { coverageOf, faultsIn, figuresOf, operationCounts, loadBeganMs, shortenedLoadMs } from './figures.js';
@@ -220,7 +220,7 @@ function resultsOf(
     ...defined({ tiers: tiersOf(plan), namesInData: until(deadline, () => namesInData(plan, history)) }),
     ...defined({ exercised: facts.exercised }),
     ...roundsAndPortion(plan, rounds, notes),
-    ...defined({ crashPoints: crashPointsIn(plan, notes) }),
+    ...defined({ crashPoints: crashPointsIn(plan, notes), errorPoints: errorPointsIn(plan, notes) }),
     ...defined({ unstartedUsers: traits.unstartedUsers, untestedNote: plan.untestedNote }),
     troubles: [
       ...facts.troubles,

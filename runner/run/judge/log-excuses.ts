@@ -54,6 +54,7 @@ interface Ordeal {
 /** Knows the faults of a run that can excuse a line. */
 export class LogExcuses {
   readonly #history: AnalyzedHistory;
+  readonly #faults: readonly RecordedFault[];
   readonly #traits: Plan['nemesisTraits'];
   /** The starts and stops of faults of disks and memory that threw. They do not say which nodes they had reached. */
   readonly #failedStrains: SpanIndex<Operation>;
@@ -62,8 +63,14 @@ export class LogExcuses {
   readonly #skewedAt: number | undefined;
   readonly #ordeals = new Map<string, Ordeal>();
 
-  constructor({ nemesisTraits }: Plan, history: AnalyzedHistory) {
+  /** Only the faults that `counts` accepts excuse anything. */
+  constructor(
+    { nemesisTraits }: Plan,
+    history: AnalyzedHistory,
+    counts: (fault: RecordedFault) => boolean = () => true,
+  ) {
     this.#history = history;
+    this.#faults = history.faults.filter(counts);
     this.#traits = nemesisTraits;
     const failed = history.recorded.noteOperations.filter(({ completion }) => completion?.error !== undefined);
     this.#failedStrains = new SpanIndex(
@@ -113,7 +120,7 @@ export class LogExcuses {
     return {
       wasStrained: strains.length > 0,
       strains: indexed(strains, aftermathEnd),
-      restarts: indexed(this.#history.faults.flatMap(scenesOf).filter(restartedItsTargets), aftermathEnd),
+      restarts: indexed(this.#faults.flatMap(scenesOf).filter(restartedItsTargets), aftermathEnd),
       removals: indexed(this.#faultsWith(['membership']), ({ to }) => to),
       shutdowns: indexed(this.#faultsWith(['terminate']), ({ undoing }) => undoing),
       damagedAt: this.#firstOnset(strains.filter(canDamageFiles)),
@@ -123,7 +130,7 @@ export class LogExcuses {
 
   /** The faults of the nemeses that need one of these capabilities. */
   #faultsWith(capabilities: readonly string[]): readonly RecordedFault[] {
-    return this.#history.faults.filter(({ nemesis }) => this.#needs(nemesis, capabilities));
+    return this.#faults.filter(({ nemesis }) => this.#needs(nemesis, capabilities));
   }
 
   #needs(nemesis: string | undefined, capabilities: readonly string[]): boolean {

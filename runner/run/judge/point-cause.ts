@@ -3,14 +3,14 @@ import { changesData } from '../../../src/history/changes.js';
 import { pointIn, type CrashPoint } from '../../../src/history/crash-points.js';
 import { KEY_CAME_BACK } from '../../../src/history/deletes.js';
 import { roundStartNote } from '../../../src/history/notes.js';
-import { namePoint } from '../../../src/history/step-words.js';
+import { pointClause } from '../../../src/history/step-words.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { leadingIncident, placeOf, type Incident } from '../../analysis/incident.js';
 import { plural } from '../../shared/text.js';
 import { crashesAtPoints } from '../../store/rounds.js';
 import type { Evidence, Violation } from './evidence.js';
-import { moment } from './fault-phrase.js';
+import { errorSentences, moment } from './fault-phrase.js';
 
 const MOST_NAMED = 3;
 const SHRINK = 'To find out which of the crashes it needs, run faultline shrink.';
@@ -18,7 +18,10 @@ const SHRINK = 'To find out which of the crashes it needs, run faultline shrink.
 interface Crash {
   readonly node: string;
   readonly point: CrashPoint;
+  /** When its operation failed, if one did, and when the node was down. */
+  readonly sinceNs: number;
   readonly time: number;
+  readonly sentence: string;
 }
 
 export interface PointStory {
@@ -34,7 +37,7 @@ export function pointStory({ results, history, lead }: Violation): PointStory | 
   const incident = all.length === 0 ? undefined : leadingIncident(results, history);
   if (incident?.sign !== 'answer') return undefined;
   const { from, at } = incident;
-  const between = all.filter(({ time }) => from.time <= time && time <= at.time);
+  const between = all.filter(({ sinceNs, time }) => from.time <= time && sinceNs <= at.time);
   const earlier = lead.kind === KEY_CAME_BACK ? crashesBeforeDelete(incident, history) : [];
   const count = earlier.length + between.length;
   if (count === 0) return undefined;
@@ -67,7 +70,7 @@ function lossText(crashes: readonly Crash[], { from, at }: Incident, history: An
   const sentences = [...told.map(crashSentence), `The wrong answer came at ${moment(at.time)}.`];
   const others = crashes.length - told.length;
   const since = `since the operations of this finding began at ${moment(from.time)}`;
-  if (others > 0) sentences.push(`Nodes had been crashed at ${plural(others, 'other point')} ${since}.`);
+  if (others > 0) sentences.push(`Nodes had been stopped at ${plural(others, 'other point')} ${since}.`);
   return sentences.join(' ');
 }
 
@@ -110,13 +113,20 @@ function roundStartAt(timeNs: number, { notes }: AnalyzedHistory): number {
   return notes.findLast((op) => op.time <= timeNs && roundStartNote(op) !== undefined)?.time ?? 0;
 }
 
-function crashSentence({ node, point, time }: Crash): string {
-  return `At ${moment(time)}, ${node} was crashed ${namePoint(point)}.`;
+function crashSentence({ sentence }: Crash): string {
+  return sentence;
 }
 
-function crashesIn({ faults }: AnalyzedHistory): readonly Crash[] {
-  return faults.flatMap(({ details, targets: [node], from }) => {
+function crashesIn(history: AnalyzedHistory): readonly Crash[] {
+  return history.faults.flatMap((fault) => {
+    const { details, targets, from, down } = fault;
+    const [node] = targets;
     const point = pointIn(details);
-    return point === undefined || node === undefined ? [] : { node, point, time: from };
+    if (point === undefined || node === undefined) return [];
+    if (point.error === undefined)
+      return { node, point, sinceNs: from, time: from, sentence: `At ${moment(from)}, ${pointClause(node, point)}.` };
+    if (down?.includes(node) !== true) return [];
+    const sentence = errorSentences(fault, point, history);
+    return { node, point, sinceNs: history.onsetOf(fault), time: from, sentence };
   });
 }

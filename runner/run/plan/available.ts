@@ -1,10 +1,11 @@
+import { FILE_ERROR } from '../../../src/history/file-errors.js';
 import { namesNodes } from '../../../src/history/node-groups.js';
 import type { Random } from '../../../src/random/random.js';
 import { nemeses } from '../../registry/built-ins.js';
 import { CRASH_POINTS, stopsNode, type Round } from '../../store/rounds.js';
 import type { Plan } from '../../store/schema.js';
 import { mayNeedSnapshot } from '../../store/snapshots.js';
-import { pointRounds, type PointOptions } from './crash-points.js';
+import { errorRounds, pointRounds, type PointOptions } from './crash-points.js';
 import { diceOf, faultsFor, type Faults } from './dice.js';
 import type { FaultTable } from './fault-table.js';
 import { RACE } from './names.js';
@@ -20,6 +21,7 @@ export class Available {
   readonly losses: Faults;
   readonly table: FaultTable;
   readonly pointRounds: readonly Round[];
+  readonly errorRounds: readonly Round[];
   readonly #isSingleNode: boolean;
   readonly hasPowerCycles: boolean;
   readonly #random: Random;
@@ -33,7 +35,10 @@ export class Available {
     const names = [...plan.nemeses, ...added];
     const allowed = allowedFaults(names, table, plan.paces);
     this.losses = table.system.survivesOneLoss === true ? allowed.filter(stopsNode) : [];
-    this.faults = allowed.filter((fault) => !this.losses.includes(fault));
+    this.errorRounds = errorRounds(options, table, allowed);
+    // These faults have rounds of their own, and play in no other.
+    const apart = [...this.losses, FILE_ERROR];
+    this.faults = allowed.filter((fault) => !apart.includes(fault));
     this.#isSingleNode = plan.nodes === 1;
     this.pointRounds = pointRounds(options, table, this.faults);
     this.hasPowerCycles = this.faults.includes('power/one') || cyclesOneKind(plan);
@@ -47,11 +52,12 @@ export class Available {
   /** Whether the run can follow a schedule. */
   allows(schedule: string): boolean {
     if (schedule === INDEPENDENT) return !this.needsRounds;
-    const hasPoints = this.pointRounds.length > 0;
+    const hasErrors = this.errorRounds.length > 0;
+    const hasPoints = this.pointRounds.length > 0 || hasErrors;
     if (schedule === CRASH_POINTS) return hasPoints;
     // A single node has no sequences.
     if (this.#isSingleNode) return isDefaultSchedule(schedule) && (this.hasPowerCycles || hasPoints);
-    if (isDefaultSchedule(schedule) && this.losses.length > 0) return true;
+    if (isDefaultSchedule(schedule) && (this.losses.length > 0 || hasErrors)) return true;
     if (isDefaultSchedule(schedule)) return this.playable(Object.keys({ ...FAULT_SEQUENCES, ...RACES })).length > 0;
     return this.sequencesOf([schedule]).length > 0;
   }

@@ -1,13 +1,15 @@
 import { expect, it } from 'vitest';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { planRun } from '../../../tests/implied-target.js';
-import { crashesAtPoints } from '../../store/rounds.js';
+import { crashesAtPoints, failsAtPoints } from '../../store/rounds.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { adapter } from './testing/adapter.js';
 
 const planOf = (parts: object, options: Partial<TestOptions> = {}) =>
   planRun({ system: adapter(parts).system, cluster: 'docker', ...options }, 1, 0);
-const stepsOf = ({ rounds = [] }: StoredPlan) => rounds.filter(crashesAtPoints).flatMap(({ steps }) => steps);
+const stepsOf = ({ rounds = [] }: StoredPlan) =>
+  rounds.filter((round) => crashesAtPoints(round) && !failsAtPoints(round)).flatMap(({ steps }) => steps);
+const errorsOf = ({ rounds = [] }: StoredPlan) => rounds.filter(failsAtPoints).flatMap(({ steps }) => steps);
 const owedBy = ({ rounds = [] }: StoredPlan) => rounds.flatMap(({ owed, sequence }) => (owed ? sequence : []));
 
 it('kills at points, and cuts the power there only if the system promises to survive that', () => {
@@ -48,4 +50,18 @@ it('refuses the schedule where it cannot work', () => {
   const schedule = ['crash-points'];
   expect(() => planRun({ cluster: 'sim', schedule }, 1, 0)).toThrow("cannot watch a program's files");
   expect(() => planOf({}, { schedule, nemesis: ['pause'] })).toThrow('kills no node');
+});
+
+it.each<[object, Partial<TestOptions>, boolean[]]>([
+  [{}, {}, [false]],
+  [{ survivesPower: true }, {}, [true]],
+  [{}, { nemesis: ['disk'] }, [false]],
+  [{}, { nemesis: ['disk/file-error'], nodes: 1 }, [false]],
+  [{}, { nemesis: ['kill'] }, []],
+  [{}, { crashPoints: 'off' }, []],
+  [{}, { schedule: ['crash-points'] }, []],
+  [{ unbearable: { 'disk file-error': 'it ignores errors' } }, {}, []],
+  [{ onlyIfNamed: { kill: 'it keeps nothing' } }, {}, []],
+])('gives %j with %j errors at points that evict: %j', (parts, options, evicts) => {
+  expect(errorsOf(planOf(parts, options)).map((step) => step.with?.['evicts'])).toEqual(evicts);
 });

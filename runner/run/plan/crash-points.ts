@@ -1,5 +1,6 @@
 /** Decides whether a run crashes its nodes at their file operations, and plans the rounds for that. */
 import { isReplicated } from '../../../src/control/tiers.js';
+import { FILE_ERROR, namesFileError } from '../../../src/history/file-errors.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import { clusters, isBuiltInNemesis } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
@@ -12,7 +13,7 @@ import type { FaultTable } from './fault-table.js';
 import { meansAll, nemesisOfFault } from './names.js';
 import type { Reason } from './obstacles.js';
 import { isDefaultSchedule } from './portfolio.js';
-import { hasLayer, losesPowerItself } from './power.js';
+import { losesPowerItself, obstacleToPoints } from './power.js';
 import { suitsTier } from './scoped-faults.js';
 
 /** A shorter --time has room for too few points to be worth slowing the disks down. */
@@ -23,8 +24,22 @@ const ASK_FOR_THEM = `Use --schedule ${CRASH_POINTS}.`;
 
 export type PointOptions = Partial<Pick<TestOptions, 'time' | 'nemesis' | 'schedule' | 'crashPoints'>>;
 
-export function namesCrashPoints({ schedule }: PointOptions): boolean {
+function namesCrashPoints({ schedule }: PointOptions): boolean {
   return schedule?.includes(CRASH_POINTS) === true;
+}
+
+/** Whether the options name something that needs points, so that the nodes must get the layer if they can. */
+export function namesPoints(options: PointOptions): boolean {
+  return namesCrashPoints(options) || namesFileError(options.nemesis);
+}
+
+/** Whether the options call for errors at points, if the nodes can have them. */
+export function wantsErrorPoints(options: PointOptions): boolean {
+  const { nemesis } = options;
+  const namesDisk = nemesis?.includes('disk') === true;
+  if (namesCrashPoints(options) && (namesDisk || namesFileError(nemesis))) return true;
+  if (!hasDefaultSchedule(options)) return false;
+  return namesFileError(nemesis) || ((meansAll(nemesis) || namesDisk) && whyUnwanted(options) === undefined);
 }
 
 /** Whether the options call for crash points, if the nodes can have them. */
@@ -34,24 +49,18 @@ export function wantsCrashPoints(options: PointOptions): boolean {
 }
 
 /** A user who names the faults or the schedule knows that the others are left out. Power failures include points. */
-function leavesFaultsOpen({ nemesis, schedule = ['portfolio'] }: PointOptions): boolean {
-  const hasDefaultSchedule = schedule.some((name) => name === 'portfolio' || isDefaultSchedule(name));
-  return hasDefaultSchedule && (meansAll(nemesis) || nemesis?.includes('power') === true);
+function leavesFaultsOpen(options: PointOptions): boolean {
+  const { nemesis } = options;
+  return hasDefaultSchedule(options) && (meansAll(nemesis) || nemesis?.includes('power') === true);
+}
+
+function hasDefaultSchedule({ schedule = ['portfolio'] }: PointOptions): boolean {
+  return schedule.some((name) => name === 'portfolio' || isDefaultSchedule(name));
 }
 
 function whyUnwanted({ crashPoints, time = Infinity }: PointOptions): Reason | undefined {
   if (crashPoints === 'off') return { why: '--crash-points is off' };
   return time < LEAST_POINTS_TIME_MS ? { why: '--time is too short', remedy: ASK_FOR_THEM } : undefined;
-}
-
-/** Explains why these nodes cannot be crashed at points, if they cannot. */
-export function obstacleToPoints(table: FaultTable): Reason | undefined {
-  const { run, host } = table;
-  if (!hasLayer(clusters[run.cluster])) return { why: `the ${run.cluster} cluster cannot watch a program's files` };
-  if (run.links === 'relays') return { why: 'the nodes have no mounts of their own', remedy: 'Use --links packets.' };
-  if (host === undefined) return undefined;
-  const support = host.capabilities.get('power-loss') ?? { ok: false, why: 'the files of the nodes cannot be watched' };
-  return support.ok ? undefined : support;
 }
 
 /** A system that simulates its own power failures does not expect another file system under its data. */
@@ -77,6 +86,20 @@ export function pointRounds(options: PointOptions, table: FaultTable, faults: Fa
     if (!hasReplicas || !canForceSnapshot(system)) return [round];
     const lag = { ...step, at: 'follower', to: { after: 'behind' } } as const;
     return [round, { ...round, steps: [lag], goals: ['snapshot'], optional: true }];
+  });
+}
+
+/** The rounds in which operations fail. They restart nodes, so a default run gets them only if it may also kill. */
+export function errorRounds(options: PointOptions, table: FaultTable, faults: Faults): readonly Round[] {
+  if (!wantsErrorPoints(options) || !faults.includes(FILE_ERROR) || !isBuiltInNemesis('disk')) return [];
+  if (!namesPoints(options) && whyNotByDefault(table) !== undefined) return [];
+  if (meansAll(options.nemesis) && !faults.includes(KILL)) return [];
+  // Only a system that promises to sync must cope with the loss of what a sync did not write.
+  const evicts = table.row('power').use === 'default' && !losesPowerItself(table.system);
+  const tiers = tiersOf(table.run)?.filter((tier) => suitsTier(FILE_ERROR, tier, table)) ?? [undefined];
+  return tiers.map((tier) => {
+    const step = { fault: FILE_ERROR, at: 'any', to: {}, with: { evicts }, ...defined({ tier: tier?.name }) } as const;
+    return { sequence: CRASH_POINTS, steps: [step], calm: 0 };
   });
 }
 

@@ -7,7 +7,13 @@
  * their own table, in `application.ts`.
  */
 import { PRIORITY } from '../../store/families.js';
-import { CONNECTION_SEQUENCES, CRASH_POINTS, forHiddenShard, REQUEST_SEQUENCES } from '../../store/rounds.js';
+import {
+  CONNECTION_SEQUENCES,
+  CRASH_POINTS,
+  ERROR_POINTS,
+  forHiddenShard,
+  REQUEST_SEQUENCES,
+} from '../../store/rounds.js';
 import { USUAL_LOAD_MS } from '../../store/timing.js';
 import type { FamilyRule } from './family.js';
 import { INTERRUPTED_REJOIN } from './interrupted-rejoin.js';
@@ -166,6 +172,14 @@ export const FAMILIES: readonly FamilyRule[] = [
     // A node that restarts is not appointed again before it has caught up, so it matters less what it has kept.
     isDispensable: (run) => run.isDefault && appointsLeaders(run),
     owed: (_draw, run) => run.pointRounds,
+  },
+  {
+    name: ERROR_POINTS,
+    description: 'Lets each file operation of a node in each tier fail once, and then restarts that node.',
+    share: 20,
+    budgetMs: errorsBudgetMs,
+    isDispensable: (run) => run.isDefault && !run.namesErrors && appointsLeaders(run),
+    owed: (_draw, run) => run.errorRounds,
   },
   {
     name: 'power-cuts',
@@ -363,6 +377,12 @@ function getsMaintenance(run: RunShape): boolean {
 /** There, every failover waits for a session to expire, and the members of a group hold no votes. */
 function appointsLeaders({ system }: RunShape): boolean {
   return system.appointsLeaders === true;
+}
+
+/** The known databases are slow to restart, and have met many full disks. */
+function errorsBudgetMs({ isDefault, namesErrors, isKnown }: RunShape): number | undefined {
+  if (!isDefault || namesErrors) return undefined;
+  return isKnown ? 15_000 : 30_000;
 }
 
 function hasPoints({ pointRounds }: RunShape): boolean {

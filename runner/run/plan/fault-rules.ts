@@ -3,6 +3,7 @@ import { CLIENT_LINKS, type Capability } from '../../../src/control/capability.j
 import type { HostReport } from '../../../src/control/host-report.js';
 import type { Tier } from '../../../src/control/tiers.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
+import { FILE_ERROR } from '../../../src/history/file-errors.js';
 import { harmOf } from '../../../src/history/harm.js';
 import { CONNECTION } from '../../../src/history/hits.js';
 import { whySpared } from '../../../src/plugin/fault-limits.js';
@@ -28,7 +29,7 @@ import {
   type Obstacle,
   type Reason,
 } from './obstacles.js';
-import { cutsPower, hasLayer, LAYER_KINDS, usesLayer, ZERO_TAIL } from './power.js';
+import { cutsPower, hasLayer, LAYER_KINDS, obstacleToPoints, usesLayer, ZERO_TAIL } from './power.js';
 
 const POD_KINDS = ['terminate/evict', 'terminate/evict-leader', 'terminate/force'];
 const KINDS_AT_ONE_NODE = ['one', 'leader'];
@@ -129,6 +130,7 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
     ...Object.keys(nemesis.kinds).map((kind) => tiersRule(`${name}/${kind}`, nemesis, [kind], circumstances)),
     ...LAYER_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => layerRule(fault, circumstances)),
     zeroTailRule(name, circumstances),
+    fileErrorRule(name, circumstances),
     ...POD_KINDS.filter((fault) => nemesisOfFault(fault) === name).map((fault) => podsRule(fault, circumstances)),
     ...needsByKind.map(([kind, needs]) => capabilityRule(`${name}/${kind}`, needs, circumstances)),
     ...needsByKind.map(([kind, needs]) => smallDiskRule(`${name}/${kind}`, needs, nemesis, circumstances)),
@@ -337,6 +339,11 @@ function layerRule(fault: string, { system, run }: Circumstances): Rule | undefi
     remedy:
       'Use --nemesis power, or test a system without powerLoss on the local cluster, in Docker or with --compose.',
   });
+}
+
+function fileErrorRule(name: string, circumstances: Circumstances): Rule | undefined {
+  const reason = name === nemesisOfFault(FILE_ERROR) ? obstacleToPoints(circumstances) : undefined;
+  return reason && never(FILE_ERROR, 'layer', reason);
 }
 
 /** Without the layer, only the system can tell which files may end in zeros. */

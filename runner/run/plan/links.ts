@@ -9,7 +9,7 @@ import { CAPABILITY_TEXTS } from '../../shared/capability-texts.js';
 import { defined } from '../../shared/defined.js';
 import { systemNeeds } from '../../shared/system-needs.js';
 import type { Plan } from '../../store/schema.js';
-import { namesCrashPoints } from './crash-points.js';
+import { namesPoints } from './crash-points.js';
 import { nemesisOfFault } from './names.js';
 import type { Reason } from './obstacles.js';
 import { cutsPower, losesPowerItself } from './power.js';
@@ -42,7 +42,7 @@ function whyRelays(options: LinkOptions, system: System, namespaces: Namespaces)
   if (links === 'relays') return { why: 'on relays all nodes share 127.0.0.1', remedy: 'Remove --links relays.' };
   // The layer needs a mount namespace. Only a named fault is worth cutting the nodes off from the host's servers.
   const namesPower = nemesis.some((word) => cutsPower(nemeses[nemesisOfFault(word)]));
-  const needsLayer = namesCrashPoints(options) || (namesPower && !losesPowerItself(system));
+  const needsLayer = namesPoints(options) || (namesPower && !losesPowerItself(system));
   const hitsClientLinks = nemesis.some((word) => nemeses[nemesisOfFault(word)]?.needs.includes(CLIENT_LINKS));
   const needsNamespaces = needsAddresses(system) || needsLayer || hitsClientLinks;
   const wantsPackets = links === 'packets' || system.links === 'packets' || needsNamespaces;

@@ -3,6 +3,7 @@ import type { ClusterProvider } from '../../../src/control/provider.js';
 import type { HostReport } from '../../../src/control/host-report.js';
 import { ABANDON } from '../../../src/history/abandoned.js';
 import { ADMIN } from '../../../src/history/admin.js';
+import { FILE_ERROR } from '../../../src/history/file-errors.js';
 import { traitsOf } from '../../../src/history/harm.js';
 import { CONNECTION } from '../../../src/history/hits.js';
 import { splitKind } from '../../../src/history/node-groups.js';
@@ -256,7 +257,8 @@ function usualKinds(name: string, words: readonly string[], table: FaultTable): 
     const fillsDisk = kindNeeds?.[kind]?.includes('full-disk') === true;
     // A target may get some kinds only where they are named, which may be in a scope.
     const isUnspared = table.unspared.includes(fault);
-    if ((fillsDisk || isUnspared) && !words.includes(fault)) return false;
+    const mountsLayer = fault === FILE_ERROR;
+    if ((fillsDisk || isUnspared || mountsLayer) && !words.includes(fault)) return false;
     return table.rule(fault, 'nemesis') === undefined && refusalOf(fault, table) === undefined;
   });
 }

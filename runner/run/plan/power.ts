@@ -1,12 +1,14 @@
 /** Who cuts the power of a run: the system itself, its cluster, or faultline's layer under each data folder. */
 import type { ClusterProvider } from '../../../src/control/provider.js';
+import type { HostReport } from '../../../src/control/host-report.js';
 import { namesOwedDamage } from '../../../src/history/owed-damage.js';
 import { needsOf, type Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
-import { nemeses } from '../../registry/built-ins.js';
+import { clusters, nemeses } from '../../registry/built-ins.js';
 import { listedKinds } from '../../store/fault-names.js';
 import type { Plan } from '../../store/schema.js';
 import { nemesisOfFault } from './names.js';
+import type { Reason } from './obstacles.js';
 
 export const MID_UPDATE = 'power/mid-update';
 export const UNSYNCED_RENAME = 'power/unsynced-rename';
@@ -33,6 +35,20 @@ export function usesLayer(system: System, provider: ClusterProvider | undefined)
   return hasLayer(provider) && !losesPowerItself(system);
 }
 
+interface Nodes {
+  readonly run: { readonly cluster: string; readonly links?: Plan['links'] | undefined };
+  readonly host: HostReport | undefined;
+}
+
+/** Explains why these nodes cannot be stopped at their file operations, if they cannot. */
+export function obstacleToPoints({ run, host }: Nodes): Reason | undefined {
+  if (!hasLayer(clusters[run.cluster])) return { why: `the ${run.cluster} cluster cannot watch a program's files` };
+  if (run.links === 'relays') return { why: 'the nodes have no mounts of their own', remedy: 'Use --links packets.' };
+  if (host === undefined) return undefined;
+  const support = host.capabilities.get('power-loss') ?? { ok: false, why: 'the files of the nodes cannot be watched' };
+  return support.ok ? undefined : support;
+}
+
 /** Whether a run that could get the layer must not. */
 export function skipsLayer({ nemeses: names, paces }: Plan, system: System, provider: ClusterProvider): boolean {
   if (!hasLayer(provider)) return false;
@@ -48,6 +64,7 @@ function needsLayer(nemesis: Nemesis | undefined, namedKinds: readonly string[] 
 export function keepsPower(words: readonly string[] | undefined, system: System): boolean {
   const named = (words ?? []).flatMap((word) => nemeses[nemesisOfFault(word)] ?? []);
   const isList = words !== undefined && !words.includes('all');
-  const isLeftOut = isList && !needsOf(named).includes('power-loss') && !namesOwedDamage(words);
+  const isLeftOut =
+    isList && !needsOf(named).includes('power-loss') && !namesOwedDamage(words) && !words.includes('disk');
   return losesPowerItself(system) || isLeftOut;
 }

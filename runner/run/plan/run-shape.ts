@@ -1,5 +1,6 @@
 /** What the families of rounds need to know about a run. */
 import { isReplicated, type Tier } from '../../../src/control/tiers.js';
+import { namesFileError } from '../../../src/history/file-errors.js';
 import type { TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
 import { isBuiltInNemesis, nemeses, workloads } from '../../registry/built-ins.js';
@@ -40,6 +41,9 @@ export interface RunShape {
   readonly losses: Faults;
   /** The rounds of crash points, if the run has any. */
   readonly pointRounds: readonly Round[];
+  /** The same for errors at points, and whether --nemesis names their kind. */
+  readonly errorRounds: readonly Round[];
+  readonly namesErrors: boolean;
   readonly hasPowerCycles: boolean;
   /** Before it is multiplied by the factor. */
   readonly callTimeoutMs: number;
@@ -87,6 +91,7 @@ export function shapeOf(
   const tiers = tiersOf(plan);
   const elects = hasElections(plan, system);
   const hasTransactions = workloads[plan.workload]?.clientsPerGroup !== undefined;
+  const hasPoints = isDefault || schedule.includes(CRASH_POINTS);
   return {
     isDefault,
     isComplete: schedule.includes(COMPLETE),
@@ -99,7 +104,9 @@ export function shapeOf(
     nemeses: singleNemeses,
     faults,
     losses,
-    pointRounds: isDefault || schedule.includes(CRASH_POINTS) ? available.pointRounds : [],
+    pointRounds: hasPoints ? available.pointRounds : [],
+    errorRounds: hasPoints ? available.errorRounds : [],
+    namesErrors: namesFileError(options.nemesis),
     hasPowerCycles: isDefault && plan.nodes === 1 && available.hasPowerCycles,
     callTimeoutMs: plan.callTimeoutMs,
     timeoutFactor: plan.timeoutFactor ?? 1,

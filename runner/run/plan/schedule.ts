@@ -5,6 +5,7 @@
  * is a sequence that steers an election: it holds back messages to decide who wins. The schedule selects *families* of
  * rounds from the table in `families.ts`. Without rounds, the faults are *independent*: each nemesis has its own pace.
  */
+import { FILE_ERROR } from '../../../src/history/file-errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { Shard, TestOptions } from '../../../src/options/test-options.js';
 import type { System } from '../../../src/plugin/system.js';
@@ -17,7 +18,6 @@ import { CRASH_POINTS, crashesAtPoints, nemesesIn, type Round } from '../../stor
 import type { Plan } from '../../store/schema.js';
 import { GUESSED_ELECTION_MS, USUAL_LOAD_MS } from '../../store/timing.js';
 import type { PlannedSchedule, ScheduleSetting } from '../target.js';
-import { obstacleToPoints } from './crash-points.js';
 import { dealt } from './deal.js';
 import { expectsFailover } from './elections.js';
 import { FAMILIES, LEAST_TIME_MS } from './families.js';
@@ -34,6 +34,7 @@ import {
   SUBJECTS,
   type Assignment,
 } from './portfolio.js';
+import { obstacleToPoints } from './power.js';
 import { cyclesOneKind } from './power-cycles.js';
 import { namesRaces, planRaces } from './races.js';
 import { Available, nemesisForRounds } from './available.js';
@@ -164,7 +165,8 @@ function askedSchedule(plan: Plan, { schedule: names }: Options): readonly strin
 function suitsRounds(plan: Plan, options: Options, { detectionMs = 0 }: System, owesRounds: boolean): boolean {
   // A fault length describes independent faults. So do single kinds, unless they make power cycles or owed rounds.
   if (options.faultLength !== undefined) return false;
-  if (plan.paces !== undefined && !cyclesOneKind(plan) && !owesRounds) return false;
+  const owesErrors = options.nemesis?.includes(FILE_ERROR) === true;
+  if (plan.paces !== undefined && !cyclesOneKind(plan) && !owesRounds && !owesErrors) return false;
   if (plan.nodes === 1 && (options.time ?? Infinity) < LEAST_TIME_MS.usual) return false;
   // A named nemesis must act, so it counts twice.
   const namedRounds = meansAll(options.nemesis) ? 0 : 2 * plan.nemeses.length;

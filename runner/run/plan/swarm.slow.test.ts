@@ -78,7 +78,7 @@ describe('the plan drawn from a seed', () => {
     }
     for (const { name, kinds, kindsIfNamed = [] } of ordinaryNemeses()) {
       const usual = Object.keys(kinds).filter(
-        (kind) => !kindsIfNamed.includes(kind) && !/^(mid-update|evict)/.test(kind),
+        (kind) => !kindsIfNamed.includes(kind) && !/^(mid-update|file-error|evict)/.test(kind),
       );
       expect([...(kept[name] ?? [])].sort(), name).toEqual(usual.sort());
     }

@@ -4,6 +4,7 @@ import { declaredOwnership, ownershipOf, withOwnership } from '../../../src/cont
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
 import { tierOf } from '../../../src/control/tiers.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
+import { FILE_ERROR_KIND } from '../../../src/history/file-errors.js';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { TraceEvent } from '../../../src/history/trace.js';
@@ -144,7 +145,8 @@ export async function provision(plan: Plan, parts: RunParts, sinks: RunSinks, si
 /** What a run asks its provider to prepare. */
 export function requestedNeeds(plan: Plan, parts: RunParts): readonly Capability[] {
   const needs = clusterNeeds(plan, parts);
-  const watchesFiles = plan.watchesReads === true || plan.rounds?.some(crashesAtPoints) === true;
+  const namesErrors = listedKinds(plan.paces?.['disk'])?.includes(FILE_ERROR_KIND) === true;
+  const watchesFiles = plan.watchesReads === true || namesErrors || plan.rounds?.some(crashesAtPoints) === true;
   if (watchesFiles) return [...new Set([...needs, 'power-loss' as const])];
   return needs.filter((need) => need !== 'power-loss' || parts.skipsLayer !== true);
 }

@@ -1,12 +1,12 @@
 import type { Node } from '../../../../src/control/cluster.js';
-import type { CrashPoint, PointsNote } from '../../../../src/history/crash-points.js';
+import { pointIn, type CrashPoint, type PointsNote } from '../../../../src/history/crash-points.js';
 import { startLimitMs } from '../../../../src/plugin/limits.js';
-import type { FaultEnd } from '../../../../src/plugin/nemesis.js';
+import type { FaultEnd, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
 import { stretched } from '../../../../src/time/timeout-factor.js';
 import { callOff } from '../../../../src/time/within.js';
 import { defined } from '../../../shared/defined.js';
-import type { Round, Step } from '../../../store/rounds.js';
+import { failsAtPoints, type Round, type Step } from '../../../store/rounds.js';
 import { started } from '../deadlines.js';
 import type { Recording } from '../recording.js';
 import { drawIn } from './aim.js';
@@ -28,7 +28,7 @@ const LEAST_WRITES = 200;
  * How long a round goes on crashing a node during its starts. It is brief while a serving node has points left, and
  * longest after a lag, which a further round would have to build up again.
  */
-const CHAIN_MS = { brief: 1500, long: 30_000, afterLag: 60_000 };
+const CHAIN_MS = { brief: 1500, long: 30_000, afterLag: 60_000, ofErrors: 5000 };
 /** A node whose clients cannot show that it serves is watched for this long after it is ready. */
 const AFTER_READY_MS = 1000;
 
@@ -43,6 +43,8 @@ interface PointSetting {
 /**
  * One round of crash points. It crashes a serving node at the next point that has had no crash yet, and then at such
  * points of its recovery. If no new point comes, the node is crashed anyway, so that it must read its files back.
+ *
+ * In a round of errors, the fault lets the operation fail, and stops the node a little later.
  */
 export class PointRound {
   readonly record: RoundRecord;
@@ -52,6 +54,7 @@ export class PointRound {
   readonly #crashed: CrashPoint[] = [];
   readonly #discovered: CrashPoint[] = [];
   readonly #earlierExits: number;
+  readonly #fails: boolean;
 
   constructor(
     private readonly context: RoundContext & { readonly recording: Recording },
@@ -60,10 +63,12 @@ export class PointRound {
     const { round, place, tours } = setting;
     this.#step = round.steps[0] as Step;
     this.#table = tours.tableOf(round);
+    this.#fails = failsAtPoints(round);
     this.#earlierExits = context.recording.run.cluster.unexpectedExits().length;
     this.#note = {
       ...defined({ tier: this.#step.tier }),
       at: this.#table.role ?? 'leader',
+      ...(this.#fails && { fails: true }),
       crashed: this.#crashed,
       discovered: this.#discovered,
     };
@@ -78,8 +83,7 @@ export class PointRound {
     // With a node down already, a further crash could cost the quorum.
     if (node === undefined || states.some((state) => state !== 'running')) return;
     try {
-      const lags = this.#step.to.after === 'behind';
-      const hasMore = await (lags ? this.#crashWhileCatchingUp(node) : this.#crashWhileServing(node));
+      const hasMore = await this.#playAt(node);
       if (!hasMore || round.points !== undefined) this.#table.finishRole();
       this.record.isUnfinished = this.#table.role !== undefined;
       if (!this.record.isUnfinished) this.record.points = { ...this.#note, isLast: true };
@@ -91,6 +95,27 @@ export class PointRound {
   }
 
   /** Returns whether the node may have further points. */
+  #playAt(node: Node): Promise<boolean> {
+    if (this.#fails) return this.#failNext(node);
+    return this.#step.to.after === 'behind' ? this.#crashWhileCatchingUp(node) : this.#crashWhileServing(node);
+  }
+
+  /** The errors of a start matter less, and wait until a serving node has no new points. */
+  async #failNext(node: Node): Promise<boolean> {
+    const table = this.#table;
+    const pinned = this.setting.round.points;
+    if (pinned !== undefined) table.hasOnlyStarts = pinned[0]?.phase !== 'serving';
+    const point = table.hasOnlyStarts ? undefined : await this.#watchServing(node);
+    table.hasOnlyStarts = point === undefined;
+    if (table.hasOnlyStarts && !table.owesStarts) return false;
+    // Without a point, the fault chooses an operation by itself, and so brings about a start.
+    if (!(await this.#crash(node, point))) return false;
+    const chainMs = table.hasOnlyStarts || pinned !== undefined ? CHAIN_MS.ofErrors : 0;
+    const before = this.#crashed.length;
+    const isCutShort = await this.#crashAtStarts(node, 'starting', chainMs);
+    return point !== undefined || (isCutShort && this.#crashed.length > before);
+  }
+
   async #crashWhileServing(node: Node): Promise<boolean> {
     const point = await this.#watchServing(node);
     if (!(await this.#crash(node, point))) return false;
@@ -176,8 +201,9 @@ export class PointRound {
 
   /** Without `mayCrash`, the trap only reports the points. */
   async #setTrap({ disk }: Node, phase: CrashPoint['phase'], mayCrash = true): Promise<void> {
-    const hasSyncs = this.#nemesis === 'power';
-    await disk.cache?.setTrap?.({ ...this.#table.trapFor(phase), hasSyncs, ...(!mayCrash && { only: [] }) });
+    const fails = this.#fails;
+    const hasSyncs = fails || this.#nemesis === 'power';
+    await disk.cache?.setTrap?.({ ...this.#table.trapFor(phase), hasSyncs, fails, ...(!mayCrash && { only: [] }) });
   }
 
   /** Returns the point at which the node is held, or undefined if the wait is over first. */
@@ -186,10 +212,14 @@ export class PointRound {
     for (;;) {
       const { held, seen = [] } = (await disk.cache?.checkTrap?.()) ?? {};
       this.#discovered.push(...this.#table.learn(seen.map((point) => ({ phase, ...point }))));
-      if (held !== undefined) return { phase, ...held };
+      if (held !== undefined) return this.#withStop({ phase, ...held });
       if (isOver()) return undefined;
       await recording.run.clock.sleep(POLL_MS, timer.signal);
     }
+  }
+
+  #withStop(point: CrashPoint): CrashPoint {
+    return this.#fails ? { ...point, stopsBy: this.#table.stopAfter(point) } : point;
   }
 
   /** Starts the fault, and returns whether it has brought the node down. If not, the fault is over again. */
@@ -198,13 +228,13 @@ export class PointRound {
     const { place, random, leader } = this.setting;
     const { hits } = this.record;
     if (point === undefined) await node.disk.cache?.setTrap?.();
-    else await recording.run.clock.sleep(HOLD_MS, timer.signal);
+    else if (!this.#fails) await recording.run.clock.sleep(HOLD_MS, timer.signal);
     // After a change, a program runs on until its next one, so it may have exited by itself.
     if (this.#hasExited(node)) return false;
     const { kind, drawn } = drawIn(place, this.#step, random.fork(hits.size), recording) ?? {};
     if (kind === undefined) return false;
     const event = recording.recorder.count;
-    const value = { kind, order: [node.name], ...drawn, ...defined({ point }), isWatched: true };
+    const value = { kind, order: [node.name], ...drawn, ...this.#step.with, ...defined({ point }), isWatched: true };
     const result = await recording.callNemesis(this.#nemesis, { f: 'start', value });
     const isDown = result !== undefined && (await node.state()) === 'stopped' && !this.#hasExited(node);
     const timeNs = recording.run.clock.now();
@@ -212,9 +242,10 @@ export class PointRound {
     const targets = [node.name];
     hits.set(hits.size, { nemesis: this.#nemesis, event, targets, leader, rivals: [], hadEffect: false, ...times });
     if (!isDown) await this.#endFault();
-    if (isDown && point !== undefined) {
-      this.#table.noteCrash(point);
-      this.#crashed.push(point);
+    const reached = isDown ? pointIn(result as FaultValue) : undefined;
+    if (reached !== undefined) {
+      this.#table.noteCrash(reached);
+      this.#crashed.push(reached);
     }
     return isDown;
   }

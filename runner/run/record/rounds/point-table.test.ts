@@ -23,3 +23,13 @@ it('still crashes there in a replay', () => {
   const table = new PointTable(['follower'], afterStart(), [LOCK_IN_CATCH_UP]);
   expect(table.trapFor('catching-up')).toMatchObject({ only: [LOCK_IN_CATCH_UP], except: [] });
 });
+
+it('alternates shutdowns and kills after errors, swaps them in the next pass, and repeats them in a replay', () => {
+  const point = { phase: 'serving', ...LOCK } as const;
+  const table = new PointTable(['leader'], new Map());
+  expect(table.stopAfter(point)).toBe('shutdown');
+  table.noteCrash(SNAPSHOT);
+  expect(table.stopAfter(point)).toBe('kill');
+  expect(new PointTable(['leader'], new Map(), undefined, 1).stopAfter(point)).toBe('kill');
+  expect(new PointTable(['leader'], new Map(), [{ ...point, stopsBy: 'kill' }]).stopAfter(point)).toBe('kill');
+});

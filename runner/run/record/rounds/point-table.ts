@@ -2,6 +2,7 @@ import type { Trap } from '../../../../src/control/write-cache.js';
 import {
   keyOfPoint,
   keyWithPhase,
+  STOPS,
   type CrashPoint,
   type FilePoint,
   type PointsNote,
@@ -11,8 +12,10 @@ import {
 export class PointTable {
   /** Files without data get their turn once the others have no new points. */
   takesEmpty = false;
+  /** Set once the node whose turn it is has served without reaching a new point. */
+  hasOnlyStarts = false;
   readonly #roles: PointsNote['at'][];
-  readonly #known = new Set<string>();
+  readonly #known = new Map<string, CrashPoint>();
   readonly #crashed: CrashPoint[] = [];
 
   /**
@@ -23,6 +26,8 @@ export class PointTable {
     roles: readonly PointsNote['at'][],
     private readonly ofStarts: Map<string, FilePoint>,
     private readonly pinned?: readonly CrashPoint[],
+    /** How many tables the same round has finished before. */
+    readonly pass = 0,
   ) {
     this.#roles = [...roles];
   }
@@ -34,6 +39,7 @@ export class PointTable {
 
   finishRole(): void {
     this.#roles.shift();
+    this.hasOnlyStarts = false;
   }
 
   trapFor(phase: CrashPoint['phase']): Omit<Trap, 'hasSyncs'> {
@@ -50,10 +56,23 @@ export class PointTable {
     const isSkipped = (point: CrashPoint): boolean => this.#skippedIn(point.phase).has(keyOfPoint(point));
     const fresh = points.filter((point) => !this.#known.has(keyWithPhase(point)) && !isSkipped(point));
     for (const point of fresh) {
-      this.#known.add(keyWithPhase(point));
+      this.#known.set(keyWithPhase(point), point);
       if (point.phase === 'starting') this.ofStarts.set(keyOfPoint(point), point);
     }
     return fresh;
+  }
+
+  /** Whether a start has been seen to pass a point that has not had its turn. */
+  get owesStarts(): boolean {
+    const done = new Set(this.#crashed.map(keyWithPhase));
+    const isOwed = (point: CrashPoint): boolean => point.phase === 'starting' && !done.has(keyWithPhase(point));
+    return this.pinned === undefined ? [...this.#known.values()].some(isOwed) : this.pinned.some(isOwed);
+  }
+
+  /** How a node is stopped after an error at this point. The ways take turns, and swap places in the next pass. */
+  stopAfter(point: CrashPoint): CrashPoint['stopsBy'] {
+    const pinned = this.pinned?.find((each) => keyWithPhase(each) === keyWithPhase(point));
+    return pinned?.stopsBy ?? STOPS[(this.#crashed.length + this.pass) % STOPS.length];
   }
 
   noteCrash(point: CrashPoint): void {

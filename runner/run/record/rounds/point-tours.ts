@@ -1,7 +1,7 @@
 import type { Node } from '../../../../src/control/cluster.js';
 import type { FilePoint, PointsNote } from '../../../../src/history/crash-points.js';
 import type { Run } from '../../../../src/plugin/system.js';
-import type { Round } from '../../../store/rounds.js';
+import { failsAtPoints, type Round } from '../../../store/rounds.js';
 import { PointTable } from './point-table.js';
 
 /** The nodes that a round of crash points may crash. */
@@ -28,7 +28,9 @@ export class PointTours {
     const tier = round.steps[0]?.tier;
     const ofStarts = this.#ofStarts.get(tier) ?? new Map<string, FilePoint>();
     this.#ofStarts.set(tier, ofStarts);
-    const table = new PointTable(this.#rolesOf(round), ofStarts, round.points);
+    const pass = current === undefined ? 0 : current.pass + 1;
+    const ownStarts = failsAtPoints(round) ? new Map<string, FilePoint>() : ofStarts;
+    const table = new PointTable(this.#rolesOf(round), ownStarts, round.points, pass);
     this.#tables.set(round, table);
     return table;
   }

@@ -1,7 +1,7 @@
 import { budgetLeftMs } from '../../../store/budget.js';
 import { familiesOf, PRIORITY, type Family } from '../../../store/families.js';
 import { expectedRounds, installmentMs, roundsMs } from '../../../store/round-length.js';
-import { CRASH_POINTS, crashesAtPoints, type Round } from '../../../store/rounds.js';
+import { CRASH_POINTS, crashesAtPoints, ERROR_POINTS, type Round } from '../../../store/rounds.js';
 import type { Plan } from '../../../store/schema.js';
 import { isOpenEnded, loadLimitMs, usualLoadMs } from '../../../store/timing.js';
 import { triesFor } from './goals.js';
@@ -164,7 +164,8 @@ export class Scheduler {
 function priorityOf({ isRepeat }: PlacedRound, { family, spentMs }: Account): number {
   if (isRepeat === true) return PRIORITY.repeat;
   // Another round in between could erase what a crash has left behind, or take the blame for it.
-  return family.name === CRASH_POINTS && spentMs > 0 ? PRIORITY.early : family.priority;
+  const hasPoints = family.name === CRASH_POINTS || family.name === ERROR_POINTS;
+  return hasPoints && spentMs > 0 ? PRIORITY.early : family.priority;
 }
 
 /** A probe that knows no leader cuts nodes off for a fixed time. */

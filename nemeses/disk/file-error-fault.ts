@@ -1,0 +1,86 @@
+import { FaultlineError, waitUntil, type FaultValue, type Node } from '../../src/index.js';
+import { nameFailure, keyOfPoint, SPARED, type CrashPoint, type FilePoint, type Trap } from '../../src/internal.js';
+import { Downing, type DowningStart } from '../shared/downing.js';
+import { comebackOf, endWords, killForSure } from '../shared/node-fault.js';
+
+/** How long a node runs on after the error, unless it exits. A start gets further time to end. */
+const RUN_ON_MS = 800;
+const START_MS = 3000;
+/** How long the fault waits for an operation that it can fail. */
+const PATIENCE_MS = 1000;
+const POLL_MS = 20;
+
+export interface FileErrorStart extends DowningStart {
+  /** Whether the pages of a failed sync leave the page cache while the node is down. */
+  readonly evicts?: boolean | undefined;
+  /** How the node is stopped, unless the point says that. */
+  readonly stopsBy?: CrashPoint['stopsBy'];
+}
+
+type Choice = Partial<Pick<Trap, 'only' | 'except'>>;
+
+/** By node, the points at which faults without a round have failed an operation. */
+const FAILED = new WeakMap<Node, readonly FilePoint[]>();
+
+/** Lets one file operation of a node fail. The node runs on for a moment, and is then stopped until the fault ends. */
+export class FileErrorFault extends Downing<FileErrorStart> {
+  protected readonly way = { name: 'disk', past: 'killed' } as const;
+  #details: object = {};
+
+  override async begin(signal: AbortSignal): Promise<FaultValue> {
+    const value = await super.begin(signal);
+    return { ...value, ...this.#details };
+  }
+
+  protected async down(node: Node, signal: AbortSignal): Promise<string> {
+    node.expectEnd(true);
+    const point = await this.#fail(node, signal);
+    if (point === undefined) {
+      node.expectEnd(false);
+      throw new FaultlineError(SPARED, 'it did not change a file in time');
+    }
+    await this.#runOn(node, point, signal);
+    const ownEnd = await node.lastEnd();
+    if (point.stopsBy === 'shutdown') await node.signal('SIGTERM');
+    await killForSure(node);
+    const evicted = await node.disk.cache?.endError?.(this.start.evicts === true);
+    this.#details = { point, hasExited: ownEnd !== undefined, ...(evicted !== undefined && { evicted }) };
+    const stop = point.stopsBy === 'shutdown' ? 'shut down' : 'killed';
+    return `${nameFailure(point)}; ${ownEnd === undefined ? `ran on, and was ${stop}` : `ended (${endWords(ownEnd)})`}`;
+  }
+
+  /** Returns the point whose operation has failed. A round is holding the program at its point already. */
+  async #fail(node: Node, signal: AbortSignal): Promise<CrashPoint | undefined> {
+    const { point, stopsBy = 'kill' } = this.start;
+    if (point !== undefined) {
+      // A signal to the program may have ended the hold.
+      const wasHeld = await node.disk.cache?.failHeld?.();
+      return wasHeld === true || (await this.#failNext(node, { only: [point] }, signal)) ? point : undefined;
+    }
+    const except = FAILED.get(node) ?? [];
+    const failed = (await this.#failNext(node, { except }, signal)) ?? (await this.#failNext(node, {}, signal));
+    if (failed === undefined) return undefined;
+    const startsOver = except.some((earlier) => keyOfPoint(earlier) === keyOfPoint(failed));
+    FAILED.set(node, startsOver ? [failed] : [...except, failed]);
+    return { ...failed, phase: 'serving', stopsBy };
+  }
+
+  async #failNext({ disk: { cache } }: Node, choice: Choice, signal: AbortSignal): Promise<FilePoint | undefined> {
+    const wait = { clock: this.run.clock, timeoutMs: PATIENCE_MS, intervalMs: POLL_MS, signal };
+    const heldPoint = async (): Promise<FilePoint | undefined> => (await cache?.checkTrap?.())?.held;
+    try {
+      await cache?.setTrap?.({ except: [], ...choice, hasSyncs: true, takesEmpty: true, fails: true });
+      const held = await waitUntil('a file operation', heldPoint, wait).catch(() => undefined);
+      return held !== undefined && (await cache?.failHeld?.()) === true ? held : undefined;
+    } finally {
+      await cache?.setTrap?.();
+    }
+  }
+
+  async #runOn(node: Node, { phase }: CrashPoint, signal: AbortSignal): Promise<void> {
+    const { run } = this;
+    if (phase !== 'serving') await comebackOf(run, node, signal, START_MS);
+    const wait = { clock: run.clock, timeoutMs: RUN_ON_MS, intervalMs: POLL_MS, signal };
+    await waitUntil(`the end of ${node.name}`, () => node.lastEnd(), wait).catch(() => undefined);
+  }
+}
