@@ -1,4 +1,5 @@
 import { execa } from 'execa';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { EXIT } from '../src/errors.js';
@@ -26,7 +27,7 @@ async function ask(node, request, signal) {
 }
 export const read = (db, key, signal) => ask(db, { f: 'read', key }, signal);
 export const write = (db, key, value, signal) => ask(db, { f: 'write', key, value }, signal);
-export const ready = (all) => Promise.all(all.map((node) => ask(node, { f: 'ready' })));`,
+export const ready = async (all) => (await Promise.all(all.map((node) => ask(node, { f: 'ready' })))).every(Boolean);`,
   );
   return `${bug}.mjs`;
 }
@@ -46,6 +47,14 @@ it('passes a store in memory that survives the loss of one node at a time', asyn
 
 it('finds the data that such a store loses with a node', { tags: 'long' }, async () => {
   expect(await faultline(`test --client ${clientFile('forgets')} ${RUN}`, EXIT.invalid)).toContain('returned null');
+});
+
+it('injects no further fault while the store is not ready', { tags: 'long' }, async () => {
+  const options = '--nemesis kill --fault-length 250ms --liveness-bound 5s --seed 1 --results limping';
+  const output = await faultline(`test --client ${clientFile('limps')} ${options}`, EXIT.valid);
+  expect(output).toContain('the load ended early, because the system was not ready');
+  const history = readFileSync(join(folder, 'limping/latest/history.ndjson'), 'utf8');
+  expect(history.match(/"f":"round"/g)).toHaveLength(1);
 });
 
 it('has the doctor stop one node at a time', { tags: 'long' }, async () => {

@@ -53,6 +53,13 @@ it.each([
   expect(events).toEqual(order);
 });
 
+it('installs an emptied node again before it starts', async () => {
+  const { add, events, run } = cluster();
+  Object.assign(run.system, { install: async () => void events.push('install') });
+  await add();
+  expect(events).toEqual(['remove', 'wipe', 'install', 'start', 'add']);
+});
+
 it('gives a new member more time to catch up the longer the run has lasted', async () => {
   const catchingUp = (usual: MemberCalls): Partial<MemberCalls> => ({
     add: async (node, via, run, signal) => {

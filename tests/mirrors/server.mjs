@@ -1,5 +1,6 @@
 // A store of registers in memory. The first node orders all operations, and copies each write to the others before it
 // answers. A node that starts fetches the data from a peer. With the bug `forgets`, the first node starts empty.
+// With `limps`, a node that has rejoined serves its clients, but never says that it is ready.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +13,7 @@ const COPY_MS = 200;
 const RETRY_MS = 20;
 
 let values;
+let hasRejoined = false;
 let turn = Promise.resolve();
 
 async function ask(address, request) {
@@ -45,7 +47,7 @@ function inTurn(request) {
 function answer(request) {
   if (request.f === 'dump') return values ?? null;
   if (values === undefined) throw new Error('it is still rejoining');
-  if (request.f === 'ready') return true;
+  if (request.f === 'ready') return bug !== 'limps' || !hasRejoined;
   if (request.f === 'copy') return (values[request.key] = request.value);
   return isFirst ? inTurn(request) : ask(addresses[0], request);
 }
@@ -60,4 +62,5 @@ createServer(async (request, response) => {
 
 await sleep(COPY_MS);
 const copy = await insist(others[0], { f: 'dump' });
+hasRejoined = Object.keys(copy ?? {}).length > 0;
 values = isFirst && bug === 'forgets' ? {} : (copy ?? {});
