@@ -51,8 +51,8 @@ it('finds the data that such a store loses with a node', { tags: 'long' }, async
 
 it('injects no further fault while the store is not ready', { tags: 'long' }, async () => {
   const options = '--nemesis kill --fault-length 250ms --liveness-bound 5s --seed 1 --results limping';
-  const output = await faultline(`test --client ${clientFile('limps')} ${options}`, EXIT.valid);
-  expect(output).toContain('the load ended early, because the system was not ready');
+  const output = await faultline(`test --client ${clientFile('limps')} ${options}`, EXIT.unknown);
+  expect(output).toContain('never said that it could bear another loss');
   const history = readFileSync(join(folder, 'limping/latest/history.ndjson'), 'utf8');
   expect(history.match(/"f":"round"/g)).toHaveLength(1);
 });

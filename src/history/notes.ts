@@ -193,6 +193,9 @@ export function shortageIn(notes: readonly Op[]): { readonly resource: Resource;
 /** The runner's note that the load ends because a membership change is taking too long. */
 export const MEMBERS_MISSING = 'members-missing';
 
+/** The runner's note that the load ends because a system with `survivesOneLoss` has not recovered from one. */
+export const NEVER_READY = 'never-ready';
+
 /** The runner's note of a wrong answer in the trial of a trusted client. */
 export const WRONG_IN_TRIAL = 'wrong-in-trial';
 

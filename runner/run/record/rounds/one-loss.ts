@@ -1,4 +1,5 @@
 import { messageOf } from '../../../../src/errors.js';
+import { NEVER_READY } from '../../../../src/history/notes.js';
 import { unstretched } from '../../../../src/time/timeout-factor.js';
 import { formatDuration } from '../../../shared/text.js';
 import { stopsNode, type Round } from '../../../store/rounds.js';
@@ -24,6 +25,7 @@ export async function awaitRedundancy(recording: Recording, timer: RoundTimer, p
   } catch (error) {
     timer.signal.throwIfAborted();
     const waited = formatDuration(timer.msSince(startNs));
+    recording.recorder.note('runner', NEVER_READY, null);
     recording.trouble(`the load ended early, because the system was not ready after ${waited}: ${messageOf(error)}`);
     return false;
   }
