@@ -238,7 +238,7 @@ function silenceRule(nemesis: Nemesis, { system, run }: Circumstances): Rule | u
   if (why === undefined || nemesis.name === 'partition' || run.nodes === 1) return undefined;
   const { part, state } = harmOf(nemesis);
   if (part !== 'links' && state !== 'paused') return undefined;
-  return ifNamed(nemesis.name, 'system', `it can amount to a partition, and ${why}`);
+  return ifNamed(nemesis.name, 'system', `such faults can amount to a partition, which is excluded: ${why}`);
 }
 
 /** Cut requests and jams are small partitions, and the adapter may be older than they are. */
