@@ -11,7 +11,10 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/** Turns an HTTP request such as /put/KEY/VALUE into one call of Ratis. Any error becomes the status 500. */
+/**
+ * Turns an HTTP request such as /put/KEY/VALUE into one call of Ratis. Any error becomes the status
+ * 500.
+ */
 record Front(RaftServer.Division division, RaftClient client) implements HttpHandler {
   private static final long ADMIN_TIMEOUT_MS = 2500;
 
@@ -33,7 +36,8 @@ record Front(RaftServer.Division division, RaftClient client) implements HttpHan
       case "get/1" -> content(Compat.read(client, Message.valueOf(command), self));
       case "local/1" -> content(client.io().sendStaleRead(Message.valueOf(command), 0, self));
       case "put/2", "cas/3", "delete/1" -> content(client.io().send(Message.valueOf(command)));
-      case "transfer/1" -> done(client.admin().transferLeadership(RaftPeerId.valueOf(words[1]), ADMIN_TIMEOUT_MS));
+      case "transfer/1" ->
+          done(client.admin().transferLeadership(RaftPeerId.valueOf(words[1]), ADMIN_TIMEOUT_MS));
       case "snapshot/0" -> done(client.getSnapshotManagementApi(self).create(ADMIN_TIMEOUT_MS));
       case "status/0" -> status();
       default -> throw new IllegalArgumentException("Unknown command " + command);
@@ -42,7 +46,8 @@ record Front(RaftServer.Division division, RaftClient client) implements HttpHan
 
   private String status() {
     RoleInfoProto info = division.getInfo().getRoleInfoProto();
-    // A leader reports the term that it won, because the server's term can change between two calls.
+    // A leader reports the term that it won, because the server's term can change between two
+    // calls.
     if (info.hasLeaderInfo()) {
       return status("leader", info.getLeaderInfo().getTerm());
     }

@@ -22,7 +22,8 @@ final class MapMachine extends BaseStateMachine {
   private final Snapshots snapshots = new Snapshots();
 
   @Override
-  public synchronized void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+  public synchronized void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+      throws IOException {
     super.initialize(server, group, storage);
     snapshots.init(storage);
     reinitialize();
@@ -64,7 +65,9 @@ final class MapMachine extends BaseStateMachine {
     if (getLifeCycleState() == State.PAUSED) {
       return RaftLog.INVALID_LOG_INDEX;
     }
-    snapshots.save(position, values.keySet().stream().map(key -> "put/" + key + "/" + values.get(key)).toList());
+    snapshots.save(
+        position,
+        values.keySet().stream().map(key -> "put/" + key + "/" + values.get(key)).toList());
     return position.getIndex();
   }
 

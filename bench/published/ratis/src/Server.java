@@ -22,7 +22,10 @@ import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.SizeInBytes;
 
-/** Runs one node. The arguments are its name, its folder, its HTTP and Raft addresses, and NAME=ADDRESS,... */
+/**
+ * Runs one node. The arguments are its name, its folder, its HTTP and Raft addresses, and
+ * NAME=ADDRESS,...
+ */
 public final class Server {
   private static final RaftGroupId GROUP_ID = RaftGroupId.valueOf(new UUID(0, 1));
 
@@ -31,7 +34,8 @@ public final class Server {
     File folder = new File(args[1]);
     InetSocketAddress httpAddress = NetUtils.createSocketAddr(args[2]);
     InetSocketAddress raftAddress = NetUtils.createSocketAddr(args[3]);
-    RaftGroup group = RaftGroup.valueOf(GROUP_ID, Arrays.stream(args[4].split(",")).map(Server::peer).toList());
+    RaftGroup group =
+        RaftGroup.valueOf(GROUP_ID, Arrays.stream(args[4].split(",")).map(Server::peer).toList());
 
     RaftServer server =
         Compat.newServer(settings(folder, raftAddress))

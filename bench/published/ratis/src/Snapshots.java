@@ -18,8 +18,8 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * Keeps each snapshot as a file of lines. It finds the latest one itself, because not every version of the base class
- * can be told to look at the folder again after the leader has sent a snapshot.
+ * Keeps each snapshot as a file of lines. It finds the latest one itself, because not every version
+ * of the base class can be told to look at the folder again after the leader has sent a snapshot.
  */
 final class Snapshots extends SimpleStateMachineStorage {
   private Path folder;
@@ -49,7 +49,9 @@ final class Snapshots extends SimpleStateMachineStorage {
     latest = describe(file, digest);
   }
 
-  /** Returns the lines of the latest snapshot on disk, if there is one, after checking its digest. */
+  /**
+   * Returns the lines of the latest snapshot on disk, if there is one, after checking its digest.
+   */
   List<String> load() throws IOException {
     Optional<File> newest = findNewest();
     if (newest.isEmpty()) {
@@ -76,7 +78,8 @@ final class Snapshots extends SimpleStateMachineStorage {
 
   private static SingleFileSnapshotInfo describe(File file, MD5Hash digest) {
     TermIndex position = getTermIndexFromSnapshotFile(file);
-    return new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), position.getTerm(), position.getIndex());
+    return new SingleFileSnapshotInfo(
+        new FileInfo(file.toPath(), digest), position.getTerm(), position.getIndex());
   }
 
   private static void sync(Path path) throws IOException {

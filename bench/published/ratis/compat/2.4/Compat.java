@@ -13,7 +13,8 @@ final class Compat {
   }
 
   /** This version has no option for linearizable queries, so a read goes through the log. */
-  static RaftClientReply read(RaftClient client, Message query, RaftPeerId self) throws IOException {
+  static RaftClientReply read(RaftClient client, Message query, RaftPeerId self)
+      throws IOException {
     return client.io().send(query);
   }
 }

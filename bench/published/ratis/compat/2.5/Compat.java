@@ -15,7 +15,8 @@ final class Compat {
   }
 
   /** With the option LINEARIZABLE, any server can answer a read. */
-  static RaftClientReply read(RaftClient client, Message query, RaftPeerId self) throws IOException {
+  static RaftClientReply read(RaftClient client, Message query, RaftPeerId self)
+      throws IOException {
     return client.io().sendReadOnly(query, self);
   }
 }
