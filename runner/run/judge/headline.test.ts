@@ -80,7 +80,7 @@ describe('the cause of a stuck run', () => {
     ],
     [`The clients' most common error`, [...powerCut(1.1), ...call(5, 'read')], { nodes }],
     [
-      'n2 did not come back after the faults. The cut took back unsynced writes to the file log on n2',
+      'n2 did not come back after the faults. There had been a power failure. The cut took back unsynced writes',
       powerCut(1.1),
       { nodes, troubles: ['not up after healing: n2: no answer'] },
     ],

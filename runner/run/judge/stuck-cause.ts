@@ -21,7 +21,7 @@ import type { StoredResults } from '../../store/schema.js';
 import { isDiskError } from './disk-errors.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { faultSentence, moment } from './fault-phrase.js';
-import { damageOf, damageText, mainDamage } from './power-damage.js';
+import { damageOf, damageText, mainDamage, type Damage } from './power-damage.js';
 
 /** The phase in which the system made no progress. Times are in nanoseconds on the run's clock. */
 interface Standstill extends Evidence {
@@ -172,21 +172,27 @@ function nodesDown({ results, history }: Standstill): Diagnosis | undefined {
   const down = results.troubles.flatMap((trouble) => NOT_UP.exec(trouble)?.[1] ?? []);
   if (down.length === 0) return undefined;
   const sentence = `${clip(down.join(', '), MAX_QUOTE)} did not come back after the faults.`;
+  const damage = damageSinceServed(down, history);
+  if (damage.length > 0) {
+    return {
+      cause: `${sentence} There had been a power failure. ${damageText(damage, { namesNodes: true, decimals: 1 })}`,
+      advice: `Read the log of ${down[0] ?? ''}, and check whether it can start without that data.`,
+    };
+  }
   return {
-    cause: [sentence, ...damageSinceServed(down, history)].join(' '),
+    cause: sentence,
     advice: `Read the log of ${down[0] ?? ''}. If it only starts slowly, raise startMs in the adapter.`,
   };
 }
 
-/** Tells what power failures have done to the data of these nodes since their clients were last served. */
-function damageSinceServed(nodes: readonly string[], history: Evidence['history']): readonly string[] {
+/** What power failures have done to the data of these nodes since their clients were last served. */
+function damageSinceServed(nodes: readonly string[], history: Evidence['history']): readonly Damage[] {
   const { sentTo } = history.recorded.table;
   const cuts = nodes.flatMap((node) => {
     const served = lastSuccess(history, (row) => sentTo(row) === node);
     return history.powerCuts.filter((cut) => cut.node === node && cut.time > served - AT_ONCE_NS);
   });
-  const damage = cuts.flatMap((cut) => damageOf(cut)).filter(({ isMinor }) => !isMinor);
-  return damage.length === 0 ? [] : [damageText(damage, { namesNodes: true, decimals: 1 })];
+  return cuts.flatMap((cut) => damageOf(cut)).filter(({ isMinor }) => !isMinor);
 }
 
 /** Finds clients that keep sending an operation to nodes that never serve it, while other nodes still do. */
