@@ -8,6 +8,8 @@ export const filePointSchema = z.object({
   to: z.string().optional(),
   follows: z.enum(JOURNAL_STEPS).optional(),
   overtakes: z.literal(true).optional(),
+  occurrence: z.int().optional(),
+  isLong: z.literal(true).optional(),
   error: z.enum(FILE_ERRORS).optional(),
 });
 

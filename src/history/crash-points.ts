@@ -28,6 +28,10 @@ export interface FilePoint extends FileOperation {
   readonly side: (typeof POINT_SIDES)[number];
   /** Set for a cut in a sync that has stored all overwritten pages, but not the latest names and sizes. */
   readonly overtakes?: true | undefined;
+  /** Which occurrence it is since the program has been watched, if not the first. Only rare points count further. */
+  readonly occurrence?: number | undefined;
+  /** Set for the error of a write that is longer than the usual buffers. */
+  readonly isLong?: true | undefined;
   /** Set if the operation fails with this error, in place of a crash. */
   readonly error?: FileError | undefined;
 }
@@ -73,8 +77,8 @@ function withoutNumber(word: string): string {
 }
 
 /** Equal points have the same key, whatever their phase. */
-export function keyOfPoint({ side, step, path, to, follows, overtakes }: FilePoint): string {
-  return [side, step, path, to, follows, overtakes].join('\0');
+export function keyOfPoint({ side, step, path, to, follows, overtakes, isLong, occurrence }: FilePoint): string {
+  return [side, step, path, to, follows, overtakes, isLong, occurrence].join('\0');
 }
 
 export function keyWithPhase(point: CrashPoint): string {

@@ -22,7 +22,8 @@ export function namePoint(point: CrashPoint): string {
 /** "a write to wal/#.log failed with ENOSPC" */
 export function nameFailure(point: CrashPoint): string {
   const phase = point.phase === 'serving' ? '' : ' during a start';
-  return `${nameStep(point, showFolder)} failed with ${point.error}${phase}`;
+  const step = point.isLong === true ? `a long write to ${point.path}` : nameStep(point, showFolder);
+  return `${step} failed with ${point.error}${phase}`;
 }
 
 /** "n1 was crashed right before a write to log", or "n1 had a disk error: a write to log failed with ENOSPC" */

@@ -34,7 +34,8 @@ function fileChange(request: Request, folder: CachedFolder): AskedChange | undef
   if (request.name === 'fsync' || request.name === 'fsyncdir') return syncOf(entry, path, folder);
   const { size } = fs.lstatSync(tree.pathOf(entry));
   const step = stepOf(request, size);
-  return step && { step, path, hasData: size > 0 || request.name === 'write' };
+  const isWrite = request.name === 'write';
+  return step && { step, path, hasData: size > 0 || isWrite, ...(isWrite && { bytes: request.u32(16) }) };
 }
 
 function syncOf(entry: Entry, path: string, folder: CachedFolder): AskedChange | undefined {

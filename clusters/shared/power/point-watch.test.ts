@@ -74,3 +74,14 @@ it('has one error for each operation, and leaves those of names for later', () =
   expect(watchWith({ fails: true }).meet(remove)).toBeUndefined();
   expect(watchWith({ fails: true, takesEmpty: true }).meet(remove)?.error).toBe('EIO');
 });
+
+it('owes errors to the first two long writes, apart from that of a short one', () => {
+  const long = { ...BEFORE, isLong: true } as const;
+  const meetings = (except: Trap['except']) => {
+    const watch = watchWith({ fails: true, except });
+    return [100, 20_000, 20_000].map((bytes) => watch.meet({ ...WRITE, bytes }));
+  };
+  expect(meetings([BEFORE])[1]).toMatchObject(long);
+  expect(meetings([BEFORE, long])).toMatchObject([undefined, undefined, { ...long, occurrence: 2 }]);
+  expect(meetings([BEFORE, long, { ...long, occurrence: 2 }])).toEqual([undefined, undefined, undefined]);
+});

@@ -19,12 +19,19 @@ const PID_FILE = /\.pid$/;
 /** Errors of these operations matter most, so they come first. */
 const DATA_STEPS: readonly FileOperation['step'][] = ['write', 'overwrite', 'sync', 'extend'];
 
+/** A longer write bypasses the buffers of most libraries, so its error takes another path through the program. */
+const BUFFER_BYTES = 8192;
+/** How many occurrences of these rare points count. The first is often one of maintenance, which takes more care. */
+const OCCURRENCES = { overtaking: 4, longWrite: 2 };
+
 /** A change that a program has asked for, with its real paths. */
 export interface AskedChange extends FileOperation {
   /** Whether the file has any contents, or is about to get some. */
   readonly hasData: boolean;
   /** Whether it is a sync in which overwritten pages could reach the disk before a name or a size. */
   readonly mayOvertake?: boolean;
+  /** The length of a write. */
+  readonly bytes?: number;
 }
 
 /** Turns a program's changes into points, and decides at which of them it is stopped. */
@@ -34,6 +41,8 @@ export class PointWatch {
   #except: ReadonlySet<string> = new Set();
   #held: FilePoint | undefined;
   readonly #seen = new Map<string, FilePoint>();
+  /** How often each rare point has come since the trap was set. */
+  readonly #counts = new Map<string, number>();
   readonly #kindsByFolder = new Map<string, Set<string>>();
   readonly #kindsWithData = new Set<string>();
 
@@ -51,6 +60,7 @@ export class PointWatch {
     this.#except = new Set(trap?.except.map(keyOfPoint));
     this.#held = undefined;
     this.#seen.clear();
+    this.#counts.clear();
   }
 
   /** Returns the point of the change at which the program must be stopped, if there is one. */
@@ -61,7 +71,8 @@ export class PointWatch {
     if (step === 'sync' && !this.#trap.hasSyncs) return undefined;
     const { fails = false, takesEmpty } = this.#trap;
     const operation = { step, path: this.#kindOf(path), ...(to !== undefined && { to: this.#kindOf(to) }) };
-    const points = fails ? [errorPoint(operation)] : crashPoints(operation, change);
+    const plain = fails ? [errorPoint(operation, change)] : crashPoints(operation, change);
+    const points = plain.map((point) => this.#counted(point));
     for (const point of points) this.#seen.set(keyOfPoint(point), point);
 
     if (hasData) this.#kindsWithData.add(operation.path);
@@ -69,6 +80,16 @@ export class PointWatch {
     if (!takesEmpty && fails && !DATA_STEPS.includes(step)) return undefined;
     this.#held = points.find((point) => this.#takes(point));
     return this.#held;
+  }
+
+  /** Adds the number of its occurrence to a rare point. */
+  #counted(point: FilePoint): FilePoint {
+    if (point.overtakes !== true && point.isLong !== true) return point;
+    const key = keyOfPoint(point);
+    const most = point.overtakes === true ? OCCURRENCES.overtaking : OCCURRENCES.longWrite;
+    const occurrence = Math.min(most, (this.#counts.get(key) ?? 0) + 1);
+    this.#counts.set(key, occurrence);
+    return occurrence === 1 ? point : { ...point, occurrence };
   }
 
   #takes(point: FilePoint): boolean {
@@ -91,8 +112,9 @@ export class PointWatch {
   }
 }
 
-function errorPoint(operation: FileOperation): FilePoint {
-  return { side: 'before', ...operation, error: errorOf(operation.step) };
+function errorPoint(operation: FileOperation, { bytes = 0 }: AskedChange): FilePoint {
+  const isLong = operation.step === 'write' && bytes > BUFFER_BYTES;
+  return { side: 'before', ...operation, ...(isLong && { isLong }), error: errorOf(operation.step) };
 }
 
 /** The rarest outcome comes first, because the operation may not come again. */

@@ -28,8 +28,10 @@ export function errorPointsSection(results: StoredResults): Markup | undefined {
 /** The points that have not had their turn come first. */
 function rowsOf(points: StoredCrashPoints | undefined, name: (point: CrashPoint) => string): string[][] {
   const sorted = (points?.table ?? []).toSorted((a, b) => Math.sign(a.crashes) - Math.sign(b.crashes));
+  const text = (point: CrashPoint): string =>
+    point.occurrence === undefined ? name(point) : `${name(point)} (occurrence ${point.occurrence})`;
   return sorted.map((point) => [
-    point.tier === undefined ? capitalized(name(point)) : `${point.tier}: ${name(point)}`,
+    point.tier === undefined ? capitalized(text(point)) : `${point.tier}: ${text(point)}`,
     showCount(point.crashes),
   ]);
 }
