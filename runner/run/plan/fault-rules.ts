@@ -32,6 +32,8 @@ import {
 import { cutsPower, hasLayer, LAYER_KINDS, obstacleToPoints, usesLayer, ZERO_TAIL } from './power.js';
 
 const POD_KINDS = ['terminate/evict', 'terminate/evict-leader', 'terminate/force'];
+/** These nemeses kill nodes, and choose them with the same kinds as `kill`. */
+const KILLING_ALIKE = ['memory', 'power'];
 const KINDS_AT_ONE_NODE = ['one', 'leader'];
 const ONE_LOSS = 'it survives only that one node at a time is stopped';
 
@@ -125,6 +127,7 @@ export function kindRules(nemesis: Nemesis, circumstances: Circumstances): reado
   const needsByKind = Object.entries(kindNeeds);
   return [
     ...declaredRules(name, circumstances),
+    ...Object.keys(nemesis.kinds).map((kind) => killingKindRule(nemesis, kind, circumstances)),
     ...Object.keys(nemesis.kinds).map((kind) => oneLossKindRule(nemesis, kind, circumstances)),
     ...Object.entries(kindNodes).map(([kind, least]) => nodesRule(`${name}/${kind}`, least, circumstances)),
     ...Object.keys(nemesis.kinds).map((kind) => tiersRule(`${name}/${kind}`, nemesis, [kind], circumstances)),
@@ -211,6 +214,15 @@ function unbearableRule(nemesis: Nemesis, { system: { unbearable = {} } }: Circu
   const kills = needs.includes('kill') || needs.includes('out-of-memory');
   const why = unbearable[name] ?? (kills ? unbearable['kill'] : undefined);
   return why === undefined ? undefined : never(name, 'system', { why });
+}
+
+/** The same for single kinds: `power/all` includes `kill/all`, and some races restart nodes. */
+function killingKindRule({ name, kindNeeds }: Nemesis, kind: string, { system }: Circumstances): Rule | undefined {
+  const { unbearable = {} } = system;
+  const ofSameKind = KILLING_ALIKE.includes(name) ? unbearable[`kill ${kind}`] : undefined;
+  const ofAnyKill = kindNeeds?.[kind]?.includes('kill') === true ? unbearable['kill'] : undefined;
+  const why = ofSameKind ?? ofAnyKill;
+  return why === undefined ? undefined : never(`${name}/${kind}`, 'system', { why });
 }
 
 /** A system that survives only one loss at a time can be stopped, if another node is left. */
@@ -342,8 +354,13 @@ function layerRule(fault: string, { system, run }: Circumstances): Rule | undefi
 }
 
 function fileErrorRule(name: string, circumstances: Circumstances): Rule | undefined {
-  const reason = name === nemesisOfFault(FILE_ERROR) ? obstacleToPoints(circumstances) : undefined;
-  return reason && never(FILE_ERROR, 'layer', reason);
+  if (name !== nemesisOfFault(FILE_ERROR)) return undefined;
+  const obstacle = obstacleToPoints(circumstances);
+  if (obstacle !== undefined) return never(FILE_ERROR, 'layer', obstacle);
+  // It brings the same errors as these kinds.
+  const { unbearable = {} } = circumstances.system;
+  const why = unbearable['disk full-disk'] ?? unbearable['disk fsync-error'];
+  return why === undefined ? undefined : never(FILE_ERROR, 'system', { why });
 }
 
 /** Without the layer, only the system can tell which files may end in zeros. */
