@@ -7,6 +7,7 @@ import { planRun, useCode } from './implied-target.js';
 const { file } = scratchFolder();
 const REGISTER = 'export const start = () => ["db"], read = () => null, write = () => {}, deleteKey = () => {};';
 const BOTH = `${REGISTER} export const txn = () => [];`;
+const LEVEL = "export const promise = 'serializable';";
 let files = 0;
 
 async function planOf(source: string, flags: Record<string, unknown> = {}, number = 0) {
@@ -16,12 +17,12 @@ async function planOf(source: string, flags: Record<string, unknown> = {}, numbe
 }
 
 it.each<[string, Record<string, unknown>, string]>([
-  ['', {}, 'list-append'],
+  ['', {}, 'register'],
   ["export const promise = 'snapshot-isolation';", {}, 'list-append'],
   ["export const promise = { register: 'sequential', 'list-append': 'serializable' };", {}, 'list-append'],
   ["export const promise = { register: 'sequential' };", {}, 'register'],
   ["export const promise = 'monotonic-reads';", {}, 'register'],
-  ['', { workload: 'register' }, 'register'],
+  [LEVEL, { workload: 'register' }, 'register'],
   ['', { promise: 'sequential' }, 'register'],
   ['export const append = { read, append: write };', { promise: 'eventual' }, 'append'],
 ])('a file with registers, txn and %j starts under %j with %s', async (more, flags, workload) => {
@@ -29,13 +30,13 @@ it.each<[string, Record<string, unknown>, string]>([
 });
 
 it('gives the second run to the registers', async () => {
-  expect(await planOf(BOTH, {}, 1)).toMatchObject({ workload: 'register' });
+  expect(await planOf(BOTH + LEVEL, {}, 1)).toMatchObject({ workload: 'register' });
 });
 
 const SIZED = 'export const valueBytes = 5000;';
 
 it.each<[string, Record<string, unknown>, string | undefined]>([
-  [BOTH + SIZED, {}, 'The client also has register, which this run did not test; use --workload register.'],
+  [BOTH + LEVEL + SIZED, {}, 'The client also has register, which this run did not test; use --workload register.'],
   [
     BOTH + SIZED,
     { workload: 'register' },

@@ -34,7 +34,7 @@ export async function cas(db, key, from, to) {
   return affectedRows === 1;
 }
 
-// For the workload list-append. To test the functions above instead, add --workload register.
+// For --workload list-append.
 export async function txn(db, steps) {
   const append = "INSERT INTO faultline.lists VALUES (?, ?) ON DUPLICATE KEY UPDATE v = CONCAT(v, ',', ?)";
   const results = [];

@@ -33,7 +33,7 @@ export async function cas(db, key, from, to) {
   return rowCount === 1;
 }
 
-// For the workload list-append. To test the functions above instead, add --workload register.
+// For --workload list-append.
 export async function txn(db, steps) {
   const append = 'INSERT INTO faultline_lists AS t VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET list = t.list || $2';
   const results = [];

@@ -94,8 +94,8 @@ export const TEST_OPTIONS = {
     group: 'Load',
     help: 'workloads to run, separated by commas, or all; with --runs, they take turns',
     defaultText:
-      "the system's first workload, or list-append if a client file exports txn and the data is disposable; several " +
-      'runs on real nodes also use the other workloads',
+      "the system's first workload, or list-append if a client file names the level of its txn and the data is " +
+      'disposable; several runs on real nodes also use the other workloads',
     ...NAMES,
     suiteHelp: 'workloads to run; they take turns across the seeds of an entry',
   },

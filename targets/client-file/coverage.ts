@@ -1,6 +1,6 @@
 /** Which of a client file's workloads a first run should take, and what a run of one of them leaves untested. */
 import { andList, orList } from '../../src/text.js';
-import { LINEARIZABLE } from '../../runner/registry/promises.js';
+import { isLevel } from '../../runner/registry/promises.js';
 import type { ClientFile } from './exports.js';
 import { SIZED_WORKLOADS } from './value-sizes.js';
 
@@ -9,13 +9,12 @@ const SMALL_VALUES = 'All values were small numbers; to test large ones, export 
 
 /**
  * Transactions exercise more of a system than single calls do. But those without a level are held to the strictest one,
- * which a file that promises less of its other workloads has hardly meant.
+ * which the file's author may not have meant.
  */
 export function preferredWorkloadOf(file: ClientFile): string | undefined {
-  const exported = exportedBy(file);
-  if (!exported.includes(TRANSACTIONS)) return undefined;
-  const isWeakElsewhere = exported.some((name) => ![undefined, LINEARIZABLE].includes(file.promise(name)));
-  return isWeakElsewhere && file.promise(TRANSACTIONS) === undefined ? undefined : TRANSACTIONS;
+  const level = file.promise(TRANSACTIONS);
+  const namesLevel = level !== undefined && isLevel(level);
+  return namesLevel && exportedBy(file).includes(TRANSACTIONS) ? TRANSACTIONS : undefined;
 }
 
 /** Sentences for a valid run of this workload. */
