@@ -33,17 +33,15 @@ export class FileErrorFault extends Downing<FileErrorStart> {
   }
 
   protected async down(node: Node, signal: AbortSignal): Promise<string> {
-    node.expectEnd(true);
     const point = await this.#fail(node, signal);
-    if (point === undefined) {
-      node.expectEnd(false);
-      throw new FaultlineError(SPARED, 'it did not change a file in time');
-    }
+    if (point === undefined) throw new FaultlineError(SPARED, 'it did not change a file in time');
     await this.#runOn(node, point, signal);
     const ownEnd = await node.lastEnd();
     if (point.stopsBy === 'shutdown') await node.signal('SIGTERM');
     await killForSure(node);
-    const evicted = await node.disk.cache?.endError?.(this.start.evicts === true);
+    // A program may sync its files as it shuts down, without relying on that for anything it has acknowledged.
+    const evicts = this.start.evicts === true && point.stopsBy !== 'shutdown';
+    const evicted = await node.disk.cache?.endError?.(evicts);
     this.#details = { point, hasExited: ownEnd !== undefined, ...(evicted !== undefined && { evicted }) };
     const stop = point.stopsBy === 'shutdown' ? 'shut down' : 'killed';
     return `${nameFailure(point)}; ${ownEnd === undefined ? `ran on, and was ${stop}` : `ended (${endWords(ownEnd)})`}`;
@@ -53,25 +51,28 @@ export class FileErrorFault extends Downing<FileErrorStart> {
   async #fail(node: Node, signal: AbortSignal): Promise<CrashPoint | undefined> {
     const { point, stopsBy = 'kill' } = this.start;
     if (point !== undefined) {
+      if (await failHeld(node)) return point;
       // A signal to the program may have ended the hold.
-      const wasHeld = await node.disk.cache?.failHeld?.();
-      return wasHeld === true || (await this.#failNext(node, { only: [point] }, signal)) ? point : undefined;
+      const again = await this.#failNext(node, { only: [point] }, signal);
+      return again === undefined ? undefined : point;
     }
     const except = FAILED.get(node) ?? [];
-    const failed = (await this.#failNext(node, { except }, signal)) ?? (await this.#failNext(node, {}, signal));
+    let failed = await this.#failNext(node, { except }, signal);
+    failed ??= await this.#failNext(node, {}, signal);
     if (failed === undefined) return undefined;
     const startsOver = except.some((earlier) => keyOfPoint(earlier) === keyOfPoint(failed));
     FAILED.set(node, startsOver ? [failed] : [...except, failed]);
     return { ...failed, phase: 'serving', stopsBy };
   }
 
-  async #failNext({ disk: { cache } }: Node, choice: Choice, signal: AbortSignal): Promise<FilePoint | undefined> {
+  async #failNext(node: Node, choice: Choice, signal: AbortSignal): Promise<FilePoint | undefined> {
+    const { cache } = node.disk;
     const wait = { clock: this.run.clock, timeoutMs: PATIENCE_MS, intervalMs: POLL_MS, signal };
     const heldPoint = async (): Promise<FilePoint | undefined> => (await cache?.checkTrap?.())?.held;
     try {
       await cache?.setTrap?.({ except: [], ...choice, hasSyncs: true, takesEmpty: true, fails: true });
       const held = await waitUntil('a file operation', heldPoint, wait).catch(() => undefined);
-      return held !== undefined && (await cache?.failHeld?.()) === true ? held : undefined;
+      return held !== undefined && (await failHeld(node)) ? held : undefined;
     } finally {
       await cache?.setTrap?.();
     }
@@ -83,4 +84,12 @@ export class FileErrorFault extends Downing<FileErrorStart> {
     const wait = { clock: run.clock, timeoutMs: RUN_ON_MS, intervalMs: POLL_MS, signal };
     await waitUntil(`the end of ${node.name}`, () => node.lastEnd(), wait).catch(() => undefined);
   }
+}
+
+/** Fails the operation at which the program is held, if there is one. Only from then on may the program exit. */
+async function failHeld(node: Node): Promise<boolean> {
+  node.expectEnd(true);
+  const hasFailed = (await node.disk.cache?.failHeld?.()) === true;
+  if (!hasFailed) node.expectEnd(false);
+  return hasFailed;
 }

@@ -58,9 +58,11 @@ export class DiskWatch implements Disposable {
     logs: () => Promise<readonly LogFile[]>,
   ): Promise<void> {
     if (verdict === 'valid' && nodes.every(({ unexpectedExits }) => unexpectedExits.length === 0)) return;
-    if (!this.#trustsNodes() || faults.some(isFileError)) return;
+    if (!this.#trustsNodes()) return;
+    const withInjectedErrors = faults.filter(isFileError).flatMap(({ targets }) => targets);
     for (const { node, lines } of await logs()) {
-      const failure = node === undefined ? undefined : ranOut(node, lines, this.#dataDir);
+      if (node === undefined || withInjectedErrors.includes(node)) continue;
+      const failure = ranOut(node, lines, this.#dataDir);
       if (failure !== undefined) throw failure;
     }
   }

@@ -280,7 +280,7 @@ export const TEST_OPTIONS = {
   crashPoints: {
     flag: '--crash-points <mode>',
     group: 'Faults',
-    help: 'whether a default run crashes nodes at each of their file operations, which needs FUSE: auto or off',
+    help: 'whether a default run crashes nodes at their file operations and fails those, which needs FUSE: auto or off',
     defaultText: 'auto',
     ...choice('auto', 'off'),
     plan: planField('crashPoints', z.enum(['auto', 'off']).exactOptional()),

@@ -1,5 +1,6 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line, or to crash. */
 import { nemesisOf, type RecordedFault } from '../../../src/history/faults.js';
+import { isFileError } from '../../../src/history/file-errors.js';
 import type { Operation } from '../../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../../src/history/race-scenes.js';
 import { SpanIndex, type Span } from '../../../src/history/spans.js';
@@ -163,7 +164,9 @@ function restartedItsTargets({ harm, scene, healed }: FaultScene): boolean {
   return killedThem && healed?.observed === true;
 }
 
-/** A lack of memory and a slow disk leave the files as they are. */
-function canDamageFiles({ kind, harm }: RecordedFault): boolean {
+/** A lack of memory and a slow disk leave the files as they are. So does a single error, unless it has lost pages. */
+function canDamageFiles(fault: RecordedFault): boolean {
+  const { kind, harm, details } = fault;
+  if (isFileError(fault)) return details['evicted'] !== undefined;
   return harm.state !== 'killed' && kind !== 'slow-fsync';
 }
