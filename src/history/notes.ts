@@ -195,6 +195,8 @@ export const MEMBERS_MISSING = 'members-missing';
 
 /** The runner's note that the load ends because a system with `survivesOneLoss` has not recovered from one. */
 export const NEVER_READY = 'never-ready';
+/** The load ended, because clients were still failing when the liveness bound after a round had passed. */
+export const NOT_RECOVERED = 'not-recovered';
 
 /** The runner's note of a wrong answer in the trial of a trusted client. */
 export const WRONG_IN_TRIAL = 'wrong-in-trial';

@@ -38,7 +38,7 @@ import { besidesKnown, markKnown } from './known.js';
 import { isExplainedByLag } from './lag-advice.js';
 import { logCheckers, type LogFacts } from './log-findings.js';
 import { missedRateWarnings } from './missed-rate.js';
-import { unlessNeverReady } from './never-ready.js';
+import { unlessEndedEarly } from './ended-early.js';
 import { unlessNeverServed } from './never-served.js';
 import { roundsAndPortion } from './portion.js';
 import { burstsIn } from './rates.js';
@@ -169,7 +169,7 @@ function checkersOfRun(
       // A simulation may start its first fault before any client has been served.
       const mayBeSetUpWrong = isUsersSystem(plan, traits) && plan.world === undefined && !hasMadeEveryCall;
       const ofMembers = traits.confirmsRemovals ? unlessMembersMissing(checker) : checker;
-      return unlessNeverServed(unlessClientStuck(unlessNeverReady(ofMembers)), workload, mayBeSetUpWrong);
+      return unlessNeverServed(unlessClientStuck(unlessEndedEarly(ofMembers)), workload, mayBeSetUpWrong);
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),

@@ -1,4 +1,4 @@
-import type { CoreNote } from '../../../../src/history/notes.js';
+import { NOT_RECOVERED, type CoreNote } from '../../../../src/history/notes.js';
 import type { Recording } from '../recording.js';
 import type { ClientProgress } from './client-progress.js';
 import type { Hit } from './round-record.js';
@@ -31,5 +31,6 @@ export async function quorumMakesProgress({ recording, timer, progress }: Quorum
   };
   recorder.note('runner', 'core', note);
   await run.clock.sleep(recording.recoveryMs, timer.signal);
+  recorder.note('runner', NOT_RECOVERED, null);
   return false;
 }

@@ -1,4 +1,5 @@
 import { clientNodes } from '../../../../src/control/cluster.js';
+import { NOT_RECOVERED } from '../../../../src/history/notes.js';
 import { unstretched } from '../../../../src/time/timeout-factor.js';
 import type { Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
@@ -77,7 +78,10 @@ export class Recovery {
     if (!this.#mayWaitForBound) return true;
     const { timer, progress, recording } = this.context;
     const isStuck = async (): Promise<boolean> => progress.keepsFailingSince(endNs) && (await this.#isUndisturbed());
-    return timer.until(async () => !(await isStuck()), recording.livenessBoundMs - timer.msSince(endNs));
+    const leftMs = recording.livenessBoundMs - timer.msSince(endNs);
+    const isUnstuck = await timer.until(async () => !(await isStuck()), leftMs);
+    if (!isUnstuck) recording.recorder.note('runner', NOT_RECOVERED, null);
+    return isUnstuck;
   }
 
   /** A simulated seed must keep its history, and an application's load decides for itself when to go on. */
