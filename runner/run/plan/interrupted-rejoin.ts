@@ -15,7 +15,9 @@ export const INTERRUPTED_REJOIN_SEQUENCE: Sequence = {
   steps: (dice) => {
     const { fault, pick } = dice;
     const first: Step = { fault: fault('kill/one', 'terminate/one'), at: pick('leader', 'follower'), to: away(dice) };
-    return Array.from({ length: pick(2, 3) }).reduce<readonly Step[]>((steps) => killedAgain(steps, dice), [first]);
+    let steps: readonly Step[] = [first];
+    for (let left = pick(2, 3); left > 0; left--) steps = killedAgain(steps, dice);
+    return steps;
   },
 };
 
