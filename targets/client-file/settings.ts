@@ -27,7 +27,8 @@ const SETTINGS = z
     command: z.tuple([name], z.string()),
     handledStatuses: z.record(name, z.array(z.int().refine(mayBeHandled))),
     trustClient: z.boolean(),
-    valueBytes: z.int().min(100),
+    // The longest list of the smallest texts needs this much.
+    valueBytes: z.int().min(2500),
     detectionMs: milliseconds,
     leaseMs: milliseconds,
     compactsAfter: z.int().positive(),
@@ -79,8 +80,8 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   valueBytes: {
     example: '1_000_000',
     meaning:
-      'The largest value that the system accepts. `register` and `list-append` then write [text of many ' +
-      'sizes](../guide/your-own-system.md#large-values) instead of numbers.',
+      'The largest value that the system accepts, at least 2,500. `register` and `list-append` then write [text of ' +
+      'many sizes](../guide/your-own-system.md#large-values) instead of numbers.',
   },
   command: {
     example: "['python3', 'client.py']",
@@ -140,7 +141,7 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
       '#a-store-in-memory). It needs `ready`.',
   },
   unbearable: {
-    example: "{ partition: 'both sides take writes', 'kill/all': 'it needs an operator' }",
+    example: "{ partition: 'both sides take writes', 'power/all': 'it needs an operator' }",
     meaning:
       'The nemeses and kinds of fault that the system is [not designed to survive](../guide/your-own-system.md' +
       '#faults-that-it-does-not-bear), each with the reason. No run gets them.',
