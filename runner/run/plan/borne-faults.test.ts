@@ -49,6 +49,18 @@ async function inCopy(source: string, database?: { name: string; summary: string
 
 const faultsIn = ({ rounds = [] }: StoredPlan) => rounds.flatMap(({ steps }) => steps.map(({ fault }) => fault));
 
+it.each([
+  ['kill/all', 'power/all'],
+  ['kill', 'race/second-winner'],
+  ['disk/fsync-error', 'disk/file-error'],
+])('leaves out with %s also %s, which includes it', async (unbearable, included) => {
+  const source = 'export const survivesPower = true;';
+  const named = { nemesis: [included] };
+  expect((await onOwnNodes(source, named)).nemeses).toContain(included.split('/')[0]);
+  const planning = onOwnNodes(`${source} export const unbearable = { '${unbearable}': 'it forgets' };`, named);
+  await expect(planning).rejects.toThrow('it forgets');
+});
+
 describe.each([
   ['its own nodes', (source: string) => onOwnNodes(source)],
   ['a copy', (source: string) => inCopy(source)],
