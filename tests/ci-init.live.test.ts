@@ -91,7 +91,7 @@ describe('plugin in a suite', () => {
   it.each([
     ['plugin: ../store/adapter.mjs, system: store', 0, '--client store/adapter.mjs'],
     ['plugin: store/adapter.mjs', 254, 'ci/s.yaml:2: entry "a": plugin: there is no file ci/store/adapter.mjs'],
-    ['plugin: [../store/adapter.mjs]', 0, '--system store'],
+    ['plugin: [../store/adapter.mjs]', 0, '--client store/adapter.mjs'],
     ['matrix: { plugin: [a.mjs] }', 254, 'belongs under defaults'],
   ])('%s gives exit code %i', async (keys, code, text) => {
     await run(['init', 'adapter', 'store']);
