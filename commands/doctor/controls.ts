@@ -24,8 +24,10 @@ export type Control = keyof typeof CHECKS;
 
 /** The controls that a run would use. */
 export function controlsOf(system: System, nodeCount: number): readonly Control[] {
-  const canTransfer = system.transfer !== undefined && hasLeader(system, nodeCount);
-  return [...(system.compact === undefined ? [] : ['compact' as const]), ...(canTransfer ? ['transfer' as const] : [])];
+  const controls: Control[] = [];
+  if (system.compact !== undefined) controls.push('compact');
+  if (system.transfer !== undefined && hasLeader(system, nodeCount)) controls.push('transfer');
+  return controls;
 }
 
 export async function checkControl(control: Control, trial: DoctorTrial, signal: AbortSignal): Promise<DoctorFinding> {

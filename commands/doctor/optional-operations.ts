@@ -24,7 +24,10 @@ const FAR_NUMBER = 2_100_000_000;
 
 /** The optional operations that a run with this plan would use. */
 export function optionalOperations({ deletes, comparesReplicas }: Plan): readonly string[] {
-  return [...(deletes === true ? [DELETE_KEY] : []), ...(comparesReplicas === true ? [READ_REPLICA] : [])];
+  const operations: string[] = [];
+  if (deletes === true) operations.push(DELETE_KEY);
+  if (comparesReplicas === true) operations.push(READ_REPLICA);
+  return operations;
 }
 
 /** Plays the workload's trial of these operations at each node. Its keys stay out of the history. */

@@ -147,8 +147,9 @@ export function faultClause(
   if (isRace(fault)) return `elections were steered${length}`;
   if (abandonsWrites(fault)) return `clients gave up on some calls midway${length}`;
   if (nemesis === 'transfer') {
-    const [leader, successor] = [subject(targets.slice(0, 1)).words, targets[1]];
-    return `${leader} was asked to hand over${successor === undefined ? '' : ` to ${successor}`}${instant}`;
+    const leader = subject(targets.slice(0, 1)).words;
+    const toSuccessor = targets[1] === undefined ? '' : ` to ${targets[1]}`;
+    return `${leader} was asked to hand over${toSuccessor}${instant}`;
   }
   const [side, ...others] = nemesis === 'partition' ? sidesOf(fault) : [];
   if (side !== undefined && others.length > 0)
