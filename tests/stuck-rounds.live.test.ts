@@ -31,7 +31,7 @@ describe('a system that a round leaves stuck', { timeout: 300_000 }, () => {
     expect(exitCode).toBe(EXIT.invalid);
   });
 
-  it('is told from one that recovers', { tags: 'long' }, async () => {
+  it('is not reported if the system recovers', { tags: 'long' }, async () => {
     const { exitCode, text } = await test('--schedule bare-quorum,freeze,blackout --time 60s');
     expect(text).not.toContain(ENDED_EARLY);
     expect(exitCode, text).toBe(EXIT.valid);

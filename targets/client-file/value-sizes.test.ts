@@ -135,7 +135,7 @@ describe('a client file', () => {
     expect(await call('read')).toMatchObject({ type: 'info', error: { code: 'damaged-value' } });
   });
 
-  it.each(['register', 'list-append'])('is told in the trial of %s that values are cut off', async (workload) => {
+  it.each(['register', 'list-append'])('fails the trial of %s if values are cut off', async (workload) => {
     const { setup } = runOf(workload, { valueBytes: 5000 }, (value) => String(value).slice(0, 255));
     await expect(setup()).rejects.toMatchObject({
       exitCode: 254,
@@ -144,7 +144,7 @@ describe('a client file', () => {
     });
   });
 
-  it('is told in the trial that the largest value is refused', async () => {
+  it('fails the trial if the largest value is refused', async () => {
     const refusing = (value: unknown) => {
       if (String(value).length > 4096) throw new Error('too large');
       return value;

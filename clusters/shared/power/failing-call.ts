@@ -36,7 +36,7 @@ export function storedBytes(at: number, length: number, fileSize: number): numbe
   return continuesPage ? Math.floor(length / 2) : 0;
 }
 
-/** The number by which the kernel is told of an error. */
+/** The negative errno that a FUSE reply carries for this error. */
 export function errnoOf(error: FileError): number {
   return -constants.errno[error];
 }

@@ -45,7 +45,7 @@ export function failedStartStory(
   if (cut === undefined || !didHarm(cut)) return undefined;
   const wasLoggedEarlier = typeof time === 'number' && time < cut.time;
   if (wasLoggedEarlier) return undefined;
-  // The story of the crash points has told that the start failed.
+  // After a crash at a point, the cause already says that the start failed.
   return storyOf(plan, cut, isAtPoint === true ? cutSentence(cut) : outageSentence(cut, 'did not start'));
 }
 

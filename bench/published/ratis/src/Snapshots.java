@@ -18,8 +18,8 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * Keeps each snapshot as a file of lines. It finds the latest one itself, because not every version
- * of the base class can be told to look at the folder again after the leader has sent a snapshot.
+ * Keeps each snapshot as a file of lines. It finds the latest one itself, because some versions of
+ * the base class have no call that rescans the folder after the leader has sent a snapshot.
  */
 final class Snapshots extends SimpleStateMachineStorage {
   private Path folder;
