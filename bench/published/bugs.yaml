@@ -3,8 +3,8 @@
 # A bug qualifies if its report describes something that a client could notice, and if a package registry has a release
 # with the bug and one with its fix. Whether faultline is likely to find it plays no part.
 #
-# `uses` is all that the author of the client was told, apart from the two versions. `client` is a file in the folder
-# that `system` names.
+# The author of each client knew the versions, the feature that `uses` names and what the system promises, but not the
+# bug. `client` is a file in the folder that `system` names.
 - name: raft-493
   list: 1
   system: hashicorp-raft
