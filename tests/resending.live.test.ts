@@ -10,9 +10,12 @@ const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const { folder } = scratchFolder();
 
+/** A fault holds eight requests of this many clients. With the usual two, both held requests could be reads. */
+const LOAD = '--concurrency 12 --time 4s --seed 1';
+
 /** Tests a single Redis through a driver that sends a command again this many times. */
 async function testDriver(retries: number, nemesis: string) {
-  const flags = `--compose compose.yaml --client client.mjs --nemesis ${nemesis} --time 4s --seed 1 --json`;
+  const flags = `--compose compose.yaml --client client.mjs --nemesis ${nemesis} ${LOAD} --json`;
   const { exitCode, stdout, stderr } = await execa(
     process.execPath,
     [BIN, 'test', ...flags.split(' '), '--results', folder],
