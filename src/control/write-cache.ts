@@ -22,7 +22,9 @@ export interface Trap {
   readonly hasSyncs: boolean;
   /** Whether it also stops at the kinds of file that have never been seen to hold data. */
   readonly takesEmpty: boolean;
-  /** Set if each operation has one point, at which it can fail. Without `takesEmpty`, changes of names are left out. */
+  /** If set, it stops at no other operations. */
+  readonly steps?: readonly FilePoint['step'][] | undefined;
+  /** Set if each operation has one point, at which it can fail. */
   readonly fails?: boolean | undefined;
 }
 

@@ -39,6 +39,7 @@ const trap = z.object({
   except: points,
   hasSyncs: z.boolean(),
   takesEmpty: z.boolean(),
+  steps: z.array(filePointSchema.shape.step).readonly().optional(),
   fails: z.boolean().optional(),
 });
 

@@ -67,12 +67,18 @@ it('has a bounded table for a program that makes up names without digits', () =>
   expect(watch.state.seen).toHaveLength(2 * (MOST_KINDS_IN_FOLDER + 1));
 });
 
-it('has one error for each operation, and leaves those of names for later', () => {
+it('reports every operation, but stops only at the steps of its trap', () => {
+  const watch = watchWith({ steps: ['remove'] });
+  expect(watch.meet(WRITE)).toBeUndefined();
+  expect(watch.meet({ ...WRITE, step: 'remove' })?.step).toBe('remove');
+  expect(watch.state.seen).toHaveLength(4);
+});
+
+it('has one error for each operation', () => {
   const remove: AskedChange = { ...WRITE, step: 'remove' };
   expect(watchWith({ fails: true }).meet(WRITE)).toEqual({ ...BEFORE, error: 'ENOSPC' });
   expect(watchWith({ fails: true, except: [BEFORE] }).meet(WRITE)).toBeUndefined();
-  expect(watchWith({ fails: true }).meet(remove)).toBeUndefined();
-  expect(watchWith({ fails: true, takesEmpty: true }).meet(remove)?.error).toBe('EIO');
+  expect(watchWith({ fails: true }).meet(remove)?.error).toBe('EIO');
 });
 
 it('owes errors to the first two long writes, apart from that of a short one', () => {

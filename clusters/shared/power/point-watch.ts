@@ -16,9 +16,6 @@ const MOST_POINTS = 2000;
 /** Many servers refuse on purpose to start beside an empty one, and leave its removal to their supervisor. */
 const PID_FILE = /\.pid$/;
 
-/** Errors of these operations matter most, so they come first. */
-const DATA_STEPS: readonly FileOperation['step'][] = ['write', 'overwrite', 'sync', 'extend'];
-
 /** A longer write bypasses the buffers of most libraries, so its error takes another path through the program. */
 const BUFFER_BYTES = 8192;
 /** How many occurrences of these rare points count. The first is often one of maintenance, which takes more care. */
@@ -69,7 +66,7 @@ export class PointWatch {
     if (this.#trap === undefined || this.#seen.size >= MOST_POINTS) return undefined;
     if (PID_FILE.test(path)) return undefined;
     if (step === 'sync' && !this.#trap.hasSyncs) return undefined;
-    const { fails = false, takesEmpty } = this.#trap;
+    const { fails = false, takesEmpty, steps } = this.#trap;
     const operation = { step, path: this.#kindOf(path), ...(to !== undefined && { to: this.#kindOf(to) }) };
     const plain = fails ? [errorPoint(operation, change)] : crashPoints(operation, change);
     const points = plain.map((point) => this.#counted(point));
@@ -77,7 +74,7 @@ export class PointWatch {
 
     if (hasData) this.#kindsWithData.add(operation.path);
     if (!takesEmpty && !this.#kindsWithData.has(operation.path)) return undefined;
-    if (!takesEmpty && fails && !DATA_STEPS.includes(step)) return undefined;
+    if (steps !== undefined && !steps.includes(step)) return undefined;
     this.#held = points.find((point) => this.#takes(point));
     return this.#held;
   }

@@ -129,7 +129,7 @@ export class PointRound {
     const { seen } = this.record;
     if (!(await this.#crash(node, undefined))) return false;
     // A second pass would need a second lag.
-    this.#table.takesEmpty = true;
+    this.#table.skipStages();
     seen.snapshot = await leaveBehind(this.context, [node.name], undefined);
     if (seen.snapshot === true) return this.#crashAtStarts(node, 'catching-up', CHAIN_MS.afterLag);
     await this.#watchStart(node, 'starting', false);
@@ -149,15 +149,26 @@ export class PointRound {
   }
 
   async #watchServing(node: Node): Promise<CrashPoint | undefined> {
-    const { timer, recording, bursts, progress } = this.context;
+    do {
+      const point = await this.#watchUsualLoad(node);
+      if (point !== undefined) return point;
+      this.#table.finishStage();
+    } while (!this.#table.takesAll);
+    return this.#watchBurst(node);
+  }
+
+  async #watchUsualLoad(node: Node): Promise<CrashPoint | undefined> {
+    const { timer, recording } = this.context;
     await this.#setTrap(node, 'serving');
     using maintenance = new Maintenance(recording, timer.signal);
-    const usualEndMs = timer.elapsedMs + stretched(PATIENCE_MS.usual);
-    const point = await this.#watch(node, 'serving', () => timer.elapsedMs >= usualEndMs && maintenance.hasRun);
-    if (point !== undefined) return point;
+    const endMs = timer.elapsedMs + stretched(PATIENCE_MS.usual);
+    return await this.#watch(node, 'serving', () => timer.elapsedMs >= endMs && maintenance.hasRun);
+  }
 
-    this.#table.takesEmpty = true;
+  async #watchBurst(node: Node): Promise<CrashPoint | undefined> {
+    const { timer, recording, bursts, progress } = this.context;
     await this.#setTrap(node, 'serving');
+    using _maintenance = new Maintenance(recording, timer.signal);
     // A replay knows that its point exists.
     const isExpected = this.setting.round.points?.[0]?.phase === 'serving';
     const enoughWrites = isExpected ? Infinity : progress.writes + LEAST_WRITES;

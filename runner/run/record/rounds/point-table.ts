@@ -8,28 +8,62 @@ import {
   type PointsNote,
 } from '../../../../src/history/crash-points.js';
 
+/** A part of the points. A run may end before the last one, so those that matter most come first. */
+export type Stage = Pick<Trap, 'takesEmpty' | 'steps'>;
+
+const ALL: Stage = { takesEmpty: true };
+/** A crash does the most harm while a program discards or replaces data. Files without data come last. */
+export const CRASH_STAGES: readonly Stage[] = [
+  { takesEmpty: false, steps: ['rename', 'remove', 'truncate'] },
+  { takesEmpty: false },
+];
+/** An error does the most harm while a program stores data. */
+export const ERROR_STAGES: readonly Stage[] = [{ takesEmpty: false, steps: ['write', 'overwrite', 'sync', 'extend'] }];
+
+interface TableSetting {
+  /** Nodes in each of these roles are crashed in turn. */
+  readonly roles: readonly PointsNote['at'][];
+  /** The points of an ordinary start by their keys. All tables of a tier share them. */
+  readonly ofStarts: Map<string, FilePoint>;
+  /** The points that come before all others. */
+  readonly stages?: readonly Stage[];
+  /** If set, no other points count. */
+  readonly pinned?: readonly CrashPoint[] | undefined;
+  /** How many tables the same round has finished before. */
+  readonly pass?: number;
+}
+
 /** The points that the nodes of one tier have reached, and how far the crashes at them have got. */
 export class PointTable {
-  /** Files without data get their turn once the others have no new points. */
-  takesEmpty = false;
+  readonly pass: number;
   /** Set once the node whose turn it is has served without reaching a new point. */
   hasOnlyStarts = false;
   readonly #roles: PointsNote['at'][];
   readonly #known = new Map<string, CrashPoint>();
   readonly #crashed: CrashPoint[] = [];
+  readonly #ofStarts: Map<string, FilePoint>;
+  readonly #pinned: readonly CrashPoint[] | undefined;
+  #stages: readonly Stage[];
 
-  /**
-   * Nodes in each of the `roles` are crashed in turn. With `pinned`, no other points count. `ofStarts` has the points
-   * of an ordinary start by their keys, and is shared by all tables of the tier.
-   */
-  constructor(
-    roles: readonly PointsNote['at'][],
-    private readonly ofStarts: Map<string, FilePoint>,
-    private readonly pinned?: readonly CrashPoint[],
-    /** How many tables the same round has finished before. */
-    readonly pass = 0,
-  ) {
+  constructor({ roles, ofStarts, stages = [], pinned, pass = 0 }: TableSetting) {
     this.#roles = [...roles];
+    this.#ofStarts = ofStarts;
+    this.#stages = pinned === undefined ? stages : [];
+    this.#pinned = pinned;
+    this.pass = pass;
+  }
+
+  /** Whether all points have their turn by now. */
+  get takesAll(): boolean {
+    return this.#stages.length === 0;
+  }
+
+  finishStage(): void {
+    this.#stages = this.#stages.slice(1);
+  }
+
+  skipStages(): void {
+    this.#stages = [];
   }
 
   /** The role whose turn it is. Undefined once the table is finished. */
@@ -45,9 +79,9 @@ export class PointTable {
   trapFor(phase: CrashPoint['phase']): Omit<Trap, 'hasSyncs'> {
     const isInPhase = (point: CrashPoint): boolean => point.phase === phase;
     return {
-      only: this.pinned?.filter(isInPhase),
+      only: this.#pinned?.filter(isInPhase),
       except: [...this.#crashed.filter(isInPhase), ...this.#skippedIn(phase).values()],
-      takesEmpty: this.takesEmpty || this.pinned !== undefined,
+      ...(this.#stages[0] ?? ALL),
     };
   }
 
@@ -57,7 +91,7 @@ export class PointTable {
     const fresh = points.filter((point) => !this.#known.has(keyWithPhase(point)) && !isSkipped(point));
     for (const point of fresh) {
       this.#known.set(keyWithPhase(point), point);
-      if (point.phase === 'starting') this.ofStarts.set(keyOfPoint(point), point);
+      if (point.phase === 'starting') this.#ofStarts.set(keyOfPoint(point), point);
     }
     return fresh;
   }
@@ -66,12 +100,12 @@ export class PointTable {
   get owesStarts(): boolean {
     const done = new Set(this.#crashed.map(keyWithPhase));
     const isOwed = (point: CrashPoint): boolean => point.phase === 'starting' && !done.has(keyWithPhase(point));
-    return this.pinned === undefined ? [...this.#known.values()].some(isOwed) : this.pinned.some(isOwed);
+    return this.#pinned === undefined ? [...this.#known.values()].some(isOwed) : this.#pinned.some(isOwed);
   }
 
   /** How a node is stopped after an error at this point. The ways take turns, and swap places in the next pass. */
   stopAfter(point: CrashPoint): CrashPoint['stopsBy'] {
-    const pinned = this.pinned?.find((each) => keyWithPhase(each) === keyWithPhase(point));
+    const pinned = this.#pinned?.find((each) => keyWithPhase(each) === keyWithPhase(point));
     return pinned?.stopsBy ?? STOPS[(this.#crashed.length + this.pass) % STOPS.length];
   }
 
@@ -81,6 +115,6 @@ export class PointTable {
 
   /** A node that must catch up first starts as usual, and only the first time that it passes a point counts. */
   #skippedIn(phase: CrashPoint['phase']): ReadonlyMap<string, FilePoint> {
-    return phase === 'catching-up' && this.pinned === undefined ? this.ofStarts : new Map();
+    return phase === 'catching-up' && this.#pinned === undefined ? this.#ofStarts : new Map();
   }
 }

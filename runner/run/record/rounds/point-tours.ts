@@ -2,7 +2,7 @@ import type { Node } from '../../../../src/control/cluster.js';
 import type { FilePoint, PointsNote } from '../../../../src/history/crash-points.js';
 import type { Run } from '../../../../src/plugin/system.js';
 import { failsAtPoints, type Round } from '../../../store/rounds.js';
-import { PointTable } from './point-table.js';
+import { CRASH_STAGES, ERROR_STAGES, PointTable } from './point-table.js';
 
 /** The nodes that a round of crash points may crash. */
 export function crashableNodes({ steps }: Round, { cluster }: Pick<Run, 'cluster'>): readonly Node[] {
@@ -28,9 +28,14 @@ export class PointTours {
     const tier = round.steps[0]?.tier;
     const ofStarts = this.#ofStarts.get(tier) ?? new Map<string, FilePoint>();
     this.#ofStarts.set(tier, ofStarts);
-    const pass = current === undefined ? 0 : current.pass + 1;
-    const ownStarts = failsAtPoints(round) ? new Map<string, FilePoint>() : ofStarts;
-    const table = new PointTable(this.#rolesOf(round), ownStarts, round.points, pass);
+    const fails = failsAtPoints(round);
+    const table = new PointTable({
+      roles: this.#rolesOf(round),
+      ofStarts: fails ? new Map() : ofStarts,
+      stages: fails ? ERROR_STAGES : CRASH_STAGES,
+      pinned: round.points,
+      pass: current === undefined ? 0 : current.pass + 1,
+    });
     this.#tables.set(round, table);
     return table;
   }
