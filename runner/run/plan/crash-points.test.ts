@@ -65,3 +65,9 @@ it.each<[object, Partial<TestOptions>, boolean[]]>([
 ])('gives %j with %j errors at points that evict: %j', (parts, options, evicts) => {
   expect(errorsOf(planOf(parts, options)).map((step) => step.with?.['evicts'])).toEqual(evicts);
 });
+
+it('only kills a node after an error if its system cannot bear a shutdown', () => {
+  const stopsOf = (parts: object) => errorsOf(planOf(parts, {})).map((step) => step.with?.['stopsBy']);
+  expect(stopsOf({})).toEqual([undefined]);
+  expect(stopsOf({ unbearable: { terminate: 'it leaves its cluster' } })).toEqual(['kill']);
+});

@@ -96,9 +96,11 @@ export function errorRounds(options: PointOptions, table: FaultTable, faults: Fa
   if (meansAll(options.nemesis) && !faults.includes(KILL)) return [];
   // Only a system that promises to sync must cope with the loss of what a sync did not write.
   const evicts = table.row('power').use === 'default' && !losesPowerItself(table.system);
+  const mayShutDown = table.rule('terminate', 'system') === undefined;
+  const settings = mayShutDown ? { evicts } : { evicts, stopsBy: 'kill' };
   const tiers = tiersOf(table.run)?.filter((tier) => suitsTier(FILE_ERROR, tier, table)) ?? [undefined];
   return tiers.map((tier) => {
-    const step = { fault: FILE_ERROR, at: 'any', to: {}, with: { evicts }, ...defined({ tier: tier?.name }) } as const;
+    const step = { fault: FILE_ERROR, at: 'any', to: {}, with: settings, ...defined({ tier: tier?.name }) } as const;
     return { sequence: CRASH_POINTS, steps: [step], calm: 0 };
   });
 }

@@ -230,7 +230,9 @@ export class PointRound {
   }
 
   #withStop(point: CrashPoint): CrashPoint {
-    return this.#fails ? { ...point, stopsBy: this.#table.stopAfter(point) } : point;
+    if (!this.#fails) return point;
+    const onlyKills = this.#step.with?.['stopsBy'] === 'kill';
+    return { ...point, stopsBy: onlyKills ? 'kill' : this.#table.stopAfter(point) };
   }
 
   /** Starts the fault, and returns whether it has brought the node down. If not, the fault is over again. */
