@@ -113,3 +113,75 @@
   report: https://github.com/fjall-rs/fjall/pull/312
   symptom: A read panics in an optimistic transaction, because another transaction has released its snapshot.
   uses: Optimistic transactions.
+- name: jraft-480
+  list: 2
+  system: jraft
+  client: adapter.mjs
+  broken: 1.3.2
+  fixed: 1.3.3
+  report: https://github.com/sofastack/sofa-jraft/issues/480
+  symptom: After its machine goes down, a node does not start again because its snapshot's metadata file is empty.
+  uses: A replicated state machine with log, metadata and snapshot storage configured.
+- name: pysyncobj-202
+  list: 2
+  system: pysyncobj
+  client: adapter.mjs
+  broken: 0.3.15
+  fixed: 0.3.16
+  report: https://github.com/bakwc/PySyncObj/pull/202
+  symptom: After all nodes restart together, acknowledged writes are overwritten and the nodes hold different data.
+  uses: A replicated object with journalFile and fullDumpFile set.
+- name: pysyncobj-197
+  list: 2
+  system: pysyncobj
+  client: adapter.mjs
+  broken: 0.3.15
+  fixed: 0.3.16
+  report: https://github.com/bakwc/PySyncObj/pull/197
+  symptom: After a power failure, a node starts but stays stuck and never serves again.
+  uses: A replicated object with journalFile and fullDumpFile set.
+- name: pysyncobj-189
+  list: 2
+  system: pysyncobj
+  client: adapter.mjs
+  broken: 0.3.13
+  fixed: 0.3.15
+  report: https://github.com/bakwc/PySyncObj/issues/189
+  symptom: A follower that forwards a write dies on an assertion and answers no more operations until it is restarted.
+  uses: A replicated object whose methods are called on any node.
+- name: badger-2286
+  list: 2
+  system: badger
+  client: adapter.mjs
+  broken: 4.9.2
+  fixed: 4.9.3
+  report: https://github.com/dgraph-io/badger/issues/2286
+  symptom: A deleted key comes back with its old value.
+  uses: Keys and values, some above ValueThreshold, with the usual periodic call of RunValueLogGC.
+- name: badger-2278
+  list: 2
+  system: badger
+  client: adapter.mjs
+  broken: 4.9.3
+  fixed: 4.9.4
+  report: https://github.com/dgraph-io/badger/pull/2278
+  symptom: A deleted key comes back with its old value after background compaction.
+  uses: Keys and values in a database on disk.
+- name: h2-499
+  list: 2
+  system: h2
+  client: adapter.mjs
+  broken: 1.4.195
+  fixed: 1.4.196
+  report: https://github.com/h2database/h2database/issues/499
+  symptom: A row that nobody deleted disappears while concurrent transactions lock it with SELECT FOR UPDATE.
+  uses: A table and transactions, locking reads among them, with MVCC=TRUE and MULTI_THREADED=TRUE.
+- name: h2-1180
+  list: 2
+  system: h2
+  client: adapter.mjs
+  broken: 1.4.197
+  fixed: 1.4.198
+  report: https://github.com/h2database/h2database/issues/1180
+  symptom: A row that nobody deleted disappears while concurrent clients update it.
+  uses: A table with a text primary key, with MULTI_THREADED=TRUE.
