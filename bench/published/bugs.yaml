@@ -179,7 +179,7 @@
 - name: h2-1180
   list: 2
   system: h2
-  client: adapter.mjs
+  client: text-primary-key.mjs
   broken: 1.4.197
   fixed: 1.4.198
   report: https://github.com/h2database/h2database/issues/1180
