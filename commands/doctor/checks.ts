@@ -189,8 +189,9 @@ export async function checkUnreachable(trial: DoctorTrial): Promise<readonly Doc
 }
 
 async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFinding> {
-  // The first operation may hit the broken connection and end as unknown.
-  const [, ...completions] = await trial.perform({ count: 8, thread: 0 });
+  const all = await trial.perform({ count: 8, thread: 0 });
+  // The first operation that uses the broken connection may end as unknown. Earlier ones may go to a primary.
+  const completions = all.slice(all.findIndex(({ type }) => type !== 'ok') + 1);
   const hung = completions.find(
     ({ error }) => error?.code === 'timeout' || error?.message?.includes('no client within'),
   );
