@@ -17,8 +17,8 @@ export const oneLeaderPerTerm = true;
 export const survivesPower = 'the library does not sync its journal before it answers, and has no setting for that';
 // This is the default connectionTimeout, which is longer than the longest election timeout.
 export const detectionMs = 3500;
-// The library states no limit for the arguments of a call.
-export const valueBytes = 1_000_000;
+// Before version 0.3.16, a value of 10,000 bytes fails the trial, because it does not fit into the journal.
+export const valueBytes = 2500;
 // A short run would never reach the default limit of 5,000 entries.
 export const compactsAfter = 100;
 export const trustClient = true;
