@@ -40,7 +40,9 @@ const REPEATS = 5;
 const REPEAT_LAG_MS = 200;
 /** Each attempt with the largest values may store megabytes, and the system has just worked, so there are few. */
 const LARGEST_VALUES_MS = 3000;
-const LOWER_SIZE = 'Lower valueBytes to what the system accepts. A cas has two such values in one request.';
+const LOWER_SIZE =
+  'Lower valueBytes to what the system accepts. A cas has two such values in one request. If the system should ' +
+  "accept this size, look for a bug in the node's log.";
 
 /**
  * Prepares a run: waits for `ready`, calls `setup`, and tries each operation at each node. A cluster that is still
