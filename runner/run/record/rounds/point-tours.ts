@@ -31,7 +31,7 @@ export class PointTours {
     const fails = failsAtPoints(round);
     const table = new PointTable({
       roles: this.#rolesOf(round),
-      ofStarts: fails ? new Map() : ofStarts,
+      ofStarts: fails ? new Map<string, FilePoint>() : ofStarts,
       stages: fails ? ERROR_STAGES : CRASH_STAGES,
       pinned: round.points,
       pass: current === undefined ? 0 : current.pass + 1,
