@@ -26,6 +26,12 @@ const LANGUAGES = [
     format: 'for file in $(find . -name "*.rs"); do rustfmt --edition 2024 < $file | diff - $file || exit 1; done',
     lint: 'cargo clippy -q -- -D warnings',
   },
+  {
+    marker: 'server.py',
+    tool: 'black',
+    format: 'black -q --check --line-length 120 server.py && flake8 --isolated --max-line-length 120 server.py',
+    lint: 'mypy --strict --ignore-missing-imports server.py',
+  },
   { marker: 'build', tool: 'mvn', format: `echo '${POM}' > format.xml && mvn -q -B -f format.xml ${JAVA_FORMAT}` },
 ];
 
