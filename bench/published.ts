@@ -38,10 +38,10 @@ async function build(system: string, version: string): Promise<string> {
 }
 
 /** Returns a line such as "ratis 3.0.1: INVALID after 95 s". */
-async function test({ system, client }: Bug, version: string): Promise<string> {
+async function test({ system, client }: Bug, version: string, flags: readonly string[]): Promise<string> {
   const path = join(await build(system, version), client);
   const faultline = execa({ stdio: ['ignore', 1, 2], reject: false });
-  const { exitCode = EXIT.crash, durationMs } = await faultline`node bin/faultline.js test --client ${path}`;
+  const { exitCode = EXIT.crash, durationMs } = await faultline`node bin/faultline.js test --client ${path} ${flags}`;
   const verdict = VERDICTS[exitCode] ?? `exit code ${exitCode}`;
   return `${system} ${version}: ${verdict} after ${Math.round(durationMs / 1000)} s`;
 }
@@ -51,8 +51,11 @@ program
   .argument('[bugs...]', `names in ${SOURCES}/bugs.yaml (default: all)`)
   .addOption(new Option('--only <side>', 'run only one of the two versions').choices(SIDES))
   .addOption(new Option('--release <version>', 'run this version instead of both').conflicts('only'))
+  .option('--with <options>', 'further options of faultline test, such as "--schedule complete"')
   .parse();
-const { only, release } = program.opts<{ only?: (typeof SIDES)[number]; release?: string }>();
+const options = program.opts<{ only?: (typeof SIDES)[number]; release?: string; with?: string }>();
+const { only, release } = options;
+const flags = options.with?.trim().split(/\s+/) ?? [];
 const all = z.array(bugSchema).parse(parse(readFileSync(join(SOURCES, 'bugs.yaml'), 'utf8')));
 const names = all.map(({ name }) => name);
 const bugs = (program.args.length === 0 ? names : program.args).map(
@@ -65,6 +68,6 @@ for (const bug of bugs) {
   const versions = release === undefined ? sides.map((side) => bug[side]) : [release];
   // Only a reader can tell whether a finding is this bug or another.
   summary.push(`${bug.name}. A finding counts only if it matches this symptom: ${bug.symptom}`);
-  for (const version of versions) summary.push(`  ${await test(bug, version)}`);
+  for (const version of versions) summary.push(`  ${await test(bug, version, flags)}`);
 }
 process.stdout.write(`\n${summary.join('\n')}\n`);
