@@ -121,7 +121,10 @@ function anomalyOf(scene: Scene, { brief, message, cast, edges, script }: Tellin
   const { kind, code, steps } = violation;
   const misses = cycle.filter(({ why }) => why === 'rw');
   // Where several transactions missed a write, none is more at fault than the others.
-  const read = steps[0] ?? (misses.length === 1 ? misses[0]?.fromStep : undefined);
+  const onlyMiss = misses.length === 1 ? misses[0]?.fromStep : undefined;
+  // Of two reads that contradict each other, only the later one shows that something went wrong.
+  const wrongStep = kind === 'incompatible-order' ? steps.at(-1) : steps[0];
+  const read = wrongStep ?? onlyMiss;
   const [group, ...others] = new Set(
     rows.flatMap((row) => scene.stepsOf(row)).map((step) => transactions.keyName(transactions.key[step] ?? 0).group),
   );

@@ -49,6 +49,28 @@ const CHANGES =
   'Leader n1 was cut off from 10.00 s to 20.00 s. n2 had just become the leader (term 2, seen at 12.00 s).';
 const STALE = [...call(9, 'n1', 'write', 7), ...call(12.1, 'n2', 'read', null)];
 
+it('names the changes between two reads that contradict each other', async () => {
+  const txn = (at: number, node: string, value: number) =>
+    call(
+      at,
+      node,
+      'txn',
+      [
+        ['append', 'a', value],
+        ['r', 'a', null],
+      ],
+      {
+        value: [
+          ['append', 'a', value],
+          ['r', 'a', [value]],
+        ],
+      },
+    );
+  const { cause, printed } = await judged([FAILOVER, txn(9, 'n1', 7), txn(12.1, 'n2', 8)], { workload: 'list-append' });
+  expect(printed).toContain('Incompatible order');
+  expect(cause).toContain(CHANGES);
+});
+
 describe('a stale read at a new leader', () => {
   it('is described as empty if it lacks every element', async () => {
     const appends = [call(7, 'n1', 'append', 7), call(8, 'n1', 'append', 8)];
