@@ -11,6 +11,9 @@ export const DELETE_KEY = 'deleteKey';
 export const KEY_CAME_BACK = 'resurrected-key';
 export const LATE_DELETE = 'late-delete';
 
+/** The values of doomed keys begin here, so that they differ from those of the usual keys. */
+export const FIRST_DOOMED_VALUE = 1_000_000_000;
+
 const DOOMED = /^del\d+$/;
 
 export function doomedKey(number: number): Key {

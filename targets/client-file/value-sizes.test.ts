@@ -62,6 +62,10 @@ describe('the sizes of values', () => {
     expect(Math.max(...lengthsOf(MEGABYTE, 10_000, 50_000_000))).toBeGreaterThan(4096);
   });
 
+  it('are large for some of the first keys that get deleted', () => {
+    expect(lengthsOf(MEGABYTE, 100, 1_000_000_000).filter((length) => length > 1000).length).toBeGreaterThan(5);
+  });
+
   it('follow from the seed', () => {
     expect(lengthsOf(MEGABYTE, 500)).toEqual(lengthsOf(MEGABYTE, 500));
     expect(lengthsOf(MEGABYTE, 500, 1, 2)).not.toEqual(lengthsOf(MEGABYTE, 500));

@@ -3,6 +3,7 @@
  * compares equal texts and a replay writes the same bytes.
  */
 import { isReadStep, stepsOf, TRANSACTION } from '../../src/history/changes.js';
+import { FIRST_DOOMED_VALUE } from '../../src/history/deletes.js';
 import type { Call } from '../../src/plugin/client.js';
 import type { TrialStep } from '../../src/plugin/workload.js';
 import { Random } from '../../src/random/random.js';
@@ -30,6 +31,8 @@ const OVERHEAD = 128;
 const LIST_LENGTH = { most: 128, usual: 16 };
 /** The transactions on one group of lists write about as many bytes as this many operations on registers. */
 const OPERATIONS_PER_GROUP = 30;
+/** The keys that get deleted have their own numbers. There is about one for this many operations. */
+const OPERATIONS_PER_DOOMED_KEY = 10;
 /** What a list of one element may add to it, such as brackets and quotes. */
 const LIST_OVERHEAD = 16;
 
@@ -79,7 +82,9 @@ export class ValueSizes {
   /** The load numbers its writes in order, so a value also says how far the run has come. */
   #registerTexts(value: unknown): unknown {
     if (Array.isArray(value)) return value.map((each) => this.#registerTexts(each));
-    return typeof value === 'number' ? this.#text(value, this.#draw(value, value)) : value;
+    if (typeof value !== 'number') return value;
+    const position = value < FIRST_DOOMED_VALUE ? value : (value - FIRST_DOOMED_VALUE) * OPERATIONS_PER_DOOMED_KEY;
+    return this.#text(value, this.#draw(position, value));
   }
 
   /** The elements of a list are equally long, so it grows through many sizes. Groups are named k0, k1 and so on. */

@@ -12,7 +12,7 @@ import {
   type Run,
   type TrialStep,
 } from '../../src/index.js';
-import { ask, DELETE_KEY, doomedKey, isDoomed, tell, withRest } from '../../src/internal.js';
+import { ask, DELETE_KEY, doomedKey, FIRST_DOOMED_VALUE, isDoomed, tell, withRest } from '../../src/internal.js';
 
 export const DELETE_OPERATION = { [DELETE_KEY]: 'null -> anything; afterward, the key reads as if never written' };
 export const DELETE_FORM: Readonly<Record<string, OperationForm>> = {
@@ -29,8 +29,6 @@ const LIFE_MS = 3000;
 const WATCHED_KEYS = 100;
 /** After this many keys, new ones come more slowly, so that the final reads of a long run stay few. */
 const LONG_RUN = { keys: 2000, gapMs: 3000 };
-/** The values begin here, so that they differ from those of the usual keys. */
-const FIRST_VALUE = 1_000_000_000;
 
 interface State {
   readonly draws: number;
@@ -112,7 +110,7 @@ function dueWrite(state: State, nowMs: number, f: string): Step | undefined {
   const { keys, keyDueMs } = state;
   if (nowMs < keyDueMs) return undefined;
   const gapMs = keys < LONG_RUN.keys ? GAP_MS.key : LONG_RUN.gapMs;
-  const op = { f, key: doomedKey(keys), value: FIRST_VALUE + keys };
+  const op = { f, key: doomedKey(keys), value: FIRST_DOOMED_VALUE + keys };
   return { op, state: { ...state, keys: keys + 1, keyDueMs: nowMs + gapMs } };
 }
 
