@@ -190,8 +190,9 @@ export async function checkUnreachable(trial: DoctorTrial): Promise<readonly Doc
 
 async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFinding> {
   const all = await trial.perform({ count: 8, thread: 0 });
-  // The first operation that uses the broken connection may end as unknown. Earlier ones may go to a primary.
-  const completions = all.slice(all.findIndex(({ type }) => type !== 'ok') + 1);
+  // The first operation that uses the broken connection may end as unknown. Earlier ones may not have needed it.
+  const firstUnknown = all.find(({ type }) => type === 'info');
+  const completions = all.slice(1).filter((completion) => completion !== firstUnknown);
   const hung = completions.find(
     ({ error }) => error?.code === 'timeout' || error?.message?.includes('no client within'),
   );
