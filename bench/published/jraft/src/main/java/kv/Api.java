@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** The HTTP interface. The path of a request names the operation, and the body is its argument. */
 record Api(Node node, Store store) implements HttpHandler {
@@ -50,7 +49,7 @@ record Api(Node node, Store store) implements HttpHandler {
         case "/transfer" -> transfer(JRaftUtils.getPeerId(argument));
         case "/add" -> await(done -> node.addPeer(JRaftUtils.getPeerId(argument), done));
         case "/remove" -> await(done -> node.removePeer(JRaftUtils.getPeerId(argument), done));
-        case "/members" -> members();
+        case "/members" -> Reply.ok(store.members());
         default -> new Reply(400, "no such operation");
       };
     } catch (RuntimeException error) {
@@ -93,11 +92,6 @@ record Api(Node node, Store store) implements HttpHandler {
   private Reply transfer(PeerId successor) {
     Outcome.check(node.transferLeadershipTo(successor));
     return Reply.DONE;
-  }
-
-  private Reply members() {
-    return Reply.ok(
-        node.listPeers().stream().map(PeerId::toString).collect(Collectors.joining(",")));
   }
 
   private static Reply await(Consumer<Outcome> call) {
