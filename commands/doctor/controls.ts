@@ -1,4 +1,4 @@
-/** Checks `compact` and `transfer`. They change the cluster, so they are only for nodes whose data is disposable. */
+/** Checks the administrative calls. Some change the cluster, so they are only for nodes whose data is disposable. */
 import { messageOf } from '../../src/errors.js';
 import { groupsOf } from '../../src/plugin/groups.js';
 import { nodesInScope, scopedRun } from '../../src/plugin/scoped-run.js';
@@ -8,6 +8,7 @@ import { waitUntil } from '../../src/time/wait.js';
 import { heeding } from '../../src/time/within.js';
 import { Recorder } from '../../runner/run/record/recorder.js';
 import { compactLogs } from '../../runner/run/record/rounds/compaction.js';
+import { MemberChanges } from '../../targets/membership/changes.js';
 import { failure, ok, type DoctorFinding } from './finding.js';
 import { hasLeader } from './leaders.js';
 import type { DoctorTrial } from './trial.js';
@@ -19,7 +20,7 @@ const PAUSE_MS = 500;
 const NEW_OPERATIONS = 20;
 const TRANSFER_MS = 5000;
 
-const CHECKS = { compact: checkCompact, transfer: checkTransfer };
+const CHECKS = { compact: checkCompact, transfer: checkTransfer, members: checkMembers };
 export type Control = keyof typeof CHECKS;
 
 /** The controls that a run would use. */
@@ -27,6 +28,7 @@ export function controlsOf(system: System, nodeCount: number): readonly Control[
   const controls: Control[] = [];
   if (system.compact !== undefined) controls.push('compact');
   if (system.transfer !== undefined && hasLeader(system, nodeCount)) controls.push('transfer');
+  if (system.members instanceof MemberChanges && system.members.hasList) controls.push('members');
   return controls;
 }
 
@@ -64,6 +66,16 @@ async function checkTransfer(trial: DoctorTrial, signal: AbortSignal, attempt: n
   const successor = await nextLeader(run, leader, signal);
   if (successor !== undefined) return ok('transfer', `${leader} has handed over to ${successor}`);
   return failure('transfer', `transfer succeeded at ${leader}, but no other node became the leader`, remedy);
+}
+
+async function checkMembers({ run }: DoctorTrial, signal: AbortSignal): Promise<DoctorFinding> {
+  try {
+    await (run.system.members as MemberChanges).checkLists(run, signal);
+    return ok('members', 'every node lists all members');
+  } catch (error) {
+    const remedy = 'Fix members.list, or remove it. Followers must answer it too, from what they know themselves.';
+    return failure('members', messageOf(error), remedy);
+  }
 }
 
 /** Each attempt names another successor, because some nodes may be unable to lead. */

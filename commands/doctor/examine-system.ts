@@ -37,6 +37,7 @@ const CHECKS = [
   OPTIONAL,
   'compact',
   'transfer',
+  'members',
   'time-outs',
   'deadlines',
   'retries',
@@ -126,6 +127,7 @@ function needlessChecks(target: Target, plan: StoredPlan): readonly string[] {
     [OPTIONAL]: operations.length > 0,
     compact: controls.includes('compact'),
     transfer: controls.includes('transfer'),
+    members: controls.includes('members'),
   };
   return Object.entries(isNeeded).flatMap(([check, needed]) => (needed ? [] : check));
 }

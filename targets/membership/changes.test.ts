@@ -3,6 +3,7 @@ import { testClock } from '../../clusters/sim/testing/clock.js';
 import type { Node } from '../../src/control/cluster.js';
 import type { MemberCalls } from '../../src/plugin/known-database.js';
 import type { Members, Run, System } from '../../src/plugin/system.js';
+import type { MemberChanges } from './changes.js';
 import { withMembers } from './system.js';
 
 /** Five nodes, of which n1 leads. `change` may replace the calls, which otherwise work at once. */
@@ -74,6 +75,17 @@ it('gives a new member more time to catch up the longer the run has lasted', asy
   expect(events).toEqual(['remove', 'wipe', 'start', 'add']);
 });
 
+it('checks that every node lists its peers', async () => {
+  const check = (list: NonNullable<MemberCalls['list']>) => {
+    const { run } = cluster(() => ({ list }));
+    return (run.system.members as MemberChanges).checkLists(run, run.clock.within(8000));
+  };
+  await expect(check(async (_, run) => run.cluster.nodes)).resolves.toBeUndefined();
+  await expect(check(async (via) => [via])).rejects.toThrow('n1 does not list n2');
+  const onlyAtLeader = check(async (via, run) => (via.name === 'n1' ? run.cluster.nodes : refuse()));
+  await expect(onlyAtLeader).rejects.toThrow('members.list failed via n2: refused');
+});
+
 describe('a node keeps its data', () => {
   it.each<[string, Partial<MemberCalls>, string]>([
     ['fails', { remove: refuse }, 'members.remove failed via n1: refused'],
@@ -84,6 +96,11 @@ describe('a node keeps its data', () => {
       'is known only to the leader',
       { list: async (via, run) => (via.name === 'n1' ? [via] : run.cluster.nodes) },
       'no majority',
+    ],
+    [
+      'cannot be listed by the followers',
+      { list: async (via) => (via.name === 'n1' ? [via] : refuse()) },
+      'because members.list failed via n3: refused',
     ],
   ])('if its removal %s', async (_, calls, message) => {
     const { add, events } = cluster(() => calls);

@@ -35,6 +35,20 @@ export class MemberChanges implements Members {
     return this.calls.shrinksToOne === true;
   }
 
+  get hasList(): boolean {
+    return this.calls.list !== undefined;
+  }
+
+  /** Throws unless every node lists all its peers, as it must before any change. */
+  async checkLists(run: Run, signal: AbortSignal): Promise<void> {
+    for (const via of run.cluster.nodes.filter((node) => this.covers(node, run))) {
+      for (const peer of peersOf(via, run)) {
+        const isListed = await this.#isListed(peer, via, run, signal);
+        if (isListed === false) throw new Error(`${labelOf(via)} does not list ${labelOf(peer)} as a member`);
+      }
+    }
+  }
+
   /** Whether a node has lost its data and has not joined yet. It may then act as a cluster of its own. */
   isEmptied(node: Node): boolean {
     return this.#emptied.has(node);
@@ -159,10 +173,14 @@ export class MemberChanges implements Members {
     if (run.cluster.net.faulty()) throw unconfirmed('the network has faults');
     const agrees = async (peer: Node): Promise<boolean> =>
       (await peer.state()) === 'running' && (await this.#isListed(node, peer, run, signal)) !== true;
-    const answers = await Promise.all(this.#others(node, run).map((peer) => agrees(peer).catch(() => false)));
+    const answers = await Promise.allSettled(this.#others(node, run).map(agrees));
     // If most nodes have been removed, all the remaining ones must agree.
     const needed = Math.min(majoritySize(peersOf(node, run).length), answers.length);
-    if (answers.filter(Boolean).length < needed) throw unconfirmed('no majority knows of it');
+    const agreeing = answers.filter((answer) => answer.status === 'fulfilled' && answer.value);
+    if (agreeing.length < needed) {
+      const failure = answers.find((answer) => answer.status === 'rejected');
+      throw unconfirmed(failure === undefined ? 'no majority knows of it' : messageOf(failure.reason));
+    }
     const leader = await this.#leader(node, run, signal);
     if (leader !== undefined && leader !== via) throw unconfirmed('the leader has changed');
   }
