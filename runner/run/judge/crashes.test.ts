@@ -71,6 +71,18 @@ describe('the checker of crashes', () => {
     expect(anomalies[0]?.brief).toBe('n1 crashed: "panicked at pages.rs:617: assertion failed: !dirty".');
   });
 
+  it('says if a later start has worked', async () => {
+    const point = { phase: 'serving', side: 'after', step: 'rename', path: 'levels' };
+    const read = { process: 0, f: 'read', key: 'k', value: null, node: 'n1' };
+    const { details } = await check(
+      ...fault('kill', 'one', { point }),
+      crash(12, 'no levels', { failedStart: 'no levels' }),
+      { ...read, time: 21e9, type: 'invoke' },
+      { ...read, time: 22e9, type: 'ok' },
+    );
+    expect(details?.['cause']).toMatch(/Its next start failed at 12.00 s\. A later start worked\.$/);
+  });
+
   it('tells a failed start once, and does not call it deliberate', async () => {
     const point = { phase: 'serving', side: 'after', step: 'rename', path: 'levels' };
     const starts = [12, 13].map((s) => crash(s, 'no levels', { failedStart: 'no levels' }));

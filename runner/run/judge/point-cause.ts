@@ -86,21 +86,31 @@ export function recoveryStory(
   const crashes = crashesIn(history).filter((one) => one.node === node && roundNs <= one.time && one.time <= timeNs);
   if (crashes.length === 0) return undefined;
   const end = isFailedStart ? 'Its next start failed' : 'It exited by itself';
-  return `${crashes.filter(isTelling).map(crashSentence).join(' ')} ${end} at ${moment(timeNs)}.`;
+  const told = crashes.filter(isTelling);
+  const sentences = [...told.map(crashSentence), `${end} at ${moment(timeNs)}.`];
+  const others = crashes.length - told.length;
+  if (others > 0) sentences.push(`It had also been stopped in ${plural(others, 'earlier start')}.`);
+  if (isFailedStart && (lastServedNs(history).get(node) ?? 0) > timeNs) sentences.push('A later start worked.');
+  return sentences.join(' ');
 }
 
 /** Tells of the crash at a point after which a node that once served has never served again, if there is one. */
 export function lastingOutage({ history }: Evidence): string | undefined {
-  const { recorded } = history;
-  const { outcome, answeredBy } = recorded.table;
-  const servedNs = new Map<string | undefined, number>();
-  for (const row of history.clients.rows)
-    if (outcome[row] === OUTCOME.ok) servedNs.set(answeredBy(row), recorded.invokedAt(row));
+  const servedNs = lastServedNs(history);
   const [first, ...later] = crashesIn(history).filter(({ node, time }) => time > (servedNs.get(node) ?? Infinity));
   if (first === undefined) return undefined;
   const last = later.findLast(({ node }) => node === first.node);
   const sentences = (last === undefined ? [first] : [first, last]).map(crashSentence);
   return `${sentences.join(' ')} It served no client after that.`;
+}
+
+/** By node, when the last operation began that it has answered. */
+function lastServedNs({ recorded, clients }: AnalyzedHistory): ReadonlyMap<string | undefined, number> {
+  const { outcome, answeredBy } = recorded.table;
+  const servedNs = new Map<string | undefined, number>();
+  for (const row of clients.rows)
+    if (outcome[row] === OUTCOME.ok) servedNs.set(answeredBy(row), recorded.invokedAt(row));
+  return servedNs;
 }
 
 /** Of the crashes of a node that keeps starting, only the last is named. */
