@@ -35,7 +35,8 @@ interface Written {
 export type Fate =
   | { readonly is: 'back'; readonly by: Operation; readonly isNextRead: boolean }
   | { readonly is: 'elsewhere' | 'overwritten'; readonly by: Operation; readonly stillWrong: Operation | undefined }
-  | { readonly is: 'lost' | 'unseen' };
+  | { readonly is: 'lost' }
+  | { readonly is: 'unseen'; readonly wasRead: boolean };
 
 export interface Miss extends Written {
   /** The write, or a later read of it. */
@@ -200,7 +201,8 @@ function fateOf(write: Operation, wrong: Operation, sightings: readonly Sighting
   if (again[0] !== undefined) return { is: 'elsewhere', by: again[0], stillWrong };
   const [newer] = readsWith('overwritten', later);
   if (newer !== undefined) return { is: 'overwritten', by: newer, stillWrong };
-  return { is: isGoneEverywhere(write, sightings, course) ? 'lost' : 'unseen' };
+  if (isGoneEverywhere(write, sightings, course)) return { is: 'lost' };
+  return { is: 'unseen', wasRead: later.length > 0 };
 }
 
 /** Whether the last read of every client's node lacks an acknowledged write. One of several nodes may just lag. */

@@ -118,7 +118,8 @@ describe('a stale read at a new leader', () => {
     ['The value was back 900 ms later.', [call(12.5, 'n2', 'read', null), call(13, 'n2', 'read', 7)]],
     ['n3 returned the value 900 ms later.', [call(13, 'n3', 'read', 7)]],
     ['the run does not show whether', [call(12.5, 'n2', 'write', 8), call(13, 'n2', 'read', 8)]],
-    ['No later read returned the value.', []],
+    ['No later read shows whether the value is lost.', []],
+    ['No later read returned the value.', [call(13, 'n2', 'read', null)]],
   ])('says what became of the value: %s', async (fate, later) => {
     expect((await judged([FAILOVER, STALE, ...later])).cause).toContain(fate);
   });
@@ -141,6 +142,11 @@ describe('the changes before a wrong answer', () => {
     ['n2 became the leader at about the time of that answer', note(12.2, 'leader', { node: 'n2', term: '2' })],
   ])('include: %s', async (sentence, events) => {
     expect((await judged([STALE, events])).cause).toContain(sentence);
+  });
+
+  it('are followed by a fault from which the node may not have recovered yet', async () => {
+    const { cause } = await judged([STALE, fault('pause', 5, 8, ['n2'])]);
+    expect(cause).toContain('in that time. Shortly before, n2 had been paused from 5.00 s to 8.00 s.');
   });
 
   it('leave out other nodes and other times', async () => {

@@ -3,13 +3,13 @@ import { callText } from '../../../src/history/call-text.js';
 import { changesData, hasSteps, isAddition } from '../../../src/history/changes.js';
 import { isSameOperation, type Operation } from '../../../src/history/op.js';
 import { firstPosition, type OperationList } from '../../../src/history/operation-list.js';
-import { NS_PER_MS } from '../../../src/time/clock.js';
+import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
 import { mayHaveUsedDamage } from '../../analysis/damage.js';
 import { faultsNear } from '../../analysis/incident-faults.js';
 import { leadingIncident, placeOf, type Incident, type Place } from '../../analysis/incident.js';
 import { precedes, type Miss } from '../../analysis/lost-write.js';
-import { leaderAt } from '../../analysis/spans.js';
+import { leaderAt, stateUnder, type FaultSpan, type NodeState } from '../../analysis/spans.js';
 import { defined } from '../../shared/defined.js';
 import { clip, formatDuration, showValue } from '../../shared/text.js';
 import { changeSentences, electionsDuring } from './changes.js';
@@ -18,6 +18,8 @@ import { moment } from './fault-phrase.js';
 import { oldLeaderSentence } from './old-leader.js';
 
 const MAX_VALUE = 30;
+const CATCH_UP_NS = 5 * NS_PER_S;
+const AWAY: Partial<Record<NodeState, string>> = { killed: 'down', paused: 'paused', 'cut off': 'cut off' };
 const STORE_THE_TERM = 'Check that a node stores its term and its vote, and reads both back when it starts.';
 
 export function observedCause(violation: Violation): Partial<Diagnosis> | undefined {
@@ -98,15 +100,30 @@ function callWords({ invoke }: Operation): string {
 }
 
 /** Other causes say so if a finding may need no fault at all. */
-function calmSentence(
-  { sign, at, elections, lost, miss }: Incident,
-  { history, faultFree }: Evidence,
-): string | undefined {
+function calmSentence({ sign, at, elections, lost, miss }: Incident, evidence: Evidence): string | undefined {
+  const { history, faultFree } = evidence;
   if (sign === 'failure' || history.faults.length === 0 || faultFree !== undefined) return undefined;
   // The proof of such a loss does not show when it happened.
   if (lost !== undefined && miss === undefined) return undefined;
   const hasOtherLeader = elections.length > 0 && elections.at(-1)?.node !== at.node;
-  return `No change was seen at ${at.node ?? 'any node'}${hasOtherLeader ? ' or at the leader' : ''} in that time.`;
+  const where = `${at.node ?? 'any node'}${hasOtherLeader ? ' or at the leader' : ''}`;
+  const calm = `No change was seen at ${where} in that time.`;
+  const earlier = recentFaultAt(at, evidence);
+  return earlier === undefined ? calm : `${calm} ${earlier}`;
+}
+
+/** A node may still be catching up after a fault that has ended. */
+function recentFaultAt({ node, time }: Place, { history, results }: Evidence): string | undefined {
+  if (node === undefined) return undefined;
+  const all = results.nodes.map(({ name }) => name);
+  const isRecent = ({ to }: FaultSpan): boolean => to <= time && time - to <= CATCH_UP_NS;
+  const absenceIn = (fault: FaultSpan): string | undefined => {
+    const state = stateUnder(fault, node, all);
+    return state && AWAY[state];
+  };
+  const fault = history.spans.faults.findLast((each) => isRecent(each) && absenceIn(each) !== undefined);
+  if (fault === undefined) return undefined;
+  return `Shortly before, ${node} had been ${absenceIn(fault)} from ${moment(fault.from)} to ${moment(fault.to)}.`;
 }
 
 function leaderSentence({ sign, at }: Incident, { history, results }: Evidence): string | undefined {
@@ -128,6 +145,7 @@ function refusalSentence({ proof, wrong, at }: Incident, ofKey: OperationList): 
 }
 
 function fateSentence({ fate, firstWrong }: Miss): string {
+  if (fate.is === 'unseen' && !fate.wasRead) return 'No later read shows whether the value is lost.';
   if (!('by' in fate)) return 'No later read returned the value.';
   const place = placeOf(fate.by);
   const later = laterWords(place, firstWrong);
