@@ -8,7 +8,8 @@ const built = (name) => fileURLToPath(new URL(`target/${name}`, import.meta.url)
 export function serverCommand(node, settings) {
   const { host, port } = node.listen('client');
   const classPath = [built('classes'), built('h2.jar')].join(delimiter);
-  const url = [`jdbc:h2:${join(node.dataDir, 'db')}`, ...settings].join(';');
+  // H2 2.x always works as with MVCC and MULTI_THREADED, and no longer knows these settings.
+  const url = [`jdbc:h2:${join(node.dataDir, 'db')}`, 'IGNORE_UNKNOWN_SETTINGS=TRUE', ...settings].join(';');
   return ['java', '-cp', classPath, 'Server', host, String(port), url];
 }
 

@@ -11,6 +11,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.h2.api.ErrorCode;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.mvstore.DataUtils;
@@ -23,6 +25,9 @@ import org.h2.mvstore.DataUtils;
  */
 public final class Server {
   private static final int MAX_CONNECTIONS = 64;
+
+  /** The class of the store's errors differs by release, but all end in "[version/code]". */
+  private static final Pattern STORE_ERROR = Pattern.compile("/(\\d+)]$");
 
   private final JdbcConnectionPool pool;
 
@@ -98,8 +103,9 @@ public final class Server {
     if (error instanceof SQLException sql && sql.getErrorCode() == ErrorCode.DATABASE_IS_CLOSED) {
       return true;
     }
-    if (error instanceof IllegalStateException) {
-      int code = DataUtils.getErrorCode(error.getMessage());
+    Matcher storeError = STORE_ERROR.matcher(String.valueOf(error.getMessage()));
+    if (error instanceof RuntimeException && storeError.find()) {
+      int code = Integer.parseInt(storeError.group(1));
       return code == DataUtils.ERROR_CLOSED || code == DataUtils.ERROR_WRITING_FAILED;
     }
     return isClosed(error.getCause());
