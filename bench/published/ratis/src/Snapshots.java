@@ -68,6 +68,8 @@ final class Snapshots extends SimpleStateMachineStorage {
   }
 
   private Optional<File> findNewest() throws IOException {
+    // Ratis replaces the folder with two renames, and a crash between them leaves none.
+    Files.createDirectories(folder);
     try (Stream<Path> paths = Files.list(folder)) {
       return paths
           .map(Path::toFile)
