@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -17,22 +17,33 @@ const POM =
   '<project><modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>a</artifactId><version>1</version>' +
   '<build><sourceDirectory>.</sourceDirectory></build></project>';
 
-/** The linter needs the dependencies, and so runs after a build. javac has already checked the types by then. */
-const LANGUAGES = [
-  { marker: 'main.go', tool: 'go', format: 'test -z "$(gofmt -l .)"', lint: 'go vet' },
+/** These checks need no dependencies, and cover the scripts in examples/findings too. */
+const STYLES = [
+  { language: 'Go', tool: 'go', check: 'test -z "$(gofmt -l .)"' },
   {
-    marker: 'Cargo.toml',
-    tool: 'cargo-clippy',
-    format: 'for file in $(find . -name "*.rs"); do rustfmt --edition 2024 < $file | diff - $file || exit 1; done',
-    lint: 'cargo clippy -q -- -D warnings',
+    language: 'Rust',
+    tool: 'rustfmt',
+    check: `for file in $(find "$PWD" -name '*.rs'); do
+      cd "$(dirname $file)" && rustfmt --edition 2024 < $file | diff - $file || exit 1
+    done`,
   },
   {
-    marker: 'server.py',
+    language: 'Python',
     tool: 'black',
-    format: 'black -q --check --line-length 120 server.py && flake8 --isolated --max-line-length 120 server.py',
-    lint: 'mypy --strict --ignore-missing-imports server.py',
+    check: `black -q --check -l 120 . && flake8 --isolated --max-line-length 120 && cache=$PWD/.mypy &&
+    for file in $(find "$PWD" -name '*.py'); do
+      cd "$(dirname $file)" && mypy --strict --ignore-missing-imports --cache-dir $cache $file || exit 1
+    done`,
   },
-  { marker: 'build', tool: 'mvn', format: `echo '${POM}' > format.xml && mvn -q -B -f format.xml ${JAVA_FORMAT}` },
+  { language: 'Java', tool: 'mvn', check: `echo '${POM}' > format.xml && mvn -q -B -f format.xml ${JAVA_FORMAT}` },
+];
+
+/** These linters need the dependencies, and so run after a build. javac has already checked the types by then. */
+const BUILDS = [
+  { marker: 'main.go', tool: 'go', lint: 'go vet' },
+  { marker: 'Cargo.toml', tool: 'cargo-clippy', lint: 'cargo clippy -q -- -D warnings' },
+  { marker: 'server.py', tool: 'python3' },
+  { marker: 'build', tool: 'mvn' },
 ];
 
 const { folder } = scratchFolder();
@@ -41,25 +52,29 @@ function obstacleTo(tool: string): string | undefined {
   return spawnSync('sh', ['-c', `command -v ${tool}`]).status === 0 ? undefined : `missing: ${tool}`;
 }
 
-describe.each([...NEWEST])('the server for %s', { timeout: 900_000 }, (system, version) => {
-  const { tool, format, lint = 'true' } = LANGUAGES.find(({ marker }) => existsSync(join(SOURCES, system, marker)))!;
+/** Runs a command in a new folder, which has the contents of these. */
+async function expectSuccess(command: string, ...sources: string[]): Promise<void> {
+  const cwd = mkdtempSync(join(folder, 'copy-'));
+  for (const source of sources) cpSync(source, cwd, { recursive: true });
+  const { exitCode, all } = await execa('sh', ['-c', command], { cwd, reject: false, all: true });
+  expect(exitCode, all).toBe(0);
+}
+
+describe.each(STYLES)('the servers and scripts in $language', { timeout: 300_000 }, ({ tool, check }) => {
   const obstacle = obstacleTo(tool);
 
-  function inCopy(command: string) {
-    const cwd = join(folder, system);
-    cpSync(join(SOURCES, system), cwd, { recursive: true });
-    return execa('sh', ['-c', command], { cwd, reject: false, all: true });
-  }
+  it.skipIf(obstacle)(titled('pass the checks of their style', obstacle), () =>
+    expectSuccess(check, SOURCES, join(ROOT, 'examples/findings')),
+  );
+});
 
-  it.skipIf(obstacle)(titled('passes its formatter', obstacle), async () => {
-    const { exitCode, all } = await inCopy(format);
-    expect(exitCode, all).toBe(0);
-  });
+describe.each([...NEWEST])('the server for %s', { timeout: 900_000 }, (system, version) => {
+  const { tool, lint = 'true' } = BUILDS.find(({ marker }) => existsSync(join(SOURCES, system, marker)))!;
+  const obstacle = obstacleTo(tool);
 
-  it.skipIf(obstacle)(titled('builds, and passes its linter', obstacle), { tags: 'long' }, async () => {
-    const { exitCode, all } = await inCopy(`./build ${version} && ${lint}`);
-    expect(exitCode, all).toBe(0);
-  });
+  it.skipIf(obstacle)(titled('builds, and passes its linter', obstacle), { tags: 'long' }, () =>
+    expectSuccess(`./build ${version} && ${lint}`, join(SOURCES, system)),
+  );
 });
 
 describe('npm run published', { timeout: 900_000 }, () => {
