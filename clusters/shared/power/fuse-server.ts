@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { constants } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import {
   FaultlineError,
@@ -33,6 +34,8 @@ const FORGET_FILE = 2;
 const FORGET_NAME = 3;
 const FROZEN_MS = 2000;
 const LOOK_MS = 2;
+/** How long the refusal of a write waits for the kernel to drop the refused bytes. */
+const FORGET_MS = 50;
 /** How long a cut waits for the kernel to close the files of a killed program. */
 const CLOSE_MS = 5000;
 /** Errors that are the layer's own, and that a program must not be blamed for. */
@@ -222,11 +225,23 @@ export class FuseServer implements WriteCache {
     const { tree } = this.#folder;
     const entry = tree.get(request.entryId);
     if (request.name === 'fsync') this.#folder.failSync(entry);
-    const isWrite = request.name === 'write';
-    const stored = isWrite ? storedBytes(request.u64(8), request.u32(16), fs.lstatSync(tree.pathOf(entry)).size) : 0;
-    if (stored === 0) return this.#reply(request.unique, errnoOf(error));
+    if (request.name !== 'write') return this.#reply(request.unique, errnoOf(error));
+    const stored = storedBytes(request.u64(8), request.u32(16), fs.lstatSync(tree.pathOf(entry)).size);
+    if (stored === 0) return void this.#refuseWrite(request);
+    const range = rangeOf(request);
     this.#answer(request.shortenedTo(stored));
     this.#shortWrite = new ShortWrite(request, stored);
+    void this.#notify(FORGET_FILE, range);
+  }
+
+  /** The kernel has copied the bytes into its cache already, where the program could go on reading them. */
+  async #refuseWrite(request: Request): Promise<void> {
+    const { unique } = request;
+    const forgetting = this.#notify(FORGET_FILE, rangeOf(request));
+    // A page that is only partly written stays locked until the answer, and can be dropped only then.
+    await Promise.race([forgetting, sleep(FORGET_MS)]);
+    this.#reply(unique, errnoOf('ENOSPC'));
+    await forgetting;
   }
 
   /** Whether the request writes the rest of a short write. Only the next write to that file can. */
@@ -287,7 +302,7 @@ export class FuseServer implements WriteCache {
   #answer(request: Request, isRetry = false): void {
     const { name, unique } = request;
     if (name === undefined || name === 'interrupt') return this.#reply(unique, -ENOSYS);
-    if (this.#continuesShortWrite(request)) return this.#reply(unique, errnoOf('ENOSPC'));
+    if (this.#continuesShortWrite(request)) return void this.#refuseWrite(request);
     let body: Buffer | undefined;
     try {
       body = this.#calls[name](request);
@@ -328,6 +343,11 @@ export class FuseServer implements WriteCache {
       if (error.code !== 'ENOENT') throw error;
     });
   }
+}
+
+/** The file and the bytes of a write, as FORGET_FILE names them. */
+function rangeOf(write: Request): Buffer {
+  return pack(BigInt(write.entryId), BigInt(write.u64(8)), BigInt(write.u32(16)));
 }
 
 /** Whether SIGKILL is pending for a thread. Undefined if the thread is not visible. */

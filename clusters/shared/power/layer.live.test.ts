@@ -243,6 +243,22 @@ print('fsync returned', libc.fsync(f), flush=True)`);
     expect(await layer.cache.cut({})).toMatchObject({ heldSync: 'f', files: [{ path: 'f', writes: 2, size: 1 }] });
   });
 
+  it.each([
+    ['nnnn', 'nnoo'],
+    ['n', 'oooo'],
+  ])('lets nobody read the refused part of the pages %s', async (written, expected) => {
+    await using layer = await mounted();
+    await layer.python(`os.fsync(put('f', b'o' * 4 * 4096))`);
+    await layer.cache.setTrap?.({ except: [], hasSyncs: false, takesEmpty: true, fails: true });
+    const program = layer.python(`f = rw(); rest = b'n' * ${written.length} * 4096
+try:
+  while rest: rest = rest[os.write(f, rest):]
+except OSError as error: print(error.strerror, os.pread(f, 4 * 4096, 0)[::4096].decode())`);
+    await expect.poll(() => layer.cache.checkTrap?.(), { timeout: 30_000 }).toHaveProperty('held.step');
+    await layer.cache.failHeld?.();
+    expect((await program).stdout).toBe(`No space left on device ${expected}`);
+  });
+
   it('refuses a cut while a file is open for writing, and changes nothing', async () => {
     await using layer = await mounted();
     const writer = layer.python(`put('f', b'n'); print(flush=True); sys.stdin.read()`);
