@@ -253,6 +253,14 @@ describe('a loss after a power failure', () => {
     expect(cause).toContain('power cut at 3.4 s. The cut left a later update of the file state half done.');
   });
 
+  it('admits that a later cut may have lost a synced write, if nobody read it in between', async () => {
+    const torn = { files: [file('state', 10, { isTorn: true })] };
+    const causeOf = async (readAt: number) =>
+      (await judged([write(1, 1), cut(3.4, torn), cut(7, torn), read(readAt, null)])).cause;
+    expect(await causeOf(11)).toContain('The loss showed only after 1 more cut, so a later one may have caused it.');
+    expect(await causeOf(5)).not.toContain('a later one');
+  });
+
   it('tells of a write that was read before it was durable', async () => {
     const open = write(3.1, 2).map((one): Event => ({
       ...one,

@@ -113,8 +113,20 @@ function diagnosisOf(plan: Plan, blame: Blame, allCuts: readonly NodeCut[]): Dia
     heldSyncText(reorderingCuts(blame), wording),
     ...(culprit === 'program' ? programSentences(blame, plan, wording) : damageSentences(blame, wording)),
     zeros,
+    mayHaveSurvived(blame) && laterCutsText(suspicion, allCuts),
   ];
   return { cause: sentences.filter(Boolean).join(' '), advice: lossAdvice(plan, blame, zeros !== undefined) };
+}
+
+function mayHaveSurvived({ saved, droppedFrom }: Blame): boolean {
+  return saved.length > 0 && droppedFrom.length === 0;
+}
+
+/** The story takes the first cut that fits, although nobody may have read the key for many further ones. */
+function laterCutsText({ time, missed }: Suspicion, allCuts: readonly NodeCut[]): Sentence {
+  const later = new Set(allCuts.filter((cut) => cut.time > time && cut.time < missed).map(({ fault }) => fault));
+  if (later.size === 0) return undefined;
+  return `The loss showed only after ${plural(later.size, 'more cut')}, so a later one may have caused it.`;
 }
 
 /**
