@@ -149,26 +149,21 @@ export class PointRound {
   }
 
   async #watchServing(node: Node): Promise<CrashPoint | undefined> {
-    do {
-      const point = await this.#watchUsualLoad(node);
-      if (point !== undefined) return point;
-      this.#table.finishStage();
-    } while (!this.#table.takesAll);
-    return this.#watchBurst(node);
-  }
-
-  async #watchUsualLoad(node: Node): Promise<CrashPoint | undefined> {
     const { timer, recording } = this.context;
     await this.#setTrap(node, 'serving');
     using maintenance = new Maintenance(recording, timer.signal);
-    const endMs = timer.elapsedMs + stretched(PATIENCE_MS.usual);
-    return await this.#watch(node, 'serving', () => timer.elapsedMs >= endMs && maintenance.hasRun);
+    do {
+      const endMs = timer.elapsedMs + stretched(PATIENCE_MS.usual);
+      const point = await this.#watch(node, 'serving', () => timer.elapsedMs >= endMs && maintenance.hasRun);
+      if (point !== undefined) return point;
+      this.#table.finishStage();
+      await this.#setTrap(node, 'serving');
+    } while (!this.#table.takesAll);
+    return await this.#watchBurst(node);
   }
 
   async #watchBurst(node: Node): Promise<CrashPoint | undefined> {
-    const { timer, recording, bursts, progress } = this.context;
-    await this.#setTrap(node, 'serving');
-    using _maintenance = new Maintenance(recording, timer.signal);
+    const { timer, bursts, progress } = this.context;
     // A replay knows that its point exists.
     const isExpected = this.setting.round.points?.[0]?.phase === 'serving';
     const enoughWrites = isExpected ? Infinity : progress.writes + LEAST_WRITES;
