@@ -35,7 +35,7 @@ const FORGET_NAME = 3;
 const FROZEN_MS = 2000;
 const LOOK_MS = 2;
 /** How long the refusal of a write waits for the kernel to drop the refused bytes. */
-const FORGET_MS = 50;
+const FORGET_MS = 200;
 /** How long a cut waits for the kernel to close the files of a killed program. */
 const CLOSE_MS = 5000;
 /** Errors that are the layer's own, and that a program must not be blamed for. */
@@ -239,7 +239,7 @@ export class FuseServer implements WriteCache {
     const { unique } = request;
     const forgetting = this.#notify(FORGET_FILE, rangeOf(request));
     // A page that is only partly written stays locked until the answer, and can be dropped only then.
-    await Promise.race([forgetting, sleep(FORGET_MS)]);
+    await Promise.race([forgetting, sleep(stretched(FORGET_MS))]);
     this.#reply(unique, errnoOf('ENOSPC'));
     await forgetting;
   }
