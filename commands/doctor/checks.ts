@@ -190,9 +190,8 @@ export async function checkUnreachable(trial: DoctorTrial): Promise<readonly Doc
 
 async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFinding> {
   const all = await trial.perform({ count: 8, thread: 0 });
-  // The first operation that uses the broken connection may end as unknown. Earlier ones may not have needed it.
-  const firstUnknown = all.find(({ type }) => type === 'info');
-  const completions = all.slice(1).filter((completion) => completion !== firstUnknown);
+  // The first operation may hit the broken connection.
+  const completions = all.slice(1);
   const hung = completions.find(
     ({ error }) => error?.code === 'timeout' || error?.message?.includes('no client within'),
   );
@@ -203,7 +202,8 @@ async function unreachableOf(trial: DoctorTrial, node: Node): Promise<DoctorFind
       'Turn off reconnecting and queueing in the client library, so that a refused connection fails immediately.',
     );
   }
-  const doubtful = completions.find(({ type }) => type === 'info');
+  // One unknown outcome is excused wherever it comes, because the first operations may not need that connection.
+  const [, doubtful] = all.filter(({ type }) => type === 'info');
   if (doubtful !== undefined && hasTunnel(trial.run, node))
     return notChecked('unreachable', 'the tunnel to a stopped node still accepts connections');
   if (doubtful !== undefined) {

@@ -31,7 +31,7 @@ export interface FileMembers {
   readonly add: UserFunction;
   /**
    * `(via)` returns the services or addresses of the members that `via` knows, including those that are still joining.
-   * faultline checks the other two calls with it, and otherwise has to trust them.
+   * Followers must answer it too. faultline checks the other two calls with it, and otherwise has to trust them.
    */
   readonly list?: UserFunction;
   /** Has `add` called while the node is still stopped, for systems that must know a member before it starts. */

@@ -41,7 +41,8 @@ export class MemberChanges implements Members {
 
   /** Throws unless every node lists all its peers, as it must before any change. */
   async checkLists(run: Run, signal: AbortSignal): Promise<void> {
-    for (const via of run.cluster.nodes.filter((node) => this.covers(node, run))) {
+    const replicas = run.cluster.nodes.filter(({ tier }) => tier === undefined || isReplicated(tier));
+    for (const via of replicas.filter((node) => this.covers(node, run))) {
       for (const peer of peersOf(via, run)) {
         const isListed = await this.#isListed(peer, via, run, signal);
         if (isListed === false) throw new Error(`${labelOf(via)} does not list ${labelOf(peer)} as a member`);
