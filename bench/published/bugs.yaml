@@ -4,7 +4,8 @@
 # with the bug and one with its fix. Whether faultline is likely to find it plays no part.
 #
 # The author of each client knew the versions, the feature that `uses` names and what the system promises, but not the
-# bug. `client` is a file in the folder that `system` names.
+# bug. `client` is a file in the folder that `system` names. `counts` says which findings are this bug. It was written
+# before the first run, but added here afterward.
 - name: raft-493
   list: 1
   system: hashicorp-raft
@@ -121,6 +122,10 @@
   fixed: 1.3.3
   report: https://github.com/sofastack/sofa-jraft/issues/480
   symptom: After its machine goes down, a node does not start again because its snapshot's metadata file is empty.
+  counts: >-
+    After a power failure a node fails to start with an empty or cut `__raft_snapshot_meta` ("Fail to load snapshot
+    meta"). An empty or lost `raft_meta` has the same cause and counts too. Damage to the test server's own unsynced
+    snapshot data does not count.
   uses: A replicated state machine with log, metadata and snapshot storage configured.
 - name: pysyncobj-202
   list: 2
@@ -130,6 +135,9 @@
   fixed: 0.3.16
   report: https://github.com/bakwc/PySyncObj/pull/202
   symptom: After all nodes restart together, acknowledged writes are overwritten and the nodes hold different data.
+  counts: >-
+    Lost acknowledged writes or diverging replicas after restarts, with terms going back. Process kills are enough. Loss
+    of the unsynced journal in a power failure does not count: the fixed release has that too.
   uses: A replicated object with journalFile and fullDumpFile set.
 - name: pysyncobj-197
   list: 2
@@ -139,6 +147,9 @@
   fixed: 0.3.16
   report: https://github.com/bakwc/PySyncObj/pull/197
   symptom: After a power failure, a node starts but stays stuck and never serves again.
+  counts: >-
+    A node (or the cluster) that stays stuck after a power failure, with a stored commit index beyond the last journal
+    entry. Lost writes alone do not count.
   uses: A replicated object with journalFile and fullDumpFile set.
 - name: pysyncobj-189
   list: 2
@@ -148,6 +159,8 @@
   fixed: 0.3.15
   report: https://github.com/bakwc/PySyncObj/issues/189
   symptom: A follower that forwards a write dies on an assertion and answers no more operations until it is restarted.
+  counts: >-
+    A node that stops serving, with that AssertionError in `_autoTickThread`.
   uses: A replicated object whose methods are called on any node.
 - name: badger-2286
   list: 2
@@ -157,6 +170,9 @@
   fixed: 4.9.3
   report: https://github.com/dgraph-io/badger/issues/2286
   symptom: A deleted key comes back with its old value.
+  counts: >-
+    A key with an acknowledged delete and no later write is read with its old value, the value was in the value log, and
+    GC ran. v4.9.2 and v4.9.3 both also have badger-2278, so the finding must depend on GC.
   uses: Keys and values, some above ValueThreshold, with the usual periodic call of RunValueLogGC.
 - name: badger-2278
   list: 2
@@ -166,6 +182,8 @@
   fixed: 4.9.4
   report: https://github.com/dgraph-io/badger/pull/2278
   symptom: A deleted key comes back with its old value after background compaction.
+  counts: >-
+    A deleted key comes back (or an older value replaces a newer one) after compaction, on v4.9.3.
   uses: Keys and values in a database on disk.
 - name: h2-499
   list: 2
@@ -175,6 +193,8 @@
   fixed: 1.4.196
   report: https://github.com/h2database/h2database/issues/499
   symptom: A row that nobody deleted disappears while concurrent transactions lock it with SELECT FOR UPDATE.
+  counts: >-
+    A committed row, never deleted, is missing, for a while or for good, under concurrent locking reads or updates.
   uses: A table and transactions, locking reads among them, with MVCC=TRUE and MULTI_THREADED=TRUE.
 - name: h2-1180
   list: 2
@@ -184,4 +204,6 @@
   fixed: 1.4.198
   report: https://github.com/h2database/h2database/issues/1180
   symptom: A row that nobody deleted disappears while concurrent clients update it.
+  counts: >-
+    A committed row, never deleted, is missing from queries, or updates of it change 0 rows, on 1.4.197.
   uses: A table with a text primary key, with MULTI_THREADED=TRUE.
