@@ -17,6 +17,8 @@ describe.concurrent('with a single node', { timeout: 480_000 }, () => {
       if (!support.ok) skip(support.why);
       skip(server !== undefined && spawnSync('dpkg', ['--status', server]).status !== 0, `needs the package ${server}`);
       const argv = `--system ${name} --nodes 1 --nemesis none --call-timeout 60s`.split(' ');
+      // Debian's etcd has a known bug, in which a watch misses a delete at the compacted revision.
+      if (name === 'etcd') argv.push('--known', 'follower-skip');
       const ran = await repeatIfUnknown(1, (time) => faultline('test', ...argv, '--results', folder, '--time', time));
       expect(ran.exitCode, ran.stdout + ran.stderr).toBe(EXIT.valid);
     },
