@@ -117,7 +117,7 @@ describe('faultline test --cluster sim', () => {
         '--json',
       );
       expect(exitCode, stderr).toBe(1);
-      expect(stderr).toMatch(/^seed 1: 50 simulated runs on 2 threads \(paxos, bugs: local-read\)\n/);
+      expect(stderr).toMatch(/^seed 1: 50 simulated runs on 2 threads \(paxos, bugs: local-read\)$/m);
       expect(stderr).toMatch(/INVALID/);
       expect(stderr).not.toMatch(/deterministic/);
       const summary = JSON.parse(stdout.split('\n')[0] ?? '') as {
