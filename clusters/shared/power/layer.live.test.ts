@@ -246,7 +246,7 @@ print('fsync returned', libc.fsync(f), flush=True)`);
   it.each([
     ['nnnn', 'nnoo'],
     ['n', 'oooo'],
-  ])('lets nobody read the refused part of the pages %s', async (written, expected) => {
+  ])('returns the old bytes for the refused part of a write of the pages %s', async (written, expected) => {
     await using layer = await mounted();
     await layer.python(`os.fsync(put('f', b'o' * 4 * 4096))`);
     await layer.cache.setTrap?.({ except: [], hasSyncs: false, takesEmpty: true, fails: true });

@@ -253,7 +253,7 @@ describe('a loss after a power failure', () => {
     expect(cause).toContain('power cut at 3.4 s. The cut left a later update of the file state half done.');
   });
 
-  it('admits that a later cut may have lost a synced write, if nobody read it in between', async () => {
+  it('says that a later cut may have lost a synced write if no client read its key between the cuts', async () => {
     const torn = { files: [file('state', 10, { isTorn: true })] };
     const causeOf = async (readAt: number) =>
       (await judged([write(1, 1), cut(3.4, torn), cut(7, torn), read(readAt, null)])).cause;

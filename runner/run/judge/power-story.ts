@@ -122,7 +122,7 @@ function mayHaveSurvived({ saved, droppedFrom }: Blame): boolean {
   return saved.length > 0 && droppedFrom.length === 0;
 }
 
-/** The story takes the first cut that fits, although nobody may have read the key for many further ones. */
+/** The cause names the first cut that fits. Any later cut before the next read of the key may be to blame instead. */
 function laterCutsText({ time, missed }: Suspicion, allCuts: readonly NodeCut[]): Sentence {
   const later = new Set(allCuts.filter((cut) => cut.time > time && cut.time < missed).map(({ fault }) => fault));
   if (later.size === 0) return undefined;
