@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.util.Describer;
@@ -49,7 +50,7 @@ record Api(Node node, Store store) implements HttpHandler {
         case "/transfer" -> transfer(JRaftUtils.getPeerId(argument));
         case "/add" -> await(done -> node.addPeer(JRaftUtils.getPeerId(argument), done));
         case "/remove" -> await(done -> node.removePeer(JRaftUtils.getPeerId(argument), done));
-        case "/members" -> Reply.ok(store.members());
+        case "/members" -> members();
         default -> new Reply(400, "no such operation");
       };
     } catch (RuntimeException error) {
@@ -92,6 +93,11 @@ record Api(Node node, Store store) implements HttpHandler {
   private Reply transfer(PeerId successor) {
     Outcome.check(node.transferLeadershipTo(successor));
     return Reply.DONE;
+  }
+
+  /** Returns the members, separated by commas. The usual listPeers works only at the leader. */
+  private Reply members() {
+    return Reply.ok(((NodeImpl) node).getCurrentConf().toString());
   }
 
   private static Reply await(Consumer<Outcome> call) {

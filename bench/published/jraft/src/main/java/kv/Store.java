@@ -3,7 +3,6 @@ package kv;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
@@ -29,17 +28,6 @@ final class Store extends StateMachineAdapter {
   private static final String SNAPSHOT_FILE = "map";
 
   private volatile Map<String, String> map = new ConcurrentHashMap<>();
-  private volatile String members = "";
-
-  /** Returns the committed members, separated by commas. JRaft lists them only at the leader. */
-  String members() {
-    return members;
-  }
-
-  @Override
-  public void onConfigurationCommitted(Configuration configuration) {
-    members = configuration.toString();
-  }
 
   String get(String key) {
     return map.get(key);
