@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { messageOf } from '../../../src/index.js';
 import { connectEngine, type Engine } from '../engine/connect.js';
 import { buildImage } from './build.js';
@@ -108,20 +108,29 @@ describe.skipIf(obstacle !== undefined)(
 
     it('stops an interrupted Debian bootstrap cleanly', async () => {
       const controller = new AbortController();
-      const folders = (): readonly string[] =>
-        readdirSync(tmpdir()).filter((name) => name.startsWith('faultline-image-'));
-      const before = folders();
+      // Other tests may be building images too, so this build gets a temporary folder of its own.
+      const temporary = mkdtempSync(join(tmpdir(), 'fl-bootstrap-'));
+      vi.stubEnv('TMPDIR', temporary);
+      onTestFinished(() => {
+        vi.unstubAllEnvs();
+        rmSync(temporary, { recursive: true });
+      });
+      const processes = (): string => execFileSync('ps', ['-eww', '-o', 'args'], { encoding: 'utf8' });
+      let duringBuild = '';
       const forced = ensureImage({
         ...request,
         force: true,
         signal: controller.signal,
         log: (line) => {
-          if (line.startsWith('extracting')) controller.abort();
+          if (!line.startsWith('extracting')) return;
+          duringBuild = processes();
+          controller.abort();
         },
       });
       await expect(forced).rejects.toMatchObject({ code: 'interrupted' });
-      expect(folders()).toEqual(before);
-      expect(execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' })).not.toMatch(/mmdebstrap .*faultline-image-/);
+      expect(duringBuild).toContain(temporary);
+      expect(processes()).not.toContain(temporary);
+      expect(readdirSync(temporary)).toEqual([]);
     }, 120_000);
 
     it('is listed, kept while a container uses it, and removed when none does', async () => {
