@@ -7,6 +7,7 @@ import { engineObstacle } from '../clusters/docker/testing/engine.js';
 import { run } from './command.js';
 import { isRun, readPage, ROOT, RUN_GUIDES, textOf, type DocCommand, type DocFile } from './doc-commands.js';
 import { excerpt, labelsOf, masked } from './doc-output.js';
+import { BOTH_TIERS } from './long-runs.js';
 
 const COMMAND_TIMEOUT_MS = 300_000;
 const IMAGE_TIMEOUT_MS = 600_000;
@@ -21,6 +22,12 @@ const LONG_PAGES = ['docker-host', 'after-a-finding', 'faults', 'extending'].map
 
 /** The README's test runs the generated adapter, so the commands of the guides that use it are long too. */
 const GENERATED_ADAPTER = '--client mydb/';
+
+function tagsOf(page: string, command: string): string[] {
+  if (LONG_PAGES.includes(page) || command.includes(GENERATED_ADAPTER)) return ['long'];
+  // Later commands need the adapter, in either tier.
+  return command.includes('init adapter') ? BOTH_TIERS.tags : [];
+}
 
 /** The installation needs the real package managers, and has tests of its own. */
 const INSTALLS = /^(npm|pnpm|yarn) (init|pack|install|add|approve-builds) /;
@@ -138,7 +145,7 @@ describe.concurrent.each(RUN_PAGES)('%s', (page) => {
   const readsResults = commands.some(({ command }) => /results\/|faultline serve/.test(command));
 
   for (const shown of commands.filter(({ command }) => !INSTALLS.test(command))) {
-    const tags = LONG_PAGES.includes(page) || shown.command.includes(GENERATED_ADAPTER) ? ['long'] : [];
+    const tags = tagsOf(page, shown.command);
     const options = { concurrent: false, timeout: IMAGE_TIMEOUT_MS + COMMAND_TIMEOUT_MS, tags };
     it(`line ${shown.line}: ${shown.command}`, options, async ({ skip }) => {
       const { command, exitCodes } = shortened(shown, isSimulated);
