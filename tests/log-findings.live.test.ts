@@ -21,7 +21,7 @@ async function killed(brittle: boolean): Promise<StoredResults> {
 it('a process that fails an assertion after a kill makes the run invalid', PATIENT, async () => {
   const { verdict, headline, cause, advice } = await killed(true);
   expect([verdict, headline]).toEqual(['invalid', 'n1 crashed: "store.c:41: recover: Assertion `!locked` failed".']);
-  expect(`${cause} ${advice}`).toMatch(/n1 killed.* nodes\/n1\/log in/);
+  expect(`${cause} ${advice}`).toMatch(/n1 killed.* the folder nodes\/n1\/log\//);
 });
 
 it('its correct twin is valid', PATIENT, async () => {
