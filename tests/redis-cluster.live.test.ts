@@ -32,11 +32,11 @@ describe.skipIf(obstacle !== undefined)(`Redis Cluster in a copy${skipped}`, { t
   it('loses none without failover, although faults interrupt its moves', async () => {
     const flags = `--compose ${CASE}/compose.yaml,${CASE}/safe.yaml --nemesis kill,admin --time 60s`;
     const { exitCode, results, checker } = await test(flags, await imageVariables(redis));
-    expect(exitCode, results.headline).toBe(0);
-    expect(
-      checker('admin')
-        ?.anomalies.map(({ message }) => message)
-        .join(),
-    ).toContain('has not finished moving');
+    const failures = (checker('admin')?.anomalies ?? []).map(({ message }) => message).join('\n');
+    // Kills can leave a key at both ends of a move. No slot moves after that, so the verdict may be unknown.
+    const exitCodes = failures.includes('keeps both copies') ? [0, 2] : [0];
+    expect(exitCodes, `${results.headline}\n${failures}`).toContain(exitCode);
+    expect(checker('lost')?.valid).toBe(true);
+    expect(failures).toContain('has not finished moving');
   });
 });
