@@ -3,9 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { History } from '../../../src/history/history.js';
 import { nemesis, phase, type Event } from '../../../checkers/testing/run-events.js';
 import { judgeRun } from '../../../tests/implied-target.js';
+import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
 import type { StoredPlan } from '../../store/schema.js';
+import type { Evidence } from './evidence.js';
+import { lastingOutage } from './point-cause.js';
 
 const PLAN = { ...syntheticRun({ seed: 1, operations: 10 }).plan, nodes: 2, nemeses: ['partition'], progress: false };
 const FACTS = { runId: 'r', nodes: [], troubles: [], interrupted: false, durationMs: 1, zeroWallMs: 0 };
@@ -48,6 +51,31 @@ const staleAt = (second: number, key: string) => ({
 });
 /** Its proof has one operation less, so it would lead. */
 const SIMPLER_UNDER_FAULT = { 15: 'n1 write 1 cut', 15.1: 'n2 read null cut' };
+
+describe('a node that stays down after crashes at points', () => {
+  const crashAt = (second: number): Event[] => {
+    const value = {
+      kind: 'one',
+      targets: ['n1'],
+      point: { phase: 'starting', side: 'before', step: 'write', path: 'a' },
+    };
+    const events = [...nemesis(second * 1000, 'start', value), ...nemesis(second * 1000 + 500, 'stop', value)];
+    return events.map((event) => ({ ...event, process: 'nemesis/kill' }));
+  };
+  const storyOf = (seconds: readonly number[]) => {
+    const events = [phase(0, 'load'), ...call(1, 'n1 write 1 k'), ...seconds.flatMap(crashAt)];
+    const history = History.from(events.map((event, index) => ({ ...event, index })));
+    return lastingOutage({ history: new AnalyzedHistory(history, undefined) } as Evidence);
+  };
+
+  it('has both of its two crashes named', () => {
+    expect(storyOf([30, 31])).toMatch(/^At 30.* At 31.* It served no client after that\.$/);
+  });
+
+  it('is said to have had more crashes than the first and the last', () => {
+    expect(storyOf([30, 31, 32, 33])).toMatch(/^At 30.* At 33.* also stopped at 2 points in between/);
+  });
+});
 
 describe('a finding that needs no fault', () => {
   it('leads if it came before the first fault', async () => {

@@ -99,9 +99,13 @@ export function lastingOutage({ history }: Evidence): string | undefined {
   const servedNs = lastServedNs(history);
   const [first, ...later] = crashesIn(history).filter(({ node, time }) => time > (servedNs.get(node) ?? Infinity));
   if (first === undefined) return undefined;
-  const last = later.findLast(({ node }) => node === first.node);
-  const sentences = (last === undefined ? [first] : [first, last]).map(crashSentence);
-  return `${sentences.join(' ')} It served no client after that.`;
+  const repeated = later.filter(({ node }) => node === first.node);
+  const sentences = [first, ...repeated.slice(-1)].map(crashSentence);
+  sentences.push('It served no client after that.');
+  const others = repeated.length - 1;
+  if (others > 0)
+    sentences.push(`It was also stopped at ${plural(others, 'point')} in between, so any of these may be the cause.`);
+  return sentences.join(' ');
 }
 
 /** By node, when the last operation began that it has answered. */
