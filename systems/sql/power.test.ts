@@ -120,6 +120,8 @@ describe('a known MariaDB or MySQL', () => {
     [[{ log_bin: 'ON', binlog_storage_engine: 'innodb' }], true],
     [[{ innodb_flush_method: 'O_DIRECT_NO_FSYNC' }], 'set innodb_flush_method=O_DIRECT$'],
     [[{ innodb_flush_method: 'nosync' }], 'set innodb_flush_method=O_DIRECT$'],
+    [[{ version: '8.4.0', innodb_doublewrite_files: '2' }], '=O_DIRECT, MySQL .*; set innodb_flush_method=fsync$'],
+    [[{ version: '8.4.0', innodb_doublewrite_files: '2', innodb_flush_method: 'fsync' }], true],
     [[{ innodb_doublewrite: 'OFF' }], 'set innodb_doublewrite=ON$'],
     [[{ innodb_doublewrite: 'DETECT_AND_RECOVER' }], true],
     [[{ version: '8.4.0', Innodb_redo_log_enabled: 'OFF' }], 'MySQL cannot recover'],
