@@ -59,6 +59,21 @@ it('counts only the successes that began after the count started over', () => {
   expect(progress.successes).toEqual([1]);
 });
 
+it('does not forget a success when an older call completes after it', () => {
+  const progress = new ClientProgress();
+  const event = (time: number, process: number, type: Op['type']): void =>
+    progress.observe({ f: 'write', value: 1, index: 0, time, process, node: 'n1', type });
+  event(1, 1, 'invoke');
+  event(3, 2, 'invoke');
+  event(4, 2, 'ok');
+  event(5, 1, 'ok');
+  expect([progress.servedSince(2), progress.wroteSince(2), progress.answeredSince(2)]).toEqual([
+    ['n1'],
+    ['n1'],
+    ['n1'],
+  ]);
+});
+
 describe('after a round that ended at time 10', () => {
   type Call = readonly [f: string, node: string, time: number, outcome?: Op['type'], code?: string];
   const BEFORE: readonly Call[] = [

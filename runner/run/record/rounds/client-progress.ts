@@ -49,11 +49,11 @@ export class ClientProgress {
     this.#observeOutcome(invoke, op);
     if (op.type !== 'ok') return;
     if (time >= this.#countedFromNs) this.#successes.set(node, (this.#successes.get(node) ?? 0) + 1);
-    this.#servedNs.set(node, time);
-    this.#answeredNs.set(answeredBy({ invoke, completion: op }) ?? '', time);
-    if (!changesData(invoke)) return void this.#readNs.set(node, time);
+    keepLatest(this.#servedNs, node, time);
+    keepLatest(this.#answeredNs, answeredBy({ invoke, completion: op }) ?? '', time);
+    if (!changesData(invoke)) return keepLatest(this.#readNs, node, time);
     this.writes++;
-    this.#wroteNs.set(node, time);
+    keepLatest(this.#wroteNs, node, time);
   }
 
   /** Whether no write, or no call of one node's clients, has been answered since this time, despite attempts. */
@@ -66,7 +66,7 @@ export class ClientProgress {
 
   #observeOutcome(invoke: Op, completion: Op): void {
     const times = isAnswered({ invoke, completion }) ? this.#lastAnsweredNs : this.#lastFailedNs;
-    for (const sort of sortsOf(invoke)) times.set(sort, Math.max(invoke.time, times.get(sort) ?? 0));
+    for (const sort of sortsOf(invoke)) keepLatest(times, sort, invoke.time);
   }
 
   #observeFault({ f, time }: Op): void {
@@ -136,6 +136,11 @@ export class ClientProgress {
 function sortsOf(invoke: Op): readonly Sort[] {
   const { node = '' } = invoke;
   return changesData(invoke) ? [node, WRITES] : [node];
+}
+
+/** Calls do not complete in the order in which they began. */
+function keepLatest<K>(times: Map<K, number>, key: K, timeNs: number): void {
+  times.set(key, Math.max(timeNs, times.get(key) ?? 0));
 }
 
 function since(times: ReadonlyMap<string, number>, timeNs: number): readonly string[] {
