@@ -5,7 +5,7 @@ import { judgeRun, OWN_TRAITS } from '../../../tests/implied-target.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { answerOf } from '../../report/answer.js';
 import { syntheticRun } from '../../report/testing/synthetic-run.js';
-import type { StoredPlan } from '../../store/schema.js';
+import type { StoredChecker, StoredPlan } from '../../store/schema.js';
 import { headlineOf } from './headline.js';
 import type { RunFacts } from './judge.js';
 
@@ -267,6 +267,23 @@ it("does not take a plug-in's checker named logs for the search of the nodes' lo
   expect(await headlineOf(PLAN, { traits: OWN_TRAITS, results, history: AnalyzedHistory.from([]) })).toEqual({
     headline: 'The audit log has a gap.',
     advice: 'Look at it.',
+  });
+});
+
+it('names an overload and a crash, and not the final reads that are missing because of them', async () => {
+  const undecided = (name: string, judges: 'safety' | 'liveness', brief: string): StoredChecker => {
+    const reason = { kind: 'too-little-evidence', brief, message: `${name} could not decide.` } as const;
+    return { name, judges, valid: 'unknown', summary: '', anomalies: [], reason };
+  };
+  const checkers = [
+    undecided('isolation', 'safety', 'No key was read in the end.'),
+    undecided('liveness', 'liveness', 'The run got too little processor time.'),
+  ];
+  const nodes = [{ name: 'n1', unexpectedExits: ['exit code 2: [ERROR] bad page'] }];
+  const results = { ...(await judged(STUCK)), verdict: 'unknown', kind: 'safety', checkers, nodes } as const;
+  expect(await headlineOf(PLAN, { traits: OWN_TRAITS, results, history: AnalyzedHistory.from([]) })).toMatchObject({
+    headline: 'The run got too little processor time.',
+    cause: 'liveness could not decide. n1 crashed (exit code 2): "[ERROR] bad page".',
   });
 });
 

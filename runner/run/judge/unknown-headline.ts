@@ -13,7 +13,7 @@ import { ownershipIn, type Plan, type StoredAnomaly, type StoredChecker } from '
 import { isOpenEnded } from '../../store/timing.js';
 import type { Remedies } from '../target-traits.js';
 import { ADMIN_UNTESTED } from './admin-calls.js';
-import type { Evidence, Headline } from './evidence.js';
+import type { Diagnosis, Evidence, Headline } from './evidence.js';
 import { crashCause } from './stuck-cause.js';
 
 /** Findings of the coverage checker that point to the adapter: a longer run does not help. */
@@ -53,8 +53,20 @@ export function unknownHeadline(plan: Plan, evidence: Evidence): Headline {
   const lacksEvidence = checker.judges !== 'safety' || checker.reason?.kind === 'too-little-evidence';
   if (results.interrupted && lacksEvidence) return INTERRUPTED;
   if (checker.judges === 'coverage') return untestedHeadline(checker, plan, evidence);
-  const advice = lacksEvidence ? remedyForBudget(undefined, plan, evidence) : undefined;
-  return { ...undecidedHeadline(checker), ...defined({ advice }) };
+  if (!lacksEvidence) return undecidedHeadline(checker);
+  const advice = remedyForBudget(undefined, plan, evidence);
+  return { ...(unrecoveredHeadline(evidence) ?? undecidedHeadline(checker)), ...defined({ advice }) };
+}
+
+/** A system that may not have recovered answers no final reads, which explains what other checkers lack. */
+function unrecoveredHeadline({ results }: Evidence): Headline | undefined {
+  const liveness = results.checkers.find(({ judges, valid }) => judges === 'liveness' && valid === 'unknown');
+  return liveness && withCrash(undecidedHeadline(liveness), crashCause(results.nodes));
+}
+
+function withCrash(plain: Headline, crash: Diagnosis | undefined): Headline {
+  if (crash === undefined) return plain;
+  return { headline: plain.headline, cause: `${plain.cause ?? ''} ${crash.cause}`.trim(), advice: crash.advice };
 }
 
 function crashedHeadline(checker: string): Headline {
@@ -67,9 +79,10 @@ function crashedHeadline(checker: string): Headline {
 /** For a run that tested too little. The first finding of a coverage checker is what the run did not test. */
 function untestedHeadline(checker: StoredChecker, plan: Plan, { results, traits }: Evidence): Headline {
   const [gap] = checker.anomalies;
-  const { headline, cause, advice } = headlineOfChecker(checker, gap?.brief);
+  const plain = headlineOfChecker(checker, gap?.brief);
   const crash = crashCause(results.nodes);
-  if (crash !== undefined) return { headline, cause: `${cause ?? ''} ${crash.cause}`.trim(), advice: crash.advice };
+  if (crash !== undefined) return withCrash(plain, crash);
+  const { headline, cause, advice } = plain;
   const ofBudget = remedyForBudget(gap, plan, { results, traits });
   const hasLackedFaults = results.faults.length === 0 && plan.nemeses.length > 0;
   if (ofBudget !== undefined && hasLackedFaults) return { headline: NO_TIME_FOR_FAULTS, advice: ofBudget };
