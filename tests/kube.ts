@@ -46,7 +46,7 @@ export function kubeFixture(machines: number) {
 
 /** The faults of a history that are known to have had an effect, as `nemesis/kind`. */
 export function effectiveFaults(history: string): string[] {
-  const ends = history.split('\n').filter((line) => line.includes('"effect"'));
+  const ends = history.split('\n').filter((line) => line.includes('"effect":'));
   const events = ends
     .map((line) => JSON.parse(line) as { process: string; value: FaultEnd })
     .filter(({ value }) => value.effect.observed);
