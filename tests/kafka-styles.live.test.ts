@@ -39,12 +39,13 @@ async function test(compose: string, flags: readonly string[], variables = {}) {
 describe.skipIf(obstacle !== undefined)(`Kafka in a compose file${skipped}`, { timeout: LIMIT_MS }, () => {
   beforeAll(async () => void Object.assign(env, await imageVariables(kafka, zookeeper)), LIMIT_MS);
 
+  // Several brokers must fail over for a verdict. A clean shutdown makes them do so at once, unlike a short pause.
   it.each([
-    ['compose.yaml', 'pause/one', 'clients connect to port 19092'],
-    ['controller.yaml', 'pause/one:kafka', 'Nodes without clients: controller'],
+    ['compose.yaml', 'terminate/one', 'clients connect to port 19092'],
+    ['controller.yaml', 'terminate/one:kafka', 'Nodes without clients: controller'],
     ['confluent.yaml,companions.yaml', 'pause/one', 'clients connect to port 29092'],
-    ['zookeeper.yaml', 'pause/one:kafka', 'Nodes without clients: zoo1'],
-    ['bitnami.yaml', 'pause/one', 'clients connect to port 9092'],
+    ['zookeeper.yaml', 'terminate/one:kafka', 'Nodes without clients: zoo1'],
+    ['bitnami.yaml', 'terminate/one', 'clients connect to port 9092'],
   ])('%s needs no client file', async (compose, fault, choice) => {
     const { exitCode, all } = await test(compose, ['--nemesis', fault, '--fault-length', '2s']);
     expect(exitCode, all).toBe(EXIT.valid);
