@@ -15,6 +15,8 @@ const obstacle = (await composeObstacle()) ?? (await condaObstacle());
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const { folder } = scratchFolder();
 const node = execa({ cwd: ROOT, env: { FAULTLINE_RESULTS: folder }, reject: false, all: true });
+/** The load of a default run alone can last 15 minutes. */
+const DEFAULT_RUNS = { tags: 'long', timeout: 1_800_000 };
 
 describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600_000 }, () => {
   it(
@@ -65,7 +67,7 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     },
   );
 
-  it.each(COMPOSE_CASES)('the case %s', { tags: 'long', timeout: 1_800_000 }, async (name) => {
+  it.each(COMPOSE_CASES)('the case %s', DEFAULT_RUNS, async (name) => {
     const { exitCode, all } = await node`node dist/bench/cases.js ${name}`;
     expect(exitCode, all).toBe(0);
   });
@@ -74,17 +76,13 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     ['nomad', 'register', nomad],
     ['nomad', 'lock', nomad],
     ['dqlite', 'list-append', dqlite],
-  ])(
-    'the example of %s keeps its promise with %s',
-    { tags: 'long', timeout: 1_800_000 },
-    async (name, workload, standIn) => {
-      const files = `--compose examples/compose/${name}/compose.yaml --client examples/compose/${name}/client.mjs`;
-      const argv = `test ${files} --workload ${workload} --nemesis partition,pause`.split(' ');
-      const { exitCode, all } = await node({ env: await imageVariables(standIn) })`node ${BIN} ${argv}`;
-      expect(exitCode, all).toBe(0);
-      expect(all).toMatch(/\d failover/);
-    },
-  );
+  ])('the example of %s keeps its promise with %s', DEFAULT_RUNS, async (name, workload, standIn) => {
+    const files = `--compose examples/compose/${name}/compose.yaml --client examples/compose/${name}/client.mjs`;
+    const argv = `test ${files} --workload ${workload} --nemesis partition,pause`.split(' ');
+    const { exitCode, all } = await node({ env: await imageVariables(standIn) })`node ${BIN} ${argv}`;
+    expect(exitCode, all).toBe(0);
+    expect(all).toMatch(/\d failover/);
+  });
 
   it.each([
     ['--workload register', 0, 'VALID'],
@@ -93,7 +91,7 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     // Without --time, the run could end at a longer cycle, before the first write skew.
     ['--workload list-append --promise serializable --nemesis none --time 20s', 1, 'write skew'],
     ['--workload bank', 0, 'VALID'],
-  ])('MongoDB with %s exits with %i', { tags: 'long' }, async (flags, expected, said) => {
+  ])('MongoDB with %s exits with %i', DEFAULT_RUNS, async (flags, expected, said) => {
     const argv = `test --compose examples/cases/mongodb-w1/compose.yaml ${flags}`.split(' ');
     const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv}`;
     expect(exitCode, all).toBe(expected);
@@ -118,15 +116,11 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
   it.each([
     ['snapshot', 'snapshot isolation'],
     ['local', 'no snapshot across shards'],
-  ])(
-    'a sharded MongoDB is valid under faults with readConcern=%s',
-    { tags: 'long', timeout: 1_800_000 },
-    async (concern, said) => {
-      const test = 'test --compose examples/compose/mongodb/compose.yaml --workload list-append';
-      const argv = `${test} -o readConcern=${concern}`;
-      const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv.split(' ')}`;
-      expect(exitCode, all).toBe(0);
-      expect(all).toContain(said);
-    },
-  );
+  ])('a sharded MongoDB is valid under faults with readConcern=%s', DEFAULT_RUNS, async (concern, said) => {
+    const test = 'test --compose examples/compose/mongodb/compose.yaml --workload list-append';
+    const argv = `${test} -o readConcern=${concern}`;
+    const { exitCode, all } = await node({ env: await imageVariables(mongo) })`node ${BIN} ${argv.split(' ')}`;
+    expect(exitCode, all).toBe(0);
+    expect(all).toContain(said);
+  });
 });
