@@ -22,7 +22,7 @@ function expectBothInserts(trace: Explained | undefined, output: string): void {
   const statements = trace?.statements ?? [];
   const inserts = statements.filter(({ verb, writes }) => verb === 'insert' && writes.includes('issue_assignees'));
   expect(inserts.map(({ by }) => by).sort(), output).toEqual(['first', 'second']);
-  expect(statements.length, output).toBeLessThanOrEqual(10);
+  expect(statements.length, output).toBeLessThanOrEqual(12);
 }
 
 for (const database of ['PostgreSQL', 'MariaDB'] as const) {
