@@ -44,8 +44,10 @@ export class Leg {
     });
     for (const [name, listener] of listeners) stream.on(name, listener);
     this.#stopListening = () => listeners.forEach(([name, listener]) => stream.off(name, listener));
+    // TLS never hears of an end that came before it was put on top of the socket.
+    const hasEnded = stream.readableEnded || this.#socket.readableEnded;
     if (stream.destroyed) events.ended('reset');
-    else if (stream.readableEnded) events.ended('end');
+    else if (hasEnded) events.ended('end');
     else stream.resume();
   }
 

@@ -113,6 +113,22 @@ describe('the proxy', () => {
     expect(await proxy.obstacles()).toEqual([]);
   });
 
+  it('passes on a half-close that comes before it has decided to end TLS', async () => {
+    const { client, server, next } = await connected({ protocol: 'postgres' });
+    client.write(pg.TLS_REQUEST);
+    await received(server);
+    server.write('S');
+    await received(client);
+    await once(client.end(), 'finish');
+    const probe = await next();
+    await received(probe);
+    probe.write(pg.LOGGED_IN);
+    const plain = (await next()).resume();
+    await expect.poll(() => plain.readableEnded).toBe(true);
+    plain.end();
+    await expect.poll(() => client.resume().readableEnded).toBe(true);
+  });
+
   it('stops reading behind a held statement, and loses nothing', async () => {
     const { proxy, client, server } = await connected();
     let reported = 0;
