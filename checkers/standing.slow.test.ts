@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, Random, type Checker, type Op } from '../src/index.js';
+import { BOTH_TIERS, cases } from '../tests/long-runs.js';
 import { LEVELS } from './consistency/index.js';
 import { litmusHistories, weakHistories } from './consistency/testing/machines.js';
 import type { LogBug } from './delivery/testing/log-broker.js';
@@ -14,7 +15,7 @@ import { opOf } from './isolation/testing/steps.js';
 import { CONTEXT } from './testing/script.js';
 
 const SEED = process.env['PROPERTY_SEED'] ?? '1';
-const SAMPLES = Number(process.env['STANDING_SAMPLES'] ?? 300);
+const SAMPLES = Number(process.env['STANDING_SAMPLES'] ?? cases(300));
 
 /** Whether a finding stands in a partial history. As in a run, one about an open operation does not count yet. */
 async function stands(checker: Checker, ops: readonly Op[]): Promise<boolean> {
@@ -41,7 +42,7 @@ async function expectSound(samples: Iterable<readonly [Checker, readonly Op[]]>)
   expect(early).toBeGreaterThan(SAMPLES / 20);
 }
 
-describe('no later event undoes a finding that stands', () => {
+describe('no later event undoes a finding that stands', BOTH_TIERS, () => {
   const random = Random.fromSeed(SEED);
   const PROMISES = ['at-least-once', 'at-most-once', 'exactly-once+fifo', 'fifo', 'at-most-once+fifo-per-producer'];
   const each = <T>(make: (seed: string) => T): T[] => Array.from({ length: SAMPLES }, (_, i) => make(`${SEED} ${i}`));

@@ -72,7 +72,7 @@ describe.skipIf(obstacle).concurrent(titled('crash points', obstacle), { timeout
     expect(renames?.map(({ side }) => side)).toEqual(['before', 'after']);
   });
 
-  it('lose the writes of the bundled service if it compacts too early', async () => {
+  it('lose the writes of the bundled service if it compacts too early', { tags: 'long' }, async () => {
     const { exitCode, output } = await run('mutant', 'test', ...PAXOS, '--bug', 'compact-before-snapshot-durable');
     expect(exitCode, output).toBe(EXIT.invalid);
     expect(output).toMatch(/n1 was crashed right (before|after) /);

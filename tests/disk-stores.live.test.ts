@@ -66,7 +66,7 @@ describe.concurrent('faults of a disk', { timeout: 200_000 }, () => {
   });
 });
 
-describe.concurrent('faults of a disk of the bundled service', { timeout: 300_000 }, () => {
+describe.concurrent('faults of a disk of the bundled service', { tags: 'long', timeout: 300_000 }, () => {
   const FLIP = '--nodes 3 --nemesis disk/bit-flip';
   const LEASES = '--nodes 3 -o reads=lease --nemesis disk/slow-fsync --schedule hanging-disk';
 
@@ -85,11 +85,7 @@ describe.concurrent('faults of a disk of the bundled service', { timeout: 300_00
     context.expect(output).toMatch(/disk of (leader )?n\d was hanging/);
   });
 
-  it.for([FLIP, `${LEASES} --time 20s`])(
-    'do no harm to the correct one: %s',
-    { tags: 'long' },
-    async (flags, context) => {
-      await runTest(context, tracerSupport(), flags, EXIT.valid);
-    },
-  );
+  it.for([FLIP, `${LEASES} --time 20s`])('do no harm to the correct one: %s', async (flags, context) => {
+    await runTest(context, tracerSupport(), flags, EXIT.valid);
+  });
 });

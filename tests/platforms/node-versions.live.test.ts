@@ -76,7 +76,11 @@ for (const { major, tags } of VERSIONS)
       return { all, history: readFileSync(join(results, 'latest/history.ndjson'), 'utf8') };
     }
 
-    it('finds the bundled service VALID with the default options', async () => {
+    it('finds the bundled service VALID in a short run', async () => {
+      expect((await tested('--nodes 3 --nemesis kill --time 10s --seed 1', 0)).all).toMatch(/\bVALID/);
+    });
+
+    it('finds the bundled service VALID with the default options', { tags: 'long' }, async () => {
       expect((await tested('--seed 1', 0)).all).toMatch(/\bVALID/);
     });
 
