@@ -98,7 +98,9 @@ longerRuns((await composeObstacle()) ?? (await virtualMachineObstacle()), () => 
   });
 
   it("finds etcd's stale reads", { timeout: HOUR_MS }, async () => {
-    const options = `-o reads=serializable --promise linearizable --nemesis partition ${LIGHT_LOAD}`;
+    // The only client of a node that is cut off would hang in a write until the cut ends.
+    const load = '--rate 10 --concurrency 2n --seed 1';
+    const options = `-o reads=serializable --promise linearizable --nemesis partition ${load}`;
     const variables = { ...machine.overSocket, ...PATIENT, ETCD_IMAGE: etcdImage };
     const output = await outputOf(`test --compose ${ETCD} ${options} --results ${join(folder, 'stale')}`, variables, 1);
     expect(output).toMatch(/found +stale read/);
