@@ -1,4 +1,3 @@
-// @module-tag long
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -45,11 +44,11 @@ describe.skipIf(obstacle !== undefined)(`the servers in tests/races${skipped}`, 
     expect(output).toMatch(/breaks eventually.*worker/);
   });
 
-  it.for(racing)('show the race of $name', async (application) => {
+  it.for(racing)('show the race of $name', { tags: 'long' }, async (application) => {
     expect(await outputOf(application, EXIT.invalid)).toMatch(FINDINGS[application.name]!);
   });
 
-  it.for([...racing, RECONNECTING])('pass once $name is fixed', async (application) => {
+  it.for([...racing, RECONNECTING])('pass once $name is fixed', { tags: 'long' }, async (application) => {
     expect(await outputOf(fixed(application), EXIT.valid)).toContain('1 test passed');
   });
 });

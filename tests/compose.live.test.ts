@@ -136,7 +136,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${skipped}`, { timeout: 300_000 }
     },
   );
 
-  it('of etcd is valid under a membership change and a compaction', { tags: 'long' }, async () => {
+  it('of etcd is valid under a membership change and a compaction', async () => {
     const cwd = project('etcd');
     await test(cwd, 'valid', `${COPY} --schedule restart-changed --time 25s --workload register`);
     const history = readFileSync(join(cwd, 'results/latest/history.ndjson'), 'utf8');

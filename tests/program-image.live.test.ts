@@ -53,7 +53,7 @@ describe.skipIf(obstacle)(titled('a client that is an image', obstacle), { timeo
     expect(await docker.listContainers({ all: true, filters: { ancestor: [image] } })).toEqual([]);
   });
 
-  it('is used again in a replay', { tags: 'long' }, async () => {
+  it('is used again in a replay', async () => {
     const { exitCode, all } = await faultline('replay results/latest', { IMAGE: image, STALE: '1' });
     expect(exitCode, all).toBe(EXIT.invalid);
   });
