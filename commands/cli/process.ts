@@ -11,6 +11,7 @@ import { handleStrayError } from '../../runner/shared/stray-errors.js';
 import { isTerminal, isUnderNohup, outliveTerminal } from '../../runner/shared/terminal.js';
 import { COMMANDS } from './commands.js';
 import { main } from './main.js';
+import { optimizeLater } from './optimize-later.js';
 import { StandardOutput } from './standard-output.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 
@@ -39,9 +40,10 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   };
   const out = new StandardOutput('stdout', mayBlock, onLost);
   const err = new StandardOutput('stderr', mayBlock, onLost);
-  const isVerbatim = COMMANDS.some((row) => row.name === process.argv[2] && row.isVerbatim);
+  const called = COMMANDS.find((row) => row.name === process.argv[2]);
+  if (called?.runsClients) optimizeLater();
   const context: CliContext = {
-    out: (text) => out.write(isVerbatim ? text : hideInOutput(text)),
+    out: (text) => out.write(called?.isVerbatim ? text : hideInOutput(text)),
     drained: () => out.drained(),
     err: (text) => err.write(hide(text)),
     environment: withPrivateQueue(process.env),
