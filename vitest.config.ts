@@ -11,6 +11,7 @@ import { ROOT, testFiles, type Tier } from './tests/source-files.js';
 /** Tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
 const isLongRun = process.env['LONG_RUNS'] === '1';
 const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns|BOTH_TIERS/;
+const OTHER_TAGS = ['essential', 'own-process', 'heavy', 'waiting'];
 
 const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
 const hasFileTag = (name: string, tag: string): boolean => textOf(name).includes(`// @module-tag ${tag}\n`);
@@ -23,13 +24,18 @@ function hasTestsToRun(name: string): boolean {
 /** The scripts in package.json build first, and then set this mode. Without it, unit tests need no build. */
 const plugins = process.argv.includes('--mode=built') ? [builtModules] : [];
 
+/** Most code in a test runs too briefly to repay the optimizing compiler of Node 20. Newer ones lack these flags. */
+const LESS_COMPILING = process.versions.v8.startsWith('11.')
+  ? ['--interrupt-budget=800000', '--max-inlined-bytecode-size-cumulative=300']
+  : [];
+
 const COMMON = {
   server: { deps: { external: [BUILT_MODULE] } },
-  tags: [{ name: 'long', skip: !isLongRun }, { name: 'essential' }, { name: 'own-process' }, { name: 'heavy' }],
+  tags: [{ name: 'long', skip: !isLongRun }, ...OTHER_TAGS.map((name) => ({ name }))],
   exclude: ['dist/**', 'node_modules/**', 'results/**'],
   setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/listeners.ts'],
   // A larger young generation means fewer garbage collections.
-  execArgv: ['--max-semi-space-size=64'],
+  execArgv: ['--max-semi-space-size=64', ...LESS_COMPILING],
   // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
   env: {
     NODE_EXTRA_CA_CERTS: '',
@@ -60,11 +66,23 @@ function sharingProjects(tier: Tier, timeouts = {}) {
   ];
 }
 
+/** The live files that mostly wait run after the others, and three at a time. Their long tests can be much busier. */
+function liveProjects() {
+  const files = testFiles('live').filter(hasTestsToRun);
+  const waiting = isLongRun ? [] : files.filter((name) => hasFileTag(name, 'waiting'));
+  const busy = files.filter((name) => !waiting.includes(name));
+  const threeAtATime = { maxWorkers: 3, sequence: { groupOrder: 1 } };
+  return [
+    { plugins, test: { ...COMMON, name: 'live', include: busy } },
+    { plugins, test: { ...COMMON, ...threeAtATime, name: 'live-waiting', include: waiting } },
+  ];
+}
+
 const PROJECTS = [
   ...sharingProjects('quick'),
   // CI gives these only the processor time that the live tests leave over.
   ...sharingProjects('slow', { testTimeout: 900_000, hookTimeout: 900_000, expect: { poll: { timeout: 600_000 } } }),
-  { plugins, test: { ...COMMON, name: 'live', include: testFiles('live').filter(hasTestsToRun) } },
+  ...liveProjects(),
 ];
 
 /** The seconds that each live and slow file took in CI. */

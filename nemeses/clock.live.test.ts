@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import fc from 'fast-check';
 import { FaultlineError, Random, type FaultEnd } from '../src/index.js';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { partitionNemesis } from './partition/index.js';
 import { slowNemesis } from './slow/index.js';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { defineNemesis, Random, type StartedFault } from '../src/index.js';
 import { killNemesis } from './kill/index.js';

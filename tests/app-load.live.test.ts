@@ -1,3 +1,4 @@
+// @module-tag waiting
 // Real runs against an application that is slow, or breaks under load. app-load.test.ts simulates more variants.
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';

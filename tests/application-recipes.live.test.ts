@@ -1,3 +1,4 @@
+// @module-tag waiting
 // Runs the recipes of the manual as they are printed.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

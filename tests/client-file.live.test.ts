@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { execa } from 'execa';
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 /** The original of a project runs beside its copy, whose server sends the clients to the original's address. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { afterAll, describe, expect, it } from 'vitest';

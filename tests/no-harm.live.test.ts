@@ -1,3 +1,4 @@
+// @module-tag waiting
 /**
  * Puts a user's volume, SQLite file, socket database, published port and API records beside faultline, and reaches for
  * each of them in several ways. After every attempt, all of them must be as they were.

@@ -1,3 +1,4 @@
+// @module-tag waiting
 // A client program that runs in a container of the copy.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 // Whole runs with programs that misbehave, or that have hooks. tests/programs.live.test.ts compares the languages.
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { execa, type Options } from 'execa';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

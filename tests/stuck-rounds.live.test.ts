@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../src/index.js';

@@ -1,3 +1,4 @@
+// @module-tag waiting
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { EXIT, within, type Node } from '../../src/index.js';
