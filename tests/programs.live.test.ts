@@ -39,6 +39,9 @@ const NODE = {
 const NEVER = new AbortController().signal;
 const { folder } = scratchFolder();
 
+// Maven starts a dozen times, and never runs long enough to repay Java's optimizing compiler.
+process.env['MAVEN_OPTS'] = `${process.env['MAVEN_OPTS'] ?? ''} -XX:TieredStopAtLevel=1`;
+
 describe.each(Object.keys(TOOLS) as (keyof typeof TOOLS)[])('a client in %s', { timeout: 600_000 }, (language) => {
   const missing = TOOLS[language].find((tool) => spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0);
   const obstacle = missing && `missing: ${missing}`;
