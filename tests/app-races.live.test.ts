@@ -40,10 +40,15 @@ function fixed(application: Application): Application {
 describe.skipIf(obstacle !== undefined)(`the servers in tests/races${skipped}`, { timeout: 600_000 }, () => {
   const racing = APPLICATIONS.filter(({ name }) => name in FINDINGS);
 
-  it('include a worker that stops for good if its new connection is closed', async () => {
-    const output = await outputOf(RECONNECTING, EXIT.invalid, '--nemesis', 'partition,request/cut');
+  async function expectStoppedWorker(...flags: readonly string[]): Promise<void> {
+    const output = await outputOf(RECONNECTING, EXIT.invalid, '--nemesis', 'partition,request/cut', ...flags);
     expect(output).toMatch(/breaks eventually.*worker/);
-  });
+  }
+
+  it('include a worker that stops for good if its new connection is closed', () =>
+    expectStoppedWorker('--time', '20s', '--stepping', 'off', '--seed', '1'));
+
+  it('show that worker in a run of the default length too', { tags: 'long' }, () => expectStoppedWorker());
 
   it.for(racing)('show the race of $name', { tags: 'long' }, async (application) => {
     expect(await outputOf(application, EXIT.invalid)).toMatch(FINDINGS[application.name]!);

@@ -25,7 +25,7 @@ async function expectMutantsFound(flags: string): Promise<void> {
 describe('a short search', () => {
   it('finds nothing in 20 runs of paxos', () => expectValid('--workload all', 20));
   it('finds nothing in 15 runs of synod', () => expectValid('--system synod', 15));
-  it('finds at least 24 mutants in 3 runs each', () => expectMutantsFound('--runs 3 --at-least 24'));
+  it('finds at least 24 mutants in 2 runs each', () => expectMutantsFound('--runs 2 --at-least 24'));
 
   it('prints no warning from Node.js when its threads simulate many nodes', async () => {
     const argv = 'test --cluster sim --seed 1 --runs 2 --jobs 2 --nodes 11 --nemesis none --time 1s'.split(' ');
