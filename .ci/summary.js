@@ -111,14 +111,13 @@ function printRepeats(steps) {
 
 /** The title of a skipped test says what it lacks, so one title is shown for each file. */
 function printLeftOut(skipped) {
-  const checks = read('left-out').match(/.+/g) ?? [];
   const files = [...new Set(skipped.map(({ file }) => file))].map((file) => {
     const tests = skipped.filter((test) => test.file === file);
     return `${tests.length} of the tests in ${file}, such as "${tests[0].fullName}"`;
   });
   printSection(
     'Left out:',
-    [...checks, ...files].map((line) => `  ${line}`),
+    files.map((line) => `  ${line}`),
   );
 }
 

@@ -19,7 +19,6 @@ function summarize(machine: string, tags: readonly string[], excused = '', { log
   writeFileSync(join(outcomes, 'live.json'), JSON.stringify({ testResults }));
   writeFileSync(join(outcomes, 'live.step'), `0\n1 1 0\n${code}\n`);
   writeFileSync(join(outcomes, 'live.log'), log);
-  writeFileSync(join(outcomes, 'left-out'), 'the comparison\n');
   return execa({ cwd: ROOT, env: { CI_MAY_SKIP: excused }, reject: false })`node .ci/summary.js ${outcomes} ${machine}`;
 }
 
@@ -37,7 +36,7 @@ describe('the summary of CI', () => {
     ['its file is excused', 'prepared', ['essential'], `tests/other.test.ts ${FILE}`],
   ])('only lists a skip if %s', async (_, machine, tags, excused) => {
     const { exitCode, stdout } = await summarize(machine, tags, excused);
-    expect(stdout).toContain(`Left out:\n  the comparison\n  1 of the tests in ${FILE}, such as "etcd (skipped: no`);
+    expect(stdout).toContain(`Left out:\n  1 of the tests in ${FILE}, such as "etcd (skipped: no`);
     expect(stdout).toMatch(/\n1 passed, 0 failed, 1 skipped$/);
     expect(exitCode).toBe(0);
   });
