@@ -9,9 +9,9 @@ import { hideInOutput } from '../../runner/shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../../runner/shared/listeners.js';
 import { handleStrayError } from '../../runner/shared/stray-errors.js';
 import { isTerminal, isUnderNohup, outliveTerminal } from '../../runner/shared/terminal.js';
+import { optimizeLater } from '../search/engine-tuning.js';
 import { COMMANDS } from './commands.js';
 import { main } from './main.js';
-import { optimizeLater } from './optimize-later.js';
 import { StandardOutput } from './standard-output.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 

@@ -21,9 +21,17 @@ const FLAGS = [
   ['--heap-growing-percent=100', '--heap-growing-percent=0'],
 ] as const;
 
+/** How many bytes of a function's bytecode run before V8 11 considers optimizing it. The default is 67,584. */
+const INTERRUPT_BUDGET = 800_000;
+
 /** Tunes the whole process for simulations until the result is disposed of. Other versions of V8 are left alone. */
 export function tuneEngine(version = process.versions.v8, setFlag = setFlagsFromString): Disposable {
   const flags = version.startsWith('11.') ? FLAGS : [];
   for (const [tuned] of flags) setFlag(tuned);
   return { [Symbol.dispose]: () => flags.forEach(([, usual]) => setFlag(usual)) };
+}
+
+/** Makes this process optimize only its hottest functions. In a short run, the others would not repay the effort. */
+export function optimizeLater(version = process.versions.v8, setFlag = setFlagsFromString): void {
+  if (version.startsWith('11.')) setFlag(`--interrupt-budget=${INTERRUPT_BUDGET}`);
 }
