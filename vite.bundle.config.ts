@@ -127,7 +127,7 @@ export default defineConfig({
   plugins: [publicApi, lightD3Node, pythonPrograms],
   build: {
     ssr: true,
-    target: 'node20',
+    target: 'node26',
     outDir: 'dist/bundle',
     minify: false,
     sourcemap: true,

@@ -24,18 +24,13 @@ function hasTestsToRun(name: string): boolean {
 /** The scripts in package.json build first, and then set this mode. Without it, unit tests need no build. */
 const plugins = process.argv.includes('--mode=built') ? [builtModules] : [];
 
-/** Most code in a test runs too briefly to repay the optimizing compiler of Node 20. Newer ones lack these flags. */
-const LESS_COMPILING = process.versions.v8.startsWith('11.')
-  ? ['--interrupt-budget=800000', '--max-inlined-bytecode-size-cumulative=300']
-  : [];
-
 const COMMON = {
   server: { deps: { external: [BUILT_MODULE] } },
   tags: [{ name: 'long', skip: !isLongRun }, ...OTHER_TAGS.map((name) => ({ name }))],
   exclude: ['dist/**', 'node_modules/**', 'results/**'],
   setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/listeners.ts'],
   // A larger young generation means fewer garbage collections.
-  execArgv: ['--max-semi-space-size=64', ...LESS_COMPILING],
+  execArgv: ['--max-semi-space-size=64'],
   // Extra certificates triple the start-up time of every Node process. Only npm needs them, in the install test.
   env: {
     NODE_EXTRA_CA_CERTS: '',

@@ -43,7 +43,8 @@ export async function duringLoad(args: readonly string[], watched: Watched): Pro
   const latest = join(cwd, 'results', 'latest');
   const usageOnce = async (isDue: (phases: readonly string[]) => boolean) => {
     while (!isDue(phasesIn(latest))) {
-      if (child.exitCode !== null || child.signalCode !== null) throw new Error((await child).stderr);
+      if ((child.nodeChildProcess.exitCode ?? child.nodeChildProcess.signalCode) !== null)
+        throw new Error((await child).stderr);
       others?.();
       await sleep(LOOK_MS);
     }

@@ -112,5 +112,3 @@ for (let run = 0; run < Number(runs); run++) {
 const median = times.toSorted((a, b) => a - b)[times.length >> 1] ?? Infinity;
 const count = `${times.filter(Number.isFinite).length} of ${times.length} runs found their bug`;
 process.stdout.write(`${count}. The median time was ${median.toFixed(1)} s, with a miss counted as never.\n`);
-// After many runs on real nodes, Node.js 20 can spin forever in its own cleanup, which this skips.
-process.exit();

@@ -3,7 +3,6 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { targetOf } from '../targets/target.js';
 import { ordinaryNemeses } from '../runner/run/plan/nemeses.js';
-import { tuneEngine } from '../commands/search/engine-tuning.js';
 import { Pool } from '../commands/search/pool.js';
 import { runInMemory } from '../runner/run/run.js';
 import type { StoredPlan } from '../runner/store/schema.js';
@@ -86,8 +85,6 @@ function plansOf(faults: Faults, count: number): readonly StoredPlan[] {
 }
 
 async function speedRow(faults: Faults): Promise<string> {
-  // As in a search.
-  using _tuning = tuneEngine();
   await inTurn(plansOf(faults, WARM_UP));
   const measured: { readonly ms: number; readonly operations: number }[] = [];
   for (const plan of plansOf(faults, RUNS)) {

@@ -5,9 +5,8 @@
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
-  process.stderr.write(`faultline needs Node 20.19 or newer; this is ${process.versions.node}.\n`);
+if (parseInt(process.versions.node) < 26) {
+  process.stderr.write(`faultline needs Node.js 26 or newer; this is ${process.versions.node}.\n`);
   process.exit(254);
 }
 if (!existsSync(join(__dirname, '../dist/bundle/faultline.js'))) {
@@ -24,7 +23,6 @@ const quick = scripts && scripts.loadQuickCheck();
 async function start() {
   const isQuick = quick && quick.suffices(argv, process.env) && (await quick.preloadModel(argv, (url) => import(url)));
   if (!isQuick) return (await import('../dist/bundle/faultline.js')).runProcess();
-  scripts.compileLessIfShort(argv);
   scripts.writeCachesOnExit();
   return quick.runProcess({ mayBlock: true });
 }

@@ -1,7 +1,7 @@
 // Loads the scripts of dist/quick, each with the code that V8 compiled in scripts/build-quick.js. Under another release
 // of Node.js, the first check stores its own.
 'use strict';
-const { accessSync, constants, existsSync, readFileSync, renameSync, statSync, writeFileSync } = require('node:fs');
+const { accessSync, constants, existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
 const { Script } = require('node:vm');
@@ -12,19 +12,7 @@ const META_URL = pathToFileURL(join(FOLDER, '../bundle/faultline.js')).href;
 /** Modules of Node that take milliseconds to load and that most checks never call. */
 const DEFERRED = /^node:(child_process|crypto|net|os|stream|timers\/promises|tty|v8|worker_threads|zlib)$/;
 
-/** For inputs of up to this many bytes, V8 optimizes later or inlines less. Each flag has its value and its default. */
-const SHORT_FLAGS = [
-  [2 ** 20, '--interrupt-budget', 800_000, 67_584],
-  [2 ** 24, '--max-inlined-bytecode-size-cumulative', 300, 920],
-];
-
 const loaded = new Map();
-let flags = [];
-
-function setFlags(areTuned) {
-  for (const [, name, tuned, usual] of flags)
-    require('node:v8').setFlagsFromString(`${name}=${areTuned ? tuned : usual}`);
-}
 
 /** V8 does not tell apart all releases of Node, so each has a cache of its own. */
 const cacheOf = (path) => `${path}.${process.version}-${process.platform}-${process.arch}.cache`;
@@ -52,9 +40,7 @@ function load(id) {
     // Stack traces show the name that is in the cache, which must not be a path of the machine that built it.
     const filename = `faultline/dist/quick/${id.slice(2)}`;
     const cachedData = cachedCode(path, source);
-    setFlags(false);
     const script = new Script(source.toString(), { filename, cachedData });
-    setFlags(true);
     const exports = {};
     loaded.set(path, { source, script, exports, isCached: cachedData !== undefined });
     script.runInThisContext()(exports, load, META_URL);
@@ -65,24 +51,11 @@ function load(id) {
 /** Returns the exports of commands/cli/quick-check.ts, if it has been built. */
 exports.loadQuickCheck = () => (existsSync(join(FOLDER, 'check.js')) ? load('./check.js') : undefined);
 
-/**
- * Compiling takes up to half the processor time of a short check. If the command line names only such files, this saves
- * a fifth of the time, and costs a long search little. The flags are those of Node 20.
- */
-exports.compileLessIfShort = (argv) => {
-  if (!process.versions.v8.startsWith('11.3.') || argv.includes('-')) return;
-  const inputs = argv.filter((word) => existsSync(word)).map((path) => statSync(path));
-  const bytes = inputs.reduce((sum, input) => sum + (input.isFile() ? input.size : Infinity), 0);
-  flags = SHORT_FLAGS.filter(([upTo]) => bytes <= upTo);
-  setFlags(true);
-};
-
 /** Stores what V8 has compiled so far, for the scripts that have no cache. */
 function writeCaches() {
   for (const [path, { source, script, isCached }] of loaded) {
     if (isCached) continue;
     accessSync(FOLDER, constants.W_OK);
-    setFlags(false);
     // Another check may be reading the cache.
     const temporary = `${cacheOf(path)}.${process.pid}`;
     writeFileSync(temporary, Buffer.concat([source, script.createCachedData()]));

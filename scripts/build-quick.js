@@ -26,7 +26,7 @@ await build({
   ssr: { noExternal: true },
   build: {
     ssr: true,
-    target: 'node20',
+    target: 'node26',
     outDir: 'dist/quick',
     minify: false,
     rollupOptions: {

@@ -132,12 +132,12 @@ describe('the quick bundle', () => {
     };
 
     it.each([
-      ['plain.mjs', '', false],
-      ['importing.mjs', "import 'node:path';\n", true],
-    ])("starts the loader's thread only if the module needs it: %s", async (name, first, hasHooks) => {
+      ['plain.mjs', ''],
+      ['importing.mjs', "import 'node:path';\n"],
+    ])('starts no thread to load it: %s', async (name, first) => {
       const { stdout, stderr } = await run(name, sourceOf('(state) => ({ state, result: state })', first));
       expect(stdout).toContain('model own');
-      expect(stderr.includes('esm/hooks')).toBe(hasHooks && parseInt(process.versions.node) < 26);
+      expect(stderr).not.toContain('esm/hooks');
     });
 
     it.each([

@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 90
     # .ci/run needs root on Debian 12, where it starts a Docker engine and creates network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       volumes: [/var/lib/docker]
     steps:

@@ -19,7 +19,7 @@ const HOST_PROGRAM = 'ssh-host.js';
 const PROGRAMS = [HOST_PROGRAM, 'link-agent.js'];
 /** The bundle's folder with the Python program that the link agent starts. */
 const QUEUE_PROGRAM = 'nfqueue';
-const OLDEST_NODE = 20;
+const OLDEST_NODE = 26;
 /** The timeout for the host program, which may have to wait for a keeper to exit. */
 const PROGRAM_MS = 90_000;
 

@@ -11,8 +11,6 @@ export interface CommandRow {
   readonly withoutPlugins?: true;
   /** Its standard output is a file for another program, which the hiding of secrets must not change. */
   readonly isVerbatim?: true;
-  /** It runs clients against real or simulated nodes. */
-  readonly runsClients?: true;
   /** Imports the function that builds the command. The command reports its exit code to `done`. */
   readonly load: () => Promise<(context: CliContext, done: (code: number) => void) => Command>;
 }

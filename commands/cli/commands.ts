@@ -6,7 +6,6 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'test',
     group: 'Test',
     summary: 'inject faults into a system under load, and check the history',
-    runsClients: true,
     load: async () => (await import('./test.js')).testCommand,
   },
   {
@@ -19,7 +18,6 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'doctor',
     group: 'Test',
     summary: 'check what this host supports, or try a client or an adapter',
-    runsClients: true,
     load: async () => (await import('./doctor.js')).doctorCommand,
   },
   {
@@ -33,14 +31,12 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'replay',
     group: 'After a finding',
     summary: 'repeat a stored run with the same faults or holds',
-    runsClients: true,
     load: async () => (await import('./replay.js')).replayCommand,
   },
   {
     name: 'shrink',
     group: 'After a finding',
     summary: 'reduce a failing run to the faults and operations that matter',
-    runsClients: true,
     load: async () => (await import('./shrink.js')).shrinkCommand,
   },
   {
@@ -75,7 +71,6 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'worker',
     group: 'Many machines',
     summary: 'run simulations for a search started with test --queue',
-    runsClients: true,
     load: async () => (await import('./worker.js')).workerCommand,
   },
   {
@@ -141,7 +136,6 @@ export const COMMANDS: readonly CommandRow[] = [
     name: 'mutants',
     group: 'Developing faultline',
     summary: 'measure which known bugs faultline finds, and how fast',
-    runsClients: true,
     load: async () => (await import('./mutants.js')).mutantsCommand,
   },
   {

@@ -57,9 +57,11 @@ export function withGuess(message: string, code: string | undefined, command: Co
   const isExcess = code === 'commander.excessArguments';
   const word = isExcess ? command.args[command.registeredArguments.length] : UNKNOWN.exec(message)?.[1];
   if (word === undefined) return message;
-  const [problem, ofParser] = message.split('\n');
+  // The parser repeats excess arguments, which may hold a password.
+  const [problem = message, ofParser] = (isExcess ? message.replace(/(?<=but got \d+):.*/s, '.') : message).split('\n');
   const meant = meantBy(word, command);
   if (meant !== undefined) return `${problem}\n(Did you mean ${meant}?)`;
+  if (isExcess) return problem;
   const lacksCommand = command.parent === null && word.startsWith('-') && ofParser === undefined;
   return lacksCommand ? `${problem}\n(Options need a command, as in faultline test --compose FILE.)` : message;
 }

@@ -9,7 +9,6 @@ import { hideInOutput } from '../../runner/shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../../runner/shared/listeners.js';
 import { handleStrayError } from '../../runner/shared/stray-errors.js';
 import { isTerminal, isUnderNohup, outliveTerminal } from '../../runner/shared/terminal.js';
-import { optimizeLater } from '../search/engine-tuning.js';
 import { COMMANDS } from './commands.js';
 import { main } from './main.js';
 import { StandardOutput } from './standard-output.js';
@@ -41,7 +40,6 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   const out = new StandardOutput('stdout', mayBlock, onLost);
   const err = new StandardOutput('stderr', mayBlock, onLost);
   const called = COMMANDS.find((row) => row.name === process.argv[2]);
-  if (called?.runsClients) optimizeLater();
   const context: CliContext = {
     out: (text) => out.write(called?.isVerbatim ? text : hideInOutput(text)),
     drained: () => out.drained(),
@@ -71,8 +69,7 @@ export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   const failure = stop.diskError ?? outputError;
   if (failure !== undefined) reportFailure(failure, { ...context, signal: new AbortController().signal });
   await err.flushed();
-  // Everything is closed by now. Exit explicitly, because Node 20 can spin forever in its own cleanup after the pipes
-  // of child processes have been destroyed.
+  // Everything of ours is closed by now, but a user's code may have left a timer or a connection behind.
   process.exit(failure === undefined ? stop.exitCode(code) : EXIT.crash);
 }
 

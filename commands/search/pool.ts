@@ -3,7 +3,6 @@ import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../src/errors.js';
 import { pluginsInUse } from '../../runner/registry/registered.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
-import { tuneEngine } from './engine-tuning.js';
 import type { RunSummary } from './summary.js';
 
 /** A worker that is silent for this many milliseconds is considered hung. No simulated run takes that long. */
@@ -14,7 +13,6 @@ export class Pool implements AsyncDisposable {
   readonly #idle: Worker[] = [];
   readonly #workers = new Set<Worker>();
   readonly #program: URL;
-  readonly #tuning: Disposable | undefined;
   #waiting: ((worker: Worker) => void)[] = [];
   #over = false;
 
@@ -24,7 +22,6 @@ export class Pool implements AsyncDisposable {
     program = script(),
   ) {
     this.#program = program;
-    this.#tuning = size > 0 ? tuneEngine() : undefined;
     for (let i = 0; i < size; i++) this.#start();
   }
 
@@ -51,7 +48,6 @@ export class Pool implements AsyncDisposable {
     this.#over = true;
     this.#waiting = [];
     await Promise.all([...this.#workers].map((worker) => worker.terminate()));
-    this.#tuning?.[Symbol.dispose]();
   }
 
   #start(): void {

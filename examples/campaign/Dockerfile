@@ -1,6 +1,6 @@
 # The checkout under test, for compose.yaml and kubernetes.yaml. Build it at the top of the project:
 #   docker build -f campaign/Dockerfile --build-arg REVISION="$(git rev-parse HEAD)" -t IMAGE .
-ARG NODE_IMAGE=node:22
+ARG NODE_IMAGE=node:26
 FROM ${NODE_IMAGE}
 WORKDIR /checkout
 COPY . .

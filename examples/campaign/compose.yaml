@@ -10,7 +10,7 @@ x-checkout: &checkout
     context: ..
     dockerfile: campaign/Dockerfile
     args:
-      NODE_IMAGE: ${NODE_IMAGE:-node:22}
+      NODE_IMAGE: ${NODE_IMAGE:-node:26}
       REVISION: ${REVISION:?set it to the commit under test}
   init: true
   environment:

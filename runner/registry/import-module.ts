@@ -1,15 +1,12 @@
-import nodeModule, { createRequire } from 'node:module';
+import { createRequire, registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { learnSecretsOfModule } from '../shared/code-secrets.js';
 import { moduleHooks } from './module-hooks.js';
 
-/** Node.js 26 deprecates `register`. Some earlier releases have `registerHooks`, but it clashes with other loaders. */
-const HAS_SYNCHRONOUS_HOOKS = parseInt(process.versions.node) >= 26;
-
 /**
- * Imports a user's module by absolute path. TypeScript types are stripped without checking, in the same way on every
- * Node version. Imports of 'faultline' resolve to this copy, even if none is installed next to the module. Rejects with
+ * Imports a user's module by absolute path. TypeScript types are stripped without checking.
+ * Imports of 'faultline' resolve to this copy, even if none is installed next to the module. Rejects with
  * any error that the module throws.
  */
 export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
@@ -41,16 +38,7 @@ let reading = false;
 function readOthersModules(): void {
   if (reading) return;
   reading = true;
-  const settings = { home: import.meta.url, entries: entryUrls(), areSynchronous: HAS_SYNCHRONOUS_HOOKS };
-  if (HAS_SYNCHRONOUS_HOOKS) {
-    const hooks = moduleHooks(settings, createRequire(settings.home));
-    (nodeModule as unknown as { registerHooks(hooks: object): void }).registerHooks(hooks);
-    return;
-  }
-  const source = `import { createRequire } from 'node:module';
-    const settings = ${JSON.stringify(settings)};
-    export const { resolve, load } = (${moduleHooks.toString()})(settings, createRequire(settings.home));`;
-  nodeModule.register(`data:text/javascript,${encodeURIComponent(source)}`);
+  registerHooks(moduleHooks(entryUrls()));
 }
 
 /** Returns the URLs of our entry points. Before a build there are none, and normal module resolution applies. */

@@ -1,5 +1,5 @@
 /**
- * Finds what a module imports by reading its text. Node 20 cannot list the modules that it has loaded. A bundler would
+ * Finds what a module imports by reading its text. Node.js cannot list the modules that it has loaded. A bundler would
  * need a process of its own, leave out imports of types, and report nothing if one file has a syntax error.
  */
 import { statSync } from 'node:fs';

@@ -1,11 +1,4 @@
-/** Groups items by a key, in order of first appearance. Like `Map.groupBy`, which Node 20 lacks. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<T, Key>(items: Iterable<T>, keyOf: (item: T) => Key): ReadonlyMap<Key, readonly [T, ...T[]]> {
-  const groups = new Map<Key, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<Key, [T, ...T[]]>;
 }

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 
 /**
  * Calls the listener with each line of a program's output. A line that grows beyond `maxLength` is passed on in parts.
- * Since Node.js 24, readline also ends a line at U+2028 and U+2029, which a JSON string may contain.
+ * readline also ends a line at U+2028 and U+2029, which a JSON string may contain.
  */
 export function forEachLine(input: Readable, listener: (line: string) => void, maxLength = Infinity): void {
   let rest = '';

@@ -23,7 +23,7 @@ async function fakeBroker(id: number, script: Script) {
   const server = createServer((socket) => {
     sockets.push(socket);
     socket.on('error', () => undefined);
-    socket.on('data', (request) => {
+    socket.on('data', (request: Buffer) => {
       const answer = Writer.create().appendInt32(request.readInt32BE(8));
       if (request.readInt16BE(4) === METADATA) return socket.write(withMetadata(answer, script).prependLength().buffer);
       seen.records++;

@@ -1,9 +1,11 @@
 /** A connection to one node. The driver's own clients are not used, because they follow advertised addresses. */
 import type * as Kafka from '@platformatic/kafka';
+import type * as Apis from '@platformatic/kafka/apis';
 import { isRecord, type Node } from '../../src/index.js';
 import { heeding } from '../../src/internal.js';
 
-export type Driver = typeof Kafka;
+export type Driver = typeof Apis &
+  Pick<typeof Kafka, 'Connection' | 'NetworkError' | 'ResponseError' | 'protocolAPIsById'>;
 
 /** One exchange with a node, in the terms of the driver. */
 export type Request<T> = (driver: Driver, connection: Kafka.Connection) => Promise<T>;
@@ -14,6 +16,7 @@ interface Opened {
 }
 
 const CLIENT_ID = 'faultline';
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** An error that a node has answered with. Its code is Kafka's name for it, as in `not-leader-or-follower`. */
 export class KafkaError extends Error {
@@ -32,8 +35,13 @@ export function isKafkaError(error: unknown, ...codes: readonly string[]): error
 let loading: Promise<Driver> | undefined;
 
 /** The driver takes half a second to load. */
-export function loadDriver(): Promise<Driver> {
-  return (loading ??= import('@platformatic/kafka'));
+function loadDriver(): Promise<Driver> {
+  return (loading ??= importDriver());
+}
+
+async function importDriver(): Promise<Driver> {
+  const { Connection, NetworkError, ResponseError, protocolAPIsById } = await import('@platformatic/kafka');
+  return { ...(await import('@platformatic/kafka/apis')), Connection, NetworkError, ResponseError, protocolAPIsById };
 }
 
 /** Connects on demand, and again after a failure. It never repeats a request. */
@@ -74,7 +82,10 @@ export class Link implements Disposable {
   #open({ Connection }: Driver): Opened {
     const { host, port } = this.node.endpoint('client');
     // The caller's signal is the only time limit.
-    const connection = new Connection(CLIENT_ID, { connectTimeout: 0 });
+    const connection = new Connection(CLIENT_ID, {
+      connectTimeout: LONGEST_TIMER_MS,
+      requestTimeout: LONGEST_TIMER_MS,
+    });
     const opened = { connection, ready: Promise.resolve(connection.connect(host, this.port ?? port)) };
     opened.ready.catch(() => undefined);
     connection.on('error', () => this.#drop(opened));

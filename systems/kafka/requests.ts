@@ -5,7 +5,7 @@ import { KafkaError, type Driver, type Request } from './link.js';
 /** How long a broker may wait for its replicas or for the controller. The callers give up sooner. */
 const BROKER_WAIT_MS = 30_000;
 const FETCH_BYTES = 128 * 1024;
-const BROKER_RESOURCE = 4;
+const BROKER_RESOURCE = 4 as const;
 const DESCRIBE_QUORUM = 55;
 /** The error codes NOT_LEADER_OR_FOLLOWER and NOT_CONTROLLER. */
 const NOT_ACTIVE = [6, 41];
@@ -120,7 +120,7 @@ export function fetch(topic: string, partition: number, offset: number): Request
     const records = batches.flatMap(({ firstOffset, records: inBatch }) =>
       inBatch.map(({ offsetDelta, value }): [number, number] => [
         Number(firstOffset) + offsetDelta,
-        Number(value.toString()),
+        Number(String(value)),
       ]),
     );
     return records.filter(([at]) => at >= offset);

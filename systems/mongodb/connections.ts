@@ -108,7 +108,7 @@ export class Connections implements AsyncDisposable {
         if (refused !== undefined)
           fail(Object.assign(new Error(refused.errmsg), { name: 'MongoServerError', code: refused.code }));
         const time = reply['operationTime'] as Position['operationTime'];
-        if (time?.greaterThan(position.operationTime ?? 0) === true)
+        if (time !== undefined && (position.operationTime?.lessThan(time) ?? true))
           Object.assign(position, { operationTime: time, clusterTime: reply['$clusterTime'] as unknown });
         return reply;
       };

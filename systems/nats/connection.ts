@@ -164,7 +164,7 @@ export class NatsConnection implements Disposable {
         };
         socket.on('error', (error) => ended(new FaultlineError('connection-lost', messageOf(error), { cause: error })));
         socket.on('close', () => ended(new FaultlineError('connection-lost', 'the server closed the connection')));
-        socket.on('data', (bytes) => {
+        socket.on('data', (bytes: Buffer) => {
           try {
             for (const line of parser.feed(bytes)) {
               if (line.kind === 'pong') resolve();

@@ -78,7 +78,7 @@ export class RedisConnection implements Disposable {
       return { kind: 'not-sent', code: codeOf(failure), message: messageOf(failure) };
     }
     const parser = replyParser(this.#encoding);
-    socket.on('data', (bytes) => this.#take(socket, parser, bytes));
+    socket.on('data', (bytes: Buffer) => this.#take(socket, parser, bytes));
     socket.on('error', (error) => this.#ended(socket, codeOf(error), messageOf(error)));
     socket.on('close', () => this.#ended(socket, 'connection-closed', 'the server closed the connection'));
     this.#socket = socket;

@@ -39,7 +39,7 @@ spec:
     spec:
       containers:
         - name: shop
-          image: node:22
+          image: node:26
           command: [node, /app/shop.mjs]
           env:
             - { name: ETCD_URL, value: 'http://etcd:2379' }

@@ -15,11 +15,7 @@ const noEngine = await engineObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const { folder, file } = scratchFolder();
 
-const VERSIONS = [
-  { major: 22, tags: ['long'] },
-  { major: 24, tags: ['long'] },
-  { major: 26, tags: [] },
-];
+const MAJOR = 26;
 /** Node.js begins each warning with its process ID. */
 const WARNING = /\(node:\d+\).*/g;
 
@@ -55,80 +51,72 @@ function logsIn(results: string): string {
   return names.map((name) => readFileSync(join(results, name), 'utf8')).join('\n');
 }
 
-for (const { major, tags } of VERSIONS)
-  describe.skipIf(obstacle !== undefined)(`Node.js ${major}${skipped}`, { tags, timeout: 600_000 }, () => {
-    let bin: string;
-    let runs = 0;
-    const onPath = () => ({ PATH: `${bin}${delimiter}${process.env['PATH']}` });
+describe.skipIf(obstacle !== undefined)(`another build of Node.js${skipped}`, { timeout: 600_000 }, () => {
+  let bin: string;
+  let runs = 0;
+  const onPath = () => ({ PATH: `${bin}${delimiter}${process.env['PATH']}` });
 
-    beforeAll(async () => {
-      bin = join(await installNode(major, folder), 'bin');
-      expect((await execa(join(bin, 'node'), ['--version'])).stdout).toMatch(`v${major}.`);
-    }, 600_000);
+  beforeAll(async () => {
+    bin = join(await installNode(MAJOR, folder), 'bin');
+    expect((await execa(join(bin, 'node'), ['--version'])).stdout).toMatch(`v${MAJOR}.`);
+  }, 600_000);
 
-    /** Runs a test, and expects its exit code, and no warning from the command or any program that it starts. */
-    async function tested(options: string, expectedCode: number) {
-      const results = join(folder, `results-${major}-${++runs}`);
-      const argv = [BIN, 'test', ...options.split(' '), '--results', results];
-      const { exitCode, all } = await execa(join(bin, 'node'), argv, { env: onPath(), reject: false, all: true });
-      expect(exitCode, all).toBe(expectedCode);
-      expect(`${all}\n${logsIn(results)}`.match(WARNING)).toBeNull();
-      return { all, history: readFileSync(join(results, 'latest/history.ndjson'), 'utf8') };
-    }
+  /** Runs a test, and expects its exit code, and no warning from the command or any program that it starts. */
+  async function tested(options: string, expectedCode: number) {
+    const results = join(folder, `results-${++runs}`);
+    const argv = [BIN, 'test', ...options.split(' '), '--results', results];
+    const { exitCode, all } = await execa(join(bin, 'node'), argv, { env: onPath(), reject: false, all: true });
+    expect(exitCode, all).toBe(expectedCode);
+    expect(`${all}\n${logsIn(results)}`.match(WARNING)).toBeNull();
+    return { all, history: readFileSync(join(results, 'latest/history.ndjson'), 'utf8') };
+  }
 
-    it('finds the bundled service VALID in a short run', async () => {
-      expect((await tested('--nodes 3 --nemesis kill --time 10s --seed 1', 0)).all).toMatch(/\bVALID/);
-    });
-
-    it('finds the bundled service VALID with the default options', { tags: 'long' }, async () => {
-      expect((await tested('--seed 1', 0)).all).toMatch(/\bVALID/);
-    });
-
-    it('finds the race of an application, and passes its twin', async () => {
-      const { all } = await tested(`--at ${await startShop('oversell')} --app ${APP} --time 100s --seed 1`, 1);
-      expect(all).toContain('breaks always');
-      await tested(`--at ${await startShop('')} --app ${APP} --time 2s --seed 1`, 0);
-    });
-
-    it('simulates the same history as this Node.js', async () => {
-      const options = '--cluster sim --seed 5 --time 3s --bug local-read';
-      const results = join(folder, `reference-${major}`);
-      await execa(process.execPath, [BIN, 'test', ...options.split(' '), '--results', results], { reject: false });
-      const { history } = await tested(options, 1);
-      expect(history).toBe(readFileSync(join(results, 'latest/history.ndjson'), 'utf8'));
-    });
-
-    it.skipIf(noEngine !== undefined)('finds the node image that another build of Node.js has made', async () => {
-      expect(await faultline('image', 'build', '--offline')).toMatchObject({ exitCode: 0 });
-      const { all } = await execa(join(bin, 'node'), [BIN, 'image', 'build'], { reject: false, all: true });
-      expect(all).toContain('already exists');
-    });
-
-    it('stores a code cache at its first check of a file, and uses it at the second', async () => {
-      const history = file(
-        'short.ndjson',
-        lines(
-          '{"process":0,"type":"invoke","f":"write","value":1}',
-          '{"process":0,"type":"ok","f":"write","value":1}',
-          '{"process":0,"type":"invoke","f":"read"}',
-          '{"process":0,"type":"ok","f":"read","value":1}',
-        ),
-      );
-      const quick = join(ROOT, 'dist/quick');
-      const caches = () => readdirSync(quick).filter((name) => name.startsWith(`check.js.v${major}.`));
-      for (const name of caches()) rmSync(join(quick, name));
-      const check = [BIN, 'check', history, '--model', 'register'];
-      const { all } = await execa(join(bin, 'node'), check, { all: true });
-      expect(all.match(WARNING)).toBeNull();
-      expect(caches()).toEqual([expect.stringMatching(/\.cache$/)]);
-      const { stderr } = await execa(join(bin, 'node'), ['--require', file('spy.cjs', CACHE_SPY), ...check]);
-      expect(JSON.parse(stderr)).toMatchObject({ cached: [true] });
-    });
-
-    it('passes the quick tests', { tags: 'long', timeout: 1_800_000 }, async () => {
-      const env = { ...onPath(), LONG_RUNS: '' };
-      const { exitCode, all } = await execa('npm', ['test'], { cwd: ROOT, env, reject: false, all: true });
-      expect(exitCode, all.slice(-5000)).toBe(0);
-      expect(all.match(WARNING)).toBeNull();
-    });
+  it('finds the bundled service VALID in a short run', async () => {
+    expect((await tested('--nodes 3 --nemesis kill --time 10s --seed 1', 0)).all).toMatch(/\bVALID/);
   });
+
+  it('finds the bundled service VALID with the default options', { tags: 'long' }, async () => {
+    expect((await tested('--seed 1', 0)).all).toMatch(/\bVALID/);
+  });
+
+  it('finds the race of an application, and passes its twin', async () => {
+    const { all } = await tested(`--at ${await startShop('oversell')} --app ${APP} --time 100s --seed 1`, 1);
+    expect(all).toContain('breaks always');
+    await tested(`--at ${await startShop('')} --app ${APP} --time 2s --seed 1`, 0);
+  });
+
+  it('simulates the same history as this Node.js', async () => {
+    const options = '--cluster sim --seed 5 --time 3s --bug local-read';
+    const results = join(folder, 'reference');
+    await execa(process.execPath, [BIN, 'test', ...options.split(' '), '--results', results], { reject: false });
+    const { history } = await tested(options, 1);
+    expect(history).toBe(readFileSync(join(results, 'latest/history.ndjson'), 'utf8'));
+  });
+
+  it.skipIf(noEngine !== undefined)('finds the node image that another build of Node.js has made', async () => {
+    expect(await faultline('image', 'build', '--offline')).toMatchObject({ exitCode: 0 });
+    const { all } = await execa(join(bin, 'node'), [BIN, 'image', 'build'], { reject: false, all: true });
+    expect(all).toContain('already exists');
+  });
+
+  it('stores a code cache at its first check of a file, and uses it at the second', async () => {
+    const history = file(
+      'short.ndjson',
+      lines(
+        '{"process":0,"type":"invoke","f":"write","value":1}',
+        '{"process":0,"type":"ok","f":"write","value":1}',
+        '{"process":0,"type":"invoke","f":"read"}',
+        '{"process":0,"type":"ok","f":"read","value":1}',
+      ),
+    );
+    const quick = join(ROOT, 'dist/quick');
+    const caches = () => readdirSync(quick).filter((name) => name.startsWith(`check.js.v${MAJOR}.`));
+    for (const name of caches()) rmSync(join(quick, name));
+    const check = [BIN, 'check', history, '--model', 'register'];
+    const { all } = await execa(join(bin, 'node'), check, { all: true });
+    expect(all.match(WARNING)).toBeNull();
+    expect(caches()).toEqual([expect.stringMatching(/\.cache$/)]);
+    const { stderr } = await execa(join(bin, 'node'), ['--require', file('spy.cjs', CACHE_SPY), ...check]);
+    expect(JSON.parse(stderr)).toMatchObject({ cached: [true] });
+  });
+});

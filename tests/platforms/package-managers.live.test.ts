@@ -33,7 +33,7 @@ longerRuns(await condaObstacle(), () => {
     const tools = join(folder, 'tools');
     mkdirSync(tools);
     // pnpm needs a newer Node.js than faultline does.
-    const bins = [join(tools, 'node_modules/.bin'), join(await installNode(22, folder), 'bin'), process.env['PATH']];
+    const bins = [join(tools, 'node_modules/.bin'), join(await installNode(26, folder), 'bin'), process.env['PATH']];
     const { stdout: registry } = await execa('npm', ['config', 'get', 'registry']);
     env = {
       PATH: bins.join(delimiter),

@@ -40,7 +40,7 @@ function runIn(results: string): string {
 
 longerRuns(obstacle, () => {
   beforeAll(async () => {
-    node = join(await installNode(22, folder, 'win-64'), 'node.exe');
+    node = join(await installNode(26, folder, 'win-64'), 'node.exe');
     await execa('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore' });
   }, 600_000);
   afterAll(() => execa('wineserver', ['--wait'], { env }));

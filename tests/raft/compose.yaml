@@ -1,6 +1,6 @@
 # Three nodes of the Raft store, with a read lease. RAFT_BUG=wall-clock-lease plants a bug. client.mjs is the client.
 x-node: &node
-  image: ${NODE_IMAGE:-node:22}
+  image: ${NODE_IMAGE:-node:26}
   working_dir: /data
   volumes: [/data, '.:/raft:ro']
   command: [node, /raft/container.mjs]

@@ -66,13 +66,11 @@ function labelOf(selector: string): readonly [key: string, value: string] {
 
 /** The containers with a label, by name, except those of `docker compose run`. */
 function containersWith(key: string, value: string, all: readonly Inspected[]): Inspected[] {
-  return (
-    all
-      .filter(({ Config: { Labels } }) => Labels[key] === value && Labels['com.docker.compose.oneoff'] !== 'True')
-      // An image that Compose has built passes the project's label on to containers that are not part of the project.
-      .filter(({ Config: { Labels } }) => key !== PROJECT || 'com.docker.compose.config-hash' in Labels)
-      .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }))
-  );
+  return all
+    .filter(({ Config: { Labels } }) => Labels[key] === value && Labels['com.docker.compose.oneoff'] !== 'True')
+    // An image that Compose has built passes the project's label on to containers that are not part of the project.
+    .filter(({ Config: { Labels } }) => key !== PROJECT || 'com.docker.compose.config-hash' in Labels)
+    .sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
 }
 
 function refuseUnlessOneProject(selector: string, containers: readonly Inspected[]): void {

@@ -33,7 +33,7 @@ describe('recipe', () => {
       expect(online.text).toContain(name);
       expect(offlineBase('amd64', 'x').text).toContain(name);
     }
-    expect(online.text).toMatch(/^FROM node:22-bookworm-slim\nRUN apt-get update/);
+    expect(online.text).toMatch(/^FROM node:26-bookworm-slim\nRUN apt-get update/);
     expect(labelLine(online.labels)).toBe(
       `LABEL faultline.image="base" faultline.plain="${online.tag}" faultline.packages=""`,
     );
@@ -224,11 +224,11 @@ describe('ensureImage with an engine that does nothing', () => {
     await expect(ensureImage(request('auto', 'no-such-cpu'))).rejects.toMatchObject({
       code: 'no-image',
       message: expect.stringMatching(
-        /From a registry: node:22-bookworm-slim cannot be pulled: no such host\nWithout a registry: .*(-cpu|libnode)/,
+        /From a registry: node:26-bookworm-slim cannot be pulled: no such host\nWithout a registry: .*(-cpu|libnode)/,
       ) as string,
       hint: expect.stringContaining('faultline image build --offline') as string,
     });
-    expect(pulls).toEqual(['node:22-bookworm-slim']);
+    expect(pulls).toEqual(['node:26-bookworm-slim']);
   });
 
   it('uses no registry offline and does not bootstrap online', async () => {
@@ -247,7 +247,7 @@ describe('ensureImage with an engine that does nothing', () => {
   ] as const)('names the missing image instead of pulling it, if %s says never', async (_, pull) => {
     pulls.length = 0;
     await expect(ensureImage({ ...request('online', 'amd64'), pull })).rejects.toThrow(
-      'the engine has no image node:22-bookworm-slim, and --pull is never',
+      'the engine has no image node:26-bookworm-slim, and --pull is never',
     );
     expect(pulls).toEqual([]);
   });

@@ -19,7 +19,7 @@ export const PACKAGES: readonly string[] = [
 export const SUITE = 'bookworm';
 
 /** The parent image of an online build. */
-export const ONLINE_FROM = 'node:22-bookworm-slim';
+export const ONLINE_FROM = 'node:26-bookworm-slim';
 
 /** Every image that faultline makes carries this label: `base` or `node`. */
 export const IMAGE_LABEL = 'faultline.image';

@@ -48,7 +48,8 @@ export async function bootMachine(root: string, folder: string, images: readonly
   };
   const run = async (command: string): Promise<string> => (await execa(ssh, ['root@guest', command])).stdout;
   const isReady = (): Promise<boolean> | boolean => {
-    if ((emulator.exitCode ?? emulator.signalCode) !== null) throw new Error('QEMU has exited');
+    if ((emulator.nodeChildProcess.exitCode ?? emulator.nodeChildProcess.signalCode) !== null)
+      throw new Error('QEMU has exited');
     return run('docker version').then(Boolean, () => false);
   };
   const wait = { clock: realClock(), timeoutMs: BOOT_MS, intervalMs: 2000 };

@@ -40,7 +40,7 @@ export class TestCluster implements AsyncDisposable {
   readonly folder: string;
   readonly #machines: readonly string[];
   /** The stand-in for each published image that has one of its own. */
-  readonly #images = new Map([['node:22', helperImageName()]]);
+  readonly #images = new Map([['node:26', helperImageName()]]);
   #volumes = 0;
 
   constructor(folder: string, machines: number) {

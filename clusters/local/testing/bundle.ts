@@ -12,7 +12,7 @@ export async function bundleProgram(name: string, to: string): Promise<void> {
       ssr: fileURLToPath(new URL(name, import.meta.url)),
       outDir: dirname(to),
       emptyOutDir: false,
-      target: 'node20',
+      target: 'node26',
       rollupOptions: { output: { entryFileNames: basename(to) } },
     },
   });

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { Readable, Writable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { z } from 'zod';
 import { FaultlineError } from '../../../src/index.js';
 import { timeoutFactor, timeoutHint } from '../../../src/internal.js';
@@ -30,7 +30,7 @@ export type HelperClient<Table extends RequestTable> = Calls<Table> & Calls<type
 export interface HelperOptions {
   /** The node's name, for messages. */
   readonly name: string;
-  readonly input: Writable | NodeJS.ReadWriteStream;
+  readonly input: NodeJS.WritableStream;
   readonly output: Readable;
   readonly onEvent: (event: Message) => void;
   /** Where the agent runs, for messages. */

@@ -105,7 +105,7 @@ export function lineOf(message: unknown): string {
   return `${jsonOnOneLine(message)}\n`;
 }
 
-/** JSON leaves two separators as they are, at which readline splits since Node.js 24. */
+/** JSON leaves two separators as they are, at which readline splits. */
 export function jsonOnOneLine(message: unknown): string {
   return JSON.stringify(message).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
 }

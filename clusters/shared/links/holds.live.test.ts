@@ -50,7 +50,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     const before = await link();
     const sizes = Array.from({ length: 50 }, (_, i) => i + 1);
     for (const size of sizes) sender.send(size);
-    await expect.poll(link).toMatchObject({ cut: true, heldBytes: 50 * 28 + 1275 });
+    await expect.poll(() => link()).toMatchObject({ cut: true, heldBytes: 50 * 28 + 1275 });
     expect(await probe(network, 'n1', 'n2', { awaited: 0 })).toMatchObject({ received: 0 });
     expect(await probe(network, 'n2', 'n1')).toMatchObject({ received: 20 });
     const { stalledChunks, deliveredChunks } = before;
@@ -67,7 +67,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     tcp.client.send(100);
     tcp.client.send('end');
     await expect.poll(() => inside(n1, 'ss', '-t')).toContain('FIN-WAIT-1');
-    await expect.poll(waiting).toBeGreaterThan(100);
+    await expect.poll(() => waiting()).toBeGreaterThan(100);
     expect([tcp.server.bytes(), tcp.server.events]).toEqual([0, ['open']]);
     await hold(BACK);
     await expect.poll(() => [tcp.server.bytes(), tcp.server.events]).toEqual([100, ['open', 'end']]);
@@ -113,7 +113,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
   test('keep a connection to a node that is down waiting, instead of refusing it', async () => {
     await hold(THERE);
     await using client = await streamEnd(n1, 'connect', ++port, n2.address);
-    await expect.poll(waiting).toBeGreaterThan(0);
+    await expect.poll(() => waiting()).toBeGreaterThan(0);
     await using server = await streamEnd(n2, 'listen', port);
     client.send(100);
     await hold(BACK);
@@ -129,7 +129,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     const uneven = new AgentNet([{ ...n1, agent: { ...n1.agent, applyLinks: slowly } }, n2], realClock(), ALL_MEANS);
     await uneven.apply('test', [held(THERE)]);
     sender.send(1);
-    await expect.poll(waiting).toBeGreaterThan(0);
+    await expect.poll(() => waiting()).toBeGreaterThan(0);
     // Nothing listens on the port, so n2's kernel answers at once.
     await uneven.apply('test', [held(BACK)]);
     await expect.poll(() => waiting(BACK)).toBeGreaterThan(0);
@@ -139,7 +139,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     await using tcp = await connection();
     await hold(THERE, BACK);
     tcp.client.send(100);
-    await expect.poll(waiting).toBeGreaterThan(100);
+    await expect.poll(() => waiting()).toBeGreaterThan(100);
     const { resets } = await link();
     await net.apply(
       'test',
@@ -157,11 +157,11 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     await net.apply('slow', [{ ...THERE, delayMs: 30 }]);
     await hold(THERE);
     sender.send(1);
-    await expect.poll(waiting).toBe(29);
+    await expect.poll(() => waiting()).toBe(29);
     await net.apply('partition', [{ ...THERE, drop: 'stall' }]);
     const { stalledChunks } = await link();
     sender.send(2);
-    await expect.poll(link).toMatchObject({ stalledChunks: stalledChunks + 1 });
+    await expect.poll(() => link()).toMatchObject({ stalledChunks: stalledChunks + 1 });
     await hold();
     expect(await waiting()).toBe(29);
     await net.clear('partition');
@@ -176,7 +176,7 @@ describe.skipIf(obstacle !== undefined)(titled('links that hold packets', obstac
     const { stalledChunks } = await link();
     for (let sent = 1; sent <= 80; sent++) {
       sender.send(60_000);
-      await expect.poll(link, { interval: 1 }).toMatchObject({ stalledChunks: stalledChunks + sent });
+      await expect.poll(() => link(), { interval: 1 }).toMatchObject({ stalledChunks: stalledChunks + sent });
     }
     expect(await waiting()).toBe(69 * 60_028);
   });

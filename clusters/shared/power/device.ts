@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { Socket } from 'node:net';
+import { Socket, type BoundSocket } from 'node:net';
 import { tryOr } from '../fallback.js';
 
 export interface DeviceReader {
@@ -10,7 +10,7 @@ export interface DeviceReader {
 }
 
 interface PipeBinding {
-  readonly Pipe: new (type: number) => { open(descriptor: number): number };
+  readonly Pipe: new (type: number) => BoundSocket & { open(descriptor: number): number };
   readonly constants: { readonly SOCKET: number };
 }
 
@@ -25,14 +25,18 @@ export function readDevice(device: number, reader: DeviceReader): void {
 }
 
 /** Node lets its event loop wait for a device only if it takes that for a pipe, for which it has no public function. */
-function pipeOn(device: number): object | undefined {
+function pipeOn(device: number): BoundSocket | undefined {
   const { Pipe, constants } = (process as unknown as { binding(name: string): PipeBinding }).binding('pipe_wrap');
   const pipe = new Pipe(constants.SOCKET);
   return pipe.open(device) === 0 ? pipe : undefined;
 }
 
-function readWhenReady(handle: object, { buffer, onRequest, onUnmounted }: DeviceReader): void {
-  const options = { handle, writable: false, onread: { buffer, callback: onRequest } };
+function readWhenReady(handle: BoundSocket, { buffer, onRequest, onUnmounted }: DeviceReader): void {
+  const callback = (length: number): boolean => {
+    onRequest(length);
+    return true;
+  };
+  const options = { handle, writable: false, onread: { buffer, callback } };
   new Socket(options).resume().on('error', (error: NodeJS.ErrnoException) => {
     // A read fails with ENOENT if the connection is aborted in the middle of it.
     if (![...UNMOUNTED, 'ENOENT'].includes(error.code ?? '')) throw error;

@@ -22,7 +22,7 @@ services:
     environment: { <<: *login, NODENAME: couch3.db }
     networks: { default: { aliases: [couch3.db] } }
   join:
-    image: ${NODE_IMAGE:-node:22}
+    image: ${NODE_IMAGE:-node:26}
     command: node /join.mjs couch1.db couch2.db couch3.db
     environment: *login
     volumes: ['./join.mjs:/join.mjs:ro']

@@ -12,7 +12,7 @@ services:
   garage2: *node
   garage3: *node
   setup:
-    image: ${NODE_IMAGE:-node:22}
+    image: ${NODE_IMAGE:-node:26}
     command: node /setup.mjs garage1 garage2 garage3
     environment: *key
     volumes: ['../garage-ignored-conditions/setup.mjs:/setup.mjs:ro']

@@ -11,7 +11,7 @@ services:
   garage2: { <<: *node, volumes: ['./garage.toml:/etc/garage.toml:ro', 'data2:/var/lib/garage'] }
   garage3: { <<: *node, volumes: ['./garage.toml:/etc/garage.toml:ro', 'data3:/var/lib/garage'] }
   setup:
-    image: ${NODE_IMAGE:-node:22}
+    image: ${NODE_IMAGE:-node:26}
     command: node /setup.mjs garage1 garage2 garage3
     environment: *key
     volumes: ['./setup.mjs:/setup.mjs:ro']

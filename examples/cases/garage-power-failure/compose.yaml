@@ -9,7 +9,7 @@ services:
     environment: *key
     volumes: ['./garage.toml:/etc/garage.toml:ro', 'data:/var/lib/garage']
   setup:
-    image: ${NODE_IMAGE:-node:22}
+    image: ${NODE_IMAGE:-node:26}
     command: node /setup.mjs garage
     environment: *key
     volumes: ['../garage-ignored-conditions/setup.mjs:/setup.mjs:ro']

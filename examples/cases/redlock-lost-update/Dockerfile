@@ -1,3 +1,3 @@
-FROM node:22-slim
+FROM node:26-slim
 WORKDIR /app
 RUN npm install express@5.3.0 ioredis@6.2.0 redlock@4.2.0

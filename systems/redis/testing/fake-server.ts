@@ -18,7 +18,7 @@ export class FakeServer implements AsyncDisposable {
     socket.on('error', () => undefined);
     // Commands use the same encoding as replies.
     const parser = replyParser();
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       for (const command of parser.feed(bytes)) this.#answer(socket, (command as readonly string[]).map(String));
     });
   });

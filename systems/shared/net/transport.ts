@@ -69,7 +69,7 @@ export class Transport<M> implements PeerTransport<M> {
       clearTimeout(patience);
       this.#sockets.delete(socket);
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         let texts = reader.push(chunk);
         if (from === undefined && texts.length > 0) {

@@ -2,10 +2,13 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { onTestFinished } from 'vitest';
+import { onTestFinished, type TestContext } from 'vitest';
 
 /** A correct key-value server for the current or given test. Servers that share `data` form a cluster. */
-export async function startStore(data = new Map<string, string>(), test = { onTestFinished }) {
+export async function startStore(
+  data = new Map<string, string>(),
+  test: Pick<TestContext, 'onTestFinished'> = { onTestFinished },
+) {
   const answer = (method: string, key: string, body: string): [number, string] => {
     const [from, to = ''] = body.split(' ');
     if (method === 'GET') return [data.has(key) ? 200 : 404, data.get(key) ?? 'not found'];
