@@ -6,7 +6,7 @@ interface Entry {
 }
 
 /** Lines that a run on real nodes may or may not print, depending on its timing. */
-const OPTIONAL = ['warning', 'cause', 'why'];
+const OPTIONAL = ['warning', 'cause', 'why', 'data'];
 
 const TIME_STAMP = /\d{8}T\d{6}\.\d{3}Z/g;
 /** The `took` line and column of a suite's table. All other durations of a simulated run are virtual. */

@@ -74,7 +74,7 @@ it('ends a suite at the run that fails, and keeps its nodes', { tags: 'long', ti
   const [, address] = /n1 +client (127\.0\.0\.1:\d+)/.exec(await test.printed('until you press Ctrl-C')) ?? [];
   expect(readFileSync(join(cwd, 'junit.xml'), 'utf8')).toContain('did not end as expected (--keep-running)');
   await expect(fetch(`http://${address}/status`)).resolves.toBeDefined();
-  expect(existsSync(latest().path('nodes/n1/data'))).toBe(true);
+  expect(existsSync(join(String(latest().run().privateDir), 'nodes/n1/data'))).toBe(true);
   expect((await start('enter', 'n1').child).stderr).toContain('it uses relays');
   test.child.kill('SIGTERM');
   expect((await test.child).exitCode).toBe(1);

@@ -34,7 +34,7 @@ function start(name: string, times: readonly string[]) {
     existsSync(join(dir, FILES.history)) && readFileSync(join(dir, FILES.history), 'utf8').includes('"ok"');
   const alive = () =>
     dirs()
-      .flatMap((dir) => readLedger(join(dir, LEDGER_FILE)))
+      .flatMap((dir) => readLedger(join(String(RunFolder.open(dir).run().privateDir), LEDGER_FILE)))
       .filter((resource) => (resource.kind === 'process' || resource.kind === 'controller') && isAlive(resource));
   const untilLoaded = (): Promise<void> => expect.poll(() => dirs().filter(isUnderLoad)).toHaveLength(times.length);
   const runs = (): RunFolder[] =>

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { hostsObstacle, TestHosts } from '../clusters/ssh/testing/hosts.js';
+import { RunFolder } from '../runner/store/run-folder.js';
 import { realClock, waitUntil } from '../src/index.js';
 
 /**
@@ -164,7 +165,8 @@ describe.skipIf(obstacle !== undefined)(
         '3',
       );
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('INVALID')]);
-      expect(readdirSync(join(await folderOf('stale'), 'nodes', 'n1', 'data', 'etcd'))).toEqual(['member']);
+      const { privateDir = '' } = RunFolder.open(await folderOf('stale')).run();
+      expect(readdirSync(join(privateDir, 'nodes', 'n1', 'data', 'etcd'))).toEqual(['member']);
     });
 
     it.skipIf(spawnSync('etcd', ['--version']).status !== 0)(
@@ -208,8 +210,8 @@ describe.skipIf(obstacle !== undefined)(
           timeoutMs: 90_000,
           intervalMs: 1000,
         });
-        expect((await faultline(hosts, ['clean', '--cluster', 'ssh', ...hosts.options(), '--run', id])).stdout).toBe(
-          'Nothing was left behind.',
+        expect((await faultline(hosts, ['clean', '--cluster', 'ssh', ...hosts.options(), '--run', id])).stdout).toMatch(
+          /^removed the nodes' files of run .*$/,
         );
       },
     );

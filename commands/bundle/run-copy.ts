@@ -20,6 +20,7 @@ import { withPath, withWorkingStandIn, type BundledProject } from './project.js'
 export async function copyRun(from: RunFolder, to: string, project: BundledProject, sources: StoredSources) {
   const places: readonly (readonly [string, string])[] = [
     [from.dir, 'run'],
+    [from.run().privateDir ?? from.dir, 'run'],
     [project.root, '.'],
     [sources.folder, '.'],
     [packageFolder(), 'faultline'],
@@ -34,7 +35,12 @@ export async function copyRun(from: RunFolder, to: string, project: BundledProje
   const hadSecrets = await copyHistory(from, join(to, FILES.history), clean);
   writeJson(
     FILES.run,
-    hideInRecord({ ...from.run(), argv: [], sources: { ...sources, folder: '.', files: project.recorded } }),
+    hideInRecord({
+      ...from.run(),
+      argv: [],
+      privateDir: undefined,
+      sources: { ...sources, folder: '.', files: project.recorded },
+    }),
   );
   writeJson(FILES.plan, movedPlan(publicPlan(plan), project));
   writeJson(FILES.results, { ...hideInRecord(from.results()), ...(hadSecrets && { sawSecrets: true }) });

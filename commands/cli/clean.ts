@@ -3,11 +3,12 @@ import type { CleanOptions, ClusterProvider } from '../../src/control/provider.j
 import { accessOf, HOST_OPTIONS } from '../../src/options/host-options.js';
 import { parseFlags } from '../../runner/shared/load-options.js';
 import { flag, list, text, usageError, type OptionSpec } from '../../src/options/option-spec.js';
-import { EXIT, FaultlineError } from '../../src/errors.js';
+import { EXIT, FaultlineError, messageOf } from '../../src/errors.js';
 import { lookUp } from '../../runner/shared/suggest.js';
 import { clusters } from '../../runner/registry/built-ins.js';
 import { defined } from '../../runner/shared/defined.js';
 import { reportFailure } from '../../runner/shared/failure.js';
+import { endedPrivateFolders, isOrphan, removePrivateFolder } from '../../runner/store/private-folder.js';
 import { askConsent, canAsk } from './clean-question.js';
 import { notice, printLine, type CliContext } from '../../runner/shared/context.js';
 import { commandWith } from './options.js';
@@ -34,7 +35,7 @@ const OPTIONS = {
   ...HOST_OPTIONS,
 } as const;
 
-/** `faultline clean`: removes the leftovers of runs whose controller has died. Stored results are kept. */
+/** `faultline clean`: removes the leftovers of killed runs and the nodes' kept data, but no stored results. */
 export function cleanCommand(context: CliContext, done: (code: number) => void): Command {
   return commandWith('clean', OPTIONS).action(async (flags: Record<string, unknown>) => {
     const options = parseFlags(OPTIONS, flags);
@@ -58,6 +59,11 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
         (outcome) => outcomes.push(outcome),
         (error: unknown) => failures.push(error),
       );
+    try {
+      outcomes.push(cleanData(request, names, context));
+    } catch (error) {
+      failures.push(error);
+    }
     for (const { name } of withoutHosts) notice(context, `Did not check ${name}: name its hosts with --hosts.`);
     if (failures.length === 0 && !outcomes.includes('found'))
       printLine(
@@ -70,6 +76,28 @@ export function cleanCommand(context: CliContext, done: (code: number) => void):
 }
 
 type Outcome = 'empty' | 'found' | 'unchecked';
+
+/** Removes the private folders of the named run, or else of deleted runs and of those that were started here. */
+function cleanData(
+  { runId, dryRun }: CleanOptions,
+  clusterNames: readonly string[] | undefined,
+  context: CliContext,
+): Outcome {
+  const folders = endedPrivateFolders()
+    .filter(({ cluster }) => clusterNames?.includes(cluster) ?? true)
+    .filter((one) => (runId === undefined ? one.startedIn === process.cwd() || isOrphan(one) : one.runId === runId));
+  const failures: string[] = [];
+  for (const { dir, runId: id } of folders) {
+    try {
+      if (!dryRun) removePrivateFolder(dir);
+      printLine(context, `${dryRun ? 'would remove' : 'removed'} the nodes' files of run ${id}: ${dir}`);
+    } catch (error) {
+      failures.push(messageOf(error));
+    }
+  }
+  if (failures.length > 0) throw leftBehind(failures);
+  return folders.length > 0 ? 'found' : 'empty';
+}
 
 /** Cleans one cluster and prints each removal. Throws if a removal fails or a requested cluster cannot be checked. */
 async function cleanCluster(
@@ -101,10 +129,13 @@ async function cleanCluster(
     if (isNamed) throw new FaultlineError('unchecked', cause, { hint });
     notice(context, `Could not check ${provider.name}: ${cause}\n${hint === undefined ? '' : `  ${hint}`}`);
   }
-  if (failures.size > 0)
-    throw new FaultlineError('left-behind', ['not everything could be removed:', ...failures].join('\n  '), {
-      hint: 'Fix the cause and run faultline clean again.',
-    });
+  if (failures.size > 0) throw leftBehind([...failures]);
   if (count > 0 || declined) return 'found';
   return unchecked.size > 0 ? 'unchecked' : 'empty';
+}
+
+function leftBehind(failures: readonly string[]): FaultlineError {
+  return new FaultlineError('left-behind', ['not everything could be removed:', ...failures].join('\n  '), {
+    hint: 'Fix the cause and run faultline clean again.',
+  });
 }

@@ -11,6 +11,7 @@ import { controllerOf, isController } from '../server/controller.js';
 import { columns } from '../../runner/shared/columns.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
 import { parseFlags, readConfigFile } from '../../runner/shared/load-options.js';
+import { openPrivateFolder } from '../../runner/store/private-folder.js';
 import { RunFolder } from '../../runner/store/run-folder.js';
 import { commandWith } from './options.js';
 
@@ -60,7 +61,7 @@ export function chooseNode(
     throw usageError(`the run has no node "${name}"`, `Choose from: ${names.join(', ')}.`);
   }
   if (run === undefined && node.startedIn !== process.cwd())
-    notice(context, `faultline: entering ${name} of ${shortPath(node.runDir)}`);
+    notice(context, `faultline: entering ${name} of ${shortPath(storedIn(node))}`);
   return node;
 }
 
@@ -78,7 +79,7 @@ function nearestNodes(live: readonly LiveNode[], name: string, { environment }: 
 function nodesOfRun(live: readonly LiveNode[], name: string, run: string): readonly LiveNode[] {
   const dir = existsSync(run) ? realpathSync(run) : undefined;
   const nodes = live.filter(
-    ({ runId, runDir }) => runId === run || (existsSync(runDir) && realpathSync(runDir) === dir),
+    (node) => node.runId === run || (existsSync(storedIn(node)) && realpathSync(storedIn(node)) === dir),
   );
   if (nodes.length > 0) return nodes;
   if (dir !== undefined) throw refusal(RunFolder.open(dir), name);
@@ -86,6 +87,11 @@ function nodesOfRun(live: readonly LiveNode[], name: string, run: string): reado
     `--run: "${run}" is neither a folder nor the ID of a run that can be entered`,
     live.length > 0 ? choiceOf(live) : START_ONE,
   );
+}
+
+/** The folder of a node's run in the results. */
+function storedIn({ runDir }: LiveNode): string {
+  return openPrivateFolder(runDir)?.storedIn ?? runDir;
 }
 
 function isInProgress(dir: string): boolean {
@@ -114,6 +120,6 @@ function refusal(folder: RunFolder, name: string): FaultlineError {
 }
 
 function choiceOf(nodes: readonly LiveNode[]): string {
-  const runs = new Map(nodes.map(({ runId, runDir }) => [`--run ${runId}`, shortPath(runDir)]));
+  const runs = new Map(nodes.map((node) => [`--run ${node.runId}`, shortPath(storedIn(node))]));
   return ['Put one of these before the node:', ...columns([...runs])].join('\n    ');
 }

@@ -19,14 +19,17 @@ export class DiskWatch implements Disposable {
   readonly #plan: StoredPlan;
   readonly #parts: RunParts;
   readonly #dir: string;
+  readonly #nodesDir: string;
   readonly #outer: AbortSignal;
   readonly #timer: NodeJS.Timeout | undefined;
   #failure: Error | undefined;
 
-  constructor(plan: StoredPlan, parts: RunParts, dir: string, signal: AbortSignal) {
+  /** `dir` gets the history, and `nodesDir` the nodes' files. They may be on different disks. */
+  constructor(plan: StoredPlan, parts: RunParts, dir: string, signal: AbortSignal, nodesDir = dir) {
     this.#plan = plan;
     this.#parts = parts;
     this.#dir = dir;
+    this.#nodesDir = nodesDir;
     this.#outer = signal;
     this.signal = AbortSignal.any([signal, this.#abort.signal]);
     // Real nodes write on their own, and may free the space again when they fail.
@@ -71,7 +74,7 @@ export class DiskWatch implements Disposable {
   blame(error: unknown): unknown {
     const named = this.#failure ?? diskError(error, this.#dir) ?? diskError(this.#outer.reason, this.#dir);
     const reported = this.#trustsNodes() ? ranOut('a node', messageOf(error).split('\n'), this.#dataDir) : undefined;
-    return named ?? (isFull(this.#dir) ? noRoom(this.#dir) : reported) ?? error;
+    return named ?? this.#noRoom() ?? reported ?? error;
   }
 
   [Symbol.dispose](): void {
@@ -79,7 +82,7 @@ export class DiskWatch implements Disposable {
   }
 
   get #dataDir(): string | undefined {
-    return hasLocalProcesses(this.#plan.cluster) ? this.#dir : undefined;
+    return hasLocalProcesses(this.#plan.cluster) ? this.#nodesDir : undefined;
   }
 
   /** Whether a node's report of a full disk is certain not to come from an injected fault. */
@@ -91,7 +94,13 @@ export class DiskWatch implements Disposable {
   }
 
   #look(): void {
-    if (isFull(this.#dir)) this.#fail(noRoom(this.#dir));
+    const failure = this.#noRoom();
+    if (failure !== undefined) this.#fail(failure);
+  }
+
+  #noRoom(): Error | undefined {
+    const full = [this.#dir, this.#nodesDir].find(isFull);
+    return full === undefined ? undefined : noRoom(full);
   }
 
   #fail(error: Error): void {

@@ -21,6 +21,7 @@ import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { clientNodesOf } from '../store/tiers.js';
 import { awaitsFailover, isOpenEnded } from '../store/timing.js';
 import { NodeNames } from '../store/node-names.js';
+import { keepsDataOf, keptFilesOf } from './node-files.js';
 import { contendedLoad } from './plan/portfolio.js';
 import type { JudgedRun } from './report-pages.js';
 import { relativePath } from '../shared/paths.js';
@@ -63,6 +64,7 @@ export function nextSteps({ folder, plan, results }: FinishedRun): readonly Next
   // On real nodes, `replay` repeats the recorded faults and holds, so it needs some.
   const isRepeatable = plan.world !== undefined || results.faults.length > 0 || failedHolds(results).length > 0;
   const replays = results.verdict === 'invalid' && isRepeatable;
+  const data = keepsDataOf(plan, results) ? keptFilesOf(folder) : undefined;
   const rest = restCommand(plan, results);
   const whole = plan.stepping?.isAll === true && results.verdict !== 'invalid' ? plan.origin : undefined;
   return [
@@ -70,6 +72,7 @@ export function nextSteps({ folder, plan, results }: FinishedRun): readonly Next
     ...(whole === undefined ? [] : [['full run', wholeReplayCommand(whole)] as const]),
     ...page('report', FILES.report),
     ...page('why', 'explain.html', 'messages.html'),
+    ...(data === undefined ? [] : [['data', data] as const]),
     ['repeat', replays ? replayCommand(folder.dir) : plan.command],
     ...(results.verdict === 'invalid' && plan.deployed ? [['share', `faultline bundle ${run}`] as const] : []),
   ];

@@ -4,9 +4,7 @@ import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { readLines, type Line } from '../formats/lines.js';
-import { notice, type CliContext } from '../shared/context.js';
 import { PackedTexts } from '../shared/packed-texts.js';
-import { maskLogs } from '../store/mask-logs.js';
 import { replaceFile } from '../store/replace-file.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
 import type { StoredPlan, StoredRun } from '../store/schema.js';
@@ -40,11 +38,6 @@ export class EventFilter {
     };
     for await (const lines of readLines(chunks, FILES.history)) yield Buffer.from(lines.map(restored).join(''));
   }
-}
-
-/** Returns whether the logs had any secret. */
-export function hideLogs(folder: RunFolder, context: CliContext): boolean {
-  return maskLogs(folder.dir, (trouble) => notice(context, `faultline: ${trouble}`));
 }
 
 /** The calls of a run may show that a recorded variable, or a string in the user's file, is a credential. */

@@ -34,6 +34,7 @@ import { instancesOf, type StoredPlan, type StoredResults, type StoredRun } from
 import { record } from './controller/record-task.js';
 import { DiskWatch } from './disk-watch.js';
 import { judgeRun } from './judge/judge.js';
+import { keepsDataOf, NodeFiles } from './node-files.js';
 import { announceKept, recordAndKeep, type KeptCluster, type Recorded } from './keep-running.js';
 import { partsOf } from './plan/parts.js';
 import { withFactorOfEnvironment } from './plan/stretched.js';
@@ -49,7 +50,7 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
-import { EventFilter, hideLateSecrets, hideLogs } from './run-secrets.js';
+import { EventFilter, hideLateSecrets } from './run-secrets.js';
 import type { Target } from './target.js';
 
 /*
@@ -126,7 +127,7 @@ export async function runAndStore(
   const beforeZeroMs = (context.uptimeMs?.() ?? 0) + (options.beforeProcessMs ?? 0) - clock.now() / NS_PER_MS;
   // A replay has as much time as its original, however many replays came before it.
   const spentMs = draft.budget?.spentMs ?? beforeZeroMs;
-  const { folder, plan, run, log, finish, crash } = createRun(withSpentBudget(draft, spentMs), options, {
+  const { folder, files, plan, run, log, finish, crash } = createRun(withSpentBudget(draft, spentMs), options, {
     id: started?.runId,
     clock,
     revealsSecrets,
@@ -141,7 +142,7 @@ export async function runAndStore(
 
   const trace: TraceEvent[] = [];
   const leftovers: string[] = [];
-  using disk = new DiskWatch(plan, parts, folder.dir, context.signal);
+  using disk = new DiskWatch(plan, parts, folder.dir, context.signal, files.dir);
   const logLine = disk.guard((line: string): void => {
     if (line.startsWith(LEFTOVER_MARK)) leftovers.push(line.slice(LEFTOVER_MARK.length));
     log(line);
@@ -149,7 +150,7 @@ export async function runAndStore(
   const isVirtual = parts.provider.virtual !== undefined;
   const mayKeep = plan.keepRunning === true && keepIf !== undefined && !isVirtual;
   const filter = new EventFilter();
-  const recording = { target, plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep };
+  const recording = { target, plan, folder, files, filter, disk, logLine, leftovers, isVirtual, mayKeep };
 
   let history: History;
   let results: StoredResults;
@@ -160,19 +161,21 @@ export async function runAndStore(
     disk.confirm();
     history = await originalHistory(folder, plan, filter);
     const durationMs = clock.now() / NS_PER_MS;
-    const logs = { readLogs: () => readLogs(folder), nodeLogs: () => storedLogs(folder.dir) };
+    const logs = files.originalLogs;
     const limits = limitsFor(statSync(folder.path(FILES.history)).size);
     const judged = await judgeRun(target, plan, history, { ...recorded.outcome, runId, durationMs, ...logs }, limits);
-    const wereLogsMasked = hideLogs(folder, context);
+    const wereLogsMasked = await files.publishLogs(context);
     const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
-    results = { ...hideInRecord(judged), ...(sawSecrets && { sawSecrets }) };
-    await disk.confirmResults(results, logs.readLogs);
+    results = { ...hideInRecord(files.withStoredPaths(judged)), ...(sawSecrets && { sawSecrets }) };
+    await disk.confirmResults(results, () => readLogs(folder));
     finish(results);
   } catch (thrown) {
-    const error = disk.blame(thrown);
+    const blamed = disk.blame(thrown);
     kept?.remove();
     await kept?.gone;
-    hideLogs(folder, context);
+    await files.publishLogs(context);
+    files.close({ keepsData: true }, context);
+    const error = files.withStoredPathsInError(blamed);
     warn(context, leftovers);
     const wasInterrupted = context.signal.aborted && diskError(error) === undefined;
     if (wasInterrupted) logLine(`interrupted: ${messageOf(error)}`);
@@ -180,6 +183,8 @@ export async function runAndStore(
     throw error;
   }
 
+  const keepsData = keepsDataOf(plan, results);
+  if (kept === undefined) files.close({ keepsData }, context);
   if (filter.hasHidden) ({ history } = await readRunHistory(folder.path(FILES.history), plan));
   await reportRun(folder, { plan, run, results, history, trace }, context);
   const finished = { folder, plan, results };
@@ -188,16 +193,22 @@ export async function runAndStore(
   if (showsSummary) context.err(runSummary(finished, summaryOptions(context, verbose)));
   else warn(context, leftovers);
 
-  if (kept !== undefined && keepIf?.(results) === true) {
-    const cluster = kept;
+  if (kept === undefined) return finished;
+  const cluster = kept;
+  const tidyUp = async (): Promise<void> => {
+    warn(context, await cluster.gone);
+    await files.publishLogs(context);
+    files.close({ keepsData }, context);
+  };
+  if (keepIf?.(results) === true) {
     const hold = (): Promise<void> => {
       announceKept(plan, runId, cluster.nodes, context);
-      return tidyUp(finished, cluster, context);
+      return tidyUp();
     };
     return { ...finished, hold };
   }
-  kept?.remove();
-  await tidyUp(finished, kept, context);
+  cluster.remove();
+  await tidyUp();
   return finished;
 }
 
@@ -212,6 +223,7 @@ interface FolderRecording {
   readonly target: Target;
   readonly plan: StoredPlan;
   readonly folder: RunFolder;
+  readonly files: NodeFiles;
   readonly filter: EventFilter;
   readonly disk: DiskWatch;
   readonly logLine: (line: string) => void;
@@ -224,12 +236,12 @@ interface FolderRecording {
 
 /** Records the history and the logs. If an interrupt breaks the recording, the operations so far are still checked. */
 function recordInFolder(
-  { target, plan, folder, filter, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
+  { target, plan, folder, files, filter, disk, logLine, leftovers, isVirtual, mayKeep }: FolderRecording,
   otherSinks: Pick<RunSinks, 'runId' | 'trace' | 'started'>,
   context: CliContext,
 ): Promise<Recorded> {
-  return withFolderSinks(folder, disk, logLine, progressOf(plan, context), async (folderSinks) => {
-    const watch = plan.logPatterns && watchLogs(folder.dir, isVirtual);
+  return withFolderSinks({ folder, files, disk }, logLine, progressOf(plan, context), async (folderSinks) => {
+    const watch = plan.logPatterns && watchLogs(files.dir, isVirtual);
     let hasOperations = false;
     const event = (op: Op): void => {
       hasOperations ||= isClientOp(op);
@@ -250,20 +262,14 @@ function recordInFolder(
   });
 }
 
-/** Waits until kept nodes are gone, and deletes the nodes' data after a valid run. */
-async function tidyUp(run: FinishedRun, kept: KeptCluster | undefined, context: CliContext): Promise<void> {
-  warn(context, await kept?.gone);
-  if (kept !== undefined) hideLogs(run.folder, context);
-  if (run.results.verdict === 'valid' && !run.plan.keepData) run.folder.dropData();
-}
-
 function warn(context: CliContext, troubles: readonly string[] = []): void {
   for (const trouble of troubles) notice(context, `faultline: ${trouble}`);
 }
 
 /** Stores the plan and the error of a run that is not carried out: it crashed in a search, or has no nodes. */
 export function storeCrash(draft: StoredPlan, message: string, options: StoreOptions): Omit<FinishedRun, 'results'> {
-  const { folder, plan, crash } = createRun(draft, options);
+  const { folder, files, plan, crash } = createRun(draft, options);
+  files.close({ keepsData: false });
   crash(message);
   return { folder, plan };
 }
@@ -286,12 +292,14 @@ function createRun(
   const started = wallClock();
   const folder = RunFolder.create({ root, suite: draft.suite, seed: draft.seed, started, isLatest: options.isLatest });
   options.onFolder?.(folder.dir);
-  knownSecrets().addNames([resolve(root)]);
+  const files = new NodeFiles(folder, root, { runId: id, cluster: draft.cluster });
+  knownSecrets().addNames([resolve(root), files.dir]);
   // The options of `test` cannot express a mutated or scripted plan, so it is replayed from its folder.
   const plan = { ...withFactorOfEnvironment(draft), command: draft.command || replayCommand(folder.dir) };
   const controller = { version: version(), started: started.toISOString(), controllerPid: process.pid };
   const labels = defined({ batch, revision, entry, expected, links: plan.links, linksNote: plan.linksNote });
-  const run = hideInRecord<StoredRun>({ format: 1, id, ...controller, argv: [...argv], ...labels, ...setup });
+  const facts = { ...controller, argv: [...argv], ...labels, ...setup, privateDir: files.dir };
+  const run = hideInRecord<StoredRun>({ format: 1, id, ...facts });
   folder.writeJson(FILES.run, run);
   folder.writeJson(FILES.plan, publicPlan(plan));
 
@@ -316,7 +324,7 @@ function createRun(
       // The disk may be full. The caller reports the original error.
     }
   };
-  return { folder, plan, run, log, finish, crash };
+  return { folder, files, plan, run, log, finish, crash };
 }
 
 /** Records and checks a run for a search or for shrinking. Throws if the run cannot be completed. */
@@ -333,7 +341,9 @@ export async function runInMemory(
   const states = new Set<number>();
   const hasRealNodes = parts.provider.virtual === undefined;
   const runDir = hasRealNodes ? await mkdtemp(join(tmpdir(), 'faultline-trial-')) : '/run';
-  const logs = hasRealNodes ? { watch: watchLogs(runDir, false), all: () => storedLogs(runDir) } : logsInMemory();
+  const logs = hasRealNodes
+    ? { watch: watchLogs(runDir, false), all: () => storedLogs(runDir, 'private') }
+    : logsInMemory();
   const sinks: RunSinks = {
     runId: runIdOf(plan),
     runDir,
@@ -376,8 +386,7 @@ export function runIdOf({ seed, cluster }: Pick<StoredPlan, 'seed' | 'cluster'>)
 
 /** Calls `record` with sinks that write the history and the logs to the folder and update the progress line. */
 async function withFolderSinks(
-  folder: RunFolder,
-  disk: DiskWatch,
+  { folder, files, disk }: Pick<FolderRecording, 'folder' | 'files' | 'disk'>,
   log: (message: string) => void,
   progress: Progress,
   record: (sinks: Omit<RunSinks, 'runId'>) => Promise<Recorded>,
@@ -387,7 +396,8 @@ async function withFolderSinks(
   const logWait = logWaits(log);
   try {
     return await record({
-      runDir: folder.dir,
+      runDir: files.dir,
+      storedIn: folder.dir,
       event: (op) => {
         append(op);
         progress.event(op);
@@ -402,7 +412,7 @@ async function withFolderSinks(
         logWait(what);
         progress.waiting(what);
       },
-      nodeLog: disk.guard((node, text) => folder.appendNodeLog(node, text)),
+      nodeLog: disk.guard((node, text) => files.appendLog(node, text)),
     });
   } finally {
     logWait();

@@ -3,6 +3,9 @@ import { constants, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { FaultlineError, isUsageError, messageOf } from '../../src/errors.js';
 
+/** How the name of a run's private folder begins. */
+export const PRIVATE_PREFIX = 'faultline-run-';
+
 const CODE = 'disk-full';
 /** Many file systems refuse writes before their last block is gone. */
 const LEAST_BYTES = 64 * 1024;
@@ -113,7 +116,7 @@ function isReadOnly(path: string): boolean {
 /** The option or variable that chose the folder in a message. */
 function settingOf(message: string, runDir: string | undefined): string | undefined {
   const rest = message.split(join(tmpdir(), '/')).slice(1);
-  if (rest.some((name) => /^(faultline|fl)-/.test(name))) return 'TMPDIR';
+  if (message.includes(PRIVATE_PREFIX) || rest.some((name) => /^(faultline|fl)-/.test(name))) return 'TMPDIR';
   return runDir !== undefined && message.includes(runDir) ? '--results' : undefined;
 }
 

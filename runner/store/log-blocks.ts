@@ -1,5 +1,5 @@
 /** Finds the parts of a large log that are worth reading. Counting its lines is much faster than dating them. */
-import { createReadStream } from 'node:fs';
+import { createReadStream, type PathLike } from 'node:fs';
 
 const NEWLINE = 0x0a;
 const CHUNK_BYTES = 1024 * 1024;
@@ -29,7 +29,7 @@ interface Block {
 }
 
 /** The ranges that have the wanted lines, in order, and the number of lines outside them. */
-export async function rangesToRead(path: string, wanted: Wanted, distanceOf?: Distance) {
+export async function rangesToRead(path: PathLike, wanted: Wanted, distanceOf?: Distance) {
   const blocks = await blocksOf(path, distanceOf);
   const nearestFirst = blocks
     .map((block, n) => ({ block, distance: Math.min(block.distance, blocks[n + 1]?.distance ?? Infinity) }))
@@ -58,7 +58,7 @@ function enough(blocks: readonly Block[], lines: number): readonly Block[] {
   return last < 0 ? blocks : blocks.slice(0, last + 1);
 }
 
-async function blocksOf(path: string, distanceOf: Distance | undefined): Promise<readonly Block[]> {
+async function blocksOf(path: PathLike, distanceOf: Distance | undefined): Promise<readonly Block[]> {
   let block: Block = { start: 0, end: 0, lines: 0, distance: Infinity };
   const blocks = [block];
   let offset = 0;

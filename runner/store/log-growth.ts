@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { isMonitorNote } from '../../src/history/notes.js';
 import { isClientOp, type Op } from '../../src/history/op.js';
 import { NS_PER_MS, realClock } from '../../src/time/clock.js';
-import { logFilesOf } from './node-logs.js';
+import { logFilesOf, type Side } from './node-logs.js';
 
 export const SIZES_FILE = 'log-sizes.jsonl';
 const STRACE_OUTPUT = /^strace-\d+\.txt$/;
@@ -27,13 +27,13 @@ export interface NodeLog {
   content(): AsyncIterable<Buffer> | Iterable<Buffer>;
 }
 
-/** Returns a function that takes every event of a run, and stores the sizes of the logs in its folder. */
+/** Returns a function that takes every event of a run, and stores the sizes of the logs in its private folder. */
 export function watchLogs(dir: string, isVirtual: boolean): (op: Op) => void {
   const known = new Map<string, number>();
   return sampling(isVirtual, (event, ms) => {
     try {
-      for (const { node, name, path } of logFilesOf(dir)) {
-        const { size } = statSync(join(dir, path));
+      for (const { node, name, path, file } of logFilesOf(dir, 'private')) {
+        const { size } = statSync(file);
         if (known.get(path) === size) continue;
         appendFileSync(join(dir, 'nodes', node, SIZES_FILE), `${JSON.stringify([name, event, ms, size])}\n`);
         known.set(path, size);
@@ -45,21 +45,21 @@ export function watchLogs(dir: string, isVirtual: boolean): (op: Op) => void {
 }
 
 /** The logs in a run's folder, with the sizes that `watchLogs` stored. */
-export function storedLogs(dir: string): readonly NodeLog[] {
-  return logFilesOf(dir)
+export function storedLogs(dir: string, side?: Side): readonly NodeLog[] {
+  return logFilesOf(dir, side)
     .filter(({ name }) => !STRACE_OUTPUT.test(name))
-    .map(({ node, name, path }) => ({
+    .map(({ node, name, path, file }) => ({
       node,
       path,
       sizes: sizesOf(join(dir, 'nodes', node, SIZES_FILE), name),
-      content: () => createReadStream(join(dir, path)),
+      content: () => createReadStream(file),
     }));
 }
 
-/** When a node last wrote to its logs, by the wall clock. Undefined if they are not in the run's folder yet. */
+/** When a node last wrote to its logs, by the wall clock. Undefined if they are not in the private folder yet. */
 export function lastLoggedMs(dir: string, node: string): number | undefined {
-  const files = logFilesOf(dir).filter((file) => file.node === node);
-  const times = files.flatMap(({ path }) => statSync(join(dir, path), { throwIfNoEntry: false })?.mtimeMs ?? []);
+  const files = logFilesOf(dir, 'private').filter((log) => log.node === node);
+  const times = files.flatMap(({ file }) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 

@@ -1,8 +1,9 @@
-import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { createReadStream, existsSync, readdirSync, statSync, type PathLike } from 'node:fs';
+import { join, sep } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { rangesToRead, type ByteRange, type Distance } from './log-blocks.js';
+import { portableName } from './portable-name.js';
 import { FILES, type RunFolder } from './run-folder.js';
 
 /** The number of lines kept from the start of each file, from its end, and from around a finding in between. */
@@ -13,6 +14,20 @@ const AROUND = 6000;
 const LARGE_BYTES = 2 * 1024 * 1024;
 /** Blocks are dated only roughly, so those around a finding have lines to spare. */
 const WANTED = { first: FIRST, last: LAST, around: 1.5 * AROUND };
+
+/** Secrets cannot be found in these. */
+const COMPRESSED = /\.(gz|tgz|bz2|xz|zst|lz4|br|zip|7z)$/i;
+
+/** The logs are read from the run's folder in the results, or from its private folder, where they are written. */
+export type Side = 'stored' | 'private';
+
+/** Where a log is. */
+export interface LogPlace {
+  /** Its name in the results, and its path from the run's folder there. */
+  readonly name: string;
+  readonly path: string;
+  readonly file: PathLike;
+}
 
 /** A file that a node or the runner has logged to. */
 export interface LogFile {
@@ -26,50 +41,75 @@ export interface LogFile {
 }
 
 /** Reads the logs of the nodes and the runner, skipping unreadable files. `mayRead` gets paths in the run's folder. */
-export async function readLogs(
+export function readLogs(
   folder: RunFolder,
   distanceOf?: Distance,
   mayRead: (path: string) => boolean = () => true,
 ): Promise<readonly LogFile[]> {
-  const all = logFilesOf(folder.dir);
-  const files = all.map(({ node, name, path }) => ({
+  const logs = withRunnerLog(logFilesOf(folder.dir), folder).filter(({ path }) => mayRead(path));
+  return readAll(logs, distanceOf);
+}
+
+/** The same before the logs of the nodes are filtered and stored. */
+export function readPrivateLogs(folder: RunFolder, privateDir: string): Promise<readonly LogFile[]> {
+  return readAll(withRunnerLog(logFilesOf(privateDir, 'private'), folder));
+}
+
+/** The log files of the nodes. */
+export function logFilesOf(dir: string, side: Side = 'stored'): readonly (LogPlace & { readonly node: string })[] {
+  const nodes = join(dir, 'nodes');
+  return (existsSync(nodes) ? readdirSync(nodes).sort() : []).flatMap((node) =>
+    logsIn(dir, `nodes/${node}/log`, side).map((log) => ({ node, ...log })),
+  );
+}
+
+/** The logs of the services that are not nodes. */
+export function serviceLogsOf(dir: string, side: Side = 'stored'): readonly LogPlace[] {
+  return logsIn(dir, 'services', side);
+}
+
+/** The paths of all logs in a run's folder: the runner's, the nodes', and those of the other services. */
+export function allLogsOf(dir: string): readonly string[] {
+  return [FILES.log, ...[...logFilesOf(dir), ...serviceLogsOf(dir)].map(({ path }) => path)];
+}
+
+function logsIn(dir: string, below: string, side: Side): readonly LogPlace[] {
+  const folder = join(dir, below);
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { withFileTypes: true, encoding: 'buffer' })
+    .filter((entry) => entry.isFile() && !COMPRESSED.test(String(entry.name)))
+    .map((entry) => {
+      const name = side === 'private' ? portableName(entry.name) : String(entry.name);
+      return { name, path: `${below}/${name}`, file: Buffer.concat([Buffer.from(folder + sep), entry.name]) };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+type Source = Pick<LogFile, 'source' | 'node'> & Pick<LogPlace, 'path' | 'file'>;
+
+function withRunnerLog(all: ReturnType<typeof logFilesOf>, folder: RunFolder): readonly Source[] {
+  const ofNodes = all.map(({ node, name, path, file }) => ({
     source: all.some((other) => other.node === node && other.name !== name) ? `${node} ${name}` : node,
     node,
     path,
+    file,
   }));
-  const runner = folder.has(FILES.log) ? [{ source: 'runner', path: FILES.log }] : [];
+  return [...ofNodes, { source: 'runner', path: FILES.log, file: folder.path(FILES.log) }];
+}
+
+async function readAll(sources: readonly Source[], distanceOf?: Distance): Promise<readonly LogFile[]> {
   const logs: LogFile[] = [];
-  for (const { path, ...of } of [...files, ...runner]) {
-    const read = mayRead(path) ? await readLines(folder.path(path), distanceOf) : undefined;
+  for (const { path: _, file, ...of } of sources) {
+    const read = await readLines(file, distanceOf);
     if (read !== undefined) logs.push({ ...of, ...read });
   }
   return logs;
 }
 
-/** The log files of the nodes, with their paths in the run's folder. */
-export function logFilesOf(dir: string): readonly Readonly<Record<'node' | 'name' | 'path', string>>[] {
-  const nodes = join(dir, 'nodes');
-  return (existsSync(nodes) ? readdirSync(nodes).sort() : []).flatMap((node) =>
-    filesIn(join(nodes, node, 'log')).map((name) => ({ node, name, path: `nodes/${node}/log/${name}` })),
-  );
-}
-
-/** The paths of all logs in a run's folder: the runner's, the nodes', and those of the other services. */
-export function allLogsOf(dir: string): readonly string[] {
-  const services = filesIn(join(dir, 'services')).map((name) => `services/${name}`);
-  return [FILES.log, ...logFilesOf(dir).map(({ path }) => path), ...services];
-}
-
-function filesIn(path: string): readonly string[] {
-  return existsSync(path)
-    ? readdirSync(path, { withFileTypes: true })
-        .filter((entry) => entry.isFile())
-        .map(({ name }) => name)
-        .sort()
-    : [];
-}
-
-async function readLines(path: string, distanceOf?: Distance): Promise<Pick<LogFile, 'lines' | 'omitted'> | undefined> {
+async function readLines(
+  path: PathLike,
+  distanceOf?: Distance,
+): Promise<Pick<LogFile, 'lines' | 'omitted'> | undefined> {
   const first: string[] = [];
   const last: string[] = [];
   let at = 0;
@@ -105,6 +145,6 @@ async function readLines(path: string, distanceOf?: Distance): Promise<Pick<LogF
   };
 }
 
-async function* bytesIn(path: string, ranges: readonly ByteRange[]): AsyncGenerator<Buffer> {
+async function* bytesIn(path: PathLike, ranges: readonly ByteRange[]): AsyncGenerator<Buffer> {
   for (const { start, end } of ranges) yield* createReadStream(path, { start, end: end - 1 });
 }

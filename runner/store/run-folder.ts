@@ -1,12 +1,10 @@
 import {
-  appendFileSync,
   closeSync,
   existsSync,
   fsyncSync,
   lstatSync,
   mkdirSync,
   openSync,
-  readdirSync,
   readlinkSync,
   renameSync,
   rmSync,
@@ -122,13 +120,6 @@ export class RunFolder {
     this.write(name, `${JSON.stringify(value, null, 2)}\n`);
   }
 
-  /** Appends to the log of a node whose programs run in this process. */
-  appendNodeLog(node: string, text: string): void {
-    const folder = this.path(join('nodes', node, 'log'));
-    mkdirSync(folder, { recursive: true });
-    appendFileSync(join(folder, 'program.log'), text);
-  }
-
   plan(): StoredPlan {
     const command = `faultline check ${shellWord(this.path(FILES.history))} --model MODEL`;
     return readStored(this.path(FILES.plan), planSchema, `You can still check its history: ${command}`);
@@ -154,13 +145,6 @@ export class RunFolder {
       anyResultsSchema,
       'faultline check can judge the run without this file.',
     );
-  }
-
-  /** Removes the nodes' data folders. */
-  dropData(): void {
-    const nodes = this.path('nodes');
-    if (!existsSync(nodes)) return;
-    for (const name of readdirSync(nodes)) rmSync(join(nodes, name, 'data'), { recursive: true, force: true });
   }
 }
 

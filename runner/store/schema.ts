@@ -248,6 +248,8 @@ export const runSchema = z.object({
   /** The settings of a known database from which its promise follows. */
   conditions: z.string().exactOptional(),
   sources: sourcesSchema.exactOptional(),
+  /** The folder outside the results to which the nodes wrote their data and logs. It may have been removed. */
+  privateDir: z.string().exactOptional(),
   /** An id shared by all runs of one command. */
   batch: z.string().exactOptional(),
   /** The entry of the suite file that the run belongs to. */

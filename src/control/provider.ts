@@ -41,7 +41,7 @@ export interface ProvisionRequest {
   readonly links?: LinkMode;
   /** With `packets`, `kernel` leaves TCP's longest wait before a retransmission alone. Defaults to `short`. */
   readonly tcpBackoff?: 'short' | 'kernel';
-  /** The run's results folder. Node data and logs go in `nodes/<name>/`. */
+  /** The run's private folder. Node data and logs go in `nodes/<name>/`, and only the logs reach the results. */
   readonly runDir: string;
   /** The first port number to use. By default, free ports are chosen. */
   readonly basePort?: number;

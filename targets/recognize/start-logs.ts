@@ -1,5 +1,7 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { logFilesOf, serviceLogsOf } from '../../runner/store/node-logs.js';
+import { maskedBytes } from '../../runner/store/publish-logs.js';
 
 /** The start that reads a database's settings has no results folder, so its logs travel with its error. */
 const logs = new WeakMap<object, ReadonlyMap<string, Buffer>>();
@@ -8,18 +10,18 @@ const logs = new WeakMap<object, ReadonlyMap<string, Buffer>>();
 export function withStartLogs(error: unknown, runDir: string): unknown {
   if (!(error instanceof Error)) return error;
   try {
-    const names = readdirSync(runDir, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.log'));
-    logs.set(error, new Map(names.map((name) => [name, readFileSync(join(runDir, name))])));
+    const files = [...logFilesOf(runDir, 'private'), ...serviceLogsOf(runDir, 'private')];
+    logs.set(error, new Map(files.map(({ path, file }) => [path, readFileSync(file)])));
   } catch {
     // The error itself quotes the end of the log.
   }
   return error;
 }
 
-/** Writes the logs that belong to an error into the folder of a run. */
+/** Writes the logs that belong to an error into the folder of a run, without their secrets. */
 export function writeStartLogs(error: unknown, dir: string): void {
   for (const [name, bytes] of (error instanceof Error && logs.get(error)) || []) {
     mkdirSync(dirname(join(dir, name)), { recursive: true });
-    writeFileSync(join(dir, name), bytes);
+    writeFileSync(join(dir, name), maskedBytes(bytes) ?? bytes);
   }
 }

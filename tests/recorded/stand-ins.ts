@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { onTestFinished, vi } from 'vitest';
 import { clusters, databases, systems } from '../../runner/registry/built-ins.js';
+import { openPrivateFolder } from '../../runner/store/private-folder.js';
 import { FaultlineError } from '../../src/errors.js';
 import type { Cluster, ClusterProvider, Endpoint, ProvisionRequest, System } from '../../src/index.js';
 import { ADAPTERS } from './adapters.js';
@@ -13,7 +14,7 @@ import { DATABASE_FACTS, type Project } from './projects.js';
 const STOP = 'the run asks for';
 
 /**
- * Until the test ends, deployments find this project, and no run with its folder in `results` gets real nodes. The
+ * Until the test ends, deployments find this project, and no stored run gets real nodes. The
  * providers keep their identity, and a copy of one reports under its own name.
  */
 export async function useStandIns(project: Project, results: string): Promise<void> {
@@ -27,7 +28,7 @@ export async function useStandIns(project: Project, results: string): Promise<vo
     if (provider.virtual !== undefined) continue;
     fixAnswers(provider, project);
     vi.spyOn(provider, 'provision').mockImplementation(async function (this: ClusterProvider, request) {
-      if (request.runDir.startsWith(results)) throw stop(describeRequest(request));
+      if (openPrivateFolder(request.runDir) !== undefined) throw stop(describeRequest(request));
       return clusterAt(endpoint, this.name, layoutOf(request.deployment ?? {}, project));
     });
   }

@@ -6,7 +6,7 @@ import { readOrEmpty } from '../fallback.js';
 import { parseMessage } from '../helpers/requests.js';
 import { findProcess } from './process-table.js';
 
-/** The ledger in the run's folder. A JSON line is appended for each resource when it is created. */
+/** The ledger in the run's private folder. A JSON line is appended for each resource when it is created. */
 export const LEDGER_FILE = 'resources.ndjson';
 
 /** The variables by which `clean` identifies the processes of a run. */
@@ -18,7 +18,7 @@ export const CONTROLLER_VARIABLE = 'FAULTLINE_CONTROLLER';
 export const FOLDER_VARIABLE = 'FAULTLINE_STARTED_IN';
 /** Set in a run's namespaces: `<pid>:<startTicks>` of the process outside that started them. */
 export const INSIDE_VARIABLE = 'FAULTLINE_INSIDE';
-/** Set in the process that holds a node's namespaces: the absolute path of the run's folder. */
+/** Set in the process that holds a node's namespaces: the absolute path of the run's private folder. */
 export const HOLDER_VARIABLE = 'FAULTLINE_HOLDER';
 
 const processName = { pid: z.int().positive(), startTicks: z.string() };
@@ -93,7 +93,7 @@ export function noteResource(runDir: string, resource: Resource): void {
     appendFileSync(path, `${JSON.stringify(entry)}\n`);
   } catch (cause) {
     throw new FaultlineError('ledger', `cannot write ${path}: ${(cause as Error).message}`, {
-      hint: 'Free some space, or set --results to a writable folder.',
+      hint: 'Free some space, or set TMPDIR to a writable folder.',
       cause,
     });
   }

@@ -8,7 +8,8 @@ import { code, definitions, table, type Blocks } from './markdown.js';
 const NOTES = 'src/history/notes';
 
 const RUN_FILES = {
-  [FILES.run]: "The run's ID, start time and arguments, faultline's version, and the revision under test.",
+  [FILES.run]:
+    "The run's ID, start time, arguments and private folder, faultline's version, and the revision under test.",
   [FILES.plan]: 'The seed and all options.',
   [FILES.results]: "The verdict, its `headline`, each checker's findings, and the faults with their effects.",
   [FILES.history]: 'One [event](#events) per line.',
@@ -19,11 +20,9 @@ const RUN_FILES = {
 const OTHER_FILES = {
   'timeline.json': 'The summary of a long run, for the results browser. Its format may change.',
   'messages.html': 'A message diagram, if a simulated run has a finding.',
-  'nodes/<name>/log/': "Each node's output.",
+  'nodes/<name>/log/': "Each node's output, without secrets. It is stored when the run ends.",
   'nodes/<name>/log-sizes.jsonl': "How long each log was at the run's events.",
-  'nodes/<name>/data/': "Each node's data, which a valid run removes unless you pass `--keep-data`.",
   'services/': 'With `--compose`, the output of the services that are not nodes.',
-  'resources.ndjson': 'The processes that the run started, for `faultline clean`.',
 };
 
 const EXAMPLE_EVENT: Op = {

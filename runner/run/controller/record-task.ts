@@ -1,9 +1,6 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
-import { FILES } from '../../store/run-folder.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
@@ -23,7 +20,7 @@ import type { ControllerTask, TaskInput } from './protocol.js';
 /** The most events that are searched for signs of lag before the nodes are removed. */
 const LAG_CHECK_EVENTS = 400_000;
 
-type Input = TaskInput & Pick<RecordSinks, 'runId' | 'runDir'> & { readonly keeps: boolean };
+type Input = TaskInput & Pick<RecordSinks, 'runId' | 'runDir' | 'storedIn'> & { readonly keeps: boolean };
 type Message =
   | { readonly event: Op }
   | { readonly phase: Phase; readonly limitMs: number | undefined }
@@ -59,8 +56,8 @@ export function record(target: Target, plan: StoredPlan, sinks: RecordSinks, sig
     else if ('kept' in message) sinks.kept?.(message.kept);
     else sinks.state?.(message.state);
   };
-  const { runId, runDir, kept } = sinks;
-  return runTask(target, recordTask, { plan, runId, runDir, keeps: kept !== undefined }, receive, signal);
+  const { runId, runDir, storedIn, kept } = sinks;
+  return runTask(target, recordTask, { plan, runId, runDir, storedIn, keeps: kept !== undefined }, receive, signal);
 }
 
 async function recordHere(
@@ -73,8 +70,8 @@ async function recordHere(
   const isChecked = plan.stopsEarly === true && safetyCheckers(target, plan).some(takesPartialHistories);
   await using interim = isChecked ? new InterimThread(plan) : undefined;
   const suspectedLag = suspectedLagOf(target, plan, interim);
-  const isStored = existsSync(join(sinks.runDir, FILES.history));
-  const room = isStored ? new RoomWatch(sinks.runDir, target.test.keepsObjects(plan)) : undefined;
+  const { storedIn } = sinks;
+  const room = storedIn === undefined ? undefined : new RoomWatch(storedIn, target.test.keepsObjects(plan));
   return await recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal);
 }
 

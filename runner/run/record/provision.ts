@@ -92,7 +92,10 @@ export interface InterimViolation {
 /** The destinations for a run's events, progress and logs. */
 export interface RunSinks {
   readonly runId: string;
+  /** The folder for the nodes' files. */
   readonly runDir: string;
+  /** The run's folder in the results, if it has one. */
+  readonly storedIn?: string | undefined;
   /** Receives every event synchronously and in order. An exception ends the run. */
   readonly event?: (op: Op) => void;
   /** Called when a phase starts, with its time limit if known. */
