@@ -13,7 +13,7 @@ import { javaClientImage, javaProjectIn } from './kafka/java-client.js';
 import { longerRuns } from './long-runs.js';
 
 const PROJECT = join(import.meta.dirname, 'kafka/compose.yaml');
-const CHECKS = ['-Dmaven.compiler.failOnWarning', 'compile', 'com.spotify.fmt:fmt-maven-plugin:2.25:check'];
+const CHECKS = ['-Dmaven.compiler.failOnWarning', 'compile', 'com.spotify.fmt:fmt-maven-plugin:2.29:check'];
 const VERSION = '3.8.0';
 const RUN = { timeout: 1_200_000 };
 

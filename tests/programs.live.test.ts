@@ -23,7 +23,7 @@ const TOOLS = {
 };
 const CHECKS = {
   go: ['test -z "$(gofmt -l .)"', 'go vet'],
-  java: ['mvn -q -B -Dmaven.compiler.failOnWarning compile com.spotify.fmt:fmt-maven-plugin:2.25:check'],
+  java: ['mvn -q -B -Dmaven.compiler.failOnWarning compile com.spotify.fmt:fmt-maven-plugin:2.29:check'],
   python: ['black -q --check -l 120 .', 'flake8 --isolated --max-line-length=120', 'mypy --strict --cache-dir=.mypy .'],
   rust: ['cargo fmt --check', 'cargo clippy -q -- -D warnings'],
 };

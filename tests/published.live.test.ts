@@ -11,7 +11,7 @@ const ROOT = join(import.meta.dirname, '..');
 const SOURCES = join(ROOT, 'bench/published');
 const BUGS = parse(readFileSync(join(SOURCES, 'bugs.yaml'), 'utf8')) as { system: string; fixed: string }[];
 const NEWEST = new Map(BUGS.map(({ system, fixed }) => [system, fixed]));
-const JAVA_FORMAT = 'com.spotify.fmt:fmt-maven-plugin:2.25:check';
+const JAVA_FORMAT = 'com.spotify.fmt:fmt-maven-plugin:2.29:check';
 /** The formatter needs a project, and looks for its sources in one folder. */
 const POM =
   '<project><modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>a</artifactId><version>1</version>' +

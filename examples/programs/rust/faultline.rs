@@ -7,7 +7,7 @@ use std::{error, fmt, io, process, thread};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 /// Any error but [`Failed`] leaves the outcome of an operation unknown.
 pub type Result<T> = std::result::Result<T, Box<dyn error::Error + Send + Sync>>;
