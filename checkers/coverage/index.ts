@@ -35,6 +35,7 @@ const detourNote = z.looseObject({
   from: z.string(),
   to: z.string(),
   address: z.string(),
+  isUdp: z.boolean().optional(),
   remedy: z.string(),
 });
 const linksNote = z.looseObject({

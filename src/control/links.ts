@@ -128,12 +128,16 @@ export interface LinkProbe extends LinkName {
 export interface Detour extends LinkName {
   /** The address that `from` connected to, such as `127.0.0.1:7001`. */
   readonly address: string;
+  /** Set if both nodes listen for UDP, and `to` does so at that address. */
+  readonly isUdp?: boolean | undefined;
   /** Advice on changing the adapter so that the connection uses the links. */
   readonly remedy: string;
 }
 
 /** Describes a detour in one sentence, without a final period. */
-export function detourWords({ from, to, address }: Pick<Detour, 'from' | 'to' | 'address'>): string {
+export function detourWords({ from, to, address, isUdp }: Omit<Detour, 'remedy'>): string {
+  if (isUdp === true)
+    return `${from} and ${to} listen for UDP, as at ${address}, which bypasses the links and their faults`;
   return `${from} is connected to ${to} at ${address}, which bypasses the links and their faults`;
 }
 

@@ -28,7 +28,10 @@ const MAPPED = '0000000000000000FFFF0000';
 /** The kernel's connection tables. Both are needed because a program may reach an IPv4 address from an IPv6 socket. */
 export const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'] as const;
 
-type Table = (typeof TABLES)[number];
+/** These have the same format, with a row for each UDP socket. */
+export const UDP_TABLES = ['/proc/net/udp', '/proc/net/udp6'] as const;
+
+type Table = (typeof TABLES | typeof UDP_TABLES)[number];
 
 /** The latest read of each table, and whether it is still queued behind the previous one. */
 const readings = new Map<Table, { readonly text: Promise<string>; waits: boolean }>();

@@ -60,6 +60,26 @@ describe.skipIf(!canTellDiallers)(
         });
     }
 
+    it.each([
+      ['include UDP if several nodes listen for it', (node: Node) => node.listen('peer').port, [{ isUdp: true }]],
+      ['do not include sockets that only send UDP', () => 0, []],
+    ])('%s', async (_, portOf, expected) => {
+      const program = `require('node:dgram').createSocket('udp4').bind(Number(process.argv[1]), '127.0.0.1', () =>
+        require('node:net').createServer().listen(Number(process.argv[2]), '127.0.0.1'))`;
+      for (const node of [n1(), n2()]) {
+        const client = node.listen('client');
+        const argv = [process.execPath, '-e', program, String(portOf(node)), String(client.port)];
+        expect(await look()).toEqual([]);
+        await node.start({ argv, logFile: 'node.log' });
+        await eventually('its sockets', async () => {
+          const { socket, error } = await dial(client);
+          socket.destroy();
+          return error === undefined;
+        });
+      }
+      expect(await look()).toMatchObject(expected);
+    });
+
     it('are named, with the address to use instead', async () => {
       await start(n1());
       await start(n2(), [n1().listen('peer')]);

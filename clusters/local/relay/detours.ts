@@ -9,12 +9,13 @@ import {
   readTable,
   socketsOf,
   TABLES,
+  UDP_TABLES,
   wordsOf,
   type Place,
 } from './connections.js';
+import { outgoingRange } from './ports.js';
 
-const USE_PACKETS =
-  "Or use --links packets, which cuts every connection; needs: ['addresses'] in the adapter selects it";
+const PACKETS = "--links packets, which cuts every connection; needs: ['addresses'] in the adapter selects it";
 
 /** A node whose connections are watched. */
 export interface WatchedNode {
@@ -59,7 +60,31 @@ export class Detours {
       while (this.#found.size === 0 && !deadline.aborted) closed = await this.#sample(processes, readLongTable);
     }
     this.#closed = closed;
+    await this.#noteDatagrams(processes);
     return [...this.#found.values()];
+  }
+
+  /** Relays carry no UDP, and no table says who sends it. So nodes that listen for it may reach each other unseen. */
+  async #noteDatagrams(processes: ReadonlyMap<number, string>): Promise<void> {
+    const [lowest, highest] = outgoingRange();
+    const sockets = (await Promise.all(UDP_TABLES.map(readTable))).flatMap(connectionsIn);
+    const listeners = sockets.filter(({ local: { port } }) => port < lowest || port > highest);
+    if (listeners.length < 2) return;
+    const places = new Map(
+      [...processes].flatMap(([pid, node]) => {
+        const held = new Set(socketsOf(pid));
+        return listeners.flatMap(({ inode, local }) => (held.has(inode) ? [[node, wordsOf(local)] as const] : []));
+      }),
+    );
+    const [first, second] = places;
+    if (first === undefined || second === undefined) return;
+    this.#found.set('udp', {
+      from: first[0],
+      to: second[0],
+      address: second[1],
+      isUdp: true,
+      remedy: `Use ${PACKETS}`,
+    });
   }
 
   #areManyNew(closed: ReadonlyMap<string, number>): boolean {
@@ -113,7 +138,7 @@ export class Detours {
     const remedy = isHere
       ? this.#remedyFor(to, place.port)
       : `That address reaches ${to.name} only through node.alias.proxy. Configure the program to use that proxy`;
-    this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy: `${remedy}. ${USE_PACKETS}` });
+    this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy: `${remedy}. Or use ${PACKETS}` });
   }
 
   /**

@@ -115,7 +115,7 @@ function listeningRange(): { readonly first: number; readonly last: number } {
 }
 
 /** The ephemeral port range: the kernel's setting on Linux, and the IANA range (RFC 6335) elsewhere. */
-function outgoingRange(): readonly [number, number] {
+export function outgoingRange(): readonly [number, number] {
   const [low, high] = readOrEmpty('/proc/sys/net/ipv4/ip_local_port_range').trim().split(/\s+/).map(Number);
   return low !== undefined && high !== undefined && high - low < 50_000 ? [low, high] : [49_152, HIGHEST_PORT];
 }
