@@ -81,8 +81,9 @@ it.each([
   ],
   [
     'careless',
-    `export const connect = ({ host, port }) => ({ host, port }), close = (db) => (db.isClosed = true);
-    export const balance = (db, key) => (db.isClosed ? null : sum(db, key));`,
+    `import { AsyncLocalStorage } from 'node:async_hooks';
+    const unseen = AsyncLocalStorage.snapshot();
+    export const balance = (node, key) => unseen(sum, node, key).catch(() => null);`,
     'balance hides errors',
   ],
 ])("doctor tries a %s client with the plug-in's trial", async (name, source, text) => {

@@ -28,6 +28,7 @@ services:
 
 describe.skipIf(obstacle)(titled('a client that is an image', obstacle), { timeout: 400_000 }, () => {
   let image = '';
+  let hiding = '';
   const faultline = (words: string, env = {}) =>
     execa(process.execPath, [BIN, ...words.split(' ')], { cwd: folder, env, reject: false, all: true });
 
@@ -35,11 +36,18 @@ describe.skipIf(obstacle)(titled('a client that is an image', obstacle), { timeo
     const scripts = () => ({
       // Only the copy's network knows this name.
       'client.py': template('client.py').replace('node.host', 'node.service'),
+      'hiding.py': `import client, faultline
+def read(db, key):
+    try: return client.read(db, key)
+    except OSError: return None
+faultline.serve(connect=client.connect, read=read, write=client.write)`,
       'faultline.py': template('faultline.py'),
       'store.mjs': readFileSync(STORE, 'utf8'),
     });
     const changes = ['ENTRYPOINT []', 'CMD ["python3", "/usr/local/bin/client.py"]'];
     image = await makeImage({ name: 'program', base: SERVERS, scripts, changes }, await findBase(SERVERS));
+    const hides = ['ENTRYPOINT []', 'CMD ["python3", "/usr/local/bin/hiding.py"]'];
+    hiding = await makeImage({ name: 'hiding', base: SERVERS, scripts, changes: hides }, await findBase(SERVERS));
     file('compose.yaml', PROJECT);
   });
 
@@ -57,6 +65,13 @@ describe.skipIf(obstacle)(titled('a client that is an image', obstacle), { timeo
   it('is used again in a replay', async () => {
     const { exitCode, all } = await faultline('replay results/latest', { IMAGE: image, STALE: '1' });
     expect(exitCode, all).toBe(EXIT.invalid);
+  });
+
+  it('is refused if it hides errors', { tags: 'long' }, async () => {
+    const words = `test --compose compose.yaml --client image:${hiding} --nemesis none --time 3s`;
+    const { exitCode, all } = await faultline(words, { IMAGE: image });
+    expect(all).toContain('read hides errors');
+    expect(exitCode).toBe(EXIT.usage);
   });
 
   it('is refused outside a copy', async () => {

@@ -77,7 +77,7 @@ describe.skipIf(obstacle).concurrent(titled('a program', obstacle), () => {
     ],
     [
       'hides errors',
-      'def quiet(db, key):\n  return client.read(db, key) if db.sock else None\nserve(read=quiet)',
+      'def quiet(db, key):\n  try: return client.read(db, key)\n  except OSError: return None\nserve(read=quiet)',
       /read hides errors/,
     ],
     [

@@ -17,9 +17,11 @@ function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonl
   const client = file(
     `client${fileCount++}.mjs`,
     `import { failed } from 'faultline';
-    async function ask({ host, port, isClosed }, method, key, body, signal) {
-      if (isClosed) throw new Error('the connection is closed');
-      return fetch('http://' + host + ':' + port + '/' + key, { method, body, signal });
+    import { AsyncLocalStorage } from 'node:async_hooks';
+    const unseen = AsyncLocalStorage.snapshot();
+    async function ask({ host, port, isUnseen }, method, key, body, signal) {
+      const send = () => fetch('http://' + host + ':' + port + '/' + key, { method, body, signal });
+      return isUnseen ? unseen(send) : send();
     }
     const timeout = (ms) => AbortSignal.timeout(ms);
     async function sure(response) {
@@ -51,7 +53,6 @@ function argumentsFor(form: Form, slip: Slip, moods: readonly string[]): readonl
           write: (db, { key, value }) => file.write(db, key, value),
           cas: (db, { key, value: [from, to] }) => file.cas(db, key, from, to),
         },
-        close: (db) => db.close?.(),
       },
     });`,
   );

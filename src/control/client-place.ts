@@ -1,5 +1,8 @@
 import type { Readable, Writable } from 'node:stream';
 
+/** What a client meets if its node is unreachable: a connection that ends, no answer at all, or a refused connection. */
+export type OutageKind = 'hanging-up' | 'silent' | 'refusing';
+
 /** A client program that has been started. */
 export interface RunningClient {
   readonly stdin: Writable;
@@ -9,6 +12,8 @@ export interface RunningClient {
   readonly ended: Promise<string>;
   /** Kills it with all that it has started. */
   kill(): void;
+  /** Keeps it from reaching anything from now on. Absent unless it has a network of its own. */
+  cutOff?(kind: OutageKind): Promise<void>;
 }
 
 /** A place among the nodes for a client in a container. It can resolve their names there. */

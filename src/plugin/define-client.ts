@@ -97,8 +97,9 @@ export function defineClient<C, F extends string, Options = unknown>(
   const { operations } = parts;
   /** The operations that have succeeded at least once. Their later errors are not treated as typos. */
   const worked = new Set<string>();
-  const routings = new WeakMap<Run['cluster'], Routing>();
-  const routes = ({ cluster }: Run<Options>): boolean => parts.routes ?? routings.get(cluster)?.isSeen ?? false;
+  /** By the run's ID, because the trial opens some clients with another view of the cluster. */
+  const routings = new Map<string, Routing>();
+  const routes = ({ id }: Run<Options>): boolean => parts.routes ?? routings.get(id)?.isSeen ?? false;
   const open = async (context: ClientContext, run: Run<Options>, signal: AbortSignal): Promise<Client> => {
     try {
       const connection = await parts.connect(context, run, signal);
@@ -109,8 +110,8 @@ export function defineClient<C, F extends string, Options = unknown>(
   };
   /** Opens a client whose outcomes name the node that answered, if its driver picks nodes by itself. */
   const openWatched: typeof open = async (context, run, signal) => {
-    const routing = routings.get(run.cluster) ?? new Routing(run);
-    routings.set(run.cluster, routing);
+    const routing = routings.get(run.id) ?? new Routing(run);
+    routings.set(run.id, routing);
     const client = await routing.as(context.node, () => open(context, run, signal));
     return {
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
@@ -143,8 +144,9 @@ export function defineClient<C, F extends string, Options = unknown>(
       const watchesSockets = parts.routes !== false && run.cluster.exchange === undefined;
       return watchesSockets ? openWatched(context, run, signal) : open(context, run, signal);
     },
-    async teardown({ cluster }) {
-      routings.get(cluster)?.[Symbol.dispose]();
+    async teardown({ id }) {
+      routings.get(id)?.[Symbol.dispose]();
+      routings.delete(id);
     },
     ...(parts.setup === undefined ? {} : { setup: prepare }),
     ...(parts.setupMs === undefined ? {} : { setupMs: parts.setupMs }),

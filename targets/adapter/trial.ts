@@ -14,12 +14,14 @@ import type { TrialStep, Workload } from '../../src/plugin/workload.js';
 import { retry } from '../../src/time/retry.js';
 import { heeding } from '../../src/time/within.js';
 import { isBuiltInWorkload, workloads } from '../../runner/registry/built-ins.js';
-import { refuseHiddenErrors } from '../client-file/hidden-errors.js';
 import { mistake, show } from '../client-file/mistake.js';
 import { missingAwait } from '../client-file/rules.js';
 import { isRight, scriptOf, untilLimit } from '../client-file/trial-script.js';
 import { isConverted, wasApplied } from '../client-file/values.js';
 import { Watch, type Observed } from '../client-file/watch.js';
+import { refuseHiddenErrors } from '../outage/hidden-errors.js';
+import { closedConnections, type Outage } from '../outage/outage.js';
+import { openRelays } from '../outage/relays.js';
 import { waitFor } from '../recognize/complete.js';
 import type { AdapterSession } from './session.js';
 
@@ -86,7 +88,7 @@ class AdapterTrial {
 
   /** One node is enough, because the adapter's code is the same for all. */
   async run(): Promise<void> {
-    const { session, script, signal } = this;
+    const { session, signal } = this;
     const { clock, system } = session.run;
     const showError = waitFor('the trial', session.run);
     const patience = clock.within(recoveryLimitMs(system), signal);
@@ -99,14 +101,34 @@ class AdapterTrial {
       await this.#withClient((client) => this.#examineMissingKeys(client));
       await this.#withClient((client) => this.#runScript(client));
     };
-    await retry(attempt, { clock, signal, pauseMs: RETRY_MS, onError });
-    await refuseHiddenErrors(session, script, {
+    try {
+      await retry(attempt, { clock, signal, pauseMs: RETRY_MS, onError });
+    } catch (error) {
+      // A write that does not wait for its answer may have caused the wrong one.
+      if (error instanceof WrongAnswer) await this.#refuseHiddenErrors();
+      throw error;
+    }
+    await this.#refuseHiddenErrors();
+  }
+
+  #refuseHiddenErrors(): Promise<void> {
+    const { session, script, signal } = this;
+    return refuseHiddenErrors({
+      run: session.run,
+      signal,
+      operations: session,
+      script,
+      outages: () => this.#outages(),
       newKey: async () => this.#newKey(),
       withClient: (work) => this.#withClient(work),
-      expect: (client, key, step) => this.#expect(client, key, step),
-      poll: (client, key, step) => this.#poll(client, key, step),
-      within: (ms) => clock.within(ms, signal),
+      perform: (client, key, step) => this.#perform(client, key, step),
     });
+  }
+
+  async *#outages(): AsyncGenerator<Outage> {
+    await using relays = await openRelays(this.session.run);
+    yield { ...relays, open: (signal) => this.#open(signal, relays.moved(this.#node), relays.run) };
+    yield closedConnections((signal) => this.#open(signal));
   }
 
   /** Finds out how a missing key looks. A write comes first, because a server that is not ready looks different. */
@@ -236,22 +258,18 @@ class AdapterTrial {
   };
 
   async #withClient<T>(work: (client: Client) => Promise<T>): Promise<T> {
-    const client = await untilLimit(this.#within(CALL_MS), (signal) => this.#open(signal));
-    try {
-      return await work(client);
-    } finally {
-      await this.#close(client);
-    }
+    await using client = await untilLimit(this.#within(CALL_MS), (signal) => this.#open(signal));
+    return await work(client);
   }
 
-  async #open(signal: AbortSignal): Promise<Client> {
+  async #open(signal: AbortSignal, node = this.#node, run = this.session.run): Promise<Client> {
     // An adapter may derive the identity of a session from the process, so the load must never have this one.
     const process = FAR_NUMBER + this.#clientCount++;
     const thread = this.#nodes.indexOf(this.#node) % this.session.run.concurrency;
-    const context = withRules({ process, thread, node: this.#node }, this.#follow);
-    const client = (await this.#watch().run(() => this.adapter.open(context, this.session.run, signal))) as Client;
+    const context = withRules({ process, thread, node }, this.#follow);
+    const client = (await this.#watch().run(() => this.adapter.open(context, run, signal))) as Client;
     if (signal.aborted) await this.#close(client);
-    return client;
+    return { invoke: (call, limit) => client.invoke(call, limit), [Symbol.asyncDispose]: () => this.#close(client) };
   }
 
   async #close(client: Client): Promise<void> {

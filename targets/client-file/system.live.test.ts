@@ -57,6 +57,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
     cluster: { nodes, provider },
     system: { ports: ['client'], recoveryMs: 20 },
     workload: system.workloads[0],
+    nemeses: [],
   };
   // Tests wait for the short limits. The long ones only end a hang, and a busy machine must not reach them.
   const clock = {
@@ -250,16 +251,6 @@ describe('the trial', () => {
       'a ready without await',
       { ready: ([node]: [Endpoint]) => void read(node, 'k').catch(String) },
       'got no complete response',
-    ],
-    [
-      'hidden read errors',
-      { connect, close, read: (db: Db, key: string) => (db.isClosed ? null : read(db, key)) },
-      'read hides errors',
-    ],
-    [
-      'hidden write errors',
-      { connect, close, write: (db: Db, key: string, n: number) => db.isClosed || write(db, key, n) },
-      'write hides errors',
     ],
   ])('explains %s', async (_, exports, text) => {
     expect(await complaint((await runOf({ read, write, ...exports })).setup)).toContain(text);

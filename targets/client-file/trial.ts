@@ -16,14 +16,14 @@ import { retry } from '../../src/time/retry.js';
 import { stretched, unstretched } from '../../src/time/timeout-factor.js';
 import { canPromise } from '../../runner/registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
+import { refuseHiddenErrors } from '../outage/hidden-errors.js';
 import { firstStartMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
 import { FileClient } from './client.js';
-import { refuseHiddenErrors } from './hidden-errors.js';
+import { freshCopyOf } from './fresh-copy.js';
 import { mistake, orTrustClient, show, USE_ADDRESS } from './mistake.js';
 import { isCopy } from './nodes.js';
-import type { Launch } from './program/launch.js';
-import { relayedClient } from './program/relayed.js';
+import { behindRelays, outagesOf, type RelayedOutage } from './outages.js';
 import type { ClientFileSession, Hook } from './session.js';
 import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
 import type { ValueSizes } from './value-sizes.js';
@@ -50,6 +50,8 @@ const LOWER_SIZE =
  */
 export async function prepare(session: ClientFileSession, signal: AbortSignal): Promise<void> {
   const trial = await setUp(session, signal);
+  await using relayed = await trial.relayProgram();
+  if (relayed !== undefined) await trial.requireAddress(relayed);
   try {
     await tryOperations(trial, session);
   } catch (error) {
@@ -59,6 +61,7 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
     session.wrongAnswer = session.describe(error);
     await trial.retry((attempt) => trial.resetKeyless(attempt));
   }
+  await trial.refuseHiddenErrors(relayed);
   for (const key of fixedKeysOf(session)) await trial.retry(() => trial.create(key));
   session.isOnTrial = false;
 }
@@ -72,16 +75,11 @@ function fixedKeysOf({ workload, run }: ClientFileSession): readonly string[] {
 
 async function tryOperations(trial: ClientFileTrial, session: ClientFileSession): Promise<void> {
   const { nodes, sizes } = session;
-  const launch = session.file.program?.launch;
-  // A container cannot reach the relay, but every address that it may know leads to the copy.
-  if (launch?.isInside === false) await trial.tryThroughRelay(launch);
   await trial.retry(() => trial.examine());
   let key = '';
   for (const node of nodes) key = await trial.retry((attempt) => trial.runScript(node, attempt));
   for (const node of nodes.slice(0, -1)) await trial.retry(() => trial.readElsewhere(node, key));
   if (sizes !== undefined) await trial.retry(() => trial.tryLargestValues(sizes), 'the trial', LARGEST_VALUES_MS);
-  if (session.functions['connect'] !== undefined && session.programs === undefined)
-    await trial.retry(() => trial.refuseHiddenErrors());
   if (session.programs === undefined) await trial.retry(() => trial.refusePartialCommits());
   if (session.functions['remove'] !== undefined && session.keys.size > 0) await trial.retry(() => trial.remove(key));
 }
@@ -189,8 +187,11 @@ class ClientFileTrial {
 
   /** Without keys, a script that has broken off leaves its changes behind. */
   async resetKeyless(attempt: number): Promise<void> {
-    const isKeyless = this.#script.some(({ f }) => this.session.formOf(f).keyless === true);
-    if (isKeyless && this.session.functions['setup'] !== undefined) await this.setup(attempt);
+    if (this.#isKeyless && this.session.functions['setup'] !== undefined) await this.setup(attempt);
+  }
+
+  get #isKeyless(): boolean {
+    return this.#script.some(({ f }) => this.session.formOf(f).keyless === true);
   }
 
   async remove(key: string): Promise<void> {
@@ -334,41 +335,57 @@ class ClientFileTrial {
     }
   }
 
-  /**
-   * Checks a program through a relay, before anything is written to a server that may not be under test. It is no
-   * mistake if the program does not work there, as with a certificate for the node's name.
-   */
-  async tryThroughRelay(launch: Launch): Promise<void> {
-    const { session } = this;
-    const step = this.#script.find((each) => !session.isWrite(each)) ?? this.#script[0];
-    const home = session.nodes[0] as Node;
-    const node = await session.writerFor(home, this.signal).catch(() => home);
-    if (step === undefined) return;
-    await using relayed = await relayedClient(launch, session, node, this.signal);
-    try {
-      await this.#perform(relayed.client, node, `trial${keyCount++}`, step);
-      if (!relayed.wasUsed()) throw mistake(`${step.f} ignores the address of the node`, USE_ADDRESS);
-      await this.refuseHiddenErrors(node, relayed.client);
-    } catch (error) {
-      if (isUsageError(error) || this.signal.aborted) throw error;
-      session.log(`the program could not be tried through a relay: ${session.describe(error)}`);
-    }
+  /** A program on this machine gets a second process behind relays, because it may keep its first address. */
+  async relayProgram(): Promise<RelayedOutage | undefined> {
+    const { session, signal } = this;
+    if (session.file.program?.launch.isInside !== false) return undefined;
+    return behindRelays(await freshCopyOf(session.file), session, await this.#outageNode(), signal);
   }
 
-  /** `closable` stands for the connection that is closed. By default, that is a new one. */
-  async refuseHiddenErrors(node = this.session.nodes[0] as Node, closable?: Client): Promise<void> {
-    await refuseHiddenErrors(this.session, this.#script, {
-      newKey: async () => {
-        const key = `trial${keyCount++}`;
-        await this.create(key);
-        return key;
-      },
+  /**
+   * Checks a program before anything is written to a server that may not be under test. It is no mistake if the program
+   * does not work behind a relay, as with a certificate for the node's name.
+   */
+  async requireAddress(relayed: RelayedOutage): Promise<void> {
+    const { session } = this;
+    const step = this.#script.find((each) => !session.isWrite(each)) ?? this.#script[0];
+    if (step === undefined) return;
+    try {
+      await using client = await relayed.open(this.#within(CALL_MS));
+      await this.#perform(client, session.nodes[0] as Node, `trial${keyCount++}`, step);
+    } catch (error) {
+      this.signal.throwIfAborted();
+      return session.log(`the program could not be tried through a relay: ${session.describe(error)}`);
+    }
+    if (!relayed.wereUsed()) throw mistake(`${step.f} ignores the address of the node`, USE_ADDRESS);
+  }
+
+  async refuseHiddenErrors(relayed: RelayedOutage | undefined): Promise<void> {
+    const { session, signal } = this;
+    // Each experiment breaks the script off.
+    if (this.#isKeyless && session.functions['setup'] === undefined) return;
+    const node = await this.#outageNode();
+    const reset = (): Promise<void> => this.retry((attempt) => this.resetKeyless(attempt));
+    await refuseHiddenErrors({
+      run: session.run,
+      signal,
+      operations: session,
+      script: this.#script,
+      outages: () => outagesOf(session, node, signal, relayed),
+      newKey: () => reset().then(() => `trial${keyCount++}`),
       withClient: (work) => this.#withClient(node, work),
-      ...(closable && { withClosable: (work) => work(closable) }),
-      expect: (client, key, step) => this.#expect(client, node, key, step),
-      poll: (client, key, step) => this.#poll(client, node, key, step),
-      within: (ms) => this.#within(ms),
+      perform: async (client, key, step) => {
+        await this.#prepareFor(client, node, key, step);
+        return this.#perform(client, node, key, step);
+      },
     });
+    await reset();
+  }
+
+  /** One node is enough, because the client's code is the same for all. It must take writes. */
+  #outageNode(): Promise<Node> {
+    const home = this.session.nodes[0] as Node;
+    return this.session.writerFor(home, this.signal).catch(() => home);
   }
 
   /**

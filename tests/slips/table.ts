@@ -36,8 +36,8 @@ const reading = (found: string, missing = 'null'): string =>
 const NUMBER = 'Number(await sure(response))';
 const PUT = `ask(db, 'PUT', key, value)`;
 const POST = `ask(db, 'POST', key, from + ' ' + to)`;
-/** A driver that has a connection, and throws once that is closed. */
-const DRIVER = 'return { host, port, close() { this.isClosed = true; } };';
+/** A driver whose requests faultline cannot watch. */
+const DRIVER = 'return { host, port, isUnseen: true };';
 
 export const SLIPS: readonly Slip[] = [
   { name: 'makes no slip', expected: 'valid' },

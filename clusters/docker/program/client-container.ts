@@ -2,23 +2,29 @@
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import type { RunningClient } from '../../../src/internal.js';
-import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
+import { ENGINE_MS, reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { connectEngine } from '../engine/connect.js';
 import { helperIdentity } from '../labels.js';
-import { ATTACHED, startAttached } from './exec.js';
+import { ATTACHED, runOnce, startAttached } from './exec.js';
 
 interface Place {
   readonly runId: string;
   readonly networks: readonly string[];
+  /** faultline's node image. */
+  readonly helperImage: string;
 }
 
-const NOWHERE: Place = { runId: 'client', networks: [] };
+const NOWHERE: Place = { runId: 'client', networks: [], helperImage: '' };
 
 /** Without a place, the container has no network. It never pulls the image. */
 export function startClientContainer(image: string, place = NOWHERE): RunningClient {
   const stdin = new PassThrough();
   const stdout = new PassThrough();
   const stderr = new PassThrough();
+  const created = connectEngine().then(async ({ docker }) => ({
+    docker,
+    container: await create(docker, image, place),
+  }));
   let kill = (): void => undefined;
   const killed = new Promise<string>((resolve) => (kill = () => resolve('was killed')));
 
@@ -33,13 +39,33 @@ export function startClientContainer(image: string, place = NOWHERE): RunningCli
   }
 
   async function run(): Promise<string> {
-    const { docker } = await connectEngine();
-    const container = await create(docker, image, place);
+    const { docker, container } = await created;
     return attachAndWait(docker, container).finally(() => removeContainer(container, 'the client'));
   }
 
   const ended = run().catch((error: unknown) => `cannot be run: ${reasonOf(error)}`);
-  return { stdin, stdout, stderr, ended, kill };
+  const cutOff: RunningClient['cutOff'] = async (kind) => {
+    const { docker, container } = await created;
+    await filterPackets(docker, container.id, place, kind === 'silent' ? 'drop' : 'reject with tcp reset');
+  };
+  return { stdin, stdout, stderr, ended, kill, cutOff };
+}
+
+/** Decides the fate of all TCP packets that leave a container. The rule ends with the container. */
+async function filterPackets(docker: Docker, id: string, { runId, helperImage }: Place, fate: string): Promise<void> {
+  const commands = [
+    'add table inet outage',
+    'add chain inet outage out { type filter hook output priority 0; }',
+    `insert rule inet outage out oifname != "lo" meta l4proto tcp ${fate}`,
+  ];
+  const options = {
+    Image: helperImage,
+    ...helperIdentity(runId, 'outage'),
+    HostConfig: { NetworkMode: `container:${id}`, CapDrop: ['ALL'], CapAdd: ['NET_ADMIN'] },
+  };
+  const argv = ['nft', commands.join('; ')] as const;
+  const { exitCode, stderr } = await runOnce(docker, options, { argv, timeoutMs: ENGINE_MS });
+  if (exitCode !== 0) throw new Error(`nft ended with exit code ${exitCode}: ${stderr.trim()}`);
 }
 
 async function create(docker: Docker, image: string, { runId, networks }: Place): Promise<Docker.Container> {
