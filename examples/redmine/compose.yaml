@@ -1,8 +1,11 @@
 # Debian's Redmine on PostgreSQL. The test file prepares the database.
 services:
   redmine:
-    image: ${REDMINE_IMAGE:-redmine-example}
-    build: .
+    image: redmine-example
+    build:
+      context: .
+      # If REDMINE_IMAGE names an image, that is used instead of the Dockerfile.
+      dockerfile_inline: ${REDMINE_IMAGE:+FROM ${REDMINE_IMAGE:-}}
     environment:
       DATABASE_URL: postgres://postgres:example-password@db/postgres
     ports: ['127.0.0.1::3000']

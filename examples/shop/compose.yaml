@@ -1,7 +1,9 @@
 # A shop with seven bugs. FIXED=all switches to their fixes, and FIXED=stock,charges to two of them.
 x-shop: &shop
-  build: .
-  image: ${SHOP_IMAGE:-}
+  build:
+    context: .
+    # If SHOP_IMAGE names an image, that is used instead of the Dockerfile.
+    dockerfile_inline: ${SHOP_IMAGE:+FROM ${SHOP_IMAGE:-}}
   init: true
   environment:
     DATABASE_URL: postgres://postgres:example-password@db/postgres

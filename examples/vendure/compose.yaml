@@ -1,8 +1,11 @@
 # Vendure on PostgreSQL. The test file prepares the database.
 services:
   vendure:
-    build: .
-    image: ${VENDURE_IMAGE:-vendure-example}
+    build:
+      context: .
+      # If VENDURE_IMAGE names an image, that is used instead of the Dockerfile.
+      dockerfile_inline: ${VENDURE_IMAGE:+FROM ${VENDURE_IMAGE:-}}
+    image: vendure-example
     init: true
     command: node shop/server.mjs
     environment:

@@ -7,7 +7,6 @@ import { databaseHints } from '../../../runner/registry/built-ins.js';
 import { Random, realClock, type Deployment, type Node } from '../../../src/index.js';
 import { connectEngine } from '../engine/connect.js';
 import { ensureImage } from '../image/ensure.js';
-import { imageId } from '../image/request.js';
 import { composeImages, composeObstacle } from '../testing/compose-images.js';
 import { loadProject } from './choose/source.js';
 import { composeProvider } from './index.js';
@@ -41,12 +40,7 @@ async function builtProject() {
   write('api/Dockerfile', `FROM ${base}\nCOPY server.cjs /\nEXPOSE 3000\n`);
   answerWith('old');
   const deployment: Deployment = { compose: [folder], isApplication: true, databases: databaseHints() };
-  const load = async (more: Deployment) => {
-    const source = await loadProject({ ...deployment, ...more }, common.signal);
-    images.add(imageOf(source.project, 'api'));
-    return source;
-  };
-  await load({ pull: 'missing' });
+  images.add(imageOf((await loadProject({ ...deployment, pull: 'never' }, common.signal)).project, 'api'));
   const start = () =>
     composeProvider.provision({
       ...common,
@@ -60,7 +54,7 @@ async function builtProject() {
       random: Random.fromSeed(name),
       deployment: { ...deployment, pull: 'never' },
     });
-  return { write, answerWith, load, start, idOfUsersImage: () => imageId(engine.docker, `${name}-api`) };
+  return { answerWith, start };
 }
 
 async function answerOf(node: Node): Promise<string> {
@@ -69,15 +63,12 @@ async function answerOf(node: Node): Promise<string> {
 }
 
 describe.skipIf(obstacle !== undefined)('the copy of an application', { timeout: 500_000 }, () => {
-  it('warns of an outdated image, and keeps the data of a killed database', async () => {
+  it('runs the changed code, and keeps the data of a killed database', async () => {
     const project = await builtProject();
-    expect((await project.load({ pull: 'never' })).warnings).toEqual([]);
     project.answerWith('new');
-    expect((await project.load({ pull: 'never', isApplication: false })).warnings).toEqual([]);
     await using cluster = await project.start();
     const [api, db] = cluster.nodes as [Node, Node];
-    expect(await answerOf(api)).toBe('old');
-    expect(cluster.warnings?.().join()).toMatch(/image of api is older than api\/server.cjs.*compose build api/);
+    expect(await answerOf(api)).toBe('new');
 
     const query = async (sql: string) => (await db.exec(['psql', '-U', 'postgres', '-Atc', sql])).stdout.trim();
     const overTcp = async () => (await db.exec(['sh', '-c', 'pg_isready -h 127.0.0.1 || true'])).stdout;
@@ -87,24 +78,5 @@ describe.skipIf(obstacle !== undefined)('the copy of an application', { timeout:
     await db.lastEnd();
     await db.restart();
     await expect.poll(() => query('table orders'), PATIENT).toBe('42');
-  });
-
-  it('runs the changed code under a tag of its own, and refuses code that does not build', async () => {
-    const project = await builtProject();
-    const before = await project.idOfUsersImage();
-    // The build finds all of this in its cache.
-    project.answerWith('old');
-    await project.load({ pull: 'missing' });
-    expect((await project.load({ pull: 'never' })).warnings).toEqual([]);
-
-    project.answerWith('new');
-    await project.load({ pull: 'missing' });
-    expect(await project.idOfUsersImage()).toBe(before);
-    await using cluster = await project.start();
-    expect(await answerOf(cluster.nodes[0] as Node)).toBe('new');
-    expect(cluster.warnings?.()).toEqual([]);
-
-    project.write('api/Dockerfile', 'FROM scratch\nCOPY missing /\n');
-    await expect(project.load({ pull: 'missing' })).rejects.toThrow(/older than api\/Dockerfile, and cannot be built/);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * The cluster `compose`. Its folders are the steps from a compose file to running nodes, and none imports a later one:
  *
- * 1. read/ has Docker Compose resolve the files into a `Project`, and inspects its images.
+ * 1. read/ has Docker Compose resolve the files into a `Project`, and pulls or builds its images.
  * 2. choose/ describes each service (facts.ts), has clusters/shared/choose/ pick the nodes, and decides what else must
  *    start (needs.ts). source.ts runs both steps.
  * 3. copy/ rewrites the project, so that the copy shares nothing writable with the original.
@@ -28,14 +28,12 @@ const provider = defineCluster({
   isolatesRuns: true,
   ownership: () => OWN_NODES,
   layout: async (deployment, signal, onProgress) => {
-    const source = await loadProject(deployment, signal, onProgress);
+    const source = await loadProject(deployment, signal, { isFresh: true, onProgress });
     const { name, instances, lines, details, guess, unstartedUsers, startMs = 0 } = source.layout;
     const caveat = describeBlanks(source.project.blanks, (service) => source.needs.has(service));
     const copy = draftOf(source);
     const [fixedNetwork] = Object.entries(copy.file.networks ?? {}).find(([, network]) => 'ipam' in network) ?? [];
-    const warnings = [caveat ?? [], source.warnings].flat();
-    const notes = [...copy.notes, ...warnings.map((warning) => `warning: ${warning}`)];
-    const allLines = [...lines, ...notes];
+    const allLines = [...lines, ...copy.notes, ...(caveat === undefined ? [] : [`warning: ${caveat}`])];
     return { name, instances, guess, startMs, caveat, fixedNetwork, details, unstartedUsers, lines: allLines };
   },
   examine: async (options): Promise<HostReport> => {

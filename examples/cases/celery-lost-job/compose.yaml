@@ -1,6 +1,8 @@
 x-app: &app
-  build: .
-  image: ${CELERY_IMAGE:-}
+  build:
+    context: .
+    # If CELERY_IMAGE names an image, that is used instead of the Dockerfile.
+    dockerfile_inline: ${CELERY_IMAGE:+FROM ${CELERY_IMAGE:-}}
   working_dir: /app
   volumes: ['./app.py:/app/app.py:ro']
   environment:

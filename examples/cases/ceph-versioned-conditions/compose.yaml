@@ -1,7 +1,10 @@
 # The smallest Ceph cluster with an S3 gateway. The finding needs no second gateway, no replicas and no faults.
 x-ceph: &ceph
-  image: ${CEPH_IMAGE:-ceph-example}
-  build: .
+  image: ceph-example
+  build:
+    context: .
+    # If CEPH_IMAGE names an image, that is used instead of the Dockerfile.
+    dockerfile_inline: ${CEPH_IMAGE:+FROM ${CEPH_IMAGE:-}}
   entrypoint: bash /start.sh
   volumes: ['./start.sh:/start.sh:ro', /var/lib/ceph]
 

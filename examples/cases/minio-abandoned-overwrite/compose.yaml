@@ -1,7 +1,10 @@
 # Four MinIO servers with two drives each, and default settings.
 x-server: &server
-  image: ${MINIO_IMAGE:-minio-example}
-  build: .
+  image: minio-example
+  build:
+    context: .
+    # If MINIO_IMAGE names an image, that is used instead of the Dockerfile.
+    dockerfile_inline: ${MINIO_IMAGE:+FROM ${MINIO_IMAGE:-}}
   command: server http://minio{1...4}/drive{1...2}
   environment:
     MINIO_ROOT_USER: example-user

@@ -1,8 +1,11 @@
 # One server with one drive.
 services:
   minio:
-    image: ${MINIO_IMAGE:-minio-example}
-    build: .
+    image: minio-example
+    build:
+      context: .
+      # If MINIO_IMAGE names an image, that is used instead of the Dockerfile.
+      dockerfile_inline: ${MINIO_IMAGE:+FROM ${MINIO_IMAGE:-}}
     command: server /data
     environment:
       MINIO_ROOT_USER: example-user

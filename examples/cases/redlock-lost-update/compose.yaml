@@ -1,7 +1,9 @@
 services:
   api:
-    build: .
-    image: ${REDLOCK_IMAGE:-}
+    build:
+      context: .
+      # If REDLOCK_IMAGE names an image, that is used instead of the Dockerfile.
+      dockerfile_inline: ${REDLOCK_IMAGE:+FROM ${REDLOCK_IMAGE:-}}
     init: true
     command: node api.mjs
     environment:

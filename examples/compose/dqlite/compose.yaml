@@ -1,8 +1,11 @@
 # Three dqlite nodes, inside the demo program of go-dqlite. They need numeric addresses.
 # The demo exits if its database is locked while it starts, so a run with restarts may report a crash.
 x-node: &node
-  image: ${DQLITE_IMAGE:-dqlite-example}
-  build: .
+  image: dqlite-example
+  build:
+    context: .
+    # If DQLITE_IMAGE names an image, that is used instead of the Dockerfile.
+    dockerfile_inline: ${DQLITE_IMAGE:+FROM ${DQLITE_IMAGE:-}}
   command:
     - sh
     - -c

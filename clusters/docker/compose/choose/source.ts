@@ -7,7 +7,7 @@ import { CLIENT, isApplication, namesOf, PROXY, type Classified, type Group } fr
 import { requireServices } from '../../../shared/choose/nodes.js';
 import { addSetting, refusal } from '../../../shared/choose/refusal.js';
 import { connectEngine, type Engine } from '../../engine/connect.js';
-import { ProjectImages } from '../read/images.js';
+import { ProjectImages, type ImageOptions } from '../read/images.js';
 import type { Project } from '../read/project.js';
 import { findCompose, resolveProject, type Compose } from '../read/resolve.js';
 import { withCommands } from './commands.js';
@@ -44,23 +44,20 @@ interface Selection {
 export interface Source extends Selection {
   readonly engine: Engine;
   readonly compose: Compose;
-  /** What the reader of a verdict must know about the images. */
-  readonly warnings: readonly string[];
 }
 
 /** Reads the compose files, and chooses the nodes and the other services of a copy. It starts nothing. */
 export async function loadProject(
   deployment: Deployment | undefined,
   signal: AbortSignal,
-  onProgress?: (line: string) => void,
+  options: ImageOptions = {},
 ): Promise<Source> {
   if (deployment?.compose === undefined)
     throw refusal('the cluster "compose" needs a compose file', 'Use --compose FILE instead of --cluster.');
   const [engine, compose] = await Promise.all([connectEngine(process.env), findCompose()]);
   const project = await resolveProject(compose, deployment.compose, signal);
-  const images = new ProjectImages(compose, engine.docker, project, { ...deployment, signal, onProgress });
-  const selection = await select(images, deployment);
-  return { engine, compose, ...selection, warnings: images.warningsAbout([...selection.needs.keys()]) };
+  const images = new ProjectImages(compose, engine.docker, project, { ...deployment, ...options, signal });
+  return { engine, compose, ...(await select(images, deployment)) };
 }
 
 /** Chooses the nodes and what they need, and fetches no other image unless it may be that of the database. */

@@ -3,10 +3,10 @@ import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { Deployment } from '../../../../src/index.js';
 import { isSecretName } from '../../../../src/internal.js';
-import { filesOfBuild, type Build } from '../read/build-context.js';
+import { filesOfBuild } from '../read/build-context.js';
 import { textOf } from '../read/env-file.js';
 import { Mounts } from './mounts.js';
-import { unescaped, type Project, type Service } from '../read/project.js';
+import { unescaped, type Build, type Project, type Service } from '../read/project.js';
 import type { UserFile } from './public-copies.js';
 import { loadProject } from '../choose/source.js';
 import { inputsOf, valuesOf, type Inputs } from '../read/variables.js';
@@ -87,14 +87,14 @@ class FileList {
     this.#addBuild(name, service);
   }
 
-  #addBuild(name: string, { build }: Service): void {
-    const { context, dockerfile = 'Dockerfile' } = (build ?? {}) as { context?: string; dockerfile?: string };
+  #addBuild(name: string, { build = {} }: Service): void {
+    const { context, dockerfile = 'Dockerfile' } = build;
     if (context === undefined) return;
     this.#add(resolve(context, dockerfile), `the Dockerfile of ${name}`);
     // A context that contains the project is usually the source of a whole application.
     const containsProject = !relative(context, this.project.directory).startsWith('..');
     const isOwn = containsProject || this.#belongsToProject(resolve(this.project.directory, unescaped(context)));
-    if (isOwn && this.isApplication) this.#addSources(name, build as Build);
+    if (isOwn && this.isApplication) this.#addSources(name, build);
     else if (containsProject)
       this.lacking.push(`any files that the Dockerfile of ${name} copies: its context is the whole project`);
     else this.#add(context, `the build context of ${name}`);

@@ -1,36 +1,14 @@
-/** Finds out when the sources of an image were last changed. */
-import { existsSync, lstatSync, readdirSync, type Dirent } from 'node:fs';
+/** Lists the sources of an image. */
+import { existsSync, readdirSync, type Dirent } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { textOf } from './env-file.js';
 import { dockerignore } from './packages.js';
-import { unescaped } from './project.js';
-
-export interface Change {
-  readonly path: string;
-  /** In milliseconds since the epoch. */
-  readonly atMs: number;
-}
-
-export interface Build {
-  readonly context?: string;
-  readonly dockerfile?: string;
-  readonly additional_contexts?: Readonly<Record<string, string>>;
-}
+import { unescaped, type Build } from './project.js';
 
 /** What changes from run to run although the code does not. A lock file shows a change in `node_modules`. */
 const NO_SOURCE = /^(\.git|node_modules|__pycache__|(docker-)?compose.*\.ya?ml|(.*\.)?faultline\.[\w.]+|.*\.log)$/;
 /** The files by which a folder of faultline's results or of a mounted database is known. */
 const NO_SOURCES_BESIDE = /^((index|history)\.ndjson|PG_VERSION|ibdata1|WiredTiger|appendonlydir)$/;
-
-/** The latest change to a file that a build can use. Undefined if its context is not on this machine. */
-export function latestChange(build: Build, directory: string): Change | undefined {
-  let latest: Change | undefined;
-  for (const path of filesOfBuild(build, directory)) {
-    const atMs = changedAt(path);
-    if (atMs > (latest?.atMs ?? 0)) latest = { path, atMs };
-  }
-  return latest;
-}
 
 /** The Dockerfile, and the sources that it can copy. */
 export function filesOfBuild(build: Build, directory: string): string[] {
@@ -44,15 +22,6 @@ export function filesOfBuild(build: Build, directory: string): string[] {
     ...sourcesIn(root, existsSync(ownRules) ? ownRules : join(root, '.dockerignore')),
     ...others.flatMap((other) => sourcesIn(other, join(other, '.dockerignore'))),
   ];
-}
-
-/** A file that is moved into place keeps the time of its contents, but not that of its status. */
-function changedAt(path: string): number {
-  try {
-    return Math.floor(lstatSync(path).ctimeMs);
-  } catch {
-    return 0;
-  }
 }
 
 function sourcesIn(root: string, rulesFile: string): string[] {

@@ -1,46 +1,46 @@
 import { createHash } from 'node:crypto';
-import { basename, relative, resolve } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf, wallClock, type FaultlineError, type Pull } from '../../../../src/index.js';
-import { andList } from '../../../../src/internal.js';
+import { EXIT, FaultlineError, messageOf, type Pull } from '../../../../src/index.js';
 import { addSetting, refusal, type Audience } from '../../../shared/choose/refusal.js';
 import { statusOf, withDeadline } from '../../deadline.js';
-import { mayPull } from '../../image/request.js';
+import { imageId, mayPull } from '../../image/request.js';
 import { startMsOf, type Inspected } from '../../inspect.js';
 import { environmentOf } from '../../secrets.js';
-import { latestChange, type Change } from './build-context.js';
-import { imageOf, type ImageFacts, type Project } from './project.js';
+import { imageOf, usersImageOf, type Build, type ImageFacts, type Project, type Service } from './project.js';
+import { Recipe } from './recipe.js';
 import type { Compose } from './resolve.js';
 
-interface ImageOptions extends Audience {
-  readonly pull?: Pull | undefined;
-  readonly signal?: AbortSignal | undefined;
+export interface ImageOptions {
+  /** Builds even if an earlier build has left an image. Whatever plans or starts a run needs that. */
+  readonly isFresh?: boolean;
   readonly onProgress?: ((line: string) => void) | undefined;
 }
 
-const FETCH_MS = 30 * 60_000;
+interface Options extends ImageOptions, Audience {
+  readonly pull?: Pull | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
 
-/** When this process last began to make each image. Some engines keep no trace of a build that was wholly cached. */
-const madeAtMs = new Map<string, number>();
+const FETCH_MS = 30 * 60_000;
+const COPY_HERE = 'copy the image here with `docker save` and `docker load`';
 
 /**
- * Learns about the images of a project, and pulls or builds the missing ones. An application's image that is older than
- * its sources is built again under another name, so none of the user's tags moves.
+ * Learns about the images of a project, pulls the missing ones, and builds those that have a `build`. Docker's cache
+ * decides what a build has to do. The result gets a tag of faultline's own, so none of the user's tags moves.
  */
 export class ProjectImages {
-  /** For each service whose image cannot be had, why not. */
+  /** For each service whose images cannot be had, why not. */
   readonly failures = new Map<string, FaultlineError>();
-  /** The services whose images have been compared with their sources. */
-  readonly #examined = new Set<string>();
-  /** For each service that has to run an outdated image, a file that is newer. */
-  readonly #outdated = new Map<string, string>();
+  readonly #fetched = new Set<string>();
+  /** By tag. */
+  readonly #builds = new Map<string, Promise<void>>();
 
   /** `project` gains the facts about each image that is found. */
   constructor(
     private readonly compose: Compose,
     private readonly docker: Docker,
     public project: Project,
-    private readonly options: ImageOptions = {},
+    private readonly options: Options = {},
   ) {}
 
   /** Looks at those images of these services that the engine has. */
@@ -53,125 +53,101 @@ export class ProjectImages {
     );
   }
 
-  /** Tries once to get each missing or outdated image of these services. Returns whether there was any to try. */
+  /** Tries once to get the images of these services and of their hooks. Returns whether there was any to try. */
   async fetch(services: readonly string[]): Promise<boolean> {
-    const missing = services.filter((name) => !(name in this.project.images) && !this.failures.has(name));
-    for (const name of missing) {
-      await this.inspect([name]);
-      if (name in this.project.images) continue;
-      const failure = await this.#fetch(name);
-      if (failure !== undefined) this.failures.set(name, failure);
-      else {
-        const facts = await inspectImage(this.docker, imageOf(this.project, name));
-        this.project = { ...this.project, images: { ...this.project.images, [name]: facts } };
+    const untried = services.filter((name) => !this.#fetched.has(name));
+    for (const name of untried) {
+      this.#fetched.add(name);
+      const ofHooks = this.project.file.services[name]?.pre_start?.flatMap(({ image }) => image ?? []) ?? [];
+      try {
+        for (const image of [usersImageOf(this.project, name), ...ofHooks]) await this.#obtain(image, name);
+        await this.inspect([name]);
+      } catch (error) {
+        if (!(error instanceof FaultlineError) || error.exitCode !== EXIT.usage) throw error;
+        this.failures.set(name, error);
       }
     }
-    let hasTried = missing.length > 0;
-    if (this.options.isApplication !== true) return hasTried;
-    for (const name of services) if (await this.#renew(name)) hasTried = true;
-    return hasTried;
+    return untried.length > 0;
   }
 
-  /** What the reader of a verdict must know about the images of these services. */
-  warningsAbout(services: readonly string[]): string[] {
-    const outdated = [...this.#outdated].filter(([name]) => services.includes(name));
-    const [first] = outdated;
-    if (first === undefined) return [];
-    const names = outdated.map(([name]) => name);
-    const builders = [...new Set(names.map((name) => this.#builderOf(name)))];
-    const images = names.length === 1 ? `image of ${first[0]} is` : `images of ${andList(names)} are`;
-    if (outdated.every(([name, changed]) => this.#mounts(name, changed)))
-      return [
-        `the ${images} older than ${first[1]}. The current file is mounted, so that matters only if the build ` +
-          `compiles or installs from it. In that case, run \`docker compose build ${builders.join(' ')}\`.`,
-      ];
-    return [
-      `the ${images} older than ${first[1]}, so this run may test old code. ` +
-        `With --pull never, nothing is built: run \`docker compose build ${builders.join(' ')}\`. ` +
-        'If the warning stays, add --no-cache, or list that file in .dockerignore.',
-    ];
-  }
-
-  /** Whether a service gets this file of the project from the host. A mount does not replace a Dockerfile. */
-  #mounts(name: string, changed: string): boolean {
-    const { file, directory } = this.project;
-    const path = resolve(directory, changed);
-    const folders = file.services[name]?.volumes?.flatMap(({ type, source }) => (type === 'bind' && source) || []);
-    if (/dockerfile/i.test(basename(path))) return false;
-    return folders?.some((folder) => !relative(resolve(directory, folder), path).startsWith('..')) === true;
-  }
-
-  /** Replaces an image that is older than its sources, if it may. Returns whether it has tried to. */
-  async #renew(name: string): Promise<boolean> {
-    if (this.#examined.has(name)) return false;
-    this.#examined.add(name);
-    const { file, directory, images } = this.project;
-    const builder = this.#builderOf(name);
-    const { build } = file.services[builder] ?? {};
-    const facts = images[name];
-    if (build === undefined || facts === undefined) return false;
-    const change = latestChange(build, directory);
-    if (change === undefined || isBuiltAfter(change, facts)) return false;
-
-    const image = imageOf({ ...this.project, rebuilt: {} }, name);
-    const tag = ownTagFor(image, directory);
-    const changed = relative(directory, change.path);
-    const earlier = await this.#factsOf(tag);
-    if (earlier === undefined || !isBuiltAfter(change, earlier)) {
-      if (!mayPull(this.options.pull)) {
-        this.#outdated.set(name, changed);
-        return false;
-      }
-      this.options.onProgress?.(`building ${builder} again, because ${changed} has changed`);
-      const error = await this.#make(name, tag);
-      if (error !== undefined) {
-        const message = `the image of ${name} is older than ${changed}, and cannot be built again. ${error}`;
-        const hint = `Run \`docker compose build ${builder}\`. To test the old image, add --pull never.`;
-        this.failures.set(name, refusal(message, hint));
-        return true;
-      }
-    }
-    this.project = { ...this.project, rebuilt: { ...this.project.rebuilt, [image]: tag } };
-    await this.inspect(Object.keys(file.services).filter((each) => imageOf(this.project, each) === tag));
-    return true;
-  }
-
-  async #fetch(name: string): Promise<FaultlineError | undefined> {
-    const { pull, onProgress } = this.options;
-    const image = imageOf(this.project, name);
-    const builder = this.#builderOf(name);
-    const verb = this.project.file.services[builder]?.build === undefined ? 'pull' : 'build';
-    // A build may pull the image that it starts from.
-    if (!mayPull(pull))
-      return refusal(
+  /** Throws a refusal if the image that this service needs cannot be had. */
+  async #obtain(image: string, name: string): Promise<void> {
+    const builder = this.#builderOf(image);
+    if (builder !== undefined) return this.#buildOnce(image, builder, []);
+    if (await this.#has(image)) return;
+    const command = image === usersImageOf(this.project, name) ? `docker compose pull ${name}` : `docker pull ${image}`;
+    if (!mayPull(this.options.pull))
+      throw refusal(
         `the engine has no image ${image}, which ${name} needs, and --pull is never`,
-        `Run \`docker compose ${verb} ${builder}\`, or copy the image here with \`docker save\` and \`docker load\`.`,
+        `Run \`${command}\`, or ${COPY_HERE}.`,
       );
-    onProgress?.(`${verb}ing ${image}`);
-    const error = await this.#make(name, image);
-    if (error === undefined) return undefined;
-    return refusal(
-      `cannot ${verb} ${image}, the image of ${name}. ${error}`,
-      `Run \`docker compose ${verb} ${builder}\`, or ${addSetting(`leaveOut = ['${name}']`, this.options)}`,
-    );
+    this.options.onProgress?.(`pulling ${image}`);
+    const { platform } = this.project.file.services[name] ?? {};
+    const error = await this.#call('pull', name, { image, platform });
+    if (error !== undefined) throw this.#failure(`cannot pull ${image}, the image of ${name}. ${error}`, command, name);
   }
 
-  /** Pulls or builds the image of a service under this name. Returns the message of Compose if that fails. */
-  async #make(name: string, image: string): Promise<string | undefined> {
+  /** `waiting` are the tags of the builds that start from this one. */
+  async #buildOnce(image: string, builder: string, waiting: readonly string[]): Promise<void> {
+    const tag = ownTagOf(this.project, builder);
+    // An image that is built from its own name starts from the user's tag.
+    if (waiting.includes(tag)) return;
+    await this.#builds.getOrInsertComputed(tag, () => this.#build(builder, tag, waiting));
+    this.project = { ...this.project, built: { ...this.project.built, [image]: tag } };
+  }
+
+  async #build(name: string, tag: string, waiting: readonly string[]): Promise<void> {
+    const { isFresh = false, pull, onProgress } = this.options;
+    const earlier = await imageId(this.docker, tag);
+    if (earlier !== undefined && !isFresh) return;
+    const { build = {}, platform } = this.project.file.services[name] ?? {};
+    const recipe = new Recipe(this.project, build);
+    for (const image of recipe.images) {
+      const builder = this.#builderOf(image);
+      if (builder !== undefined) await this.#buildOnce(image, builder, [...waiting, tag]);
+    }
+    const builtFor = (image: string): string | undefined => this.project.built?.[image];
+    if (!mayPull(pull)) await this.#requireLocal(name, recipe, builtFor);
+
+    onProgress?.(`building ${name}`);
+    const error = await recipe.with(builtFor, (settings) =>
+      this.#call('build', name, { image: tag, platform, build: withoutEffects(settings, mayPull(pull)) }),
+    );
+    if (error !== undefined)
+      throw this.#failure(`cannot build the image of ${name}. ${error}`, `docker compose build ${name}`, name);
+    if (earlier !== undefined) await this.#removeIfUntagged(earlier);
+  }
+
+  /** No builder can be told not to pull, so this throws unless it has no reason to. */
+  async #requireLocal(name: string, recipe: Recipe, builtFor: (image: string) => string | undefined): Promise<void> {
+    const prebuilt = 'To test an image that you have built, put `build: !reset null` and its name in a second file.';
+    if (recipe.isRemote)
+      throw refusal(`${name} is built from a remote context, which may pull images, and --pull is never`, prebuilt);
+    for (const image of recipe.images)
+      if (!(await this.#has(builtFor(image) ?? image)))
+        throw refusal(
+          `the engine has no image ${image}, from which ${name} is built, and --pull is never`,
+          `Run \`docker pull ${image}\`, or ${COPY_HERE}. ${prebuilt}`,
+        );
+  }
+
+  /** Every change of the sources would otherwise leave an image behind. One that is in use stays. */
+  async #removeIfUntagged(id: string): Promise<void> {
+    const image = this.docker.getImage(id);
+    const remove = async (): Promise<void> => {
+      if (((await image.inspect()).RepoTags ?? []).length === 0) await image.remove();
+    };
+    await withDeadline('removing an outdated image', remove()).catch(() => undefined);
+  }
+
+  /** Has Compose pull or build one service. Returns its message if that fails. */
+  async #call(verb: 'pull' | 'build', name: string, service: Service): Promise<string | undefined> {
     const { project } = this;
     const { signal } = this.options;
-    const { build, platform } = project.file.services[this.#builderOf(name)] ?? {};
-    const service = {
-      image,
-      platform,
-      build: build && { ...build, tags: undefined, cache_to: undefined, pull: false },
-    };
     const input = JSON.stringify({ services: { [name]: service }, secrets: project.file.secrets });
     const where = ['-f', '-', '--project-directory', project.directory, '-p', project.name];
-    const startMs = wallClock().getTime();
     try {
-      await this.compose([...where, build === undefined ? 'pull' : 'build'], { input, signal, timeoutMs: FETCH_MS });
-      madeAtMs.set(image, startMs);
+      await this.compose([...where, verb], { input, signal, timeoutMs: FETCH_MS });
       return undefined;
     } catch (error) {
       signal?.throwIfAborted();
@@ -179,12 +155,20 @@ export class ProjectImages {
     }
   }
 
-  /** One service may use the image that another builds. */
-  #builderOf(name: string): string {
+  #failure(message: string, command: string, name: string): FaultlineError {
+    return refusal(message, `Run \`${command}\`, or ${addSetting(`leaveOut = ['${name}']`, this.options)}`);
+  }
+
+  /** The service that builds an image. Others may use it too. */
+  #builderOf(image: string): string | undefined {
     const { project } = this;
-    const builds = (each: string): boolean =>
-      imageOf(project, each) === imageOf(project, name) && project.file.services[each]?.build !== undefined;
-    return [name, ...Object.keys(project.file.services)].find(builds) ?? name;
+    const builds = (name: string): boolean =>
+      project.file.services[name]?.build !== undefined && inFull(usersImageOf(project, name)) === inFull(image);
+    return Object.keys(project.file.services).find(builds);
+  }
+
+  async #has(image: string): Promise<boolean> {
+    return (await imageId(this.docker, image)) !== undefined;
   }
 
   /** Returns undefined if the engine has no such image. */
@@ -198,17 +182,27 @@ export class ProjectImages {
   }
 }
 
-const isBuiltAfter = ({ atMs }: Change, { builtAtMs = 0 }: ImageFacts): boolean => builtAtMs >= atMs;
+/** Evens out the spellings of one name. */
+const inFull = (image: string): string => image.replace(/^docker\.io\/(library\/)?|:latest$/g, '');
 
-/** The same in every run, so that a project leaves one tag for each image. Two checkouts do not share it. */
-function ownTagFor(image: string, directory: string): string {
-  const hash = createHash('sha256').update(`${directory} ${image}`).digest('hex');
-  return `faultline-rebuilt:${hash.slice(0, 16)}`;
+/** A build that moves no tag of the user's, writes to no shared cache, and asks no registry without need. */
+function withoutEffects({ tags: _tags, cache_to: _to, cache_from, ...build }: Build, mayAsk: boolean): Build {
+  return { ...build, ...(mayAsk && { cache_from }), pull: false };
 }
 
-/** A build that finds everything in its cache makes no new image, and at most tags the old one again. */
-function builtAtMsOf({ Created, Metadata }: { Created?: string; Metadata?: { LastTagTime?: string } }): number {
-  return Math.max(...[Created, Metadata?.LastTagTime].map((time = '') => Date.parse(time) || 0));
+/** The same in every run. Services share it if they are built alike, but two checkouts do not. */
+function ownTagOf(project: Project, builder: string): string {
+  const { services } = project.file;
+  const settingsOf = (name: string): string => JSON.stringify([services[name]?.build, services[name]?.['platform']]);
+  const settings = settingsOf(builder);
+  const first = Object.keys(services).find((name) => settingsOf(name) === settings) ?? builder;
+  const name =
+    first
+      .toLowerCase()
+      .match(/[a-z\d]+/g)
+      ?.join('-') ?? 'service';
+  const hash = createHash('sha256').update(`${project.directory} ${settings}`).digest('hex');
+  return `faultline-built/${name}:${hash.slice(0, 16)}`;
 }
 
 export async function inspectImage(docker: Docker, image: string): Promise<ImageFacts> {
@@ -222,6 +216,5 @@ export async function inspectImage(docker: Docker, image: string): Promise<Image
     startMs: startMsOf({ Config: config }),
     env: environmentOf(info),
     workingDir: config.WorkingDir,
-    builtAtMs: Math.max(builtAtMsOf(info), madeAtMs.get(image) ?? 0),
   };
 }

@@ -18,7 +18,7 @@ export interface Resource {
 export interface Service {
   [key: string]: unknown;
   image?: string;
-  build?: Record<string, unknown>;
+  build?: Build;
   entrypoint?: string[] | null;
   command?: string[] | null;
   environment?: Record<string, string | null>;
@@ -35,6 +35,7 @@ export interface Service {
   volumes?: Mount[];
   volumes_from?: string[];
   tmpfs?: string[];
+  user?: string;
   working_dir?: string;
   configs?: { source: string; target?: string; mode?: number }[];
   secrets?: { source: string; target?: string }[];
@@ -48,9 +49,29 @@ export interface Service {
   deploy?: { replicas?: number; resources?: { limits?: Record<string, unknown> } };
   depends_on?: Record<string, { condition: string; required?: boolean }>;
   healthcheck?: { test?: string[]; disable?: boolean; interval?: string; start_period?: string; retries?: number };
+  pre_start?: Hook[];
   post_start?: Record<string, unknown>[];
   /** The service whose network it shares in the original, if the copy gives it one of its own. */
   'x-neighbor'?: string;
+}
+
+export interface Build {
+  [key: string]: unknown;
+  context?: string;
+  dockerfile?: string;
+  dockerfile_inline?: string;
+  args?: Record<string, string | null>;
+  target?: string;
+  additional_contexts?: Record<string, string>;
+}
+
+/** A container that runs to its end before a service starts. */
+export interface Hook extends Pick<
+  Service,
+  'image' | 'entrypoint' | 'command' | 'environment' | 'user' | 'working_dir'
+> {
+  privileged?: boolean;
+  per_replica?: boolean;
 }
 
 export interface Attachment {
@@ -82,8 +103,6 @@ export interface ImageFacts {
   readonly startMs?: number;
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly workingDir?: string | undefined;
-  /** When it was last built, in milliseconds since the epoch. */
-  readonly builtAtMs?: number;
 }
 
 /** The source of a bind mount. `empty` includes missing and unreadable folders; `special` is a socket or device. */
@@ -121,8 +140,8 @@ export interface Project {
   readonly disabled?: readonly Profiled[];
   /** By service. */
   readonly images: Readonly<Record<string, ImageFacts>>;
-  /** For each outdated image, the one that was built in its place. */
-  readonly rebuilt?: Readonly<Record<string, string>>;
+  /** For each image of the user's that has a `build`, the one that faultline has built in its place. */
+  readonly built?: Readonly<Record<string, string>>;
   /** By the `source` of the bind mounts. */
   readonly paths: Readonly<Record<string, HostPath>>;
 }
@@ -167,7 +186,13 @@ export function freeName(name: string, taken: object): string {
   return Object.hasOwn(taken, name) ? freeName(`${name}-copy`, taken) : name;
 }
 
+/** The image that Compose would run. */
+export function usersImageOf(project: Project, service: string): string {
+  return project.file.services[service]?.image ?? `${project.name}-${service}`;
+}
+
+/** The image that a copy runs. */
 export function imageOf(project: Project, service: string): string {
-  const image = project.file.services[service]?.image ?? `${project.name}-${service}`;
-  return project.rebuilt?.[image] ?? image;
+  const image = usersImageOf(project, service);
+  return project.built?.[image] ?? image;
 }

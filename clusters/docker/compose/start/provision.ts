@@ -36,7 +36,7 @@ export async function provisionCopy(request: ProvisionRequest, context: ClusterC
 /** Starts the containers with what cannot be added later: agents, proxies, power layers and small disks. */
 async function startCopy(request: ProvisionRequest, context: ClusterContext): Promise<StartedCopy> {
   const { runId, needs, tapsStatements = false, signal, log } = request;
-  const source = await loadProject(request.deployment, signal);
+  const source = await loadProject(request.deployment, signal, { isFresh: true, onProgress: log });
   const { engine, layout } = source;
   const { docker } = engine;
   if (layout.nodes.length !== request.nodeCount)

@@ -171,7 +171,6 @@ export class CopyStarter {
 
   /** What the reader of a verdict should know about the start. */
   readonly warnings = (): readonly string[] => [
-    ...this.#source.warnings,
     ...[...this.#broken].map(([name, why]) => `${name} could not be started in the copy: ${hide(why)}`),
     ...this.setup.warnings,
     ...(this.#failed === undefined ? [] : [`before the test, ${this.#failed}`]),
