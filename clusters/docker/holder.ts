@@ -183,8 +183,7 @@ async function lossOf(container: Docker.Container, name: string, cause: Faultlin
     ({ State }) =>
       State.Running
         ? `${State.Paused ? 'its holder is paused' : 'its holder is running'}, but ${cause.message}`
-        : 'its holder has exited (exit code ' +
-          `${State.ExitCode}${State.OOMKilled ? ', killed by the kernel: out of memory' : ''})`,
+        : exitOf(State),
     (error: unknown) =>
       statusOf(error) === 404
         ? 'its holder has been removed'
@@ -200,6 +199,12 @@ async function lossOf(container: Docker.Container, name: string, cause: Faultlin
         "Check the engine's log and try again.",
     },
   );
+}
+
+/** A holder exits without an error only when its input ends. */
+function exitOf({ ExitCode, OOMKilled }: Docker.ContainerInspectInfo['State']): string {
+  if (ExitCode === 0) return 'the connection to its holder in the Docker engine was closed';
+  return `its holder has exited (exit code ${ExitCode}${OOMKilled ? ', killed by the kernel: out of memory' : ''})`;
 }
 
 export function startFailure(runId: string, name: string, cause: unknown): FaultlineError {

@@ -15,6 +15,7 @@ import { FIRST_PORT, numberPorts } from '../shared/ports.js';
 import { sweepRun } from './clean.js';
 import { withDeadline } from './deadline.js';
 import { connectEngine, publishingHost, type Engine } from './engine/connect.js';
+import { holdLifeline } from './engine/lifeline.js';
 import { reportOf, requireMemory } from './examine.js';
 import { Holder, VOLUME_DIR } from './holder.js';
 import { ensureImage } from './image/ensure.js';
@@ -67,6 +68,7 @@ export async function provisionDocker(request: ProvisionRequest, context: Cluste
   const engine = await connectEngine(process.env);
   const { docker } = engine;
   requireMemory(engine, nodeCount);
+  holdLifeline(engine, clock, context);
   context.defer('remove', () => sweepRun(docker, runId));
   const images = await prepareImages(engine, request);
   signal.throwIfAborted();

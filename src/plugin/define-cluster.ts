@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isClusterGone } from '../control/cluster-gone.js';
 import { CLIENT_LINKS, CAPABILITIES, type ClusterCapability } from '../control/capability.js';
 import type { Cluster, Node, Takeover, UnexpectedExit } from '../control/cluster.js';
 import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
@@ -133,6 +134,7 @@ async function buildCluster(draft: ClusterDraft, request: ProvisionRequest): Pro
     } catch (error) {
       const clean = draft.hosts === true ? `faultline clean --cluster ${draft.name}` : 'faultline clean';
       await teardown.run().catch((failure: unknown) => {
+        if (isClusterGone(failure)) throw failure;
         request.log(`not everything could be removed: ${messageOf(failure)} (run ${clean} to try again)`);
       });
       throw error;
@@ -182,7 +184,7 @@ class Teardown {
     steps.push(undo);
   };
 
-  /** Runs every step once, then throws the first failure. Idempotent. */
+  /** Runs every step once, then throws the first failure, or the one that explains the others. Idempotent. */
   run(): Promise<void> {
     return (this.#done ??= this.#runStages());
   }
@@ -191,7 +193,8 @@ class Teardown {
     const results: PromiseSettledResult<void>[] = [];
     for (const steps of this.#stages.values())
       results.push(...(await Promise.allSettled(steps.map(async (undo) => undo()))));
-    const failure = results.find((result) => result.status === 'rejected');
+    const failures = results.filter((result) => result.status === 'rejected');
+    const failure = failures.find(({ reason }) => isClusterGone(reason)) ?? failures[0];
     if (failure !== undefined) throw failure.reason;
   }
 }

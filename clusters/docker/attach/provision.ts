@@ -14,6 +14,7 @@ import { ContainerNode } from '../container-node.js';
 import { withDeadline } from '../deadline.js';
 import { engineAddress } from '../engine/address.js';
 import { connectEngine, type Engine } from '../engine/connect.js';
+import { holdLifeline } from '../engine/lifeline.js';
 import { projectClocks, reportOf } from '../examine.js';
 import { ensureImage } from '../image/ensure.js';
 import { openTunnel } from '../network/tunnel.js';
@@ -76,6 +77,7 @@ export async function provisionAttached(request: ProvisionRequest, context: Clus
   const { name, targets, containers } = found.project;
   if (targets.length !== request.nodeCount)
     throw refusal(`"${name}" now has ${targets.length} nodes instead of ${request.nodeCount}`, 'Start a new test.');
+  holdLifeline(found.engine, request.clock, context);
   const addresses = await NodeAddress.ofAll(targets, found.engine, async (networks) => {
     request.waiting?.('the tunnel to the nodes');
     return openTunnel(docker, networks, { ...request, image: await helperImage(found.engine, request) }, context);

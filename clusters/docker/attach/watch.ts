@@ -25,7 +25,7 @@ export async function watchEngine(
   const pending = new Set<Promise<void>>();
   let isWatching = true;
   const lose = (cause: unknown): void => {
-    const message = `lost track of the attached containers, so the run is void: ${reasonOf(cause)}`;
+    const message = `lost track of the Docker engine's containers, so the run is void: ${reasonOf(cause)}`;
     const hint = "Check the engine's log and try again.";
     if (isWatching)
       onLost(cause instanceof FaultlineError ? cause : new FaultlineError('engine', message, { cause, hint }));

@@ -4,8 +4,9 @@ import { FaultlineError, heeding } from '../../../src/index.js';
 import { stretched } from '../../../src/internal.js';
 import { reasonOf, statusOf } from '../deadline.js';
 import { describeAddress, engineAddress, hostOf, type EngineAddress, type Environment } from './address.js';
+import { agentFor } from './agent.js';
 import { engineDown, NoAnswer } from './failure.js';
-import { sshAgent, sshHostname } from './ssh-agent.js';
+import { sshHostname } from './ssh-agent.js';
 
 /** A Docker engine that responded and meets the requirements. */
 export interface Engine {
@@ -93,16 +94,16 @@ async function clientOf(address: EngineAddress): Promise<Docker> {
     protocol: 'http',
   } as const;
   try {
-    if (address.kind === 'socket') return new Client({ ...none, socketPath: address.path });
+    const common = { ...none, agent: agentFor(address) };
+    if (address.kind === 'socket') return new Client({ ...common, socketPath: address.path });
     if (address.kind === 'tcp')
       return new Client({
-        ...none,
+        ...common,
         host: address.host,
         port: address.port,
         ...(address.tls === undefined ? {} : { ...address.tls, protocol: 'https' as const }),
       });
-    const throughSsh = { ...none, host: 'localhost', port: 80, agent: sshAgent(address) };
-    return new Client(throughSsh);
+    return new Client({ ...common, host: 'localhost', port: 80 });
   } catch (error) {
     throw engineDown(address, error);
   }

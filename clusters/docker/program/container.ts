@@ -1,7 +1,6 @@
 import type Docker from 'dockerode';
 import {
   FaultlineError,
-  heeding,
   messageOf,
   waitUntil,
   type Clock,
@@ -14,6 +13,7 @@ import { endsWithin, sharedRequests } from '../../shared/async.js';
 import { reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { MISSING_FILE_HINT } from './files.js';
 import { followLog, readLog, type LogFormat } from './log.js';
+import { exitStatusOf } from './wait.js';
 
 /** How much of its log is read when a program is stopped, as opposed to crashing. */
 const TAIL_LINES = 20;
@@ -21,9 +21,6 @@ const TAIL_LINES = 20;
 const SIGNAL_MS = 10_000;
 /** How long a program may take to exit after its stop signal. */
 const TERMINATE_MS = 2000;
-/** The retry interval and the timeout for an unresponsive engine. */
-const ASK_AGAIN_MS = 1000;
-const SILENT_MS = 30_000;
 const SIGNALS: Readonly<Record<number, string>> = {
   129: 'SIGHUP',
   130: 'SIGINT',
@@ -191,32 +188,6 @@ export class ProgramContainer {
     return now.Running || (now.StartedAt !== before.StartedAt && ![125, 126, 127, 128].includes(now.ExitCode));
   }
 
-  /**
-   * Waits for the exit status, which is undefined if the container is gone. A failed request says nothing about the
-   * program and is retried. Throws if the engine stops responding.
-   */
-  async #status(): Promise<number | undefined> {
-    for (;;) {
-      try {
-        const options = { condition: 'not-running', abortSignal: this.#released.signal } as const;
-        return ((await heeding(options.abortSignal, this.#container.wait(options))) as { readonly StatusCode: number })
-          .StatusCode;
-      } catch (error) {
-        this.#released.signal.throwIfAborted();
-        if (statusOf(error) === 404) return undefined;
-        await waitUntil(
-          'the engine',
-          async () =>
-            this.#inspect().then(
-              () => true,
-              (failure: unknown) => statusOf(failure) === 404,
-            ),
-          { clock: this.#clock, timeoutMs: SILENT_MS, intervalMs: ASK_AGAIN_MS },
-        );
-      }
-    }
-  }
-
   /** Sets the memory limits for the current or next incarnation. */
   async update(limits: { readonly Memory: number; readonly MemorySwap: number }): Promise<void> {
     const change = async (): Promise<unknown> =>
@@ -288,7 +259,7 @@ export class ProgramContainer {
 
   /** Waits for an incarnation to exit and records how it did. */
   async #watch(life: Life, since: string): Promise<void> {
-    const ended = this.#status();
+    const ended = exitStatusOf(this.#container, this.#clock, this.#released.signal);
     const followed = followLog(this.#container, this.#logPath, { ...this.#format, since, over: ended }).catch(
       () => undefined,
     );

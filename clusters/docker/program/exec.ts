@@ -27,7 +27,8 @@ export async function execIn(container: Docker.Container, request: ExecRequest):
     if (input !== undefined) stream.end(input);
     const { stdout, stderr } = await until(output, timeoutMs, argv, () => stream.destroy());
     // The exit code is known only once the streams have ended.
-    const { ExitCode } = await withDeadline('asking for the exit code', exec.inspect());
+    const { ExitCode, Running } = await withDeadline('asking for the exit code', exec.inspect());
+    if (Running) throw new Error('the connection to the Docker engine was closed while it ran');
     return { exitCode: ExitCode ?? -1, stdout, stderr };
   } catch (cause) {
     if (cause instanceof FaultlineError) throw cause;

@@ -1,11 +1,16 @@
 import { appendFileSync } from 'node:fs';
-import { PassThrough, type Readable } from 'node:stream';
+import { addAbortSignal, Writable, type Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { StringDecoder } from 'node:string_decoder';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { LOOK_BACK } from '../../../src/internal.js';
-import { withDeadline } from '../deadline.js';
+import { LOOK_BACK, stretched } from '../../../src/internal.js';
+import { statusOf, withDeadline } from '../deadline.js';
 
 /** How long to wait for the rest of the log after an exit. */
 const LOG_GRACE_MS = 2000;
+/** How long to wait before a log is requested again. */
+const AGAIN_MS = 500;
 /** The longest line that is held back until it is complete. */
 const LINE_LENGTH = 1 << 20;
 
@@ -27,39 +32,67 @@ export async function readLog(
   return redact?.(text) ?? text;
 }
 
-/** Appends a container's output to a file. `over` resolves when the container exits, or rejects to stop at once. */
+/**
+ * Appends a container's output to a file. `over` resolves when the container exits, or rejects to stop at once. A
+ * stream that breaks off or ends before that is requested again.
+ */
 export async function followLog(
   container: Docker.Container,
   path: string,
   { tty, redact, since, over }: LogFormat & { readonly since: string; readonly over: Promise<unknown> },
 ): Promise<void> {
-  const stream = await withDeadline(
-    'following the log',
-    container.logs({ stdout: true, stderr: true, follow: true, since: since as unknown as number }),
-  );
-  const merged = new PassThrough();
-  if (tty === true) stream.pipe(merged);
-  else (container.modem as Docker['modem']).demuxStream(stream, merged, merged);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const grace = (): Promise<void> => sleep(stretched(LOG_GRACE_MS), undefined, { ref: false });
+  const abort = (): void => stop.abort();
+  void over.then(grace).then(abort, abort);
+  const options = { stdout: true, stderr: true, follow: true, since: since as unknown as number } as const;
+  const file = logFile(path, redact);
+  let copiedBytes = 0;
+
+  const copy = async (): Promise<void> => {
+    const stream = (await withDeadline('following the log', container.logs(options))) as Readable;
+    let seenBytes = 0;
+    const write = (chunk: Buffer, _: unknown, done: () => void): void => {
+      const news = chunk.subarray(copiedBytes - seenBytes);
+      seenBytes += chunk.length;
+      copiedBytes += news.length;
+      file.write(news);
+      done();
+    };
+    const payloads = new Writable({ write });
+    if (tty === true) stream.pipe(payloads);
+    else (container.modem as Docker['modem']).demuxStream(stream, payloads, payloads);
+    await finished(addAbortSignal(signal, stream));
+  };
+
+  for (;;) {
+    const failure = await copy().catch((error: unknown) => error);
+    // The engine refuses if the container is gone, or if its log cannot be read.
+    if (signal.aborted || statusOf(failure ?? {}) !== undefined) break;
+    const pause = sleep(AGAIN_MS, false);
+    if (await (failure === undefined ? Promise.race([over.then(isTrue, isTrue), pause]) : pause)) break;
+  }
+  file.end();
+}
+
+const isTrue = (): boolean => true;
+
+/** Appends to a file. With `redact`, it holds a line back until that is complete. */
+function logFile(path: string, redact: LogFormat['redact']): { write(bytes: Buffer): void; end(): void } {
+  const append = (data: Buffer | string): void => (data.length === 0 ? undefined : appendFileSync(path, data));
+  if (redact === undefined) return { write: append, end: () => undefined };
+  const decoder = new StringDecoder();
   let rest = '';
-  if (redact === undefined) merged.on('data', (chunk: Buffer) => appendFileSync(path, chunk));
-  else
-    merged.setEncoding('utf8').on('data', (chunk: string) => {
-      const text = rest + chunk;
+  return {
+    write(bytes) {
+      const text = rest + decoder.write(bytes);
       const whole = text.length > LINE_LENGTH ? text.length : text.lastIndexOf('\n') + 1;
-      appendFileSync(path, redact(text.slice(0, whole)));
+      append(redact(text.slice(0, whole)));
       rest = text.slice(whole);
-    });
-  const ended = new Promise<void>((resolve) =>
-    stream
-      .on('end', () => setImmediate(resolve))
-      .on('close', () => setImmediate(resolve))
-      .on('error', () => resolve()),
-  );
-  void over
-    .then(() => withDeadline('the rest of the log', ended, LOG_GRACE_MS))
-    .catch(() => (stream as unknown as Readable).destroy());
-  await ended;
-  if (redact !== undefined && rest !== '') appendFileSync(path, redact(rest));
+    },
+    end: () => append(redact(rest + decoder.end())),
+  };
 }
 
 /** Joins the payloads of the engine's frames, each of which has an eight-byte header (stream, length). */

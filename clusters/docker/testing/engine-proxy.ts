@@ -7,6 +7,8 @@ export interface EngineProxy extends AsyncDisposable {
   readonly port: number;
   /** For DOCKER_HOST. */
   readonly address: string;
+  /** Closes the open connections. New ones are served as usual. */
+  cut(): void;
 }
 
 /** Passes on what a client has sent. The proxy waits for it before it reads more. */
@@ -34,11 +36,13 @@ export async function engineProxy(
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
+  const cut = (): void => sockets.forEach((socket) => socket.destroy());
   return {
+    cut,
     port,
     address: `tcp://127.0.0.1:${port}`,
     [Symbol.asyncDispose]: async () => {
-      for (const socket of sockets) socket.destroy();
+      cut();
       await new Promise((resolve) => server.close(resolve));
     },
   };

@@ -1,4 +1,5 @@
 import type { Capability } from '../../../src/control/capability.js';
+import { isClusterGone } from '../../../src/control/cluster-gone.js';
 import type { Deployment } from '../../../src/control/deployment.js';
 import { declaredOwnership, ownershipOf, withOwnership } from '../../../src/control/ownership.js';
 import type { ClusterProvider, SimulationRequest } from '../../../src/control/provider.js';
@@ -237,7 +238,10 @@ async function reviveBorrowed(run: Run): Promise<void> {
     run.log(`not up for the teardown: ${failure}`);
 }
 
-/** Lets the client clean up and removes the cluster. Logs and returns a message for each thing that is left behind. */
+/**
+ * Lets the client clean up and removes the cluster. Logs and returns a message for each thing that is left behind.
+ * Throws if the cluster says that the run is void.
+ */
 export async function tearDown(run: Run): Promise<readonly string[]> {
   const { cluster, system } = run;
   const { processes, data } = ownershipOf(cluster);
@@ -251,6 +255,7 @@ export async function tearDown(run: Run): Promise<readonly string[]> {
   try {
     await cluster[Symbol.asyncDispose]();
   } catch (error) {
+    if (isClusterGone(error)) throw error;
     const undone = processes === 'borrowed' ? 'fully restored' : 'removed';
     const clean = traitsOfCluster(cluster.provider).cleanCommand ?? 'faultline clean';
     left.push(`the cluster could not be ${undone}: ${messageOf(error)} (run ${clean} to try again)`);

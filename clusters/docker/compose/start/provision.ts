@@ -5,6 +5,7 @@ import type { AgentClient } from '../../../shared/helpers/agent-requests.js';
 import { AgentTap } from '../../../shared/tap/agent-tap.js';
 import { sweepRun } from '../../clean.js';
 import { withDeadline } from '../../deadline.js';
+import { holdLifeline } from '../../engine/lifeline.js';
 import { requireMemory } from '../../examine.js';
 import { connectAgent } from '../../holder.js';
 import { ensureImage } from '../../image/ensure.js';
@@ -45,6 +46,7 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
       'Restore the file, or start a new test.',
     );
   requireMemory(engine, request.nodeCount);
+  holdLifeline(engine, request.clock, context);
   const fence = await OriginalFence.raise(source, context);
   request.waiting?.("faultline's helper image");
   const { tag: image } = await ensureImage({ engine, mode: 'auto', pull: request.deployment?.pull, log, signal });
