@@ -42,7 +42,7 @@ export class ProjectMentions extends Mentions {
     const { file } = this.project;
     const service = file.services[name] ?? {};
     const { entrypoint, command, environment = {}, healthcheck, volumes = [], configs = [], secrets = [] } = service;
-    const { build, post_start = [], extra_hosts = [] } = service;
+    const { build, pre_start = [], post_start = [], extra_hosts = [] } = service;
     const resources = [
       ...configs.map(({ source }) => file.configs?.[source]),
       ...secrets.map(({ source }) => file.secrets?.[source]),
@@ -50,6 +50,7 @@ export class ProjectMentions extends Mentions {
     const texts = [
       ...[entrypoint, command, healthcheck?.test, extra_hosts].map((words) => words?.join(' ')),
       ...Object.entries(environment).map(([key, value]) => `${key}=${value ?? ''}`),
+      ...pre_start.flatMap((hook) => [hook.command?.join(' '), ...Object.values(hook.environment ?? {})]),
       ...post_start.map((hook) => String(hook['command'])),
       ...volumes.map((mount) => this.#mounted(mount)),
       ...resources.flatMap((resource) => [resource?.['content'], this.#read(resource?.['file'])]),

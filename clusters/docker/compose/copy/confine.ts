@@ -14,8 +14,8 @@ const KEPT = words(`blkio_config cap_drop command configs cpu_count cpu_percent 
  * engine act on labels, and would send real traffic to the copy.
  */
 const REPLACED = words(`annotations attach build cap_add container_name deploy develop extra_hosts image
-  label_file labels links logging ports post_start pre_stop profiles pull_policy pull_refresh_after restart scale
-  volumes`);
+  label_file labels links logging ports post_start pre_start pre_stop profiles pull_policy pull_refresh_after restart
+  scale volumes`);
 
 const NAMESPACES = ['pid', 'ipc', 'cgroup'];
 const FOREIGN_NAMESPACE = /^(host$|container:)/;
@@ -34,11 +34,13 @@ export function confine(original: Service, internet: boolean): { service: Servic
     removed.push(...values.filter((value) => pattern.test(value)));
     return values.filter((value) => !pattern.test(value));
   };
-  const { cap_add, security_opt, extra_hosts, post_start, deploy } = original;
+  const { cap_add, security_opt, extra_hosts, pre_start, post_start, deploy } = original;
   if (cap_add) service.cap_add = without(cap_add, HOST_CAPABILITY);
   if (security_opt) service.security_opt = without(security_opt, UNMASKED_PATHS);
   // The original's published ports are on the host.
   if (extra_hosts) service.extra_hosts = internet ? extra_hosts : without(extra_hosts, HOST_GATEWAY);
+  // faultline runs these hooks itself.
+  if (pre_start?.some(({ privileged }) => privileged === true)) removed.push('privileged in pre_start');
   if (post_start) service.post_start = post_start.map((hook) => ({ ...hook, privileged: false }));
   if (deploy?.resources?.limits) service.deploy = { resources: { limits: deploy.resources.limits } };
   return { service, removed };

@@ -31,7 +31,7 @@ it('hides the passwords in files that Compose copies during a start, even if tha
   const db = { configs: [{ source: 'conf', target: '/etc/db.conf' }], secrets: [{ source: 'root' }] };
   const copy = { file: { services: { db } }, nodes: [{ program: 'db' }] } as unknown as Copy;
   const preparation = { steps: [], stores: [], workers: [] };
-  const source = { compose, engine: { docker }, layout: {}, project: {}, preparation, idle: [] } as unknown as Source;
+  const source = { compose, engine: { docker }, layout: {}, project: copy, preparation, idle: [] } as unknown as Source;
   const starter = new CopyStarter(source, copy, {
     runId: 'r',
     clock: realClock(),
@@ -72,7 +72,6 @@ function copyWith(services: Record<string, Service>, lives: Record<string, objec
       docker: { getContainer, listContainers: async () => [...states.keys()].map((Id) => ({ Id, Labels: {} })) },
     },
     project: { file: { services: { ...services, vault: {} } } },
-    warnings: [],
     idle: [],
     preparation: { steps: [], stores: [], workers: [] },
     ...{ layout: {}, deployment: {}, needs: new Map(), unneeded: [{ name: 'vault', aliases: [] }] },

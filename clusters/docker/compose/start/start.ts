@@ -27,6 +27,7 @@ import { alwaysRestarts, dependenciesOf, withDependencies, type ComposeFile, typ
 import { Bystanders, hintWithout } from './bystander.js';
 import { missingProgram, missingProgramError } from './check-program.js';
 import { EarlyChecks } from './health.js';
+import { runHooks } from './hooks.js';
 import { jobsIn, SetupWatcher } from './jobs.js';
 import { hasEndedWell, hasFailed, MAX_RESTARTS, turnsOf, type Turn } from './launch.js';
 import { listenersOf } from './listeners.js';
@@ -68,6 +69,8 @@ interface Laggard {
   readonly problem: string;
 }
 
+const byName = (a: Inspected, b: Inspected): number => a.Name.localeCompare(b.Name, 'en', { numeric: true });
+
 /** The file for a start. With the dependencies, Compose would run the jobs among them a second time. */
 function loosened(file: ComposeFile): ComposeFile {
   const loose = Object.entries(file.services).map(([name, service]): [string, Service] => [
@@ -96,6 +99,8 @@ export class CopyStarter {
   readonly #broken = new Map<string, string>();
   /** How often each node was started again after it had ended without an error. */
   readonly #revivals = new Map<string, number>();
+  /** The original's services whose hooks have run. */
+  readonly #hooked = new Set<string>();
   /** A service that had failed by the end of the start. */
   #failed: string | undefined;
 
@@ -226,9 +231,12 @@ export class CopyStarter {
   }
 
   /** Starts the services whose turn it is. Returns whether there were any. */
-  async #launch(turns: Turns, containers: readonly Inspected[], { timeoutMs }: Progress): Promise<boolean> {
+  async #launch(turns: Turns, containers: readonly Inspected[], progress: Progress): Promise<boolean> {
+    const { timeoutMs } = progress;
     const due = [...turns].filter(([, { state }]) => state === 'now').map(([name]) => name);
     if (due.length === 0) return false;
+    // A failed hook changes whose turn it is.
+    if (await this.#runDueHooks(due, containers, progress)) return true;
     const error = await this.#tryToStart(due, timeoutMs);
     await this.#findPasswords(containers);
     this.#request.signal.throwIfAborted();
@@ -245,6 +253,32 @@ export class CopyStarter {
       if (this.#required.has(name)) throw await this.#blame(why, name);
       this.#broken.set(name, why);
     }
+    return true;
+  }
+
+  /** Runs the `pre_start` hooks that these services of the copy still wait for. Returns whether there were any. */
+  async #runDueHooks(due: readonly string[], containers: readonly Inspected[], progress: Progress): Promise<boolean> {
+    const { project } = this.#source;
+    const originalOf = (name: string): string =>
+      this.#copy.nodes.find(({ program }) => program === name)?.service ?? name;
+    const original = due
+      .map(originalOf)
+      .find((name) => project.file.services[name]?.pre_start !== undefined && !this.#hooked.has(name));
+    if (original === undefined) return false;
+    this.#hooked.add(original);
+    const names = Object.keys(this.#copy.file.services).filter((name) => originalOf(name) === original);
+    // A hook joins the network of its node's holder.
+    const holders = this.#copy.nodes.filter(({ service }) => service === original).map(({ holder }) => holder);
+    const own = containers.filter((info) => names.includes(serviceOf(info))).sort(byName);
+    await this.#findPasswords(containers);
+    const problem =
+      (holders.length > 0 ? await this.#tryToStart(holders, progress.timeoutMs) : undefined) ??
+      (await runHooks(original, own, { ...this.#request, docker: this.#docker, project }));
+    this.#request.signal.throwIfAborted();
+    progress.renew();
+    if (problem === undefined) return true;
+    if (names.some((name) => this.#required.has(name))) throw await this.#blame(problem);
+    for (const name of names) this.#broken.set(name, problem);
     return true;
   }
 
