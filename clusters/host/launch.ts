@@ -1,5 +1,4 @@
 /** Runs the commands that prepare the application, starts it, and waits until it answers. */
-import { readFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import {
   NS_PER_MS,
@@ -20,6 +19,7 @@ import {
   quoteOfServer,
   stretched,
 } from '../../src/internal.js';
+import { readLogEnd } from '../shared/programs/log-end.js';
 import { APP, type HostNode } from './node.js';
 import type { Launch } from './plan.js';
 import { refusal } from './refusal.js';
@@ -46,7 +46,7 @@ export async function runPreparations(node: HostNode, { prepare }: Launch, setti
     if (end?.code === 0) continue;
     const fate =
       end === undefined ? `did not end within ${formatDuration(stretched(PREPARE_MS))}` : `failed ${withStatus(end)}`;
-    const quote = quoteOfOutput(readFileSync(log, 'utf8'), SHOWN_LINES) || SILENCE;
+    const quote = quoteOfOutput(readLogEnd(log), SHOWN_LINES) || SILENCE;
     throw refusal(`prepare: ${line} ${fate}${quote}`, 'Correct the command in the test file. It runs on this machine.');
   }
 }
@@ -168,7 +168,7 @@ function withStatus({ code, signal }: ProgramEnd): string {
 }
 
 function failure(what: string, logPath: string, hint: string, { deployment = {} }: Setting): FaultlineError {
-  const log = readFileSync(logPath, 'utf8');
+  const log = readLogEnd(logPath);
   const migration = deployment.compose === undefined ? undefined : loggedError(log)?.migration;
   const remedy = migration === undefined ? hint : hintForEmptyCopy(migration, deployment.prepare !== undefined);
   return refusal(what + (quoteOfServer(log, SHOWN_LINES) || SILENCE), remedy);

@@ -1,7 +1,6 @@
 import { createReadStream, existsSync, readdirSync, statSync, type PathLike } from 'node:fs';
 import { join, sep } from 'node:path';
-import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
+import { lineStarts } from './line-starts.js';
 import { rangesToRead, type ByteRange, type Distance } from './log-blocks.js';
 import { portableName } from './portable-name.js';
 import { FILES, type RunFolder } from './run-folder.js';
@@ -120,9 +119,7 @@ async function readLines(
   try {
     const parts = statSync(path).size > LARGE_BYTES ? await rangesToRead(path, WANTED, distanceOf) : undefined;
     skipped = parts?.skipped ?? 0;
-    const input = parts ? Readable.from(bytesIn(path, parts.ranges)) : createReadStream(path, 'utf8');
-    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
-      if (line === '') continue;
+    for await (const line of lineStarts(parts ? bytesIn(path, parts.ranges) : createReadStream(path))) {
       if (first.length < FIRST) {
         first.push(line);
         continue;

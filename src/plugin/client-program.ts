@@ -1,6 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import type { Node } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
 import { clientFence } from '../fence/client-fence.js';
@@ -63,7 +62,7 @@ export class ClientProgram implements Client {
     );
     this.#process.stdin.on('error', () => undefined);
     forEachLine(this.#process.stdout, (line) => this.#read(line));
-    createInterface(this.#process.stderr).on('line', (line) => this.#log(line.slice(0, MAX_LOG_LENGTH)));
+    forEachLine(this.#process.stderr, (line) => this.#log(line.slice(0, MAX_LOG_LENGTH)), MAX_LOG_LENGTH);
   }
 
   /** Whether the process can no longer respond. */

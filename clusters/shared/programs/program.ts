@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
+import { closeSync, openSync, statSync } from 'node:fs';
 import {
   FaultlineError,
   messageOf,
@@ -10,11 +10,12 @@ import {
   type ProgramState,
   type StopSignal,
 } from '../../../src/index.js';
-import { lastOutput, LOOK_BACK, stretched } from '../../../src/internal.js';
+import { lastOutput, stretched } from '../../../src/internal.js';
 import { endsWithin } from '../async.js';
 import { Family, familyMark } from './family.js';
 import { groupGuard } from './group-guard.js';
 import type { ProcessName } from './ledger.js';
+import { readLogEnd } from './log-end.js';
 import type { Command, NodeHome } from './node-home.js';
 import { findProcess, signalGroup, type ProcessInfo } from './process-table.js';
 
@@ -245,10 +246,5 @@ function openLog(path: string): number {
 }
 
 function readTail(path: string, from: number, wasAsked: boolean): string {
-  try {
-    const bytes = readFileSync(path).subarray(from);
-    return lastOutput(bytes.subarray(-(wasAsked ? TAIL_BYTES : LOOK_BACK.bytes)).toString('utf8'));
-  } catch {
-    return '';
-  }
+  return lastOutput(readLogEnd(path, from, wasAsked ? TAIL_BYTES : undefined));
 }
