@@ -1,24 +1,17 @@
 import { expect, it } from 'vitest';
 import { testClock } from '../../../clusters/sim/testing/clock.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import { restartExitedDuring } from './restart-exited.js';
 
-/** Counts the restarts in a phase of a minute, for a node that is down and exits again after every start. */
-async function restartsIn(countsOnRestarts: boolean, earlierExits: number): Promise<number> {
-  let restarts = 0;
-  const node = { name: 'n1', restart: async () => void restarts++ };
-  const unexpectedExits = () => Array.from({ length: earlierExits + restarts }, () => ({ node: 'n1' }));
+it('keeps restarting a node that exits at each start, with pauses that grow to a limit', async () => {
   const clock = testClock();
-  const run = { clock, system: { countsOnRestarts }, cluster: { nodes: [node], unexpectedExits } } as unknown as Run;
-  await restartExitedDuring(clock.sleep(60_000), run);
-  return restarts;
-}
-
-it('gives up on a node after five exits in the whole run', async () => {
-  expect(await restartsIn(false, 1)).toBe(5);
-  expect(await restartsIn(false, 20)).toBe(0);
-});
-
-it('forgives the exits of earlier phases if the system counts on restarts, but still gives up', async () => {
-  expect(await restartsIn(true, 20)).toBe(6);
+  const startsMs: number[] = [];
+  const node = { name: 'n1', restart: async () => void startsMs.push(clock.now() / NS_PER_MS) };
+  const unexpectedExits = () => Array.from({ length: 20 + startsMs.length }, () => ({ node: 'n1' }));
+  await restartExitedDuring(clock.sleep(20_000), {
+    clock,
+    cluster: { nodes: [node], unexpectedExits },
+  } as unknown as Run);
+  expect(startsMs).toEqual([0, 250, 750, 1750, 3750, 7750, 11_750, 15_750, 19_750]);
 });

@@ -2,16 +2,19 @@ import type { Node } from '../../../src/control/cluster.js';
 import { messageOf } from '../../../src/errors.js';
 import { releaseNode, reserveNode } from '../../../src/plugin/fault-targets.js';
 import type { Run } from '../../../src/plugin/system.js';
+import { NS_PER_MS } from '../../../src/time/clock.js';
 import type { Recording } from './recording.js';
 
 const POLL_MS = 250;
-/** A node that keeps exiting stays down. If its system counts on restarts, each phase has this allowance. */
-const MAX_EXITS = 5;
+/** The pause after a restart doubles up to this length, until the program has lived for a while. */
+const LONGEST_PAUSE_MS = 4000;
+const STABLE_MS = 30_000;
 
 /** Restarts the programs that exit by themselves, as a service manager would. */
 export async function restartExitedDuring<T>(work: Promise<T>, run: Run): Promise<T> {
   const over = new AbortController();
-  const [result] = await Promise.all([work.finally(() => over.abort()), restartExited(run, over.signal)]);
+  const supervising = run.cluster.nodes.map((node) => supervise(node, run, over.signal));
+  const [result] = await Promise.all([work.finally(() => over.abort()), ...supervising]);
   return result;
 }
 
@@ -24,19 +27,20 @@ export function awaitHealing<T>(
   return recording.changesMembersOfCopy(nemesis) ? restartExitedDuring(healing, recording.run) : healing;
 }
 
-async function restartExited(run: Run, signal: AbortSignal): Promise<void> {
-  const handled = new Map<Node, number>();
-  const exitsOf = (node: Node): number =>
-    run.cluster.unexpectedExits().filter((exit) => exit.node === node.name).length;
-  const forgiven = new Map(run.system.countsOnRestarts ? run.cluster.nodes.map((node) => [node, exitsOf(node)]) : []);
-  while (!signal.aborted) {
-    for (const node of run.cluster.nodes) {
-      const exits = exitsOf(node);
-      const isHopeless = exits - (forgiven.get(node) ?? 0) > MAX_EXITS;
-      const isDue = exits > (handled.get(node) ?? 0) && !isHopeless;
-      if (isDue && (await restartUnlessHeld(node, run))) handled.set(node, exits);
-    }
-    await run.clock.sleep(POLL_MS, signal).catch(() => undefined);
+/** It never gives up, because a correct program may exit at each start for as long as it lacks something. */
+async function supervise(node: Node, run: Run, signal: AbortSignal): Promise<void> {
+  const { clock, cluster } = run;
+  const sleep = (ms: number): Promise<void> => clock.sleep(ms, signal).catch(() => undefined);
+  let handled = 0;
+  let pauseMs = POLL_MS;
+  let startedNs = -Infinity;
+  for (; !signal.aborted; await sleep(POLL_MS)) {
+    const exits = cluster.unexpectedExits().filter((exit) => exit.node === node.name).length;
+    if (exits === handled || !(await restartUnlessHeld(node, run))) continue;
+    handled = exits;
+    pauseMs = clock.now() - startedNs > STABLE_MS * NS_PER_MS ? POLL_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+    startedNs = clock.now();
+    await sleep(pauseMs - POLL_MS);
   }
 }
 
