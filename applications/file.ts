@@ -5,6 +5,7 @@ import type { Endpoint } from '../src/control/cluster.js';
 import { isRecord } from '../src/history/is-record.js';
 import { MAX_NAMES } from '../src/history/table/builder.js';
 import type { AppApi, AppOutcome, AppTest } from '../src/plugin/app-tests.js';
+import { LOG_PATTERN_FIELDS } from '../src/plugin/log-patterns.js';
 import { membersOf, type Exports } from '../targets/client-file/members.js';
 import { mistake, show } from '../targets/client-file/mistake.js';
 import type { SettingRow } from '../targets/client-file/settings.js';
@@ -28,6 +29,7 @@ const LATER_SETTINGS = [
   'mayReach',
   'needsPrivileges',
   'onlyInCopy',
+  'ignoredLogPatterns',
 ] as const;
 
 /** The time for jobs, unless the file has `settleMs`. Celery looks for abandoned jobs only every 100 s. */
@@ -97,6 +99,7 @@ const SETTINGS = z
     startMs: number.pipe(z.number().min(500)),
     mayReach: names,
     needsPrivileges: z.boolean(),
+    ignoredLogPatterns: LOG_PATTERN_FIELDS.ignoredLogPatterns,
   })
   .partial();
 
@@ -168,6 +171,10 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   needsPrivileges: {
     example: 'true',
     meaning: 'Turns off the fence in the kernel, so that `sudo` works. The command may then reach your own data.',
+  },
+  ignoredLogPatterns: {
+    example: "['memory limit reached', 'exit code 0']",
+    meaning: 'The last words, exit codes or signals with which a service exits by design. Such an exit is no finding.',
   },
 } satisfies Record<keyof typeof SETTINGS.shape, SettingRow>;
 

@@ -85,6 +85,7 @@ function systemOf(file: AppFile, sessionOf: (run: Run) => Session): DeployedSyst
     workloads: [APP_WORKLOAD],
     failover: false,
     countsOnRestarts: true,
+    ...defined({ ignoredLogPatterns: file.ignoredLogPatterns }),
     hasUnlinkedNodes: true,
     onlyIfNamed: { clock: NOT_FOR_APPLICATIONS, disk: NOT_FOR_APPLICATIONS, memory: NOT_FOR_APPLICATIONS },
     footprint: () => 'new data for each of several hundred rounds, and that data stays behind',

@@ -1,20 +1,9 @@
 /** The one classifier of log lines, whatever the program and its language. */
 
-/**
- * A correct node may stop once it must no longer serve, or give up on its surroundings and count on a restart. Plans
- * that store no such list are judged by exactly these patterns, so new ones belong in `blame`.
- */
 const SELF_FENCING = /\b(self[- ]fenc(e|ed|ing)|fenc(e|ed|ing) (itself|myself|this node)|(was|is|been) fenced)\b/i;
-export const BLAME_OF_OLD_RUNS: readonly RegExp[] = [
-  SELF_FENCING,
-  /\blost (the |its |our )?(quorum|lease|leadership|lock)\b|(quorum|lease|leadership|election) lost\b/i,
-  /\b(lease|session) (has )?expired\b|\bremoved from (the )?cluster\b/i,
-  /connection (refused|reset|timed out)|i\/o timeout|deadline exceeded|address already in use/i,
-  /no such host|no route to host|network is unreachable|server misbehaving|name resolution|lookup address/i,
-  /out ?of ?memory|cannot allocate memory|memory allocation of|bad_alloc|too many open files/i,
-];
+const PORT_IN_USE = /address already in use|\bEADDRINUSE\b/i;
 
-/** These kinds decide whether there was a crash, so they must not match what a healthy program prints. */
+/** These kinds decide whether a death shows a bug, so they must not match what a healthy program prints. */
 const PROOF = {
   /** A process has died, even if it was a child or a supervisor has replaced it. */
   death: [
@@ -28,7 +17,7 @@ const PROOF = {
     /(^|: line \d+: +\d+ |Python error: )(Segmentation fault|Bus error|Illegal instruction)( {2}| \(core|$)/,
     /\bcode=(killed|dumped), status=(4|7|8|11)\//,
   ],
-  /** supervisord's word that a child has ended. The lines above it say whether that was a crash. */
+  /** supervisord's word that a child has ended. The lines above it say why. */
   childExit: [/\bexited: \S+ \((?:exit status (?<code>\d+)|terminated by (?<signal>SIGABRT).*); not expected\)/],
   /** A thread or a request has died, and its process may live. */
   threadDeath: [/^(thread .* panicked at |Exception in thread )|\bhttp2?: panic serving /],
@@ -55,18 +44,27 @@ const PROOF = {
   accident: [/assert|by signal:? (4|7|8|11)\b|SIG(SEGV|BUS|ILL|FPE)|runtime error|Sanitizer/i],
   grave: [/panic|assert|fatal/i],
   /** A mistake in the code, whatever else the message mentions. */
-  slip: [/\b(Index|Key|Attribute|Name|Reference|NoMethod)Error\b|NullPointer|out ?of ?bounds|Cannot (read|set) prop/i],
+  slip: [
+    /\b(Index|Key|Attribute|Name|Reference|NoMethod)Error\b|NullPointer|out ?of ?bounds|Cannot (read|set) prop/i,
+    /\bTypeError\b(?!: (fetch failed|terminated))/,
+  ],
   selfFencing: [SELF_FENCING],
-  /** The message blames the surroundings: a peer, the network, or a resource that has run out. */
+  portInUse: [PORT_IN_USE],
+  /** The message is about a peer, the network or the disk. That excuses nothing without a fault that fits. */
   blame: [
-    ...BLAME_OF_OLD_RUNS,
-    /\be(conn(refused|reset|aborted)|pipe|timedout|(host|net)unreach|notfound|ai_again|addrinuse|no(spc|mem)|mfile)\b/i,
-    /(Connect(ion)?\w*|Socket|Network\w*|Timeout|Communications|UnknownHost|\bMemory)(Error|Exception)|\bgaierror\b/,
-    /\b(connection|socket|client)\b.{0,30}\b(closed|lost|terminated|ended|failed|aborted|broken|error|hang up)\b/i,
-    /\b(lost|closed|terminating|bad)( the)? connection|\b(not|n't|(failed|unable) to) (connect|reach)|disconnected/i,
-    /broken pipe|timed out|timeout (expired|exceeded)|(connect\w*|read|request) timeout|\w tcp \S+:\d|": EOF/i,
-    /unavailable|(host|peer|is) unreachable|gone away|system is (starting|shutting)|is loading/i,
-    /\{(error,)?(timeout|closed|nodedown|noconnection)\b|fetch failed|failed to boot|no space left|disk (is )?full/i,
+    SELF_FENCING,
+    PORT_IN_USE,
+    /\b(quorum|majority)\b|\blost (the |its |our )?(lease|leadership|lock)\b|(lease|leadership|election) lost\b/i,
+    /\b(lease|session) (has )?expired\b|\bremoved from (the )?cluster\b/i,
+    /no such host|no route to host|server misbehaving|name resolution|lookup address/i,
+    /\be(conn(refused|reset|aborted)|pipe|timedout|(host|net)unreach|notfound|ai_again|nospc|io)\b/i,
+    /(Connect(ion)?\w*|Socket|Network\w*|Timeout|Communications|UnknownHost)(Error|Exception)|\bgaierror\b/,
+    /\b(connection|socket|client)\b.{0,30}\b(refused|reset|closed|lost|terminated|ended|failed|aborted|broken|error|hang up)\b/i,
+    /\b(lost|closed|terminating|bad)( the)? (connection|contact)|(not|n't|(failed|unable) to) (connect|reach)|disconnected/i,
+    /broken pipe|timed out|(timeout|deadline) (expired|exceeded)|(connect\w*|read|request|i\/o) timeout/i,
+    /\b(service|server|peer|cluster|database|code =)( is)? ?unavailable|(host|peer|is) unreachable|\w tcp \S+:\d|": EOF/i,
+    /gone away|system is (starting|shutting)|is loading|\{(error,)?(timeout|closed|nodedown|noconnection)\b/i,
+    /fetch failed|failed to boot|no space left|disk (is )?full|input\/output error/i,
   ],
 } as const;
 

@@ -24,7 +24,8 @@ function sample(name: string): { code: number; output: string } {
 const outputOf = (name: string): string => sample(name).output;
 
 function exit(code: number, output: string, rule?: CrashRule) {
-  return describeExit({ node: 'n1', code, signal: null, tail: lastOutput(output) }, rule);
+  const note = describeExit({ node: 'n1', code, signal: null, tail: lastOutput(output) }, rule);
+  return { ...note, showsBug: note.isCrash && note.mayBeDeliberate !== true };
 }
 
 const CRASHES = [
@@ -56,14 +57,16 @@ const CRASHES = [
   ['erlang-assert', '{assert,'],
   ['erlang-otp', '{badmatch,[]}'],
   ['ruby', "undefined method 'term'"],
+  ['java-oom', 'OutOfMemoryError'],
+  ['node-oom', 'heap'],
   ['php', 'Uncaught LogicException: gap'],
 ] as const;
 
 const BLAMING = [
   ...['go-pipe', 'go-eof', 'go-full', 'go-logpanic', 'rust-refused', 'rust-join', 'rust-join-backtrace'],
-  ...['java-refused', 'java-oom', 'erlang-refused', 'ruby-refused'],
+  ...['java-refused', 'erlang-refused', 'ruby-refused'],
   ...['python-wrapped', 'python-refused', 'python-timeout', 'python-full', 'python-postgres'],
-  ...['node-refused', 'node-fetch', 'node-timeout', 'node-oom'],
+  ...['node-refused', 'node-fetch', 'node-timeout'],
 ];
 const HANDLED = ['go-recover-exit', 'java-handled', 'python-handled', 'node-handled'];
 const EARLIER = [
@@ -74,59 +77,59 @@ const EARLIER = [
 ];
 
 describe('an exit', () => {
-  it.each(CRASHES)('of %s is a crash, whatever came before it', (name, reason) => {
+  it.each(CRASHES)('of %s shows a bug, whatever came before it', (name, reason) => {
     const { code, output } = sample(name);
     for (const earlier of ['', ...EARLIER]) {
-      const { isCrash, line = '' } = exit(code, earlier + output);
-      expect([isCrash, line], earlier).toEqual([true, expect.stringContaining(reason)]);
+      const { showsBug, line = '' } = exit(code, earlier + output);
+      expect([showsBug, line], earlier).toEqual([true, expect.stringContaining(reason)]);
     }
   });
 
-  it.each([...BLAMING, ...HANDLED])('of %s is no crash, even after a handled bug', (name) => {
+  it.each([...BLAMING, ...HANDLED])('of %s shows no bug, even after a handled bug', (name) => {
     const { code, output } = sample(name);
     for (const earlier of ['', outputOf('python-handled'), outputOf('java-handled'), outputOf('go-recover')])
-      expect(exit(code, earlier + output).isCrash, earlier).toBe(false);
+      expect(exit(code, earlier + output).showsBug, earlier).toBe(false);
   });
 
   const UNCAUGHT = ['java-state', 'node-type', 'go-panic', 'rust-index', 'python-index', 'python-during'];
 
-  it.each(UNCAUGHT)('of %s is a crash if more lines follow', (name) => {
+  it.each(UNCAUGHT)('of %s shows a bug if more lines follow', (name) => {
     const { code, output } = sample(name);
-    expect(exit(code, `${output}closing the store\n`).isCrash).toBe(true);
+    expect(exit(code, `${output}closing the store\n`).showsBug).toBe(true);
   });
 
-  it('is a crash if its last words are about the panic of a thread', () => {
-    expect(exit(1, `${outputOf('rust-index')}Error: task 7 panicked\n`).isCrash).toBe(true);
-    expect(exit(1, `${outputOf('rust-index')}the configuration has changed\n`).isCrash).toBe(false);
+  it('shows a bug if its last words are about the panic of a thread', () => {
+    expect(exit(1, `${outputOf('rust-index')}Error: task 7 panicked\n`).showsBug).toBe(true);
+    expect(exit(1, `${outputOf('rust-index')}the configuration has changed\n`).showsBug).toBe(false);
   });
 
-  it('is no crash if it comes long after a trace that may have been handled', () => {
-    expect(exit(1, outputOf('node-caught'), { wasQuiet: true }).isCrash).toBe(false);
-    expect(exit(1, outputOf('java-state'), { wasQuiet: true }).isCrash).toBe(true);
+  it('shows no bug if it comes long after a trace that may have been handled', () => {
+    expect(exit(1, outputOf('node-caught'), { wasQuiet: true }).showsBug).toBe(false);
+    expect(exit(1, outputOf('java-state'), { wasQuiet: true }).showsBug).toBe(true);
   });
 
-  it('is no crash if it is a success', () => {
-    expect(exit(0, outputOf('node-caught')).isCrash).toBe(false);
-    expect(exit(0, outputOf('go-recover')).isCrash).toBe(false);
+  it('shows no bug if it is a success', () => {
+    expect(exit(0, outputOf('node-caught')).showsBug).toBe(false);
+    expect(exit(0, outputOf('go-recover')).showsBug).toBe(false);
   });
 
   it('is not excused by the panic of another thread', () => {
-    expect(exit(101, `${outputOf('rust-refused')}thread 'main' panicked at a.rs:1:2:\nno entry`).isCrash).toBe(true);
-    expect(exit(139, outputOf('rust-refused')).isCrash).toBe(true);
+    expect(exit(101, `${outputOf('rust-refused')}thread 'main' panicked at a.rs:1:2:\nno entry`).showsBug).toBe(true);
+    expect(exit(139, outputOf('rust-refused')).showsBug).toBe(true);
   });
 
   it.each(['python-index', 'java-state', 'node-type', 'c-segv'])('of %s is not excused by an earlier panic', (name) => {
     const { code, output } = sample(name);
-    expect(exit(code, `panic: lease expired\n${output}`).isCrash).toBe(true);
+    expect(exit(code, `panic: lease expired\n${output}`).showsBug).toBe(true);
   });
 
   it('is not excused by a line from long before its abort', () => {
-    expect(exit(134, 'lease expired', { wasQuiet: true }).isCrash).toBe(true);
+    expect(exit(134, 'lease expired', { wasQuiet: true }).showsBug).toBe(true);
   });
 
-  it('is no crash for what Python prints while it shuts down', () => {
+  it('shows no bug for what Python prints while it shuts down', () => {
     const trace = outputOf('python-index').replace(/.*/, 'Exception ignored in: <function Pool.__del__>');
-    expect(exit(1, `the configuration has changed\n${trace}`).isCrash).toBe(false);
+    expect(exit(1, `the configuration has changed\n${trace}`).showsBug).toBe(false);
   });
 
   it('is no crash if its trace is ignored', () => {
@@ -138,9 +141,9 @@ describe('the log of a node that goes on', () => {
   const bare = { ...syntheticRun({ seed: 1, operations: 10 }).plan, system: 'own' } as StoredPlan;
   const PLAN = withCrashCheck(bare, { ...targetOf({}), ...subjectOf({ name: 'own' } as System) });
 
-  async function judged(text: string, plan = PLAN): Promise<string> {
+  async function judged(text: string): Promise<string> {
     const log = { node: 'n1', path: 'db.log', sizes: [], content: () => [Buffer.from(text)] };
-    const [checker] = logCheckers(plan, OWN_TRAITS, { nodeLogs: () => [log] });
+    const [checker] = logCheckers(PLAN, OWN_TRAITS, { nodeLogs: () => [log] });
     const result = await checker?.check(History.from([]), {} as CheckContext);
     if (result?.valid !== true) return `INVALID ${result?.anomalies[0]?.quote}`;
     return result.anomalies.some(({ brief }) => brief !== undefined) ? 'warning' : 'VALID';
@@ -157,8 +160,8 @@ describe('the log of a node that goes on', () => {
     ['rust-thread', /^warning/],
     ['java-thread', /^warning/],
     ['python-thread', /^warning/],
-    ['go-pipe', /^VALID/],
-    ['rust-refused', /^VALID/],
+    ['go-pipe', /^INVALID .*broken pipe/],
+    ['rust-refused', /^warning/],
     ['python-handled', /^VALID/],
     // gunicorn itself aborts a worker that a pause has made slow.
     ['gunicorn-abort', /^VALID/],
@@ -171,7 +174,7 @@ describe('the log of a node that goes on', () => {
     ['[alert] 7#7: worker process 9 exited on signal 11 (core dumped)', true],
     ['store.service: Main process exited, code=killed, status=11/SEGV', true],
     ['WARN exited: store (terminated by SIGKILL; not expected)', false],
-    ['WARN exited: store (exit status 1; not expected)', false],
+    ['WARN exited: store (exit status 1; not expected)', true],
     ['installed a handler for SIGSEGV', false],
   ])('with the line "%s" shows a crash: %s', async (line, isCrash) => {
     expect((await judged(line)).startsWith('INVALID')).toBe(isCrash);
@@ -180,20 +183,10 @@ describe('the log of a node that goes on', () => {
   it.each([
     ['python-index', /^INVALID IndexError/],
     ['rust-index', /^INVALID .*index out of bounds/],
-    ['python-refused', /^VALID/],
-    ['python-handled', /^VALID/],
+    ['python-refused', /^INVALID .*Connection refused/],
+    ['python-handled', /^INVALID/],
   ])('judges the exit of a supervised %s as that of a node', async (name, result) => {
     const { code, output } = sample(name);
     expect(await judged(`${output}WARN exited: store (exit status ${code}; not expected)`)).toMatch(result);
-  });
-
-  it.each([
-    ['go-recover', /^INVALID/],
-    ['go-pipe', /^INVALID/],
-    ['go-logpanic', /^VALID/],
-    ['supervisord', /^VALID/],
-  ])('keeps its verdict for %s in a run that an earlier version stored', async (name, result) => {
-    const logPatterns = { found: [], ignored: [], deaths: [{ source: '^panic: ', flags: '' }] };
-    expect(await judged(outputOf(name), { ...PLAN, logPatterns })).toMatch(result);
   });
 });

@@ -22,11 +22,12 @@ require('node:http').createServer(({ url }, response) => {
 }).listen(Number(port), '127.0.0.1');
 `;
 
-const adapter = (program: string): string => `
+const adapter = (program: string, fields: string): string => `
 import { defineSystem } from 'faultline';
 const get = (node, path, signal) => fetch('http://127.0.0.1:' + node.endpoint('client').port + '/' + path, { signal });
 export default defineSystem({
   name: 'fragile',
+  ${fields}
   ports: ['client'],
   workloads: ['register'],
   start: (node) => node.start({
@@ -50,10 +51,13 @@ export default defineSystem({
 });
 `;
 
-async function test(request: number, mishap: string, ...more: string[]) {
+const test = (request: number, mishap: string, ...more: string[]) => testWith('', request, mishap, ...more);
+
+/** `fields` are added to the adapter. */
+async function testWith(fields: string, request: number, mishap: string, ...more: string[]) {
   const base = join(folder, `${++runs}`);
   writeFileSync(`${base}.cjs`, server(request, mishap));
-  writeFileSync(`${base}.mjs`, adapter(`${base}.cjs`));
+  writeFileSync(`${base}.mjs`, adapter(`${base}.cjs`, fields));
   const options = '--system fragile --nodes 1 --nemesis none --links relays --seed 1'.split(' ');
   const { exitCode, stderr } = await faultline(
     'test',
@@ -84,10 +88,10 @@ describe('a server without logPatterns', { timeout: 120_000 }, () => {
     expect(ran.headline).toBe(`n1 crashed: "TypeError: Cannot read properties of null (reading 'term')".`);
   });
 
-  it('gets a warning if it exits in silence, long after a trace that it has handled', { tags: 'long' }, async () => {
+  it('is INVALID if it exits in silence, long after a trace that it has handled', { tags: 'long' }, async () => {
     const ran = await test(5, "console.error(new Error('odd')), setTimeout(process.exit, 4000, 1)", '--time', '12s');
-    expect(ran.verdict, ran.stderr).toBe('valid');
-    expect(ran.stderr).toContain('n1 crashed during the run');
+    expect(ran.verdict, ran.stderr).toBe('invalid');
+    expect(ran.headline).toMatch(/^n1 exited/);
   });
 
   it('is INVALID if it crashes in the trial', async () => {
@@ -105,9 +109,24 @@ describe('a server without logPatterns', { timeout: 120_000 }, () => {
     expect(ran).toMatchObject({ verdict: 'invalid', headline: 'n1 logged "panic: nil map".' });
   });
 
-  it('gets a warning and a restart if it fences itself', async () => {
-    const ran = await test(5, "console.log('panic: lost the lease'), process.exit(2)", '--time', '8s');
+  it('is INVALID if it blames its surroundings, although there was no fault', async () => {
+    const ran = await test(5, "console.log('panic: lost the lease'), process.exit(2)");
+    expect(ran).toMatchObject({ verdict: 'invalid', headline: 'n1 exited: "panic: lost the lease".' });
+  });
+});
+
+describe('a kill from outside', { timeout: 120_000 }, () => {
+  const KILL = "process.kill(process.pid, 'SIGKILL')";
+
+  it('voids the run of a system that is not durable', async () => {
+    const ran = await testWith('durable: false,', 50, `require('node:fs').rmSync(file), ${KILL}`, '--time', '20s');
+    expect(ran.verdict, ran.stderr).toBe('unknown');
+    expect(ran.headline).toMatch(/^n1 was killed from outside \(SIGKILL\) at second \d+, and may have lost its data/);
+  });
+
+  it('is only a warning for a durable one', async () => {
+    const ran = await test(5, KILL, '--time', '8s');
     expect(ran.verdict, ran.stderr).toBe('valid');
-    expect(ran.stderr).toContain('n1 crashed during the run');
+    expect(ran.stderr).toContain('n1 exited during the run');
   });
 });

@@ -40,7 +40,7 @@ it('a stored run is checked by the patterns in its plan', async () => {
   );
   const without = await faultline('check', folder.dir);
   expect(without.exitCode).not.toBe(EXIT.invalid);
-  expect(without.stdout).toMatch(/n1 crashed during the run.*logPatterns/s);
+  expect(without.stdout).toMatch(/n1 exited during the run/);
 });
 
 it('the planted bugs of paxos are left to show their own symptoms', () => {

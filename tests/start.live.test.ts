@@ -87,11 +87,15 @@ describe('--start with --at', { timeout: 120_000 }, () => {
     expect(all).toMatch(/app was never killed/);
   });
 
-  it('restarts an application that exits after the healing', async () => {
-    const { run } = project({ 'app.mjs': `${TESTS} export const neverKill = ['app'], settleMs = 10_000;` });
+  it('is INVALID if an application exits without a fault, unless its file declares that', async () => {
     const server = `node ${join(import.meta.dirname, 'started/exits-late.mjs')}`;
-    const { exitCode, all } = await run(await argvFor(server, '--nemesis none --time 1s --seed 1'));
-    expect(all).toContain('app crashed during the run');
+    const test = async (more: string) => {
+      const { run } = project({ 'app.mjs': `${TESTS} export const neverKill = ['app'], settleMs = 10_000${more};` });
+      return await run(await argvFor(server, '--nemesis none --time 1s --seed 1'));
+    };
+    expect((await test('')).all).toMatch(/INVALID +app exited with exit code 1/);
+    const { exitCode, all } = await test(", ignoredLogPatterns = ['exit code 1']");
+    expect(all).toContain('app exited during the run');
     expect(exitCode, all).toBe(EXIT.valid);
   });
 

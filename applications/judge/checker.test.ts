@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { HELD } from '../../src/history/holds.js';
 import { History } from '../../src/history/history.js';
 import type { Op } from '../../src/history/op.js';
 import type { AppTest } from '../../src/plugin/app-tests.js';
@@ -8,7 +9,6 @@ import type { TestResult } from '../../runner/store/app-tests.js';
 import { checkerOf } from './checker.js';
 import { holdIn } from '../../runner/store/testing/stepped-tests.js';
 import { readAppFile } from '../file.js';
-import { HELD } from '../stepping/notes.js';
 
 /** A call from one second to another. Its outcome is a result, a status with a result, or one of the words. */
 type Call = readonly [

@@ -1,7 +1,7 @@
 /** Plays a round in which a call is interrupted, and notes it in the history. */
 import { defined, type Trace } from '../../runner/index.js';
 import { clientNodes } from '../../src/control/cluster.js';
-import type { Hold } from '../../src/history/holds.js';
+import { HELD, type Hold } from '../../src/history/holds.js';
 import type { Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import type { Test } from '../file.js';
@@ -9,7 +9,7 @@ import { heldKeyOf } from '../round.js';
 import { hasTokenOf, isOnLock } from '../statements/redis-locks.js';
 import type { Orders } from './difference.js';
 import { takeoverIn, takesLease, type Takeover } from './leases.js';
-import { AFTERMATH_NS, HELD, isDisturbance, type HeldNote } from './notes.js';
+import { AFTERMATH_NS, isDisturbance, type HeldNote } from './notes.js';
 import type { Profile } from './points.js';
 import { hasErred, recover } from './recovery.js';
 import { Scene, type Role } from './scene.js';

@@ -1,11 +1,10 @@
 /** What the history says about stepping, beside the calls of its rounds. */
 import type { Stepped, Trace } from '../../runner/index.js';
-import { HOLD_KINDS } from '../../src/history/holds.js';
+import { HELD, HOLD_KINDS } from '../../src/history/holds.js';
 import { isRunnerNote, phaseStart } from '../../src/history/notes.js';
 import type { Key, Op, Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 
-export const HELD = 'held';
 export const STEPPED = 'stepped';
 
 /** A pool may hand out a broken connection once more, so errors are to be expected for this long after a cut. */

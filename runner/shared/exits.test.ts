@@ -31,9 +31,11 @@ describe('describeExit', () => {
     [139, '', undefined],
     [2, 'lost the quorum\npanic: cannot continue', 'panic: cannot continue'],
     ['SIGSEGV', 'leadership lost', undefined],
+    [2, 'panic: requested entry at index is unavailable', 'panic: requested entry at index is unavailable'],
+    ['SIGABRT', 'memory allocation of 1024 bytes failed', undefined],
   ])('finds crash %# and its first telling line', (how, output, line) => {
     const note = exit(how, output);
-    expect([note.isCrash, note.line]).toEqual([true, line]);
+    expect([note.isCrash, note.mayBeDeliberate, note.line]).toEqual([true, undefined, line]);
   });
 
   it.each([
@@ -44,16 +46,30 @@ describe('describeExit', () => {
     [1, 'Error: too few peers\nat least 2 are needed'],
     ['SIGABRT', 'lost the quorum'],
     ['SIGABRT', `lost the quorum\nstore crashed by signal: 6\n${DUMP}`],
-    ['SIGKILL', "thread 'worker' panicked at a.rs:1:2:\nno entry"],
     [0, `thread 'worker' panicked at a.rs:1:2:\nno entry\n${DUMP}`],
     ['SIGSEGV', 'No quorum, so this node is fencing itself'],
-    ['SIGABRT', 'memory allocation of 1024 bytes failed'],
     [2, 'panic: leader election lost'],
     [2, 'panic: dial tcp: lookup db: no such host'],
     ['SIGABRT', 'No quorum, so this node is fencing itself'],
-    ['SIGABRT', 'FATAL ERROR: Reached heap limit - JavaScript heap out of memory'],
-  ])('takes %s after %j for a plain exit', (how, output) => {
-    expect(exit(how, output).isCrash).toBe(false);
+  ])('counts %s after %j, but leaves it to a fault to excuse', (how, output) => {
+    expect(exit(how, output)).toMatchObject({ isCrash: true, mayBeDeliberate: true });
+  });
+
+  it.each(['SIGKILL', 'SIGTERM', 137])('does not count %s, which comes from outside', (how) => {
+    expect(exit(how, "thread 'worker' panicked at a.rs:1:2:\nno entry").isCrash).toBe(false);
+  });
+
+  it('does not count an orderly exit that the system has declared', () => {
+    const ignoredLogPatterns = ['recycling', 'exit code 7'];
+    const counts = (code: number, output: string) => exit(code, output, { ignoredLogPatterns }).isCrash;
+    expect([counts(0, 'recycling\na\nb\nc\nd'), counts(7, ''), counts(1, 'bye')]).toEqual([false, false, true]);
+  });
+
+  it('lets an application end with any error but a mistake in its code', () => {
+    const mayBeDeliberate = (error: string) =>
+      exit(1, `${error}\n    at main (a.js:1:1)\n\nNode.js v26.0.0`, { countsOnRestarts: true }).mayBeDeliberate;
+    expect(mayBeDeliberate('MaxRetriesError: too many retries')).toBe(true);
+    expect(mayBeDeliberate('TypeError: row.save is not a function')).toBeUndefined();
   });
 
   it("follows the system's patterns", () => {
@@ -86,8 +102,12 @@ describe('describeFailedStart', () => {
     expect(start(`${failedStart}\n`)).toMatchObject({ isCrash: true, line: 'no such segment', failedStart });
   });
 
-  it('excuses a program that blames its surroundings, or whose line the user ignores', () => {
-    expect(start('bind: address already in use\nexiting').isCrash).toBe(false);
+  it('may be deliberate only if the program blames its surroundings', () => {
+    expect(start('bind: address already in use\nexiting')).toMatchObject({ isCrash: true, mayBeDeliberate: true });
+    expect(start('no such segment').mayBeDeliberate).toBeUndefined();
+  });
+
+  it('does not count a line that the user ignores', () => {
     expect(start('no such segment', { ignoredLogPatterns: [/segment/] }).isCrash).toBe(false);
   });
 });

@@ -1,9 +1,9 @@
-/** An exit with a stack trace or a fatal signal is a crash, unless its own message blames the surroundings. */
+/** Reads what the output of a program says about its exit. Only a fault of the run can excuse that exit. */
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import type { UnexpectedExit } from '../../src/control/cluster.js';
 import type { ExitNote } from '../../src/history/notes.js';
-import { functionOfFrame, isLine, patternsOf } from '../../src/line-kinds.js';
+import { functionOfFrame, isLine, type LineKind } from '../../src/line-kinds.js';
 import { lastTrace, traceMessage } from '../../src/log-tail.js';
 import type { LogPattern, LogPatterns } from '../../src/plugin/log-patterns.js';
 import { hide } from '../../src/secrets/hide.js';
@@ -42,43 +42,62 @@ interface Ending extends UnexpectedExit {
 }
 
 export interface CrashRule extends LogPatterns {
-  /** The messages that blame the surroundings, if they are those of a stored plan. */
-  readonly blame?: readonly RegExp[];
+  /** Whether the program is meant to end with an uncaught error if it loses something that it needs. */
+  readonly countsOnRestarts?: boolean | undefined;
   /** Whether the program had logged nothing for a while before its exit. */
   readonly wasQuiet?: boolean;
 }
 
+type Plea = Pick<ExitNote, 'mayBeDeliberate' | 'blamesSurroundings'>;
+
 export function describeExit(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
-  const { logPatterns = [], ignoredLogPatterns = [], blame, wasQuiet = false } = rule;
+  const { logPatterns = [], ignoredLogPatterns = [], wasQuiet = false } = rule;
   const how = signalOf(exit) ?? `exit code ${exit.code}`;
   const tail = stripVTControlCharacters(exit.tail);
   const ending = { ...exit, tail, how, lines: linesOf(tail), wasQuiet };
   const reports = reportsOf(ending, logPatterns);
-  const crash = reports.find(
-    (report) => !isIgnored(report, ending, ignoredLogPatterns) && !isDeliberate(report, blame),
-  );
-  const reason = (crash ?? reports[0])?.reason ?? lastError(ending);
-  return {
-    node: exit.node,
-    how,
-    isCrash: crash !== undefined && !SENT_SIGNALS.includes(how),
-    ...(reason !== undefined && { line: quoted(reason) }),
-  };
+  const counted = reports.filter((report) => !isIgnored(report, ending, ignoredLogPatterns));
+  const worst = counted.find((report) => pleaOf(report).mayBeDeliberate !== true) ?? counted[0];
+  const reason = (worst ?? reports[0])?.reason ?? lastError(ending);
+  const note = { node: exit.node, how, isCrash: false, ...(reason !== undefined && { line: quoted(reason) }) };
+  if (isFromOutside(note)) return note;
+  if (worst !== undefined) return { ...note, isCrash: true, ...pleaOfCrash(worst, ending, rule) };
+  // An orderly shutdown may log many lines after its reason.
+  const isDeclared = reports.length > 0 || [how, ...ending.lines].some((text) => matchesAny(ignoredLogPatterns, text));
+  if (isDeclared) return note;
+  const own = wasQuiet ? [] : lastMessages(ending.lines);
+  return { ...note, isCrash: true, mayBeDeliberate: true, ...pleaOf({ reason, own }) };
 }
 
-/** A program must start on the files that its own crash has left, so it needs no stack trace to be at fault. */
+/** A program must start on the files that its own crash has left, so an orderly exit is not taken for deliberate. */
 export function describeFailedStart(exit: UnexpectedExit, rule: CrashRule = {}): ExitNote {
   const usual = describeExit(exit, rule);
-  const { how } = usual;
-  const lines = linesOf(stripVTControlCharacters(exit.tail));
-  const messages = lines.filter((line) => !isLine(line, 'trailer', 'inTrace', 'frame'));
-  const own = messages.slice(-CONTEXT_LINES).map((line) => quoted(logMessage(line)));
-  const reason = usual.line ?? own.at(-1);
-  const texts = [reason ?? '', ...own];
-  const isIgnoredExit = [how, ...texts].some((text) => matchesAny(rule.ignoredLogPatterns ?? [], text));
-  const isExcused = SENT_SIGNALS.includes(how) || isIgnoredExit || isDeliberate({ reason, own: texts }, rule.blame);
-  if (isExcused && !usual.isCrash) return usual;
-  return { ...usual, isCrash: true, ...(reason !== undefined && { line: reason }), failedStart: own.join('\n') };
+  if (!usual.isCrash) return usual;
+  const own = lastMessages(linesOf(stripVTControlCharacters(exit.tail))).map((line) => quoted(logMessage(line)));
+  const { mayBeDeliberate: _, ...unexcused } = usual;
+  const line = usual.line ?? own.at(-1);
+  const note = usual.blamesSurroundings === true ? usual : unexcused;
+  return { ...note, ...(line !== undefined && { line }), failedStart: own.join('\n') };
+}
+
+/** Whether an exit that faultline did not cause was forced on the program. */
+export function isFromOutside({ how }: Pick<ExitNote, 'how'>): boolean {
+  return SENT_SIGNALS.includes(how);
+}
+
+/** A stack trace or an abort shows a bug, unless its message is about the surroundings. */
+export function pleaOf({ reason, own }: Report): Plea {
+  const blames = !isLine(reason, 'accident', 'slip') && own.some((text) => isLine(text, 'blame'));
+  return blames ? { mayBeDeliberate: true, blamesSurroundings: true } : {};
+}
+
+function pleaOfCrash(report: Report, { how }: Ending, { countsOnRestarts }: CrashRule): Plea {
+  const isUncaughtError = !FATAL_SIGNALS.includes(how) && !isLine(report.reason, 'accident', 'slip');
+  return { ...(countsOnRestarts === true && isUncaughtError && { mayBeDeliberate: true }), ...pleaOf(report) };
+}
+
+function lastMessages(lines: readonly string[]): readonly string[] {
+  return lines.filter((line) => !isLine(line, 'trailer', 'inTrace', 'frame')).slice(-CONTEXT_LINES);
 }
 
 function quoted(line: string): string {
@@ -165,10 +184,6 @@ function isIgnored(report: Report, { how, lines }: Ending, patterns: readonly Lo
   return texts.some((text) => matchesAny(patterns, text));
 }
 
-export function isDeliberate({ reason, own }: Report, blame = patternsOf('blame')): boolean {
-  return !isLine(reason, 'accident', 'slip') && own.some((text) => matchesAny(blame, text));
-}
-
 /** `(SIGABRT): "Assertion failed"` */
 export function exitWords({ how, line }: ExitNote): string {
   return line === undefined ? `(${how})` : `(${how}): "${withShortPanic(line)}"`;
@@ -194,8 +209,10 @@ function withReason(lines: readonly string[], at: number): string {
 
 /** A signal may come at any time, so an error before it need not be its reason. */
 function lastError({ tail, lines, how }: Ending): string | undefined {
-  const kind = FATAL_SIGNALS.includes(how) ? 'lastWords' : 'error';
-  const line = traceMessage(tail) ?? lines.slice(-CONTEXT_LINES).findLast((text) => isLine(text, kind));
+  const last = lines.slice(-CONTEXT_LINES);
+  const lastOf = (...kinds: readonly LineKind[]): string | undefined => last.findLast((text) => isLine(text, ...kinds));
+  const said = FATAL_SIGNALS.includes(how) ? lastOf('lastWords') : (lastOf('error') ?? lastOf('complaint', 'blame'));
+  const line = traceMessage(tail) ?? said;
   return line === undefined ? undefined : logMessage(line);
 }
 

@@ -75,8 +75,6 @@ const logPatternsSchema = z.object({
   ignored: patternsSchema,
   /** faultline's own patterns, for a process that dies without ending its node's program. */
   deaths: patternsSchema.exactOptional(),
-  /** The messages that excuse such a death. A plan without them has each line judged by itself, as it was then. */
-  blame: patternsSchema.exactOptional(),
 });
 export type StoredLogPatterns = z.infer<typeof logPatternsSchema>;
 

@@ -1,4 +1,10 @@
 /** An interruption of a call at one of its statements, in the form in which a replay can repeat it. */
+import { isRecord } from './is-record.js';
+import { isRunnerNote } from './notes.js';
+import type { Op } from './op.js';
+
+/** The runner's note that follows each round that was to be interrupted. */
+export const HELD = 'held';
 
 /**
  * `hold` makes another call while the first one waits, and `lease` also waits until a lock of the first has expired.
@@ -39,4 +45,10 @@ export interface SteppingPlan {
   readonly holds?: readonly Hold[];
   /** Set if the replay plays nothing else: no other scenario, no random round and no fault. */
   readonly isAll?: true;
+}
+
+/** The times of a round in which a connection was cut or a lease has expired, if this event is its note. */
+export function disturbanceIn(op: Op): { readonly fromNs: number; readonly toNs: number } | undefined {
+  if (!isRunnerNote(op, HELD) || !isRecord(op.value) || op.value['kind'] === 'hold') return undefined;
+  return { fromNs: Number(op.value['fromNs']), toNs: Number(op.value['toNs']) };
 }

@@ -84,8 +84,12 @@ export interface ExitNote {
   readonly node: string;
   /** `SIGABRT` or `exit code 1`. */
   readonly how: string;
-  /** Whether it was an assertion, a stack trace or a fatal signal. A fault may still excuse it. */
+  /** False if the system has declared such an exit, or a signal from outside caused it. A fault may still excuse it. */
   readonly isCrash: boolean;
+  /** Set unless its output or its signal shows a bug. Any fault that takes away what the node needs then excuses it. */
+  readonly mayBeDeliberate?: true;
+  /** Set if its own message is about a peer, the network or the disk. */
+  readonly blamesSurroundings?: true;
   /** The first line of its last output that says why. */
   readonly line?: string;
   /** Its last lines, if it was starting again after a crash at a point. */
@@ -338,12 +342,14 @@ export function restartNote(op: Op): RestartNote['node'] | undefined {
 
 export function exitNote(op: Op): ExitNote | undefined {
   if (!isMonitorNote(op, 'exit')) return undefined;
-  const { node, how, isCrash, line, failedStart } = fieldsOf(op.value);
+  const { node, how, isCrash, mayBeDeliberate, blamesSurroundings, line, failedStart } = fieldsOf(op.value);
   if (typeof node !== 'string' || typeof how !== 'string') return undefined;
   return {
     node,
     how,
     isCrash: isCrash === true,
+    ...(mayBeDeliberate === true && { mayBeDeliberate }),
+    ...(blamesSurroundings === true && { blamesSurroundings }),
     ...(typeof line === 'string' && { line }),
     ...(typeof failedStart === 'string' && { failedStart }),
   };

@@ -126,7 +126,7 @@ export interface System<Options = unknown> extends LogPatterns {
   readonly bugs?: readonly BugInfo[];
   /** With `--bug`, neither crashes nor `logPatterns` count, so that they do not end the search for the symptom. */
   readonly bugsMayCrash?: boolean;
-  /** Set if its programs may exit after an error and count on a restart. Such an exit is no finding. */
+  /** Set if its programs end with any uncaught error when a fault takes away what they need, and count on a restart. */
   readonly countsOnRestarts?: boolean;
   /** Set if some nodes may never reach each other, as in separate networks. A run then does not check all links. */
   readonly hasUnlinkedNodes?: boolean;

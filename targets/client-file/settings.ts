@@ -156,7 +156,9 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   },
   ignoredLogPatterns: {
     example: "['lost the quorum']",
-    meaning: 'Lines that are no finding, although they match `logPatterns` or look like a crash.',
+    meaning:
+      'Lines that are no finding, although they match `logPatterns` or come before an exit. A signal or an exit ' +
+      'code, as in `exit code 75`, can be named too.',
   },
 } satisfies Record<keyof Settings, SettingRow>;
 

@@ -102,7 +102,7 @@ export function refuseExited(cluster: Pick<Cluster, 'nodes' | 'unexpectedExits'>
     );
   }
   const note = describeExit(exit);
-  if (note.isCrash) {
+  if (note.isCrash && note.mayBeDeliberate !== true) {
     const hint = 'No fault was injected. Check the settings that the message concerns, or report it as a bug.';
     throw usageError(`${labelOf(node)} crashed before the load ${exitWords(note)}. Last output:\n${tail}`, hint);
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { HELD } from '../../../src/history/holds.js';
 import { History } from '../../../src/history/history.js';
 import type { Op } from '../../../src/history/op.js';
 import type { AppTest } from '../../../src/plugin/app-tests.js';
@@ -7,7 +8,7 @@ import { NS_PER_S } from '../../../src/time/clock.js';
 import type { TestResult } from '../../../runner/store/app-tests.js';
 import { holdIn } from '../../../runner/store/testing/stepped-tests.js';
 import { readAppFile } from '../../file.js';
-import { HELD, STEPPED, type HeldNote } from '../../stepping/notes.js';
+import { STEPPED, type HeldNote } from '../../stepping/notes.js';
 import { checkerOf } from '../checker.js';
 
 const FAULT_S = 500;

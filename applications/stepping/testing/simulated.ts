@@ -1,7 +1,7 @@
 /** Steps an application that is simulated in virtual time. Its actions are functions that send statements. */
 import { SimClock } from '../../../clusters/sim/clock.js';
 import type { Reply, Statement, StatementGate, StatementTap } from '../../../src/control/statements.js';
-import type { SteppingPlan } from '../../../src/history/holds.js';
+import { HELD, type SteppingPlan } from '../../../src/history/holds.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Director } from '../../../src/plugin/director.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -10,7 +10,7 @@ import { Caller } from '../../play/caller.js';
 import { scenariosIn } from '../../play/closing.js';
 import type { Script } from '../../play/script.js';
 import { Survey } from '../../play/survey.js';
-import { HELD, SteppingNotes, type HeldNote } from '../notes.js';
+import { SteppingNotes, type HeldNote } from '../notes.js';
 import { Stepping } from '../stepping.js';
 
 const LATENCY_MS = 0.5;

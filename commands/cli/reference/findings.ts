@@ -13,10 +13,9 @@ export function findingsPage(): Blocks {
     'Every finding has a `kind`, which `--known` accepts. In a test of an application, the kind is the name of the ' +
       'test. Some models of `faultline check` have further kinds, which their messages explain.',
     ...Object.entries(OTHER_KINDS).flatMap(([title, kinds]) => [`## ${title}`, definitions('kind', kinds)]),
-    'Any other exit, or a trace that the program survives, only causes a warning. To fail such a run, ' +
-      'add the message to `logPatterns`. Under `--app`, every crash is only a warning.',
+    'A stack trace that the program survives is no finding. To fail such a run, add its message to `logPatterns`.',
     '### Lines that do not count',
-    'A crash or a line in a log is no finding if faultline gave the node a reason for it. The report then says when ' +
+    'An exit or a line in a log is no finding if faultline gave the node a reason for it. The report then says when ' +
       'or why the line was written:',
     list(Object.values(EXCUSES)),
     '## Transactions',

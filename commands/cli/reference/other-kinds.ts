@@ -76,7 +76,7 @@ export const OTHER_KINDS: Readonly<Record<string, Readonly<Record<string, string
     'reused-term': 'A node led the same term before and after a restart.',
     'malformed-answer': 'An answer to a trusted client did not have the form that its operation returns.',
     'damaged-value': 'A value came back cut short or with wrong bytes, in a run of a client with `valueBytes`.',
-    crash: 'A node ended with a failed assertion, a stack trace or a fatal signal.',
+    crash: 'A node exited, and no fault of the run can explain that.',
     'logged-failure': "A line in a node's log matches `logPatterns`, or shows that a child process has crashed.",
   },
 };

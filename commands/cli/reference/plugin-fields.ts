@@ -82,8 +82,8 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
     'Regular expressions and strings for [lines of a log](../guide/reading-a-result.md) that show a bug, such as ' +
     '`[/^panic: /]`. A match makes the run INVALID.',
   ignoredLogPatterns:
-    'Patterns for log lines that are no finding, although they match `logPatterns` or look like a crash. They may ' +
-    'also name a signal, such as `SIGABRT`.',
+    'Patterns for log lines that are no finding, although they match `logPatterns` or come before an exit. They ' +
+    'may also name the way in which a node exits, such as `SIGABRT` or `exit code 75`.',
   onlyIfNamed: 'The nemeses that run only if `--nemesis` names them, each with the reason: `{ kill: why }`.',
   readsClock:
     "How the program reads the clock: `'vdso'` if it is written in Go or statically linked, and otherwise " +

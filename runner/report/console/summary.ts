@@ -123,14 +123,13 @@ function warningsOf(results: StoredResults): readonly string[] {
   const crashed = results.nodes
     .filter(({ unexpectedExits }) => unexpectedExits.length > 0)
     .map(({ name }) => names.title(name));
-  const hint = results.verdict === 'invalid' ? '' : ' To fail such runs, list what it logs in logPatterns.';
   // Only the notes that limit what a pass means have a short sentence.
   const notes = results.verdict === 'valid' ? results.checkers.flatMap(({ anomalies }) => anomalies) : [];
   return [
     ...troublesOf(results).toReversed(),
     ...(crashed.length === 0 || isCrashReported
       ? []
-      : [`${crashed.join(', ')} crashed during the run: see the logs in the report.${hint}`]),
+      : [`${crashed.join(', ')} exited during the run: see the logs in the report.`]),
     ...notes.flatMap(({ brief }) => brief ?? []),
   ];
 }

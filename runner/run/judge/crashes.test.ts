@@ -10,7 +10,8 @@ import { crashCheckers } from './crashes.js';
 type Event = Omit<Op, 'index'>;
 
 const { plan } = syntheticRun({ seed: 1, operations: 10 });
-const OLD_PLAN = { ...plan, nodes: 3, nemesisTraits: TRAITS_OF_OLD_RUNS } as StoredPlan;
+const nemesisTraits = { ...TRAITS_OF_OLD_RUNS, abandon: { needs: [], hitsClients: true } };
+const OLD_PLAN = { ...plan, nodes: 3, nemesisTraits } as StoredPlan;
 const LOAD: Event = { time: 1e9, process: 'runner', type: 'info', f: 'phase', value: 'load' };
 
 function crash(s: number, line = 'panic: nil map', more = {}): Event {
@@ -91,7 +92,7 @@ describe('the checker of crashes', () => {
     expect(anomalies[0]?.advice).toMatch(/^A node must be able to start .* folder nodes\/n1\/log\/\.$/);
   });
 
-  it('does not count a plain exit', async () => {
+  it('does not count a declared exit', async () => {
     expect((await check(crash(5, 'bye', { isCrash: false }))).valid).toBe(true);
   });
 
@@ -117,5 +118,71 @@ describe('the checker of crashes', () => {
 
   it('waits for a fault that has not named its targets yet', async () => {
     expect((await check(...fault('disk', 'full-disk').slice(0, 1), crash(10.5))).valid).toBe(true);
+  });
+});
+
+describe('an exit that may be deliberate', () => {
+  const exit = (s: number, more = {}) => crash(s, 'giving up', { how: 'exit code 1', mayBeDeliberate: true, ...more });
+  const blaming = (s: number, line = 'lost the quorum') => exit(s, { line, blamesSurroundings: true });
+  const write = (s: number, node: string): Event[] =>
+    (['invoke', 'ok'] as const).map((type) => ({
+      time: s * 1e9,
+      process: 0,
+      type,
+      f: 'write',
+      key: 'k',
+      value: 1,
+      node,
+    }));
+  const note = (s: number, process: string, f: string, value: unknown): Event => {
+    return { time: s * 1e9, process, type: 'info', f, value };
+  };
+  const held = (kind: string) => note(12, 'runner', 'held', { kind, fromNs: 10e9, toNs: 12e9 });
+  const PARTITION = fault('partition', 'halves');
+  const KILL_OF_N2 = fault('kill', 'one', { targets: ['n2'] });
+  const KILL_OF_ALL = fault('kill', 'all', { targets: ['n1', 'n2'] });
+
+  it.each<[string, Event[]]>([
+    ['during a partition', [...PARTITION, exit(15)]],
+    ['while another node is down', [...KILL_OF_N2, exit(15)]],
+    ['after its own pause', [...fault('pause', 'one'), ...write(21, 'n1'), exit(22)]],
+    [
+      'long after a disk error, if it has taken no write',
+      [...fault('disk', 'fsync-error'), ...write(30, 'n2'), exit(40)],
+    ],
+    ['at each start while the others recover', [...KILL_OF_N2, exit(21), exit(30), exit(50)]],
+    ['if it names a loss that the run has caused', [...PARTITION, ...write(30, 'n1'), blaming(40)]],
+    ['if its port is taken after a kill', [...fault('kill', 'one'), blaming(20, 'address already in use')]],
+    ['in the quorum-only phase', [note(10, 'runner', 'core', { core: [], ailments: {} }), exit(15)]],
+    ['after a lost reply', [held('cut'), exit(11)]],
+    ['after another node was killed from outside', [crash(5, '', { node: 'n2', isCrash: false }), exit(6)]],
+  ])('is excused %s', async (_, events) => {
+    expect((await check(...events)).valid).toBe(true);
+  });
+
+  it.each<[string, Event[]]>([
+    ['without a fault', [exit(5)]],
+    ['without a fault, whatever it blames', [blaming(5)]],
+    ['before the fault', [...PARTITION, blaming(9)]],
+    ['long after the fault', [...PARTITION, blaming(90)]],
+    ['once it has taken writes again', [...PARTITION, ...write(30, 'n1'), exit(40)]],
+    ['at its start after a kill', [...fault('kill', 'one'), blaming(19.5)]],
+    ['at each start while the others serve', [...PARTITION, exit(21), ...write(26, 'n2'), exit(27)]],
+    ['at each start of all nodes', [...KILL_OF_ALL, exit(21), exit(21, { node: 'n2' }), exit(27)]],
+    ['during a fault of the clients', [...fault('abandon', 'one'), blaming(15)]],
+    ['during a plain hold', [held('hold'), exit(11)]],
+  ])('is a finding %s', async (_, events) => {
+    const { valid, anomalies } = await check(...events);
+    expect([valid, anomalies[0]?.brief]).toEqual([false, expect.stringMatching(/^n1 exited: /)]);
+  });
+
+  it('does not excuse a crash', async () => {
+    expect((await check(...PARTITION, crash(15))).valid).toBe(false);
+  });
+
+  it('has no verdict on an overloaded machine only if it names a loss', async () => {
+    const overload = note(6, 'monitor', 'overload', { ms: 2000, parallel: 2 });
+    expect((await check(overload, blaming(5))).valid).toBe('unknown');
+    expect((await check(overload, exit(5))).valid).toBe(false);
   });
 });

@@ -2,9 +2,10 @@
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { isFileError } from '../../../src/history/file-errors.js';
 import { groupBy } from '../../../src/history/group-by.js';
-import { exitNote, phaseStart, type ExitNote } from '../../../src/history/notes.js';
+import { exitNote, overloadNote, phaseStart, type ExitNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { exitWords } from '../../shared/exits.js';
 import { nameOf } from '../../shared/finding-names.js';
@@ -17,17 +18,16 @@ import { BEFORE_FAULTS, faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
 import { EXCUSES, LogExcuses, type Excuse } from './log-excuses.js';
 import { recoveryStory } from './point-cause.js';
+import { AFTERMATH_NS } from './upsets.js';
 
 export const CRASH = 'crash';
 /** A crash says less than a wrong answer, and more than a line in a log. */
 const RANK = 999;
 const MAX_FINDINGS = 20;
 const MAX_QUOTE = 160;
-const NO_CRASH = {
-  valid: true,
-  summary: 'no node failed an assertion, panicked or got a fatal signal',
-  anomalies: [],
-} as const;
+/** A lease that an overload has cost ends within this time. */
+const STARVED_NS = 5 * NS_PER_S;
+const NO_CRASH = { valid: true, summary: 'no node exited unexpectedly', anomalies: [] } as const;
 
 interface Exit extends ExitNote {
   readonly event: number;
@@ -43,7 +43,7 @@ interface Scene {
 
 export const CRASHES = {
   name: 'crashes',
-  description: 'No node ends with an assertion, a stack trace or a fatal signal that faultline did not cause.',
+  description: 'No node exits, unless a fault of the run can explain that or the system has declared it.',
   judges: 'safety',
 } as const;
 
@@ -64,19 +64,18 @@ function exitIn(op: Op): readonly Exit[] {
 
 function checkCrashes(scene: Scene): CheckResult {
   const { plan, history, exits } = scene;
-  // The exit that such an error allows is expected, and has no note. The next start must work.
-  const excuses = new LogExcuses(plan, history, (fault) => !isFileError(fault));
-  const excuseOf = ({ node, how, line = how, time }: Exit): Excuse | undefined =>
-    excuses.excuseForCrash(node, line, time);
+  const excuses = excusesOf(scene);
   const settledUntil = firstOpenFault(history);
   const crashes = exits.filter(({ isCrash, event }) => isCrash && event < settledUntil);
-  const counted = crashes.filter((crash) => excuseOf(crash) === undefined);
+  const unexcused = crashes.filter((crash) => !excuses.has(crash));
+  const counted = unexcused.filter((crash) => !mayHaveStarved(crash, scene));
   const isKnown = ({ line, how }: Exit): boolean => isKnownIn(plan, { kind: CRASH, quote: line ?? how });
   counted.sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
   const [first] = counted;
   if (first === undefined) {
-    const anomalies = byLine(crashes, plan).flatMap(([crash]) => remarkOf(crash, excuseOf(crash)));
-    return { valid: true, summary: 'a fault may explain every crash', anomalies };
+    if (unexcused[0] !== undefined) return starvedResult(unexcused[0]);
+    const anomalies = byLine(crashes, plan).flatMap(([crash]) => remarkOf(crash, excuses.get(crash)));
+    return { valid: true, summary: 'a fault may explain every exit', anomalies };
   }
   const affected = new Set(counted.map(({ node }) => node)).size;
   return {
@@ -89,6 +88,47 @@ function checkCrashes(scene: Scene): CheckResult {
       node: first.node,
       time: first.time,
       ...(first.failedStart !== undefined && { isAtPoint: true }),
+    },
+  };
+}
+
+/** The exits that have an excuse. */
+function excusesOf({ plan, history, exits }: Scene): ReadonlyMap<Exit, Excuse> {
+  // The exit that such an error allows is expected, and has no note. The next start must work.
+  const ofFaults = new LogExcuses(plan, history, (fault) => !isFileError(fault));
+  const excuses = new Map<Exit, Excuse>();
+  /** When each node last exited without an excuse. Others may follow it, but a chain of exits explains nothing. */
+  const lostAt = new Map<string, number>();
+  for (const exit of exits) {
+    const { node, time, how, line = how, mayBeDeliberate } = exit;
+    const isOrphaned = [...lostAt].some(([other, at]) => other !== node && time <= at + AFTERMATH_NS);
+    const excuse =
+      ofFaults.excuseForCrash({ ...exit, line }) ?? (mayBeDeliberate && isOrphaned ? 'orphaned' : undefined);
+    if (excuse === undefined) lostAt.set(node, time);
+    else excuses.set(exit, excuse);
+  }
+  return excuses;
+}
+
+/** A node that says that it has lost the others may be right if they got no processor time. */
+function mayHaveStarved({ blamesSurroundings, time }: Exit, { plan, history }: Scene): boolean {
+  if (blamesSurroundings !== true || plan.nodes === 1) return false;
+  return history.notes.some((op) => {
+    const overload = overloadNote(op);
+    return overload !== undefined && op.time - overload.ms * NS_PER_MS <= time && time <= op.time + STARVED_NS;
+  });
+}
+
+function starvedResult(exit: Exit): CheckResult {
+  return {
+    valid: 'unknown',
+    summary: 'a node exited while the machine was overloaded',
+    anomalies: [],
+    reason: {
+      kind: 'too-little-evidence',
+      brief: `${exit.node} exited while the machine was overloaded.`,
+      message: `No fault explains its exit ${exitWords(exit)}, but the overload may.`,
+      advice: 'Repeat the run while the machine has less to do.',
     },
   };
 }
@@ -111,7 +151,7 @@ function byLine(crashes: readonly Exit[], plan: Plan) {
 
 function findingOf(crash: Exit, scene: Scene): Anomaly {
   const { node, how, line, event, failedStart } = crash;
-  const verb = failedStart === undefined ? 'crashed' : 'failed to restart';
+  const verb = failedStart === undefined ? verbOf(crash) : 'failed to restart';
   const start = `${node} ${verb}${isInTrial(crash, scene) ? ' during the trial' : ''}`;
   const room = MAX_SENTENCE - `${start}: "".`.length;
   return {
@@ -125,6 +165,10 @@ function findingOf(crash: Exit, scene: Scene): Anomaly {
   };
 }
 
+function verbOf({ mayBeDeliberate }: Exit): string {
+  return mayBeDeliberate === true ? 'exited' : 'crashed';
+}
+
 function adviceOn({ node, how, line, failedStart }: Exit): string {
   const readLog = `Read the node's log, which the run keeps in the folder nodes/${node}/log/.`;
   if (failedStart !== undefined) return `A node must be able to start on the files that a crash has left. ${readLog}`;
@@ -135,7 +179,8 @@ function adviceOn({ node, how, line, failedStart }: Exit): string {
 function remarkOf(crash: Exit, excuse: Excuse | undefined): readonly Anomaly[] {
   if (excuse === undefined) return [];
   const why = `That does not count, because its last output was written ${EXCUSES[excuse]}.`;
-  return [{ kind: 'excused-crash', message: `${crash.node} crashed ${exitWords(crash)}. ${why}`, ops: [crash.event] }];
+  const what = `${crash.node} ${verbOf(crash)} ${exitWords(crash)}`;
+  return [{ kind: 'excused-crash', message: `${what}. ${why}`, ops: [crash.event] }];
 }
 
 function isInTrial({ event }: Exit, { history }: Scene): boolean {
@@ -159,9 +204,9 @@ function causeOf(crash: Exit, scene: Scene): string {
   const atPoint = recoveryStory(node, time, history, isFailedStart);
   const sentences = [isFaultFree ? BEFORE_FAULTS : (atPoint ?? faultBefore(crash, plan, history))];
   if (failedStart?.includes('\n') === true) sentences.push(lastLinesSentence(failedStart));
-  if (others.size > 0) sentences.push(`${andList([...others])} crashed in the same way.`);
+  if (others.size > 0) sentences.push(`${andList([...others])} ${verbOf(crash)} in the same way.`);
   if (sequel !== undefined) sentences.push(`After a restart, ${crash.node} exited again ${exitWords(sequel)}.`);
-  else if (isRepeated && !isFailedStart) sentences.push(`After a restart, ${crash.node} crashed again.`);
+  else if (isRepeated && !isFailedStart) sentences.push(`After a restart, ${crash.node} ${verbOf(crash)} again.`);
   return sentences.join(' ');
 }
 

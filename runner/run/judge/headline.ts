@@ -33,6 +33,11 @@ const GONE = {
   advice: 'Find out why the server went away, and repeat the run once it is back.',
 };
 
+const KILLED = {
+  cause: 'faultline did not send that signal. The run is void from there on, and had no violation before.',
+  advice: 'See whether the machine or the container ran out of memory, and repeat the run.',
+};
+
 const CUT_SHORT = {
   headline: 'The load ended early, for a violation that this check does not confirm.',
   cause: 'Either this check is for a weaker promise, or a checker let a finding stand that later events undid.',
@@ -56,7 +61,8 @@ export async function headlineOf(plan: Plan, evidence: Evidence, deadline?: Dead
     const headline = await invalidHeadline(plan, { ...evidence, abandonment }, gone, deadline);
     return withEmptiedTmpfs(headline, plan, evidence);
   }
-  if (gone !== undefined) return { headline: briefOf({ message: `${gone}.` }), ...GONE };
+  const hasOwnNodes = ownershipIn(plan).processes !== 'out-of-reach';
+  if (gone !== undefined) return { headline: briefOf({ message: `${gone}.` }), ...(hasOwnNodes ? KILLED : GONE) };
   const wasCutShortInVain = results.shortenedToMs !== undefined && results.kind !== 'safety';
   return wasCutShortInVain ? CUT_SHORT : unknownHeadline(plan, evidence);
 }
@@ -107,7 +113,7 @@ function hadNoTimeForKill(plan: Plan, { rounds, faults }: Evidence['results']): 
   return hasFixedTime && isUnreached && !faults.some(({ nemesis }) => nemesis === 'kill');
 }
 
-/** `gone` names the servers of --at that went away, if any. */
+/** `gone` names the servers of --at that went away, or a node that was killed from outside. */
 async function invalidHeadline(
   plan: Plan,
   evidence: Evidence,

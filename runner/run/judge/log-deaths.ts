@@ -1,38 +1,33 @@
-/** Applies the rule for crashes to a line that says that something has died, although the node's program went on. */
-import { BLAME_OF_OLD_RUNS, isLine, patternsOf } from '../../../src/line-kinds.js';
-import { describeExit, isDeliberate, wasRecovered } from '../../shared/exits.js';
+/** Reads a line that says that something has died, although the node's program went on. */
+import type { ExitNote } from '../../../src/history/notes.js';
+import { isLine, patternsOf } from '../../../src/line-kinds.js';
+import { describeExit, pleaOf, wasRecovered } from '../../shared/exits.js';
 import type { StoredLogPatterns } from '../../store/schema.js';
 import { compiled, type LogMatch } from './log-matches.js';
 
-export interface Death {
+export interface Death extends Pick<ExitNote, 'mayBeDeliberate' | 'blamesSurroundings'> {
   /** The line that says why. */
   readonly text: string;
-  readonly excuse?: 'deliberate' | 'survived';
+  /** Set if only a thread or a request may have died. */
+  readonly mayHaveSurvived?: boolean;
 }
 
-/** Returns undefined if the line shows only a plain exit. */
+/** Returns undefined for an exit that the system has declared, or that came from outside. */
 export type DeathReader = (match: LogMatch) => Death | undefined;
 
-export function deathReader(patterns: StoredLogPatterns): DeathReader {
-  if (patterns.blame === undefined) return deathInOldRun;
-  const blame = patterns.blame.map(compiled);
-  const ignoredLogPatterns = patterns.ignored.map(compiled);
+export function deathReader({ ignored }: StoredLogPatterns): DeathReader {
+  const ignoredLogPatterns = ignored.map(compiled);
   return ({ text, before, after }) => {
     const status = statusOfChild(text);
     if (status !== undefined) {
       const exit = { node: '', ...status, tail: sinceLastExit(before).join('\n') };
-      const { isCrash, line = text } = describeExit(exit, { blame, ignoredLogPatterns });
-      return isCrash ? { text: line } : undefined;
+      const { isCrash, line = text, ...note } = describeExit(exit, { ignoredLogPatterns });
+      return isCrash ? { ...note, text: line } : undefined;
     }
     const reason = isLine(text, 'heading') ? `${text} ${after[0] ?? ''}` : text;
-    if (isDeliberate({ reason, own: [reason] }, blame)) return { text, excuse: 'deliberate' };
-    const hasSurvived = isLine(text, 'threadDeath') || wasRecovered([text, ...after]);
-    return hasSurvived ? { text: reason, excuse: 'survived' } : { text };
+    const mayHaveSurvived = isLine(text, 'threadDeath') || wasRecovered([text, ...after]);
+    return { text: mayHaveSurvived ? reason : text, mayHaveSurvived, ...pleaOf({ reason, own: [reason] }) };
   };
-}
-
-function deathInOldRun({ text }: LogMatch): Death {
-  return BLAME_OF_OLD_RUNS.some((pattern) => pattern.test(text)) ? { text, excuse: 'deliberate' } : { text };
 }
 
 function statusOfChild(line: string): { code: number | null; signal: string | null } | undefined {

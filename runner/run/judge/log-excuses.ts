@@ -1,6 +1,7 @@
 /** Decides whether faultline itself gave a node reason to log an alarming line, or to crash. */
 import { nemesisOf, type RecordedFault } from '../../../src/history/faults.js';
 import { isFileError } from '../../../src/history/file-errors.js';
+import type { ExitNote } from '../../../src/history/notes.js';
 import type { Operation } from '../../../src/history/op.js';
 import { scenesOf, type FaultScene } from '../../../src/history/race-scenes.js';
 import { SpanIndex, type Span } from '../../../src/history/spans.js';
@@ -10,6 +11,7 @@ import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { ranOnDamage, someTargetRanOnDamage } from '../../analysis/damage.js';
 import { remembered } from '../../shared/remembered.js';
 import type { Plan } from '../../store/schema.js';
+import { Upsets, type Departure } from './upsets.js';
 
 /** Why a line does not count. Each completes "The line was written …". */
 export const EXCUSES = {
@@ -24,7 +26,8 @@ export const EXCUSES = {
   removed: 'while the node was removed from the cluster',
   stopping: 'while faultline was stopping the node',
   skewed: 'about a clock that a fault had set wrong',
-  deliberate: 'by a node that stopped on purpose',
+  upset: 'by a node that may have stopped on purpose, during or soon after a fault that can explain that',
+  orphaned: 'by a node that may have stopped on purpose, soon after another node had exited',
   survived: 'by a process that may have lived on',
 } as const;
 export type Excuse = keyof typeof EXCUSES;
@@ -62,17 +65,15 @@ export class LogExcuses {
   /** When any node first ran on damaged files, and when a clock was first set wrong. */
   readonly #infectedAt: number | undefined;
   readonly #skewedAt: number | undefined;
+  readonly #upsets: Upsets;
   readonly #ordeals = new Map<string, Ordeal>();
 
   /** Only the faults that `counts` accepts excuse anything. */
-  constructor(
-    { nemesisTraits }: Plan,
-    history: AnalyzedHistory,
-    counts: (fault: RecordedFault) => boolean = () => true,
-  ) {
+  constructor(plan: Plan, history: AnalyzedHistory, counts: (fault: RecordedFault) => boolean = () => true) {
     this.#history = history;
+    this.#upsets = new Upsets(plan, history);
     this.#faults = history.faults.filter(counts);
-    this.#traits = nemesisTraits;
+    this.#traits = plan.nemesisTraits;
     const failed = history.recorded.noteOperations.filter(({ completion }) => completion?.error !== undefined);
     this.#failedStrains = new SpanIndex(
       failed.filter((call) => this.#needs(nemesisOf(call), STRAINS)),
@@ -99,14 +100,16 @@ export class LogExcuses {
   }
 
   /** A crash has more excuses than a match of `logPatterns`, which the user has declared to be a bug. */
-  excuseForCrash(node: string, text: string, time: number | undefined): Excuse | undefined {
+  excuseForCrash(crash: Departure & Pick<ExitNote, 'mayBeDeliberate'>): Excuse | undefined {
+    const { node, line: text = '', time } = crash;
     const usual = this.excuseFor(node, text, time);
     if (usual !== undefined && usual !== 'repair') return usual;
     if (mayFollow(this.#infectedAt, time)) return 'infected';
     if (ABOUT_TIME.test(text) && mayFollow(this.#skewedAt, time)) return 'skewed';
     const { removals, shutdowns } = this.#ordealOf(node);
     if (mayTouch(removals, time) && !isLine(text, 'accident')) return 'removed';
-    return mayTouch(shutdowns, time) ? 'stopping' : undefined;
+    if (mayTouch(shutdowns, time)) return 'stopping';
+    return crash.mayBeDeliberate === true && this.#upsets.explain(crash) ? 'upset' : undefined;
   }
 
   #ordealOf(node: string): Ordeal {

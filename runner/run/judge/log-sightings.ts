@@ -168,9 +168,12 @@ class LogReader {
     return excuse ?? (isSequel ? 'complaint' : undefined);
   }
 
-  #excuseForDeath({ text, excuse }: Death, { time }: Place): Excuse | undefined {
-    if (excuse === 'deliberate') return excuse;
-    return this.#search.excuses.excuseForCrash(this.#log.node, text, time) ?? excuse;
+  #excuseForDeath(death: Death, { event = Infinity, time }: Place): Excuse | undefined {
+    const { excuses, loadEvent } = this.#search;
+    // While a system starts, one program may be up before another that it needs.
+    if (death.mayBeDeliberate === true && event <= loadEvent) return 'early';
+    const excuse = excuses.excuseForCrash({ ...death, node: this.#log.node, line: death.text, time, isChild: true });
+    return excuse ?? (death.mayHaveSurvived === true ? 'survived' : undefined);
   }
 
   /** The latest time of some lines, by their timestamps. */

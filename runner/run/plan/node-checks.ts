@@ -18,10 +18,10 @@ export function plannedPatterns(system: System, bugs: readonly string[] = []): S
   return { found: logPatterns.map(storedPattern), ignored: ignoredLogPatterns.map(storedPattern) };
 }
 
-/** Makes crashes findings, unless they are to be expected. */
+/** Makes unexpected exits findings, unless they are to be expected. */
 export function withCrashCheck(plan: Plan, { system, traits }: Target): Plan {
   if (ownershipIn(plan).processes === 'out-of-reach') return plan;
-  if (system.countsOnRestarts === true || expectsCrashes(system, plan.bugs)) return plan;
+  if (expectsCrashes(system, plan.bugs)) return plan;
   // The patterns of the bundled systems cover all that can end a simulated program.
   if (traits.isBundled && plan.world !== undefined) return plan;
   if (isWellKnown(traits, system)) return { ...plan, checksCrashes: true };
@@ -29,7 +29,6 @@ export function withCrashCheck(plan: Plan, { system, traits }: Target): Plan {
     found: plan.logPatterns?.found ?? [],
     ignored: system.ignoredLogPatterns?.map(storedPattern) ?? [],
     deaths: patternsOf('death', 'childExit', 'threadDeath').map(storedPattern),
-    blame: patternsOf('blame').map(storedPattern),
   };
   return { ...plan, checksCrashes: true, logPatterns };
 }

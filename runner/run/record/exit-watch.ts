@@ -1,7 +1,12 @@
+import { labelOf, type Node } from '../../../src/control/cluster.js';
+import { phaseOf, type ExitNote, type Phase } from '../../../src/history/notes.js';
 import { joinedPatterns } from '../../../src/plugin/log-patterns.js';
+import type { System } from '../../../src/plugin/system.js';
+import { NS_PER_S } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
-import { describeExit, describeFailedStart } from '../../shared/exits.js';
+import { describeExit, describeFailedStart, isFromOutside } from '../../shared/exits.js';
 import { lastLoggedMs } from '../../store/log-growth.js';
+import { GONE_NOTE } from './gone-servers.js';
 import type { Recording } from './recording.js';
 
 const POLL_MS = 50;
@@ -9,10 +14,10 @@ const REPORT_MS = 500;
 /** A program that lives this long after a stack trace has handled it. */
 const QUIET_MS = 2000;
 
-/** Makes each unexpected exit from now on an event of the history. */
+/** Makes each unexpected exit from now on an event of the history, and ends a run that such an exit has spoiled. */
 export class ExitWatch implements Disposable {
   readonly #crash = new AbortController();
-  /** Aborts at the first crash. */
+  /** Aborts at the first exit that ends a trial, because it is certainly no mistake in the user's setup. */
   readonly crashed: AbortSignal = this.#crash.signal;
   #seen: number;
   #cancel: (() => void) | undefined;
@@ -30,9 +35,12 @@ export class ExitWatch implements Disposable {
     for (const exit of run.cluster.unexpectedExits().slice(this.#seen)) {
       this.#seen++;
       const describe = recovering.delete(exit.node) ? describeFailedStart : describeExit;
-      const note = describe(exit, { ...joinedPatterns(run.system), wasQuiet: this.#wasQuiet(exit.node) });
+      const { countsOnRestarts } = run.system;
+      const rule = { ...joinedPatterns(run.system), countsOnRestarts, wasQuiet: this.#wasQuiet(exit.node) };
+      const note = describe(exit, rule);
       recorder.note('monitor', 'exit', note);
-      if (note.isCrash) this.#crash.abort(new Error(`${note.node} crashed`));
+      if (isFromOutside(note)) this.#endIfSpoiled(note);
+      if (note.isCrash && !this.#mayBeSetUpWrong(note)) this.#crash.abort(new Error(`${note.node} crashed`));
     }
   }
 
@@ -47,6 +55,34 @@ export class ExitWatch implements Disposable {
     this.#cancel?.();
   }
 
+  /** A durable node bears a kill like any other fault of the load, but not while its recovery is being timed. */
+  #endIfSpoiled({ node: name, how }: ExitNote): void {
+    const { recording } = this;
+    const { cluster, system, clock } = recording.run;
+    const node = cluster.nodes.find((each) => each.name === name);
+    if (node === undefined || !recording.goesOn || recording.hasProof) return;
+    const isDurable = survivesKills(node, system);
+    if (isDurable && this.#phase === 'load') return;
+    const when = `at second ${Math.round(clock.now() / NS_PER_S)}`;
+    const words = `${labelOf(node)} was killed from outside (${how}) ${when}${isDurable ? '' : ', and may have lost its data'}`;
+    recording.recorder.note('runner', GONE_NOTE, words);
+    recording.run.log(`ending the run: ${words}`);
+    recording.halt(new Error(words));
+    this.#crash.abort(new Error(words));
+  }
+
+  get #phase(): Phase | undefined {
+    const start = this.recording.log.notes.findLast((op) => phaseOf(op) !== undefined);
+    return start && phaseOf(start);
+  }
+
+  /** The nodes of a project may still be starting, and the trial of an application explains its exits itself. */
+  #mayBeSetUpWrong({ node, mayBeDeliberate }: ExitNote): boolean {
+    const { system, cluster } = this.recording.run;
+    const isOfProject = cluster.nodes.some(({ name, instance }) => name === node && instance !== undefined);
+    return system.countsOnRestarts === true || (isOfProject && mayBeDeliberate === true);
+  }
+
   #wasQuiet(node: string): boolean {
     const { plan, sinks, run } = this.recording;
     const loggedMs = plan.world === undefined ? lastLoggedMs(sinks.runDir, node) : undefined;
@@ -57,4 +93,13 @@ export class ExitWatch implements Disposable {
     this.look();
     this.#cancel = this.recording.run.clock.after(POLL_MS, () => this.#poll());
   }
+}
+
+/** Whether nothing speaks against the data of a node outlasting its program. */
+function survivesKills(node: Node, { durable, unbearable, onlyIfNamed }: System): boolean {
+  const { whyNotStopped, tmpfs } = node.instance ?? {};
+  const isUnsure = node.spare !== undefined || tmpfs !== undefined;
+  return (
+    durable !== false && !isUnsure && (whyNotStopped ?? unbearable?.['kill'] ?? onlyIfNamed?.['kill']) === undefined
+  );
 }

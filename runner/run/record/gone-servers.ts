@@ -7,8 +7,8 @@ import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import type { Recording } from './recording.js';
 
-/** The name of the runner's note about servers that are gone at the end of a run. Its value says which. */
-const NOTE = 'gone';
+/** The name of the runner's note about servers whose loss has left a run incomplete. Its value says which. */
+export const GONE_NOTE = 'gone';
 const LOOK_MS = 250;
 /** How long a node's clients must go without success before its address is tried. */
 const SUSPECT_MS = 1000;
@@ -21,7 +21,7 @@ const FAILOVER_MS = 30_000;
 
 /** Says which servers were gone at the end of a recorded run, if any. */
 export function goneIn(ops: readonly Op[]): string | undefined {
-  const value = ops.findLast((op) => isRunnerNote(op, NOTE))?.value;
+  const value = ops.findLast((op) => isRunnerNote(op, GONE_NOTE))?.value;
   return typeof value === 'string' ? value : undefined;
 }
 
@@ -61,7 +61,7 @@ export class GoneWatch implements AsyncDisposable {
     const { run, recorder, halted } = this.#recording;
     if (halted.aborted) return;
     await Promise.all(run.cluster.nodes.map((node) => this.#try(node)));
-    if (this.#outages.size > 0) recorder.note('runner', NOTE, this.#words());
+    if (this.#outages.size > 0) recorder.note('runner', GONE_NOTE, this.#words());
   }
 
   #observe(op: Op): void {
@@ -86,7 +86,7 @@ export class GoneWatch implements AsyncDisposable {
       const patienceMs = this.#isLoad && this.#outages.size < nodes.length ? FAILOVER_MS : RESTART_MS;
       if (!over.aborted && isOlder(Math.max(firstNs, this.#servedNs), patienceMs)) {
         const words = this.#words();
-        recorder.note('runner', NOTE, words);
+        recorder.note('runner', GONE_NOTE, words);
         run.log(`ending the run: ${words}`);
         const hint = 'Find out why it went away, and repeat the run once it is back.';
         this.#recording.halt(new FaultlineError('unreachable', words, { kind: 'usage', hint }));
