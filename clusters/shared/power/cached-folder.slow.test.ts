@@ -234,6 +234,7 @@ describe.runIf(process.platform === 'linux')('the folder with a write cache, aga
       }),
     'never makes a truncation durable': () => vi.spyOn(file, 'commitResize').mockReturnValue(),
     'keeps data that depends on a lost truncation': () => vi.spyOn(file, 'loseResize').mockReturnValue(),
+    'lets an append overtake a name': () => vi.spyOn(file, 'loseGrowth').mockReturnValue(),
     'ignores the sync of a folder': () => vi.spyOn(folder, 'syncFolder').mockReturnValue(),
     'treats fdatasync as fsync': () =>
       vi.spyOn(folder, 'syncFile').mockImplementation(function (this: CachedFolder, entry) {

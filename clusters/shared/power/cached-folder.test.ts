@@ -109,6 +109,24 @@ it('an append that survives a held sync does not overtake the creation of a file
   expect(kept.filter(({ names }) => !names.includes('segment'))).toEqual([]);
 });
 
+it('an ordinary cut keeps no record without the names that were made before it', () => {
+  const counts = Array.from({ length: 200 }, (_, seed) => {
+    const path = mkdtempSync(join(scratch, 'data-'));
+    const folder = new CachedFolder(path, () => 0);
+    const log = createEmpty(folder, 'wal');
+    folder.flush();
+    for (let i = 0; i < 10; i++) {
+      createEmpty(folder, `version-${i}`);
+      folder.write(log, Buffer.from('r'), i);
+    }
+    folder.cut({ seed });
+    const names = readdirSync(path).filter((name) => name.startsWith('version-'));
+    return { records: statSync(join(path, 'wal')).size, names: names.length };
+  });
+  expect(counts.filter(({ records, names }) => records > names)).toEqual([]);
+  expect(counts.some(({ records, names }) => records > 0 && names < 10)).toBe(true);
+});
+
 it('does not say that a write has overtaken mapped pages, whose age is unknown', () => {
   const cuts = cutsInHeldSync((folder, log) => {
     const index = createEmpty(folder, 'index');

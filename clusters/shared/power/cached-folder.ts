@@ -48,6 +48,8 @@ interface Change {
 
 interface DatedChange extends Change {
   readonly atMs: number;
+  /** The files that writes have made longer between this change and the next, with their sizes before that. */
+  grown?: Map<DirtyFile, number>;
 }
 
 /** What a cut does to the changes in the journal. */
@@ -163,6 +165,7 @@ export class CachedFolder {
     if (!isMapped) this.#lastWritten = file;
     this.#failedSyncOf(file)?.noteChange(at, at + bytes.length);
     const { size } = dirty;
+    this.#noteAppend(dirty, at + bytes.length);
     const written = fs.writeSync(this.tree.open(file), bytes, 0, bytes.length, at);
     dirty.noteWrite(at + written);
     const place = this.tree.placeOf(file);
@@ -180,6 +183,7 @@ export class CachedFolder {
     const from = fs.fstatSync(descriptor).size;
     if (to === from) return;
     if (to < from) this.#failedSyncOf(file)?.noteChange(to, from);
+    if (to < from) file.reserved = 0;
     if (this.#keptBytes + from - to > MOST_KEPT_BYTES) {
       fs.ftruncateSync(descriptor, to);
       return this.writeBack(0);
@@ -287,7 +291,7 @@ export class CachedFolder {
     const mayOvertake = interrupted === 'held-sync' && tail === 'usual' && this.mayOvertakeJournal();
     const overtakesByLuck = mayOvertake && (random?.fork('overtaking').float() ?? 1) < OVERTAKING_SHARE;
     const overtakes = overtaken !== undefined || overtakesByLuck;
-    // A file's new size reaches the disk only after all that precedes it in the journal.
+    // These cuts are about the fate of appended data, which could not survive without the journal.
     const whole = interruptsJournal || tail !== 'usual' ? this.#journal.length : undefined;
     const { undone, truncated, spared } = this.#cutJournal(
       random,
@@ -297,7 +301,10 @@ export class CachedFolder {
     const changed = [...this.#dirty.keys(), ...this.#journaled];
     const before = this.#dirtyFilesAsSeen();
 
-    for (const change of undone.toReversed()) change.undo();
+    for (const { undo, grown = [] } of undone.toReversed()) {
+      for (const [dirty, size] of grown) dirty.loseGrowth(size);
+      undo();
+    }
     this.#commit();
     const luck = overtakes ? ONLY_OVERWRITES : luckOf(random, interrupted, tail);
     const mayFavorLast = interrupted === 'held-sync' && !overtakes && this.#canOvertake();
@@ -324,6 +331,13 @@ export class CachedFolder {
 
   #failedSyncOf(file: Entry): FailedSync | undefined {
     return this.#failedSync?.file === file ? this.#failedSync : undefined;
+  }
+
+  /** A file's new size reaches the disk only after all that precedes it in the journal. */
+  #noteAppend(dirty: DirtyFile, end: number): void {
+    const last = this.#journal.at(-1);
+    if (last === undefined || end <= dirty.latestSize || last.grown?.has(dirty) === true) return;
+    (last.grown ??= new Map()).set(dirty, dirty.latestSize);
   }
 
   #notePathSynced(path: string): void {

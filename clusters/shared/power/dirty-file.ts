@@ -52,6 +52,8 @@ export class DirtyFile {
   readonly #pages = new Map<number, Buffer>();
   /** Nothing that was written from here on can be on the disk, because it depends on a resize that is not. */
   #limit = Infinity;
+  /** It cannot be longer than this on the disk, because it grew only after a change that is not there. */
+  #mostSize = Infinity;
   /** When each write or truncation was made, and where the bytes end that it changed. */
   readonly #changes: { readonly atMs: number; readonly end: number }[] = [];
   /** The sizes that the file has had since its last sync, ascending. A truncation drops those beyond it. */
@@ -78,6 +80,11 @@ export class DirtyFile {
     return this.#changes.at(-1)?.end;
   }
 
+  /** The size that the program sees. */
+  get latestSize(): number {
+    return this.#sizes.at(-1) ?? this.size;
+  }
+
   get endsWithAppend(): boolean {
     return (this.lastEnd ?? 0) > this.size;
   }
@@ -98,7 +105,7 @@ export class DirtyFile {
 
   /** Notes a write that ends here. */
   noteWrite(end: number): void {
-    if (end > (this.#sizes.at(-1) ?? this.size)) this.#sizes.push(end);
+    if (end > this.latestSize) this.#sizes.push(end);
   }
 
   noteResize(to: number): void {
@@ -115,6 +122,11 @@ export class DirtyFile {
   /** Notes that a change of the size did not reach the disk. */
   loseResize(from: number, to: number): void {
     this.#limit = Math.min(this.#limit, from, to);
+  }
+
+  /** Notes that no growth beyond this size has reached the disk. */
+  loseGrowth(size: number): void {
+    this.#mostSize = Math.min(this.#mostSize, size);
   }
 
   /** Improves `luck`, so that the last page of the last write has reached the disk. */
@@ -135,7 +147,7 @@ export class DirtyFile {
   restore(descriptor: number, luck: Luck, ending: Tail): Restored {
     const leavesZeros = ending === 'zeros';
     const { size } = fs.fstatSync(descriptor);
-    const most = Math.max(this.size, Math.min(size, this.#limit));
+    const most = Math.max(this.size, Math.min(size, this.#limit, this.#mostSize));
     const byLuck = ending === 'sector' ? this.#sectorEnd(most, luck) : this.#survivingEnd(most, luck);
     const end = leavesZeros && byLuck === most ? this.size : byLuck;
     const tail = textBetween(descriptor, end, size);

@@ -56,6 +56,8 @@ interface JournalEntry {
   /** All names after the change. */
   readonly names: ReadonlyMap<string, Inode>;
   readonly inodes: readonly (Inode | undefined)[];
+  /** The size of every file at that time. A later one reaches the disk only after this entry. */
+  readonly sizes: ReadonlyMap<Inode, number>;
   readonly atMs: number;
   readonly resize?: { readonly from: number; readonly to: number };
   readonly renamesSyncedFile?: boolean;
@@ -152,6 +154,8 @@ export class DiskModel {
       if (old.length < inode.disk.length && bytes.length < inode.bytes.length)
         chances.push('a truncation without its data');
       if (bytes.equals(old)) continue;
+      if (bytes.length > Math.max(old.length, this.#journal[kept]?.sizes.get(inode) ?? Infinity))
+        return `${path} has ${bytes.length} wrong bytes, which it had only after a change that is lost`;
       // Whatever lies beyond a resize that is lost has no place on the disk yet.
       const lost = resizesOf(inode, this.#journal.slice(kept)).flatMap(({ from, to }) => [from, to]);
       const mix = hasLuck ? mixOf(bytes, old, inode.bytes.subarray(0, Math.min(...lost))) : undefined;
@@ -203,7 +207,8 @@ export class DiskModel {
   }
 
   #record(inodes: JournalEntry['inodes'], more: Partial<JournalEntry> = {}): void {
-    this.#journal.push({ names: new Map(this.names), inodes, atMs: this.#nowMs, ...more });
+    const sizes = new Map(this.#inodes.map((inode) => [inode, inode.bytes.length]));
+    this.#journal.push({ names: new Map(this.names), inodes, sizes, atMs: this.#nowMs, ...more });
   }
 
   #commit(): void {
