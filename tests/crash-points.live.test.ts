@@ -86,7 +86,7 @@ describe.skipIf(obstacle).concurrent(titled('crash points', obstacle), { timeout
 
 describe.skipIf(obstacle).concurrent(titled('errors at points', obstacle), { timeout: 200_000 }, () => {
   const FAILED_WRITE =
-    /n1 had a disk error: a write to (log|manifest) failed with ENOSPC\. It exited, and was restarted/;
+    /n1 had a disk error: a write to (log|manifest) failed with ENOSPC[a-z ]*\. It exited, and was restarted/;
 
   it('harm a store that does not clean up after a failed write', async () => {
     const { exitCode, output, results } = await run('torn', 'test', ...BRITTLE, ...ONLY_ERRORS);

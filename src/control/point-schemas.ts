@@ -10,6 +10,7 @@ export const filePointSchema = z.object({
   overtakes: z.literal(true).optional(),
   occurrence: z.int().optional(),
   isLong: z.literal(true).optional(),
+  addsPage: z.literal(true).optional(),
   error: z.enum(FILE_ERRORS).optional(),
 });
 

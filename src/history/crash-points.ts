@@ -32,6 +32,8 @@ export interface FilePoint extends FileOperation {
   readonly occurrence?: number | undefined;
   /** Set for the error of a write that is longer than the usual buffers. */
   readonly isLong?: true | undefined;
+  /** Set for the error of a shorter write that takes a file into a new page, where a record can be torn. */
+  readonly addsPage?: true | undefined;
   /** Set if the operation fails with this error, in place of a crash. */
   readonly error?: FileError | undefined;
 }
@@ -77,8 +79,9 @@ function withoutNumber(word: string): string {
 }
 
 /** Equal points have the same key, whatever their phase. */
-export function keyOfPoint({ side, step, path, to, follows, overtakes, isLong, occurrence }: FilePoint): string {
-  return [side, step, path, to, follows, overtakes, isLong, occurrence].join('\0');
+export function keyOfPoint(point: FilePoint): string {
+  const { side, step, path, to, follows, overtakes, isLong, addsPage, occurrence } = point;
+  return [side, step, path, to, follows, overtakes, isLong, addsPage, occurrence].join('\0');
 }
 
 export function keyWithPhase(point: CrashPoint): string {

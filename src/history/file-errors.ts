@@ -4,7 +4,7 @@ import type { FileError, FileOperation } from './crash-points.js';
 export const FILE_ERROR_KIND = 'file-error';
 export const FILE_ERROR = `disk/${FILE_ERROR_KIND}`;
 
-/** The operations that may need a new block. Even an overwrite does on a file system that copies on write. */
+/** The operations that may need a new block. The file layer knows whether a write does. */
 const NEED_ROOM: readonly FileOperation['step'][] = ['write', 'overwrite', 'create', 'extend', 'rename'];
 
 export function errorOf(step: FileOperation['step']): FileError {

@@ -23,7 +23,8 @@ export function namePoint(point: CrashPoint): string {
 export function nameFailure(point: CrashPoint): string {
   const phase = point.phase === 'serving' ? '' : ' during a start';
   const step = point.isLong === true ? `a long write to ${point.path}` : nameStep(point, showFolder);
-  return `${step} failed with ${point.error}${phase}`;
+  const where = point.addsPage === true ? ' at the end of a page' : '';
+  return `${step} failed with ${point.error}${where}${phase}`;
 }
 
 /** "n1 was crashed right before a write to log", or "n1 had a disk error: a write to log failed with ENOSPC" */

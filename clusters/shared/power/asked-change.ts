@@ -1,6 +1,7 @@
 /** Reads from a request of the kernel what it would change, before it is carried out. */
 import * as fs from 'node:fs';
 import type { CachedFolder } from './cached-folder.js';
+import { addsPage, failureOf } from './failing-call.js';
 import { ALLOCATE, NAME_AT, SET, type Request } from './fuse-calls.js';
 import type { AskedChange } from './point-watch.js';
 import { shown, type Entry, type Tree } from './tree.js';
@@ -32,10 +33,13 @@ function fileChange(request: Request, folder: CachedFolder): AskedChange | undef
   if (place === undefined && entry !== tree.root) return undefined;
   const path = shown(place);
   if (request.name === 'fsync' || request.name === 'fsyncdir') return syncOf(entry, path, folder);
-  const { size } = fs.lstatSync(tree.pathOf(entry));
-  const step = stepOf(request, size);
-  const isWrite = request.name === 'write';
-  return step && { step, path, hasData: size > 0 || isWrite, ...(isWrite && { bytes: request.u32(16) }) };
+  const room = tree.roomOf(entry);
+  const step = stepOf(request, room.size);
+  if (step === undefined) return undefined;
+  if (request.name !== 'write') return { step, path, hasData: room.size > 0 };
+  const { extent } = request;
+  const { error } = failureOf(extent, room);
+  return { step, path, hasData: true, bytes: extent.length, addsPage: addsPage(extent, room), error };
 }
 
 function syncOf(entry: Entry, path: string, folder: CachedFolder): AskedChange | undefined {

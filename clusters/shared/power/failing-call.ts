@@ -2,41 +2,79 @@
 import { constants } from 'node:os';
 import type { FileError } from '../../../src/internal.js';
 import { PAGE } from './dirty-file.js';
-import type { Request } from './fuse-calls.js';
 
-/** A write that has stored only a part of its bytes. The error comes when the program writes the rest. */
-export class ShortWrite {
-  readonly #entryId: number;
-  readonly #restAt: number;
+/** The bytes that a write covers. */
+export interface Extent {
+  readonly at: number;
+  readonly length: number;
+}
 
-  constructor(request: Request, stored: number) {
-    this.#entryId = request.entryId;
-    this.#restAt = request.u64(8) + stored;
+/** What a file has before a write. `fallocate` may have reserved space beyond its size. */
+export interface Room {
+  readonly size: number;
+  readonly reserved: number;
+}
+
+export interface WriteFailure {
+  readonly error: FileError;
+  /** How many of the first bytes are stored all the same. */
+  readonly stored: number;
+}
+
+/** A write through one of the program's open files. */
+export interface Write {
+  readonly handle: number;
+  readonly at: number;
+  readonly bytes: Buffer;
+}
+
+/**
+ * The part of a write that was not stored. The kernel and libraries such as libuv drop the error of a call that has
+ * stored something, and try the rest again. So the program sees the error only if each of these attempts fails too.
+ */
+export class RefusedRest {
+  readonly error: FileError;
+  readonly #rest: Write;
+
+  constructor({ handle, at, bytes }: Write, { error, stored }: WriteFailure) {
+    this.error = error;
+    this.#rest = { handle, at: at + stored, bytes: Buffer.from(bytes.subarray(stored)) };
   }
 
-  /** Whether the request is a write to the same file. */
-  concerns({ name, entryId }: Request): boolean {
-    return name === 'write' && entryId === this.#entryId;
-  }
-
-  isRest(request: Request): boolean {
-    return request.u64(8) === this.#restAt;
+  /** Other bytes show that the program has moved on. The kernel may divide the same ones differently each time. */
+  isRetriedBy({ handle, at, bytes }: Write): boolean {
+    const rest = this.#rest;
+    if (handle !== rest.handle || at !== rest.at) return false;
+    const common = Math.min(bytes.length, rest.bytes.length);
+    return bytes.subarray(0, common).equals(rest.bytes.subarray(0, common));
   }
 }
 
 /**
- * How many bytes of a write are stored before the disk is full. Space runs out at the end of a page, so no page is half
- * overwritten. A short append ends in its middle, as it does whenever it happens to reach into a new page.
+ * How a write fails. One into space that the file has cannot find the disk full. Space runs out only at the end of a
+ * page, so a record that lies within one is stored whole or not at all.
  */
-export function storedBytes(at: number, length: number, fileSize: number): number {
-  const firstEnd = (Math.floor(at / PAGE) + 1) * PAGE;
-  const pageEnds = Math.ceil((at + length - firstEnd) / PAGE);
-  if (pageEnds > 0) return firstEnd + Math.floor(pageEnds / 2) * PAGE - at;
-  const continuesPage = at === fileSize && at % PAGE > 0;
-  return continuesPage ? Math.floor(length / 2) : 0;
+export function failureOf({ at, length }: Extent, room: Room): WriteFailure {
+  if (at + length <= Math.max(room.size, room.reserved)) return { error: 'EIO', stored: 0 };
+  const firstEnd = Math.max(endOfPages(at + 1), allocatedEnd(room));
+  const ends = Math.ceil((at + length - firstEnd) / PAGE);
+  return { error: 'ENOSPC', stored: ends > 0 ? firstEnd + Math.floor(ends / 2) * PAGE - at : 0 };
+}
+
+/** Whether a write takes a file that has data into a new page. Only its failure can leave a part of a record. */
+export function addsPage({ at, length }: Extent, room: Room): boolean {
+  return room.size > 0 && at + length > allocatedEnd(room);
 }
 
 /** The negative errno that a FUSE reply carries for this error. */
 export function errnoOf(error: FileError): number {
   return -constants.errno[error];
+}
+
+function allocatedEnd({ size, reserved }: Room): number {
+  return endOfPages(Math.max(size, reserved));
+}
+
+function endOfPages(bytes: number): number {
+  return Math.ceil(bytes / PAGE) * PAGE;
 }

@@ -2,6 +2,8 @@
 import * as fs from 'node:fs';
 import type { CachedFolder } from './cached-folder.js';
 import { PAGE } from './dirty-file.js';
+import type { Extent, Write } from './failing-call.js';
+import { reserve } from './reserve.js';
 import { refusal, shown, type Entry, type Place } from './tree.js';
 
 export const MOST_WRITTEN = 2 ** 20;
@@ -18,7 +20,7 @@ const KEEP_CACHE = 2;
 /** Marks a write that comes from the page cache, which here means from a mapping. */
 const WRITE_CACHE = 1;
 export const SET = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32 };
-export const ALLOCATE = { keepSize: 1, zeros: 2 | 16 };
+export const ALLOCATE = { keepSize: 1, hole: 2, zeros: 2 | 16 };
 /** The requests that change a name, with the offset of that name. */
 export const NAME_AT = { symlink: 0, mknod: 16, mkdir: 8, create: 16, link: 8, remove: 0, rename: 8, rename2: 16 };
 const RENAME_NOREPLACE = 1;
@@ -79,6 +81,16 @@ export class Request {
   get canWait(): boolean {
     const isBackground = this.name === 'write' && ((this.u32(20) & 1) !== 0 || (this.u32(32) & O_DIRECT) !== 0);
     return CHANGES.test(this.name ?? '') && !isBackground;
+  }
+
+  /** Only for a write. */
+  get extent(): Extent {
+    return { at: this.u64(8), length: this.u32(16) };
+  }
+
+  /** Only for a write. Its bytes are valid until the next request is read. */
+  get write(): Write {
+    return { handle: this.u64(0), at: this.u64(8), bytes: this.from(WRITE_DATA_AT) };
   }
 
   u32(at: number): number {
@@ -261,7 +273,6 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
     return pack(written, 0);
   }
 
-  /** Changes the size and the contents of the file, but reserves no space. */
   fallocate(request: Request): Buffer {
     const file = this.#entry(request);
     const from = request.u64(8);
@@ -269,6 +280,7 @@ export class FuseCalls implements Record<Exclude<CallName, 'interrupt'>, (reques
     const mode = request.u32(24);
     if ((mode & ~(ALLOCATE.keepSize | ALLOCATE.zeros)) !== 0) throw refusal('EOPNOTSUPP');
     const { size } = fs.fstatSync(this.#tree.open(file));
+    if ((mode & ALLOCATE.hole) === 0) reserve(this.#tree, file, { at: from, length: end - from });
     const zerosEnd = (mode & ALLOCATE.zeros) === 0 ? 0 : Math.min(end, size);
     for (let at = from; at < zerosEnd;)
       at += this.#folder.write(file, Buffer.alloc(Math.min(MOST_WRITTEN, zerosEnd - at)), at);

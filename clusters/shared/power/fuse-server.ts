@@ -18,7 +18,7 @@ import { askedChange } from './asked-change.js';
 import type { CachedFolder, Interrupted } from './cached-folder.js';
 import { readDevice } from './device.js';
 import { PAGE } from './dirty-file.js';
-import { errnoOf, ShortWrite, storedBytes } from './failing-call.js';
+import { errnoOf, failureOf, RefusedRest } from './failing-call.js';
 import { FuseCalls, MOST_WRITTEN, NOTHING, pack, Request } from './fuse-calls.js';
 import { PointWatch } from './point-watch.js';
 import { fileAt, ReadWatch } from './read-watch.js';
@@ -53,7 +53,7 @@ export class FuseServer implements WriteCache {
   #waiting: Map<bigint, Request> | undefined;
   /** The request at which a trap holds the program. */
   #trapped: Request | undefined;
-  #shortWrite: ShortWrite | undefined;
+  #refused: RefusedRest | undefined;
   #thawTimer: NodeJS.Timeout | undefined;
   /** Where the disk was frozen. */
   #frozenAt: { readonly step: Interrupted; readonly path: string; readonly overtaken?: Entry } | undefined;
@@ -83,8 +83,8 @@ export class FuseServer implements WriteCache {
     readDevice(this.#device, { buffer, onRequest, onUnmounted: end });
   }
 
-  /** Makes `sync` and `syncfs` count, if that is possible here. */
-  async noticeSyncs(mountPoint: string): Promise<void> {
+  /** Makes `sync` and `syncfs` count, and returns whether that is possible here. */
+  async noticeSyncs(mountPoint: string): Promise<boolean> {
     const { tree } = this.#folder;
     let id = 0;
     this.#folder.onStep = () => {
@@ -94,6 +94,7 @@ export class FuseServer implements WriteCache {
     this.#folder.onStep = () => undefined;
     this.#folder.flush();
     this.#bait = dirty && { id, dirty };
+    return dirty !== undefined;
   }
 
   async flush(): Promise<void> {
@@ -153,7 +154,7 @@ export class FuseServer implements WriteCache {
   }
 
   async endError(evicts: boolean): Promise<string | undefined> {
-    this.#shortWrite = undefined;
+    this.#refused = undefined;
     const file = this.#folder.endFailedSync(evicts);
     if (file === undefined) return undefined;
     await this.#notify(FORGET_FILE, pack(BigInt(file.id), 0n, 0n));
@@ -226,30 +227,24 @@ export class FuseServer implements WriteCache {
     const entry = tree.get(request.entryId);
     if (request.name === 'fsync') this.#folder.failSync(entry);
     if (request.name !== 'write') return this.#reply(request.unique, errnoOf(error));
-    const stored = storedBytes(request.u64(8), request.u32(16), fs.lstatSync(tree.pathOf(entry)).size);
-    if (stored === 0) return void this.#refuseWrite(request);
+    const failure = failureOf(request.extent, tree.roomOf(entry));
+    this.#refused = new RefusedRest(request.write, failure);
+    if (failure.stored === 0) return void this.#refuseWrite(request, failure.error);
     const range = rangeOf(request);
-    this.#answer(request.shortenedTo(stored));
-    this.#shortWrite = new ShortWrite(request, stored);
+    this.#answer(request.shortenedTo(failure.stored));
     void this.#notify(FORGET_FILE, range);
   }
 
   /** The kernel has copied the bytes into its cache already, where the program could go on reading them. */
-  async #refuseWrite(request: Request): Promise<void> {
-    const { unique } = request;
+  async #refuseWrite(request: Request, error: FileError): Promise<void> {
+    const { tree } = this.#folder;
+    const { unique, extent, entryId } = request;
     const forgetting = this.#notify(FORGET_FILE, rangeOf(request));
+    const isReadable = extent.at < tree.roomOf(tree.get(entryId)).size;
     // A page that is only partly written stays locked until the answer, and can be dropped only then.
-    await Promise.race([forgetting, sleep(stretched(FORGET_MS))]);
-    this.#reply(unique, errnoOf('ENOSPC'));
+    if (isReadable) await Promise.race([forgetting, sleep(stretched(FORGET_MS))]);
+    this.#reply(unique, errnoOf(error));
     await forgetting;
-  }
-
-  /** Whether the request writes the rest of a short write. Only the next write to that file can. */
-  #continuesShortWrite(request: Request): boolean {
-    const short = this.#shortWrite;
-    if (short?.concerns(request) !== true) return false;
-    this.#shortWrite = undefined;
-    return short.isRest(request);
   }
 
   #announceSync({ entryId }: Request): void {
@@ -302,7 +297,8 @@ export class FuseServer implements WriteCache {
   #answer(request: Request, isRetry = false): void {
     const { name, unique } = request;
     if (name === undefined || name === 'interrupt') return this.#reply(unique, -ENOSYS);
-    if (this.#continuesShortWrite(request)) return void this.#refuseWrite(request);
+    if (name === 'write' && this.#refused?.isRetriedBy(request.write) === true)
+      return void this.#refuseWrite(request, this.#refused.error);
     let body: Buffer | undefined;
     try {
       body = this.#calls[name](request);
@@ -346,8 +342,8 @@ export class FuseServer implements WriteCache {
 }
 
 /** The file and the bytes of a write, as FORGET_FILE names them. */
-function rangeOf(write: Request): Buffer {
-  return pack(BigInt(write.entryId), BigInt(write.u64(8)), BigInt(write.u32(16)));
+function rangeOf({ entryId, extent }: Request): Buffer {
+  return pack(BigInt(entryId), BigInt(extent.at), BigInt(extent.length));
 }
 
 /** Whether SIGKILL is pending for a thread. Undefined if the thread is not visible. */

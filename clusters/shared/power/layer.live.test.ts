@@ -2,6 +2,7 @@ import { chmodSync, chownSync, mkdtempSync, readdirSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
+import type { Trap } from '../../../src/internal.js';
 import { bulkTmpdir, scratchFolder } from '../../../tests/command.js';
 import { longerRuns } from '../../../tests/long-runs.js';
 import { ROOT } from '../../../tests/source-files.js';
@@ -243,20 +244,48 @@ print('fsync returned', libc.fsync(f), flush=True)`);
     expect(await layer.cache.cut({})).toMatchObject({ heldSync: 'f', files: [{ path: 'f', writes: 2, size: 1 }] });
   });
 
+  /** Runs a program, and fails its first change of a file. */
+  async function failing(layer: Awaited<ReturnType<typeof mounted>>, program: string, trap: Partial<Trap> = {}) {
+    await layer.cache.setTrap({ except: [], hasSyncs: false, takesEmpty: true, fails: true, ...trap });
+    const running = layer.python(program);
+    await expect.poll(() => layer.cache.checkTrap(), { timeout: 30_000 }).toHaveProperty('held.step');
+    await layer.cache.failHeld();
+    const { stdout, stderr } = await running;
+    return stdout + stderr;
+  }
+
   it.each([
-    ['nnnn', 'nnoo'],
-    ['n', 'oooo'],
-  ])('returns the old bytes for the refused part of a write of the pages %s', async (written, expected) => {
+    ['an overwrite', '', 0, 'Input/output error oo'],
+    ['a long append', '', 2, 'No space left on device oon'],
+    [
+      'a write into reserved space',
+      'libc.fallocate(f, 1, ctypes.c_long(0), ctypes.c_long(2**16))',
+      2,
+      'Input/output error oo',
+    ],
+  ])('fails %s as a disk would, and shows none of the refused bytes', async (_, prepare, page, expected) => {
     await using layer = await mounted();
-    await layer.python(`os.fsync(put('f', b'o' * 4 * 4096))`);
-    await layer.cache.setTrap?.({ except: [], hasSyncs: false, takesEmpty: true, fails: true });
-    const program = layer.python(`f = rw(); rest = b'n' * ${written.length} * 4096
+    await layer.python(`f = put('f', b'o' * 8192); os.fsync(f); ${prepare}`);
+    const program = `f = rw(); os.lseek(f, ${page} * 4096, 0); rest = b'n' * 8192
 try:
   while rest: rest = rest[os.write(f, rest):]
-except OSError as error: print(error.strerror, os.pread(f, 4 * 4096, 0)[::4096].decode())`);
-    await expect.poll(() => layer.cache.checkTrap?.(), { timeout: 30_000 }).toHaveProperty('held.step');
-    await layer.cache.failHeld?.();
-    expect((await program).stdout).toBe(`No space left on device ${expected}`);
+except OSError as error: print(error.strerror, pages())`;
+    expect(await failing(layer, program)).toBe(expected);
+  });
+
+  it.each([
+    ['in its cache', 'pages()'],
+    ['not in its cache', ''],
+  ])('tears a record at a page that the kernel has %s, and tells Node.js', async (_, prepare) => {
+    await using layer = await mounted();
+    await layer.python(`os.fsync(put('f', b'o' * 4000)); ${prepare}`);
+    const script = `const f = fs.openSync("f", "a");
+      for (const letter of "abc")
+        try { fs.appendFileSync(f, letter.repeat(60)); } catch (error) { console.log(letter, error.code); }
+      console.log(fs.readFileSync("f", "utf8").slice(4000));`;
+    const only = [{ side: 'before', step: 'write', path: 'f', addsPage: true }] as const;
+    const output = await failing(layer, `os.execv('${process.execPath}', ['node', '-e', '''${script}'''])`, { only });
+    expect(output).toBe(`b ENOSPC\n${'a'.repeat(60)}${'b'.repeat(36)}${'c'.repeat(60)}`);
   });
 
   it('refuses a cut while a file is open for writing, and changes nothing', async () => {

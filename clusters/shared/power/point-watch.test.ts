@@ -81,6 +81,12 @@ it('has one error for each operation', () => {
   expect(watchWith({ fails: true }).meet(remove)?.error).toBe('EIO');
 });
 
+it('waits for a write that adds a page, although a shorter one has had its error', () => {
+  const watch = watchWith({ fails: true, except: [BEFORE] });
+  const meetings = [false, true].map((addsPage) => watch.meet({ ...WRITE, bytes: 100, addsPage }));
+  expect(meetings).toEqual([undefined, { ...BEFORE, addsPage: true, error: 'ENOSPC' }]);
+});
+
 it('owes errors to the first two long writes, apart from that of a short one', () => {
   const long = { ...BEFORE, isLong: true } as const;
   const meetings = (except: Trap['except']) => {

@@ -3,6 +3,7 @@ import {
   keyOfPoint,
   kindOfFile,
   POINT_SIDES,
+  type FileError,
   type FileOperation,
   type FilePoint,
   type Trap,
@@ -29,6 +30,10 @@ export interface AskedChange extends FileOperation {
   readonly mayOvertake?: boolean;
   /** The length of a write. */
   readonly bytes?: number;
+  /** Whether a write takes a file with data into a new page. */
+  readonly addsPage?: boolean;
+  /** The error of a write, which depends on the space that the file has. */
+  readonly error?: FileError;
 }
 
 /** Turns a program's changes into points, and decides at which of them it is stopped. */
@@ -109,9 +114,11 @@ export class PointWatch {
   }
 }
 
-function errorPoint(operation: FileOperation, { bytes = 0 }: AskedChange): FilePoint {
-  const isLong = operation.step === 'write' && bytes > BUFFER_BYTES;
-  return { side: 'before', ...operation, ...(isLong && { isLong }), error: errorOf(operation.step) };
+function errorPoint(operation: FileOperation, { bytes = 0, addsPage, error }: AskedChange): FilePoint {
+  const point = { side: 'before', ...operation, error: error ?? errorOf(operation.step) } as const;
+  if (operation.step !== 'write') return point;
+  if (bytes > BUFFER_BYTES) return { ...point, isLong: true };
+  return addsPage === true ? { ...point, addsPage } : point;
 }
 
 /** The rarest outcome comes first, because the operation may not come again. */

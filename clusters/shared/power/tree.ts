@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { constants } from 'node:os';
+import type { Room } from './failing-call.js';
 
 /** The hidden folder in which removed files wait, because a power failure may bring them back. */
 const LIMBO = '.faultline-removed';
@@ -24,6 +25,8 @@ export interface Entry {
   /** The type of a socket or a pipe. The kernel handles those by itself, so an empty file stands for them. */
   type?: number;
   descriptor?: number | undefined;
+  /** How far `fallocate` has reserved space for a file. */
+  reserved?: number;
   /** Whether it is gone for good, and waits only for the kernel to forget it. */
   isErased?: boolean;
 }
@@ -87,6 +90,10 @@ export class Tree {
   /** How many of its links only keep it in limbo. */
   hiddenLinks(entry: Entry): number {
     return entry.places.filter(({ folder }) => folder === this.#limbo).length;
+  }
+
+  roomOf(file: Entry): Room {
+    return { size: fs.lstatSync(this.pathOf(file)).size, reserved: file.reserved ?? 0 };
   }
 
   /** A descriptor for reading and writing the file, which stays open until `close`. */
