@@ -96,6 +96,38 @@ describe.skipIf(obstacle !== undefined)(
       expect(all.replace(/\s+/g, ' ')).toContain('removal of store.db-journal, because the folder had not been synced');
     });
 
+    it('gives a container a new boot ID at each cut and at no kill, before its program runs', async () => {
+      const script = 'echo $(cat /proc/sys/kernel/random/boot_id) $(pwd -P) >> /starts; exec "$$@"';
+      const db = {
+        image: env['REDIS_IMAGE'],
+        user: 'root',
+        domainname: 'example.test',
+        working_dir: '/not/in the image',
+        entrypoint: ['sh', '-c', script.replaceAll('$(', '$$$('), 'sh', 'node', '-e', 'http.createServer().listen(80)'],
+      };
+      const runDir = project({ services: { db } });
+      await using cluster = await composeProvider.provision({
+        ...{ runId: `boot-${process.pid}`, runDir, signal, nodeCount: 1, ports: ['client'], peerPorts: [] },
+        needs: ['kill', 'power-loss'],
+        clock: realClock(),
+        random: Random.fromSeed(1),
+        log: () => undefined,
+        deployment: { compose: [runDir], nodes: ['db'], port: 80 },
+      });
+      const [node] = cluster.nodes as [Node];
+      const starts = async () => (await node.exec(['cat', '/starts'])).stdout.split('\n').filter(Boolean);
+      for (const [i, isCut] of [false, true, false].entries()) {
+        await expect.poll(starts, PATIENT).toHaveLength(i + 1);
+        await node.signal('SIGKILL');
+        if (isCut) await node.disk.cache?.cut({});
+        await node.restart();
+      }
+      await expect.poll(starts, PATIENT).toHaveLength(4);
+      const lines = await starts();
+      expect(lines.map((line) => lines.indexOf(line))).toEqual([0, 0, 2, 2]);
+      expect(lines[2]).toMatch(/^[\da-f-]{36} \/not\/in the image$/);
+    });
+
     it('takes none from Redis with always', { tags: 'long' }, async () => {
       await expectVerdict(redis('always'), EXIT.valid, '--compose compose.yaml');
     });

@@ -10,6 +10,7 @@ import {
   type Node,
   type ProgramSpec,
 } from '../../src/index.js';
+import { GATE_AT, throughGate } from '../shared/power/boot-gate.js';
 import { noPort } from '../shared/programs/node-errors.js';
 import { EngineNode, type EngineNodeSpec } from './engine-node.js';
 import { DATA_DIR, VOLUME_DIR, type Holder } from './holder.js';
@@ -173,10 +174,11 @@ export class DockerNode extends EngineNode implements Node, AsyncDisposable {
 
   #containerOptions(spec: ProgramSpec): Docker.ContainerCreateOptions {
     const { image, holder, environment, memoryBytes } = this.#spec;
+    const folder = spec.cwd ?? DATA_DIR;
     return {
       Image: image,
       Env: Object.entries({ ...environment, ...spec.env }).map(([name, value]) => `${name}=${value}`),
-      WorkingDir: spec.cwd ?? DATA_DIR,
+      WorkingDir: holder.cache === undefined ? folder : throughGate(GATE_AT.inNodeVolume, folder),
       // Standard input stays open: a program that ends with it goes on until its container is removed.
       OpenStdin: true,
       HostConfig: {

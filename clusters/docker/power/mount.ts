@@ -5,8 +5,11 @@ import { reasonOf, removeContainer, withDeadline } from '../deadline.js';
 import { helperIdentity, labelsOf } from '../labels.js';
 import { ATTACHED, startAttached } from '../program/exec.js';
 
-const SCRIPT = `mkdir -p /shared/data /store/data "$@" &&
-  exec node /opt/faultline/${LAYER_PROGRAM} /store/data /shared/data`;
+/** The folder of the carrier on which the boot gate is mounted. */
+const GATE = 'boot';
+
+const SCRIPT = `mkdir -p /shared/data /shared/${GATE} /store/data "$@" &&
+  exec node /opt/faultline/${LAYER_PROGRAM} /store/data /shared/data /shared/${GATE}`;
 
 export interface LayerSite {
   readonly docker: Docker;
@@ -33,6 +36,8 @@ export interface MountedLayer extends AsyncDisposable {
   readonly cache: WriteCache & AsyncDisposable;
   /** The driver options of a volume that shows one of the layer's folders, or all its files. */
   volumeOptions(folder?: string): Record<string, string>;
+  /** Those of a volume that shows the gate through which a container gets its boot ID. */
+  readonly gateOptions: Record<string, string>;
 }
 
 /** Creates a volume of the run, and returns its name. */
@@ -81,7 +86,8 @@ export async function mountLayer(
         PidMode: 'host',
         CpuShares: 8192,
         CapDrop: ['ALL'],
-        CapAdd: ['SYS_ADMIN', 'DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'],
+        // With SYS_PTRACE and SYS_CHROOT, it enters the namespaces of a starting container to set its boot ID.
+        CapAdd: ['SYS_ADMIN', 'SYS_PTRACE', 'SYS_CHROOT', 'DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'],
         // The default profiles of AppArmor and SELinux forbid mounting.
         SecurityOpt: ['apparmor=unconfined', 'label=disable'],
         Devices: [{ PathOnHost: '/dev/fuse', PathInContainer: '/dev/fuse', CgroupPermissions: 'rw' }],
@@ -112,6 +118,7 @@ export async function mountLayer(
     return {
       cache,
       volumeOptions: (folder = '') => ({ type: 'none', o: 'bind', device: `${Mountpoint}/data/${folder}` }),
+      gateOptions: { type: 'none', o: 'bind', device: `${Mountpoint}/${GATE}` },
       async [Symbol.asyncDispose]() {
         await cache[Symbol.asyncDispose]();
         await removeContainer(started, 'the power layer');

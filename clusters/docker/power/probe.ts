@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import type Docker from 'dockerode';
 import { FaultlineError, type Support } from '../../../src/index.js';
 import { reportsTimeout, timeoutHint } from '../../../src/internal.js';
+import { GATE_AT, throughGate } from '../../shared/power/boot-gate.js';
 import { sweepRun } from '../clean.js';
 import { reasonOf } from '../deadline.js';
 import type { Engine, EngineFacts } from '../engine/connect.js';
@@ -9,6 +11,10 @@ import { EXEC_TIMEOUT_MS, runOnce } from '../program/exec.js';
 import { inMemory, makeVolume, mountLayer, type LayerSite } from './mount.js';
 
 export const POWER_LAYER: Support = { ok: true, by: 'a FUSE layer under the data volumes' };
+
+const WRITER = `echo unsynced > /data/file
+[ "$(cat /proc/sys/kernel/random/boot_id)" = "$(cat /proc/sys/kernel/domainname)" ] && echo renewed`;
+const KEEPS_BOOT_ID = 'a container would keep its boot ID through a power failure';
 
 /** For each engine and image where the layer works, so that a suite tries it only once. */
 const working = new Set<string>();
@@ -19,12 +25,14 @@ export async function probePower({ docker, facts, describe }: Engine, image: str
   if (working.has(key)) return POWER_LAYER;
   const runId = `probe-${process.pid}-${randomBytes(2).toString('hex')}`;
   const ignore = (): void => undefined;
+  let loss: Error | undefined;
   try {
-    await tryCut({ docker, runId, name: 'trial', image, log: ignore, onLost: ignore });
+    await tryCut({ docker, runId, name: 'trial', image, log: ignore, onLost: (error) => (loss = error) });
     working.add(key);
     return POWER_LAYER;
   } catch (error) {
-    return powerObstacle(reasonOf(error instanceof FaultlineError ? (error.cause ?? error) : error), facts);
+    const cause = error instanceof FaultlineError ? (error.cause ?? error) : error;
+    return powerObstacle(reasonOf(loss ?? cause), facts);
   } finally {
     // `faultline clean` removes what cannot be removed now.
     await sweepRun(docker, runId).catch(ignore);
@@ -35,17 +43,24 @@ async function tryCut(site: LayerSite): Promise<void> {
   const carrier = await makeVolume(site, '', inMemory(2 ** 20));
   await using layer = await mountLayer(site, { carrier, store: carrier });
   const Source = await makeVolume(site, '-data', layer.volumeOptions());
-  const { stderr } = await runOnce(
+  const gate = await makeVolume(site, '-boot', layer.gateOptions);
+  const Mounts = [
+    { Type: 'volume', Source, Target: '/data' },
+    { Type: 'volume', Source: gate, Target: GATE_AT.alone, ReadOnly: true, VolumeOptions: { NoCopy: true } },
+  ] as Docker.MountSettings[];
+  const { stdout, stderr } = await runOnce(
     site.docker,
     {
       Image: site.image,
       ...helperIdentity(site.runId, 'writer'),
-      HostConfig: { NetworkMode: 'none', Mounts: [{ Type: 'volume', Source, Target: '/data' }] },
+      WorkingDir: throughGate(GATE_AT.alone, '/data'),
+      HostConfig: { NetworkMode: 'none', Mounts },
     },
-    { argv: ['sh', '-c', 'echo unsynced > /data/file'], timeoutMs: EXEC_TIMEOUT_MS },
+    { argv: ['sh', '-c', WRITER], timeoutMs: EXEC_TIMEOUT_MS },
   );
   const { hasData } = await layer.cache.cut({});
   if (!hasData) throw new Error(stderr.trim() || 'its mount is not shared with other containers');
+  if (!stdout.includes('renewed')) throw new Error(KEEPS_BOOT_ID);
 }
 
 /** Explains why the layer cannot be mounted, from what the engine or the layer said. */
@@ -61,6 +76,7 @@ export function powerObstacle(said: string, { security }: Pick<EngineFacts, 'sec
       'the containers of a rootless or user-remapped engine cannot share a FUSE mount',
       'Use an engine that runs as root, without userns-remap.',
     );
+  if (first.includes('boot ID')) return no(first, 'Use an engine on x86-64 or arm64 whose runtime is runc.');
   if (reportsTimeout(first)) return no(`the trial of the power layer took too long: ${first}`, timeoutHint());
   if (/\/dev\/fuse.*no such (file|device)|(ENOENT|ENODEV).*\/dev\/fuse/is.test(said))
     return no("the engine's host has no /dev/fuse", 'Run sudo modprobe fuse on that host.');
@@ -72,6 +88,6 @@ export function powerObstacle(said: string, { security }: Pick<EngineFacts, 'sec
     );
   return no(
     `the engine cannot mount a FUSE file system: ${first}`,
-    'It must allow a container with /dev/fuse, SYS_ADMIN, --pid host and no AppArmor profile.',
+    'It must allow a container with /dev/fuse, SYS_ADMIN, SYS_PTRACE, --pid host and no AppArmor profile.',
   );
 }

@@ -12,6 +12,7 @@ import {
 import { stretched } from '../../../src/internal.js';
 import { endsWithin } from '../../shared/async.js';
 import { toolEnvironment } from '../../shared/helpers/run-tool.js';
+import { NO_PERL } from '../../shared/power/boot-id.js';
 import { connectLayer, LAYER_PROGRAM } from '../../shared/power/layer.js';
 import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { namespaces } from './enclosure.js';
@@ -50,8 +51,10 @@ function tryLayer(): Support {
     killSignal: 'SIGKILL',
   });
   if (status === 0) return POWER_LAYER;
-  const [line] = (error?.message ?? (stdout || stderr)).trim().split('\n');
-  return { ok: false, why: `FUSE does not work: ${line}`, remedy: 'Run with sudo, or use --cluster docker.' };
+  const [line = ''] = (error?.message ?? (stdout || stderr)).trim().split('\n');
+  if (line.endsWith(NO_PERL))
+    return { ok: false, why: 'without Perl, a cut would ignore sync and keep the boot ID', remedy: 'Install Perl.' };
+  return { ok: false, why: `the file layer does not work: ${line}`, remedy: 'Run with sudo, or use --cluster docker.' };
 }
 
 /**

@@ -79,8 +79,7 @@ async function bootIds() {
     environmentOf(pid, HOLDER_VARIABLE) === runDir && environmentOf(pid, 'FAULTLINE_NODE') === 'n1';
   const pid = listProcesses().find((info) => isHolder(info.pid))?.pid ?? 0;
   const standIn = { cut: async () => ({}) } as unknown as WriteCache;
-  const log = (message: string): void => void process.stderr.write(`${message}\n`);
-  const cache = await withBootIds(standIn, { name: 'n1', pid }, { log, clock: realClock() });
+  const cache = await withBootIds(standIn, { name: 'n1', pid }, { clock: realClock() });
   const before = await sh(n1, `cat ${path}`);
   const again = await sh(n1, `cat ${path}`);
   await cache.cut({});

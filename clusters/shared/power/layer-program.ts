@@ -1,10 +1,13 @@
 import { spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
 import { dispatcher, serveStandardInput } from '../helpers/requests.js';
+import { BootGate } from './boot-gate.js';
+import { setBootId } from './boot-id.js';
 import { CachedFolder } from './cached-folder.js';
 import { FuseServer } from './fuse-server.js';
 import { LAYER_REQUESTS } from './layer-requests.js';
@@ -25,14 +28,9 @@ function die(): void {
   process.kill(process.pid, 'SIGKILL');
 }
 
-/** Mounts the files of `folder` at `mountPoint`, and serves them. `unmount` resolves once they are detached. */
-function mount(folder: string, mountPoint: string, onUnmounted: () => void) {
-  // The working directory remains the real folder, even if the mount covers it.
-  process.chdir(folder);
-  process.umask(0);
-  const clock = realClock();
+/** Mounts a FUSE file system, and returns the device on which its requests arrive. */
+function mountDevice(mountPoint: string): number {
   const device = fs.openSync('/dev/fuse', 'r+');
-  const cached = new CachedFolder('.', () => clock.now() / 1e6);
   const owner = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;
   const options = `fd=3,rootmode=40000,${owner},allow_other,default_permissions`;
   const { status, stderr, error } = spawnSync(
@@ -43,32 +41,50 @@ function mount(folder: string, mountPoint: string, onUnmounted: () => void) {
       encoding: 'utf8',
     },
   );
-  if (status !== 0) {
-    cached.tree.removeLimbo();
-    throw new Error(error?.message ?? stderr.trim().split('\n')[0]);
-  }
+  if (status !== 0) throw new Error(error?.message ?? stderr.trim().split('\n')[0]);
+  return device;
+}
+
+async function detach(mountPoint: string): Promise<void> {
+  const child = spawn('umount', ['-n', '--no-canonicalize', '--lazy', mountPoint], { stdio: 'ignore' });
+  await new Promise((done) => child.once('exit', done).once('error', done));
+}
+
+/** Mounts the files of `folder` at `mountPoint`, and serves them. `unmount` resolves once they are detached. */
+function mount(folder: string, mountPoint: string, onUnmounted: () => void) {
+  // The working directory remains the real folder, even if the mount covers it.
+  process.chdir(folder);
+  process.umask(0);
+  const clock = realClock();
+  const device = mountDevice(mountPoint);
+  const cached = new CachedFolder('.', () => clock.now() / 1e6);
   const server = new FuseServer(device, cached, clock);
   server.serve(onUnmounted);
   setInterval(() => cached.writeBack(), WRITE_BACK_EVERY_MS).unref();
   const unmount = async (): Promise<void> => {
-    const child = spawn('umount', ['-n', '--no-canonicalize', '--lazy', mountPoint], { stdio: 'ignore' });
-    await new Promise((done) => child.once('exit', done).once('error', done));
+    await detach(mountPoint);
     cached.tree.removeLimbo();
   };
   return { server, unmount };
 }
 
-/** Serves the requests on standard input. When that closes, or after any error, it unmounts and ends. */
-function main(folder: string, mountPoint: string): void {
-  let ending: Promise<void> | undefined;
+/**
+ * Serves the requests on standard input. When that closes, or after any error, it unmounts and ends. A layer for
+ * containers also mounts their boot gate at `gatePoint`.
+ */
+function main(folder: string, mountPoint: string, gatePoint: string | undefined): void {
+  let ending: Promise<unknown> | undefined;
   const end = (): void => {
-    ending ??= unmount().finally(die);
+    ending ??= Promise.all([unmount(), gatePoint && detach(gatePoint)]).finally(die);
   };
   const fail = (error: unknown): void => {
     if (ending === undefined) say(JSON.stringify({ event: 'failed', why: messageOf(error) }));
     end();
   };
-  const { server, unmount } = mount(folder, mountPoint, () => fail('its folder was unmounted'));
+  const onUnmounted = (): void => fail('its folder was unmounted');
+  const gate = gatePoint === undefined ? undefined : new BootGate(mountDevice(gatePoint));
+  const { server, unmount } = mount(folder, mountPoint, onUnmounted);
+  gate?.serve(onUnmounted);
   process.on('uncaughtException', fail);
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, end);
   const perform = dispatcher(LAYER_REQUESTS, {
@@ -81,7 +97,11 @@ function main(folder: string, mountPoint: string): void {
     endError: ({ evicts }) => server.endError(evicts),
     watchRead: ({ path, at }) => server.watchRead(path, at),
     wasRead: () => server.wasRead(),
-    cut: (request) => server.cut(request),
+    cut: async (request) => {
+      const loss = await server.cut(request);
+      gate?.reboot();
+      return loss;
+    },
   });
   serveStandardInput(perform, (error) => {
     if (error instanceof FaultlineError) return { code: error.code, message: error.message, ours: true };
@@ -89,11 +109,15 @@ function main(folder: string, mountPoint: string): void {
     fail(error);
     return { code: 'layer', message: messageOf(error) };
   }).on('close', end);
-  void server.noticeSyncs(mountPoint).then(() => say(JSON.stringify({ event: 'ready' })));
+  void server.noticeSyncs(mountPoint).then((noticesSyncs) => say(JSON.stringify({ event: 'ready', noticesSyncs })));
 }
 
-/** Mounts a scratch folder, writes a file, cuts the power and checks that the file is gone. */
+/**
+ * Renews the boot ID, mounts a scratch folder, writes a file, cuts the power and checks that the file is gone. It must
+ * run in namespaces of its own.
+ */
 async function tryOnly(): Promise<void> {
+  await setBootId(process.pid, randomUUID());
   const scratch = await mkdtemp(join(tmpdir(), 'faultline-power-'));
   try {
     const { server, unmount } = mount(scratch, scratch, () => undefined);
@@ -110,10 +134,10 @@ async function tryOnly(): Promise<void> {
   }
 }
 
-const [, , first = '', second = first] = process.argv;
+const [, , first = '', second = first, third] = process.argv;
 try {
   if (first === '--try') await tryOnly().then(() => say('a FUSE file system over the data folder'));
-  else main(resolve(first), resolve(second));
+  else main(resolve(first), resolve(second), third);
 } catch (error) {
   say(first === '--try' ? messageOf(error) : JSON.stringify({ event: 'failed', why: messageOf(error) }));
   process.exitCode = 1;

@@ -15,13 +15,16 @@ const WITHOUT_LAYER = 'Run faultline doctor, or add --crash-points off and remov
 export interface LayerOptions extends Pick<HelperOptions, 'name' | 'input' | 'output'> {
   /** Called once with FaultlineError `power-layer` if the layer fails or ends before it is disposed of. */
   readonly onLost: (error: FaultlineError) => void;
+  /** Accepts a layer that does not notice `sync`. Its cuts would take back what a program has made durable. */
+  readonly mayMissSyncs?: boolean;
 }
 
 /**
  * Connects to the layer's program and waits until it has mounted its folder. Throws FaultlineError `power-layer`.
  * Disposal tells the program to unmount and end.
  */
-export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<Required<WriteCache> & AsyncDisposable> {
+export async function connectLayer(options: LayerOptions): Promise<Required<WriteCache> & AsyncDisposable> {
+  const { onLost, mayMissSyncs = false, ...ends } = options;
   const failure = (why: string): FaultlineError => {
     const remedy = reportsTimeout(why) ? timeoutHint() : WITHOUT_LAYER;
     return new FaultlineError('power-layer', `${ends.name}: the file system for power failures has failed: ${why}`, {
@@ -33,9 +36,10 @@ export async function connectLayer({ onLost, ...ends }: LayerOptions): Promise<R
   const ready = new Promise<void>((resolve, reject) => ([onReady, fail] = [resolve, reject]));
   const layer = connectHelper(LAYER_REQUESTS, {
     ...ends,
-    onEvent: ({ event, why }) => {
+    onEvent: ({ event, why, noticesSyncs }) => {
       if (event === 'failed') fail(failure(String(why)));
       if (event !== 'ready') return;
+      if (noticesSyncs === false && !mayMissSyncs) return fail(failure('it needs Perl to notice sync and syncfs'));
       fail = (error) => {
         fail = () => undefined;
         onLost(error);

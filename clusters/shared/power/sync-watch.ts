@@ -2,29 +2,24 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Turns } from '../async.js';
+import { perlCommand } from './perl.js';
 
 /** The file that has the dirty page. Its name is removed at once. */
 export const BAIT = '.faultline-sync';
 
-/** The numbers of the system calls mmap and read. */
-const CALLS: Readonly<Record<string, readonly [number, number]>> = { x64: [9, 0], arm64: [222, 63] };
-
-/** Maps a page of the file, reads each byte of its input into that page, and confirms it. Node cannot map files. */
-const SCRIPT = `my ($path, $mmap, $read) = @ARGV; $| = 1;
+/** Maps a page of the file, reads each byte of its input into that page, and confirms it. */
+const SCRIPT = `my ($path) = @ARGV; $| = 1;
 open(my $file, '+>', $path) or die; unlink $path; truncate($file, 4096) or die;
-my $page = syscall($mmap + 0, 0, 4096, 3, 1, fileno($file), 0); die if $page == -1;
-print '.' while syscall($read + 0, 0, $page, 1) == 1;`;
+my $page = syscall($MMAP, 0, 4096, 3, 1, fileno($file), 0); die if $page == -1;
+print '.' while syscall($READ, 0, $page, 1) == 1;`;
 
 /**
  * Notices `sync` and `syncfs`, which the kernel does not pass on to FUSE. They do write back dirty pages, so a helper
- * keeps one page dirty. Returns a function that dirties it again, or undefined if there is no Perl to run the helper.
+ * keeps one page dirty. Returns a function that dirties it again, or undefined if the helper does not run.
  */
 export async function watchSyncs(mountPoint: string): Promise<(() => Promise<void>) | undefined> {
-  const calls = CALLS[process.arch];
-  if (calls === undefined) return undefined;
-  const helper = spawn('perl', ['-e', SCRIPT, join(mountPoint, BAIT), ...calls.map(String)], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-  });
+  const [command, ...args] = perlCommand(SCRIPT, join(mountPoint, BAIT));
+  const helper = spawn(command, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   helper.stdin.on('error', () => undefined);
   const ended = new Promise<never>((_, reject) => {
     const fail = (): void => reject(new Error('the helper that notices sync has ended'));

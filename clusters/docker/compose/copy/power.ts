@@ -2,14 +2,15 @@ import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { FaultlineError, type ClusterContext, type WriteCache } from '../../../../src/index.js';
 import { allOf } from '../../../shared/async.js';
+import { GATE_AT, throughGate } from '../../../shared/power/boot-gate.js';
 import { withDeadline } from '../../deadline.js';
 import { VOLUME_DIR } from '../../holder.js';
 import { LABEL } from '../../labels.js';
 import { inMemory, makeVolume, mountLayer, type LayerSite } from '../../power/mount.js';
-import type { Copy, PlacedNode } from './copy.js';
+import { literal, type Copy, type PlacedNode } from './copy.js';
 import { disksOf } from './disks.js';
 import { projectName } from './draft.js';
-import { escaped, freeName } from '../read/project.js';
+import { freeName, unescaped, type Service } from '../read/project.js';
 
 /** The folder of each volume in its node's layer. Reports show these names, so a single volume has none. */
 export function foldersOf(disks: PlacedNode['volumes']): ReadonlyMap<string, string> {
@@ -44,10 +45,11 @@ export async function mountLayers(
     // The sweep removes its container together with the programs.
     defer('release', () => layer.cache[Symbol.asyncDispose]());
     const volumes = (file.volumes ??= {});
-    for (const [source, folder] of folders) {
-      const options = Object.entries(layer.volumeOptions(folder)).map(([key, value]) => [key, escaped(value)] as const);
-      volumes[source] = { ...volumes[source], driver_opts: Object.fromEntries(options) };
-    }
+    for (const [source, folder] of folders)
+      volumes[source] = { ...volumes[source], driver_opts: literal(layer.volumeOptions(folder)) };
+    const gate = await makeVolume(place, '-boot', layer.gateOptions);
+    volumes[gate] = { name: gate, external: true };
+    await startThroughGate(file.services[node.program] ?? {}, gate, site.docker);
     // Creating thousands of files takes longer on the layer, and a tight health check must not end the start for that.
     const check = file.services[node.program]?.healthcheck;
     if (check?.test !== undefined && check.disable !== true) check.retries = 3 * (check.retries ?? 3);
@@ -60,6 +62,14 @@ export async function mountLayers(
     return withSidecars(layer.cache, site.docker, names);
   };
   return allOf(nodes.map(mountFor));
+}
+
+/** Lets a service get its boot ID from the volume `gate` at each start. */
+async function startThroughGate(service: Service, gate: string, docker: Docker): Promise<void> {
+  const { Config } = await withDeadline('inspecting an image', docker.getImage(service.image ?? '').inspect());
+  service.working_dir = throughGate(GATE_AT.alone, unescaped(service.working_dir ?? '') || Config.WorkingDir || '/');
+  const mount = { type: 'volume', source: gate, target: GATE_AT.alone, read_only: true, volume: { nocopy: true } };
+  service.volumes = [...(service.volumes ?? []), mount];
 }
 
 /** A service that keeps a file open for writing on a node's disk runs on the same machine, and loses its power too. */

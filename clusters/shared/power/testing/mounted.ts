@@ -24,7 +24,7 @@ export function fuseObstacle(): string | undefined {
  */
 export function pathWithoutPerl(folder: string): string {
   mkdirSync(folder);
-  for (const tool of ['mount', 'umount', 'unshare']) {
+  for (const tool of ['mount', 'umount', 'unshare', 'fallocate']) {
     const paths = SYSTEM_PATH.split(':').map((place) => join(place, tool));
     symlinkSync(paths.find(existsSync) ?? tool, join(folder, tool));
   }
@@ -38,7 +38,13 @@ export async function mountLayer(folder: string, enclosure: readonly string[] = 
   const ended = once(child, 'exit');
   const losses: string[] = [];
   const onLost = ({ message }: Error): void => void losses.push(message);
-  const cache = await connectLayer({ name: 'n1', input: child.stdin, output: child.stdout, onLost });
+  const cache = await connectLayer({
+    name: 'n1',
+    input: child.stdin,
+    output: child.stdout,
+    onLost,
+    mayMissSyncs: true,
+  });
   const dispose = async (): Promise<void> => {
     await cache[Symbol.asyncDispose]();
     await ended;
