@@ -21,13 +21,14 @@ const write = (process: number, value: number) => [`${process} write ${value}`, 
 const cas = (process: number, pair: string, end = 'ok') => [`${process} cas ${pair}`, `${process} ${end} ${pair}`];
 
 const OVERWRITTEN = ['0 write 1', ...read(2, 1), ...write(2, 2), ...read(2, 2)];
+const REPLACED = ['0 write 1', ...cas(2, '[1,2]'), ...read(2, 2)];
 
 describe('a value that is seen, overwritten and seen again', () => {
   it.each(['ok', 'info'])('is a repeated write if one node shows it during a call that ends as %s', (end) => {
-    const finding = findingOf(...OVERWRITTEN, `0 ${end} 1`, ...read(2, 1));
-    expect(finding).toMatchObject({ kind: 'repeated-write', repeat: { write: 0 }, culprit: 8 });
+    const finding = findingOf(...REPLACED, `0 ${end} 1`, ...read(2, 1));
+    expect(finding).toMatchObject({ kind: 'repeated-write', repeat: { write: 0 }, culprit: 6 });
     expect(finding?.brief).toBe('The write of 1 took effect twice: its value was seen, overwritten, and seen again.');
-    expect(finding?.ops).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    expect(finding?.ops).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
   });
 
   it('is a repeated write if two cas operations replace it', () => {
@@ -36,12 +37,13 @@ describe('a value that is seen, overwritten and seen again', () => {
 
   it('counts the other calls that ran twice', () => {
     const second = ['0 write 3', ...read(2, 3), ...write(2, 4), '0 ok 3', ...read(2, 3)];
-    const finding = findingOf(...OVERWRITTEN, '0 ok 1', ...read(2, 1), ...second);
+    const finding = findingOf(...REPLACED, '0 ok 1', ...read(2, 1), ...second);
     expect(finding?.message).toContain('if this call and 1 other ran more than once');
   });
 
   it.each([
-    ['another node may lag', [...OVERWRITTEN, '0 ok 1', ...read(1, 1)]],
+    ['the first read may have been dirty', [...OVERWRITTEN, '0 ok 1', ...read(2, 1)]],
+    ['another node may lag', [...REPLACED, '0 ok 1', ...read(1, 1)]],
     [
       'the second read overlaps with the only sign of the overwrite',
       ['0 write 1', '1 read', '2 write 2', '1 ok 1', '2 ok 2', '3 read', ...read(2, 2), '0 ok 1', '3 ok 1'],
@@ -76,24 +78,26 @@ describe('a cas that reports a mismatch although its value is seen', () => {
   });
 });
 
-type Flaw = 'resends' | 'lags';
+type Flaw = 'resends' | 'lags' | 'shows early';
 
-/** Six clients use three nodes. A few calls are slow, and the flaw either repeats those or lets n3 fall behind. */
+/** Six clients use three nodes. A few calls are slow, and the flaw repeats those, shows them early, or lets n3 lag. */
 function generated(seed: number, flaw: Flaw): readonly Op[] {
   const random = Random.fromSeed(seed);
   const events: Op[] = [];
   const states: unknown[] = [null];
   let lagging = 0;
+  let uncommitted: unknown;
 
   function apply(f: string, value: unknown, node: string): Pick<Op, 'type' | 'value' | 'error'> {
     if (flaw === 'lags' && f === 'read' && node === 'n3') {
       lagging = Math.max(lagging, states.length - (random.float() < 0.1 ? 3 : 1));
       return { type: 'ok', value: states[lagging] };
     }
-    if (f === 'read') return { type: 'ok', value: states.at(-1) };
+    if (f === 'read') return { type: 'ok', value: uncommitted ?? states.at(-1) };
     const [from, to] = Array.isArray(value) ? (value as unknown[]) : [states.at(-1), value];
     if (from !== states.at(-1)) return { type: 'fail', value, error: { code: 'cas-mismatch' } };
     states.push(to);
+    uncommitted = undefined;
     return { type: 'ok', value };
   }
 
@@ -104,10 +108,12 @@ function generated(seed: number, flaw: Flaw): readonly Op[] {
       const value = { read: null, write: events.length, cas: [states.at(-1), events.length] }[f];
       events.push({ index: events.length, time: events.length, process, node, f, type: 'invoke', value });
       yield;
-      let outcome = apply(f, value, node);
       const isSlow = random.float() < 0.03;
+      const isDirty = isSlow && flaw === 'shows early' && f === 'write';
+      if (isDirty) uncommitted = value;
+      const first = isDirty ? undefined : apply(f, value, node);
       for (let turns = isSlow ? 8 : 1; turns > 0; turns--) yield;
-      if (isSlow && flaw === 'resends') outcome = apply(f, value, node);
+      const outcome = first === undefined || (isSlow && flaw === 'resends') ? apply(f, value, node) : first;
       events.push({ index: events.length, time: events.length, process, node, f, ...outcome });
     }
   }
@@ -129,8 +135,8 @@ describe('generated histories', () => {
     expect(findings.filter(({ repeat }) => repeat !== undefined).length).toBeGreaterThan(0.9 * findings.length);
   });
 
-  it('of a node that lags never have one', () => {
-    const findings = findingsOf('lags');
+  it.each(['lags', 'shows early'] as const)('of a node that %s never have one', (flaw) => {
+    const findings = findingsOf(flaw);
     expect(findings.length).toBeGreaterThan(100);
     expect(findings.filter(isNamed)).toEqual([]);
   });

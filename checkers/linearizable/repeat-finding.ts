@@ -1,5 +1,5 @@
-/** Names the violation of a register after a call that ran twice, unless a stale read fits as well. */
-import { answeredBy, canonical, isSameOperation, type Operation } from '../../src/index.js';
+/** Names the violation of a register after a call that ran twice, unless a stale or a dirty read fits as well. */
+import { answeredBy, canonical, type Operation } from '../../src/index.js';
 import { expectedValue, plural, writtenValue } from '../../src/internal.js';
 import { brief } from '../shared/brief.js';
 import { eventsOf, showCall, showOperation, showValue } from '../shared/words.js';
@@ -48,25 +48,23 @@ function refusedCas({ write, seen }: Refusal, runs: readonly SecondRun[]): Expla
   return finding({ kind: 'refused-cas-applied', message, ...headline }, write, [seen]);
 }
 
-/** Undefined if a node that lags would explain the same operations. */
+/** Undefined if a node that lags, or one that shows a write before its commit, would explain the same operations. */
 function repeatedWrite(run: Comeback, runs: readonly SecondRun[], history: ObjectHistory): Explanation | undefined {
-  const { write, seen, seenAgain } = run;
+  const { write, seenAgain } = run;
+  const value = writtenValue(write.invoke);
   const newer = newerThan(run, history);
-  const [overwritten] = newer;
-  if (overwritten === undefined || endOfCall(overwritten) > endOfCall(write)) return undefined;
+  // A read may have seen the value before its only commit, but a cas that succeeds has committed on top of it.
+  const replacing = newer.find((operation) => replaces(operation, value));
+  if (replacing === undefined || endOfCall(replacing) > endOfCall(write)) return undefined;
   const proof = seenAgain.reduce<Proof | undefined>((found, again) => found ?? beyondLag(again, newer), undefined);
   if (proof === undefined) return undefined;
   const { again, witness, why } = proof;
-  const value = writtenValue(write.invoke);
-  const gone = isSameOperation(overwritten, seen)
-    ? ' and replaced it'
-    : `, and ${showOperation(overwritten)} shows that it was gone`;
   const message =
-    `${showOperation(write)} took effect twice. While it was under way, ${showOperation(seen)} saw ` +
-    `${showValue(value)}${gone}. Then ${showOperation(again)} saw it again. ${why} ${fitWords(runs)}`;
+    `${showOperation(write)} took effect twice. While it was under way, ${showOperation(replacing)} found ` +
+    `${showValue(value)} and replaced it. Then ${showOperation(again)} saw it again. ${why} ${fitWords(runs)}`;
   const template = 'The write of {0} {to key} took effect twice: its value was seen, overwritten, and seen again.';
   const named = { kind: 'repeated-write', message, ...brief(again, template, value) };
-  return finding(named, write, [seen, overwritten, witness, again]);
+  return finding(named, write, [replacing, witness, again]);
 }
 
 /** An operation that saw the value again, and the one that shows that this was the current state. */
@@ -91,13 +89,16 @@ function beyondLag(again: Operation, newer: readonly Operation[]): Proof | undef
 
 /** The successful operations that wrote or read a value that is certainly newer than the write's, by their ends. */
 function newerThan({ write, seen }: Comeback, history: ObjectHistory): readonly Operation[] {
-  const value = canonical(writtenValue(write.invoke));
+  const value = writtenValue(write.invoke);
   const all = Array.from({ length: history.size }, (_, op) => operationOf(history, op));
-  const replaces = ({ invoke }: Operation): boolean => invoke.f === 'cas' && canonical(expectedValue(invoke)) === value;
   const writesLater = ({ invoke }: Operation): boolean => invoke.f !== 'read' && invoke.index > endOfCall(seen);
-  const values = new Set(all.filter((one) => replaces(one) || writesLater(one)).map(valueAfter));
+  const values = new Set(all.filter((one) => replaces(one, value) || writesLater(one)).map(valueAfter));
   const newer = all.filter((one) => one.completion?.type === 'ok' && values.has(valueAfter(one)));
   return newer.sort((a, b) => endOfCall(a) - endOfCall(b));
+}
+
+function replaces({ invoke }: Operation, value: unknown): boolean {
+  return invoke.f === 'cas' && canonical(expectedValue(invoke)) === canonical(value);
 }
 
 function valueAfter({ invoke, completion }: Operation): string {

@@ -34,7 +34,7 @@ function judged(parts: readonly (readonly Event[])[], changes: Partial<StoredPla
 
 /** The write of 1 ends at `end`, and `node` then returns its value again. */
 function comeback(end: number, node = 'n1'): readonly Event[] {
-  const between = [call(1002, 1003, 'read', 1), call(1004, 1005, 'write', 2), call(1006, 1007, 'read', 2)];
+  const between = [call(1002, 1003, 'read', 1), call(1004, 1005, 'cas', [1, 2]), call(1006, 1007, 'read', 2)];
   return [call(1000, end, 'write', 1), ...between, call(5000, 5001, 'read', 1, node)].flat();
 }
 
