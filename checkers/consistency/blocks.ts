@@ -59,7 +59,7 @@ function nowhereFault(version: Version, steps: readonly Step[], register: Regist
     failed === undefined
       ? ', which was never written'
       : `, but its only writer, ${showOperation(failed)}, ${showRefusal(failed)}`;
-  const clause = failed === undefined ? '{0} was never written' : 'the write of {0} was reported as failed';
+  const clause = failed === undefined ? '{0} was never written there' : 'the write of {0} was reported as failed';
   return anomalyOf(
     'value-from-nowhere',
     brief(operation, `{node} {did}, although ${clause}.`, version.value),

@@ -155,7 +155,7 @@ function neverWritten(
   if (aborted === undefined) {
     return explanation(
       'phantom-value',
-      although(seen, '{0} was never written', value),
+      although(seen, '{0} was never written there', value),
       `${name(seen)} saw ${showValue(value)}, which was never written.`,
       [seen.operation],
     );

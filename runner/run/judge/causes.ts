@@ -5,7 +5,7 @@ import { defined } from '../../shared/defined.js';
 import { briefOf, titleOf } from '../../shared/findings.js';
 import type { Diagnosis, Violation } from './evidence.js';
 import { BEFORE_FAULTS } from './fault-before.js';
-import { faultAdvice } from './fault-need.js';
+import { exclusionAdvice, faultAdvice, suspectFaults } from './fault-need.js';
 import { findingAdvice, promiseAdvice } from './finding-advice.js';
 import { lateEndCause } from './late-cause.js';
 import { isFromLogs } from './log-findings.js';
@@ -15,6 +15,7 @@ import { failedStartStory } from './power-outage.js';
 import { lossStory } from './power-story.js';
 import { repeatCause } from './repeat-cause.js';
 import { shardCause } from './shard-cause.js';
+import { ownerCause, strayValueOf } from './stray-value.js';
 import { isAboutTerms } from './term-findings.js';
 
 /** Undefined if the run does not show this cause. */
@@ -25,14 +26,14 @@ const AFTER_ADMIN_CALLS = 'This needs no fault: only administrative calls came b
 const BETWEEN_FAULTS =
   'This may need no fault: none was active while its key was in use. An earlier one may have left damage, though.';
 
-/** A diagnosis has the sentences of all causes in this order, and only the first advice. */
+/** A diagnosis has the sentences of all causes in this order, the first advice, and a word on `unbearable`. */
 const CAUSES: readonly Cause[] = [
   ownFailure,
   repeatCause,
   spannedShards,
   noNeedForFaults,
   // The others tell what changed in more detail than the last can.
-  firstOf(lateEndCause, abandonedWrites, powerLoss, otherChanges),
+  firstOf(strayValue, lateEndCause, abandonedWrites, powerLoss, otherChanges),
   crashPoints,
   alsoFound(isAboutTerms),
   alsoFound(isFromLogs),
@@ -47,7 +48,8 @@ export function violationDiagnosis(violation: Violation, deadline: Deadline | un
   const found = CAUSES.flatMap((cause) => until(deadline, () => cause(violation)) ?? []);
   const sentences = found.flatMap(({ cause }) => cause || []);
   const advice = found.find((diagnosis) => diagnosis.advice !== undefined)?.advice;
-  return defined({ cause: sentences.join(' ') || undefined, advice });
+  const steps = [advice, until(deadline, () => exclusionAdvice(violation))].filter(Boolean);
+  return defined({ cause: sentences.join(' ') || undefined, advice: steps.join(' ') || undefined });
 }
 
 function firstOf(...causes: readonly Cause[]): Cause {
@@ -79,6 +81,14 @@ function noNeedForFaults({ faultFree, lead }: Violation): Found {
   if (faultFree.when === 'between') return { cause: BETWEEN_FAULTS };
   const other = titleOf(faultFree.other);
   return { cause: `This may need no fault: before any was injected, the run already had another finding (${other}).` };
+}
+
+/** No delay, partition or pause makes up a value, so only faults that reach the data are told of. */
+function strayValue(violation: Violation): Found {
+  if (strayValueOf(violation) === undefined) return undefined;
+  const owner = ownerCause(violation);
+  const changes = suspectFaults(violation).length > 0 ? otherChanges(violation) : undefined;
+  return { ...changes, ...owner, cause: [owner?.cause, changes?.cause].filter(Boolean).join(' ') };
 }
 
 /** The run shows only that nothing else happened, so the sentence claims no more. */

@@ -359,3 +359,35 @@ describe('a record that a partition has lost', () => {
     expect(cause).toMatch(/^n1, the leader of partition p1, acknowledged .* paused .* n3 became the leader/);
   });
 });
+
+describe('a value that nobody wrote to its key', () => {
+  const USERS = { client: 'client.mjs', nemeses: ['connection'] };
+  const DELAY = fault('connection', 10, 20, ['n1'], { kind: 'held-request' });
+  const elsewhere = (events: readonly Event[]) => events.map((event) => ({ ...event, key: 'other' }));
+
+  it.each([
+    ['register', [elsewhere(call(9, 'n1', 'write', 55)), call(12, 'n1', 'read', 55)], /#\d+ wrote it to other\.$/],
+    ['set', [elsewhere(call(9, 'n1', 'add', 55)), call(12, 'n1', 'read', [55])], /#\d+ wrote it to other\.$/],
+    ['register', [call(12, 'n1', 'read', 2_000_003)], /the trial before the load wrote it\.$/],
+  ])('is traced to its owner in the workload %s, and not to a delay', async (workload, calls, owner) => {
+    const { cause, advice } = await judged([DELAY, ...calls], { workload, ...USERS });
+    expect(cause).toMatch(/^\d+ is the value of another key: /);
+    expect(cause).toMatch(owner);
+    expect(advice).toMatch(/^Look for a place where keys get mixed up.* request\.$/);
+  });
+
+  it('is put beside a fault only if that reaches the data', async () => {
+    const causeWith = async (events: readonly Event[]) => (await judged([events, call(12, 'n1', 'read', 55)])).cause;
+    expect(await causeWith(DELAY)).toBeUndefined();
+    expect(await causeWith(fault('kill', 10, 11.5, ['n1']))).toContain('killed');
+  });
+});
+
+it("names unbearable for a client file's violation that followed a fault, and for no other", async () => {
+  const OWN = { client: 'client.mjs', system: 'client' };
+  const EXCLUSION = "export const unbearable = { 'partition': 'the reason' }.";
+  const early = [call(1, 'n1', 'write', 7), call(2, 'n2', 'read', null)];
+  expect((await judged([FAILOVER, STALE], OWN)).advice).toContain(EXCLUSION);
+  expect((await judged([FAILOVER, ...early], OWN)).advice ?? '').not.toContain('unbearable');
+  expect((await judged([FAILOVER, STALE])).advice ?? '').not.toContain('unbearable');
+});

@@ -5,8 +5,6 @@ import { isSameOperation, type Operation } from '../../../src/history/op.js';
 import { firstPosition, type OperationList } from '../../../src/history/operation-list.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/clock.js';
 import { groupWords } from '../../analysis/cut-words.js';
-import { mayHaveUsedDamage } from '../../analysis/damage.js';
-import { faultsNear } from '../../analysis/incident-faults.js';
 import { leadingIncident, placeOf, type Incident, type Place } from '../../analysis/incident.js';
 import { precedes, type Miss } from '../../analysis/lost-write.js';
 import { leaderAt, stateUnder, type FaultSpan, type NodeState } from '../../analysis/spans.js';
@@ -41,21 +39,8 @@ export function observedCause(violation: Violation): Partial<Diagnosis> | undefi
   if (sentences.length === 0) return undefined;
   if (sign === 'answer') sentences.unshift(answersSentence(incident));
   const hasTermFallen = sign === 'claim' && elections.some(({ fellFrom }) => fellFrom !== undefined);
-  const advice = damageAdvice(incident, violation) ?? (hasTermFallen ? STORE_THE_TERM : undefined);
+  const advice = hasTermFallen ? STORE_THE_TERM : undefined;
   return { cause: sentences.join(' '), ...defined({ advice }) };
-}
-
-/** Many systems make no promise about destroyed data. The adapters of faultline say so themselves. */
-function damageAdvice(incident: Incident, evidence: Evidence): string | undefined {
-  const { hasUsersDriver, remedies } = evidence.traits;
-  if (!hasUsersDriver || incident.sign === 'failure') return undefined;
-  const damage = faultsNear(incident, evidence).findLast(({ note }) => mayHaveUsedDamage(note))?.note;
-  if (damage === undefined) return undefined;
-  const exclusion = remedies.setting('unbearable', `{ '${damage.nemesis}/${damage.kind}': 'the reason' }`);
-  return (
-    'A node ran on data that a fault had destroyed. If your system does not claim to bear that, exclude the fault: ' +
-    `${exclusion}.`
-  );
 }
 
 function answersSentence(incident: Incident): string {
