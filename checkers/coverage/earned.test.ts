@@ -333,8 +333,8 @@ it.each([
 });
 
 it.each([
-  ['its clock cannot be moved', 'This kind cannot work in this setup.'],
-  ['it returned no status within 400 ms', 'This kind timed out.'],
+  ['its clock cannot be moved', ': its clock cannot be moved.'],
+  ['it returned no status within 400 ms', ', but other kinds did. This kind timed out.'],
 ])('tells a timeout from an obstacle: %s', async (obstacle, words) => {
   const working = ['kill', 'pause', 'disk', 'memory'];
   const others = working.map((name, i) => fault(name, 'n1', 2 + 5 * i, 3 + 5 * i));
@@ -343,7 +343,7 @@ it.each([
     value: { kind: 'bump', targets: ['n1'], effect: { observed: false, evidence: '' }, obstacle },
   }));
   const { briefs } = await judge([...others, futile], { failover: false }, { nemeses: [...working, 'clock'] });
-  expect(briefs).toContain(`No clock fault took effect, but other kinds did. ${words}`);
+  expect(briefs).toContain(`No clock fault took effect${words}`);
 });
 
 it.each([

@@ -133,8 +133,9 @@ function asWarning({ nemesis, finding }: Untested): Anomaly {
   const start = `No ${shorten(nemesis, 28)} fault took effect, but other kinds did.`;
   if (finding.kind === 'no-effect') return { ...finding, brief: `${start} ${finding.advice ?? RUN_LONGER}` };
   if (finding.kind !== 'fault-impossible') return finding;
-  const why = reportsTimeout(finding.message) ? 'This kind timed out.' : 'This kind cannot work in this setup.';
-  return { ...finding, brief: `${start} ${why}` };
+  if (reportsTimeout(finding.message)) return { ...finding, brief: `${start} This kind timed out.` };
+  const obstacle = finding.message.slice(`nemesis ${nemesis}: `.length);
+  return { ...finding, brief: `No ${shorten(nemesis, 28)} fault took effect: ${obstacle}.` };
 }
 
 /** Reports each fault with named targets that never took effect: no other fault can stand in for it. */
