@@ -1,5 +1,5 @@
 import { andList, plural } from '../shared/text.js';
-import type { StoredDeployed } from '../store/deployed.js';
+import { systemName, type StoredDeployed } from '../store/deployed.js';
 import type { StoredPlan } from '../store/schema.js';
 
 const MAX_ADDRESSES = 3;
@@ -16,7 +16,7 @@ export function testedText(plan: StoredPlan): string {
 export function subjectText(plan: StoredPlan): string {
   const { system, deployed } = plan;
   if (deployed === undefined) return `${system} on ${ownNodesText(plan)}`;
-  return `${deployed.database?.name ?? system} ${placeOf(deployed)}`;
+  return `${systemName(plan)} ${placeOf(deployed)}`;
 }
 
 function ownNodesText({ nodes, cluster }: StoredPlan): string {

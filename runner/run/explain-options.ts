@@ -1,6 +1,6 @@
 import type { ExplainOptions } from '../report/explain/render.js';
 import { plural } from '../shared/text.js';
-import { nodesText } from '../store/deployed.js';
+import { nodesText, systemName } from '../store/deployed.js';
 import type { StoredPlan, StoredResults } from '../store/schema.js';
 import { NodeNames } from '../store/node-names.js';
 
@@ -10,9 +10,10 @@ export function explainOptionsOf(
   results: StoredResults,
 ): ExplainOptions {
   const where = deployed === undefined ? plural(nodes, 'node') : nodesText(deployed);
+  const planted = bugs.length === 0 ? '' : `, bugs switched on: ${bugs.join(', ')}`;
   return {
     title: `${workload}, seed ${seed}`,
-    system: `${system} on ${where}${bugs.length === 0 ? '' : `, bugs switched on: ${bugs.join(', ')}`}`,
+    system: `${systemName({ system, deployed })} on ${where}${planted}`,
     names: new NodeNames(results),
   };
 }

@@ -13,6 +13,7 @@ import { reportFailure } from '../shared/failure.js';
 import { diskError } from '../shared/full-disk.js';
 import { andList, formatDuration, plural, shellWord } from '../shared/text.js';
 import { testedText } from '../report/tested.js';
+import { systemName } from '../store/deployed.js';
 import { failedHolds } from '../store/failed-holds.js';
 import { faultNames } from '../store/fault-names.js';
 import { assumedElectionMs, expectedLoadMs } from '../store/round-length.js';
@@ -119,9 +120,10 @@ export function workloadIntroduction(target: Target, plan: StoredPlan, runId: st
   ];
 }
 
-function subjectLines({ system, nodes, cluster, workload, seed, bugs }: StoredPlan): readonly string[] {
+function subjectLines(plan: StoredPlan): readonly string[] {
+  const { nodes, cluster, workload, seed, bugs } = plan;
   const where = cluster === 'local' ? plural(nodes, 'local node') : `${plural(nodes, 'node')} (${cluster})`;
-  const subject = `Testing ${system} on ${where} with the ${workload} workload and seed ${seed}.`;
+  const subject = `Testing ${systemName(plan)} on ${where} with the ${workload} workload and seed ${seed}.`;
   if (bugs.length === 0) return [subject];
   const planted = bugs.length === 1 ? `bug ${andList(bugs)} is` : `bugs ${andList(bugs)} are`;
   return [subject, `The planted ${planted} switched on.`];

@@ -71,6 +71,14 @@ export type StoredDeployed = z.infer<typeof deployedSchema>;
 /** Unless this fault is spared, a copy has a small disk in memory, on which a database may behave differently. */
 export const FULL_DISK = 'disk/full-disk';
 
+const productSchema = z.object({ transactions: z.object({ product: z.string() }) });
+
+/** What to call the system of a run. The client that is named after MariaDB also tests MySQL, for example. */
+export function systemName({ system, deployed }: { system: string; deployed?: StoredDeployed | undefined }): string {
+  const product = productSchema.safeParse(deployed?.database?.settings).data?.transactions.product;
+  return product === undefined || product.toLowerCase().startsWith(system) ? system : product;
+}
+
 /** "n1 = db, n2 = replica" */
 export function nodesText({ instances }: StoredDeployed): string {
   return instances.map(({ label }, i) => `n${i + 1} = ${label}`).join(', ');

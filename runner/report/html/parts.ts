@@ -1,4 +1,5 @@
 import { plural } from '../../shared/text.js';
+import { systemName } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredChecker, StoredPlan } from '../../store/schema.js';
 import { html, type Markup, type Part } from './escape.js';
@@ -52,7 +53,7 @@ export function planSentence(plan: StoredPlan, bugs: readonly string[] = plan.bu
   const faults = faultNames(plan).join(', ') || 'none';
   if (plan.app !== undefined) return html`${plan.app} against ${plan.system}, faults: ${faults}, seed ${plan.seed}.`;
   const withBugs = bugs.length > 0 && `, bugs switched on: ${bugs.join(', ')}`;
-  return html`${plan.workload} on ${plural(plan.nodes, 'node')} (${plan.system}, ${plan.cluster}),
+  return html`${plan.workload} on ${plural(plan.nodes, 'node')} (${systemName(plan)}, ${plan.cluster}),
     faults: ${faults}, seed ${plan.seed}${withBugs}.`;
 }
 

@@ -1,3 +1,4 @@
+import { systemName } from '../../store/deployed.js';
 import { faultNames } from '../../store/fault-names.js';
 import type { StoredPlan, StoredResults, StoredRun } from '../../store/schema.js';
 import { clipWords, plural, showMs } from '../../shared/text.js';
@@ -27,7 +28,7 @@ export function planSection(plan: StoredPlan, run: StoredRun, results: StoredRes
     ['seed', String(plan.seed)],
     [
       'system',
-      `${plan.system}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}` +
+      `${systemName(plan)}, ${plural(plan.nodes, 'node')} on cluster ${plan.cluster}` +
         (plan.links === undefined ? '' : `, with ${plan.links}`),
     ],
     ...(plan.app === undefined ? ofSystem : []),
