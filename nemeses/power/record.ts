@@ -26,6 +26,7 @@ export function recordOf({ delays, ...loss }: PowerLoss, times: CutTimes): Power
       changedAgoMs: optionalAge(file.changedAgoMs),
     })),
     namesAgoMs: optionalAge(loss.namesAgoMs),
+    idleMs: loss.idleMs && Object.fromEntries(Object.entries(loss.idleMs).map(([path, ms]) => [path, age(ms)])),
     durable: loss.durable?.map((file) => ({ ...file, agoMs: age(file.agoMs) })),
     cutAfterMs: Math.round((cutNs - beganNs) / 1e6),
     cutAtNs: cutNs,

@@ -37,6 +37,7 @@ const record = z.object({
   names: steps,
   nameCount: z.number().catch(0),
   namesAgoMs: z.number().optional().catch(undefined),
+  idleMs: z.record(z.string(), z.number()).catch({}),
   durable: z.array(durableFile).optional().catch(undefined),
   truncated: steps,
   spared: steps,
@@ -73,6 +74,8 @@ export interface NodeCut extends Pick<
   readonly files: readonly CutFile[];
   /** Like `changed` of a file, for `names`. */
   readonly namesChanged: number;
+  /** No unsynced change of a path is later than this. Older runs did not record it. */
+  readonly lastChanged: ReadonlyMap<string, number>;
   /** Undefined if the run did not record them. */
   readonly durable: readonly DurableCutFile[] | undefined;
 }
@@ -107,6 +110,7 @@ function dated(data: CutRecord, began: number): Omit<NodeCut, 'fault' | 'node'> 
       changed: earliest(changedAgoMs),
     })),
     namesChanged: earliest(data.namesAgoMs),
+    lastChanged: new Map(Object.entries(data.idleMs).map(([path, agoMs]) => [path, latest(agoMs)])),
     durable: data.durable?.map(({ agoMs, ...rest }) => ({ ...rest, time: latest(agoMs) })),
   };
 }

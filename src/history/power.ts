@@ -57,6 +57,8 @@ export interface PowerLoss {
   readonly nameCount: number;
   /** The time from the oldest of these changes to the power failure. */
   readonly namesAgoMs?: number | undefined;
+  /** For the paths in these lists, the time from their last unsynced change to the power failure. */
+  readonly idleMs?: Readonly<Record<string, number>> | undefined;
   /** The files that became durable last, the latest first. */
   readonly durable?: readonly DurableFile[] | undefined;
   /** How long the cut worked before and after the moment from which the ages are counted. */

@@ -21,6 +21,16 @@ it.each([
   expect(folder.cut({}).loss.files).toMatchObject([{ path: 'data', changedAgoMs }]);
 });
 
+it('tells for how long each damaged path had been left alone', () => {
+  let nowMs = 0;
+  const folder = new CachedFolder(mkdtempSync(join(scratch, 'data-')), () => nowMs);
+  const log = createEmpty(folder, 'wal');
+  folder.write(createEmpty(folder, 'owner'), Buffer.from('4711'), 0);
+  for (nowMs of [1, 5]) folder.write(log, Buffer.from('record'), 0);
+  nowMs = 7;
+  expect(folder.cut({}).loss.idleMs).toEqual({ owner: 7, wal: 2 });
+});
+
 /** Changes the data and then the root, cuts in a held sync, and returns the first letter of each page that is left. */
 function afterHeldSync(seed: number, [rootFile, rootPage]: readonly [string, number]): string {
   const path = mkdtempSync(join(scratch, 'data-'));

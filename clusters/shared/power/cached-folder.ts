@@ -293,6 +293,7 @@ export class CachedFolder {
     const overtakes = overtaken !== undefined || overtakesByLuck;
     // These cuts are about the fate of appended data, which could not survive without the journal.
     const whole = interruptsJournal || tail !== 'usual' ? this.#journal.length : undefined;
+    const changedMs = this.#lastChanges();
     const { undone, truncated, spared } = this.#cutJournal(
       random,
       strict,
@@ -313,14 +314,19 @@ export class CachedFolder {
     this.#renames = new WeakMap();
 
     const names = undone.filter(({ places }) => places.length > 0);
-    const loss = {
+    const listed = {
       files: files.toSorted(byImportance).slice(0, MOST_LISTED),
-      fileCount: files.length,
       names: latestSteps(names),
+      truncated: latestSteps(truncated),
+    };
+    const paths = Object.values(listed).flatMap((list) => list.map(({ path }) => path));
+    const loss = {
+      ...listed,
+      idleMs: Object.fromEntries(paths.map((path) => [path, atMs - (changedMs.get(path) ?? atMs)])),
+      fileCount: files.length,
       nameCount: names.length,
       namesAgoMs: names[0] && atMs - names[0].atMs,
       durable: this.#durable.list(atMs),
-      truncated: latestSteps(truncated),
       spared: latestSteps(spared),
       keptLastWrite: interrupted === 'held-sync' ? this.#keptLastWrite(before, files) : undefined,
       hasData: this.#hasData,
@@ -379,6 +385,17 @@ export class CachedFolder {
       truncated: this.#journal.filter(({ empties }) => empties === true),
       spared: journal.slice(0, keptByLenience).filter((change) => this.#lacksFolderSync(change)),
     };
+  }
+
+  /** By path, when it was last changed without a sync. */
+  #lastChanges(): ReadonlyMap<string, number> {
+    const ofNames = this.#journal.flatMap(({ step, atMs }) => [step?.path, step?.to].map((path) => ({ path, atMs })));
+    const ofData = [...this.#dirty].map(([file, dirty]) => ({
+      path: this.unsyncedPath(file),
+      atMs: dirty.lastChangeMs,
+    }));
+    const inOrder = [...ofNames, ...ofData].sort((a, b) => a.atMs - b.atMs);
+    return new Map(inOrder.flatMap(({ path, atMs }) => (path === undefined ? [] : [[path, atMs] as const])));
   }
 
   /** The report describes files as the program last saw them, before their names and sizes are taken back. */

@@ -80,6 +80,10 @@ export class DirtyFile {
     return this.#changes.at(-1)?.end;
   }
 
+  get lastChangeMs(): number {
+    return this.#changes.at(-1)?.atMs ?? this.sinceMs;
+  }
+
   /** The size that the program sees. */
   get latestSize(): number {
     return this.#sizes.at(-1) ?? this.size;

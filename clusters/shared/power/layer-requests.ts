@@ -25,6 +25,7 @@ const loss = z.object({
   names: steps,
   nameCount: z.int(),
   namesAgoMs: z.number().optional(),
+  idleMs: z.record(z.string(), z.number()).optional(),
   durable: z.array(durableFile).readonly().optional(),
   delays: z.object({ beforeMs: z.number(), afterMs: z.number() }).optional(),
   truncated: steps,

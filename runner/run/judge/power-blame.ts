@@ -1,6 +1,6 @@
 /** Works out what a run shows about the way in which a write was lost in a power failure. */
 import type { CutFile, DurableCutFile, NodeCut } from '../../analysis/power-cuts.js';
-import { damageOf, mainDamage, pathsOf, type Damage } from './power-damage.js';
+import { damageOf, pathsOf, type Damage } from './power-damage.js';
 import type { Suspicion } from './power-loss.js';
 
 /** A file that became durable after the write began, so that it may hold the write. */
@@ -16,8 +16,10 @@ export interface Blame {
    * - `program`: the cut did nothing that explains it.
    */
   readonly culprit: 'cut' | 'open' | 'program';
-  /** If the culprit is the program, this is only minor damage. */
+  /** The damage that the run ties to the write. No other may be named. */
   readonly damage: readonly Damage[];
+  /** Whether the cut also took back changes that were made before the acknowledgment. */
+  readonly hasOtherDamage: boolean;
   /** The damaged files whose lost bytes contain the written value. */
   readonly droppedFrom: readonly Damage[];
   readonly saved: readonly SavedFile[];
@@ -35,15 +37,30 @@ export function blameFor(suspicion: Suspicion, nodesWithData: readonly string[])
     .flatMap((cut) => damageOf(cut, acknowledged))
     .filter((one) => !lostOnlyOpenWrites(one, suspicion, keptIn))
     .map((one) => ({ ...one, isMinor: one.isMinor || wasSurvived(one, suspicion) }));
-  const damage = mainDamage(allDamage);
-  const droppedFrom = damage.filter((one) => 'file' in one && hasAny(one.file, numbers));
+  const mayHold = allDamage.filter(
+    (one) => !wasIdle(one, lost.invoke.time) || saved.some((file) => isAbout(one, file)),
+  );
+  const showsValue = (one: Damage): boolean => 'file' in one && hasAny(one.file, numbers);
+  const major = mayHold.filter(({ isMinor }) => !isMinor);
+  // Only its name says that a file holds no data, and the value itself says more.
+  const damage = major.length > 0 || saved.length > 0 ? major : mayHold.filter(showsValue);
+  const droppedFrom = damage.filter(showsValue);
   const isAllKnown = nodesWithData.every((node) => cuts.some((cut) => cut.node === node && cut.durable !== undefined));
-  const facts = { suspicion, damage, droppedFrom, saved, keptIn, isAllKnown };
+  const facts = { suspicion, damage, hasOtherDamage: allDamage.length > 0, droppedFrom, saved, keptIn, isAllKnown };
 
-  const isHarmless = saved.length > 0 && damage.every(({ isMinor }) => isMinor);
-  if (damage.length === 0 || isHarmless) return { ...facts, culprit: 'program' };
+  if (damage.length === 0) {
+    // A saved write may need an older file, and one that was never saved may have been in a file of any name.
+    const mayMatter = saved.length > 0 ? allDamage.some(({ isMinor }) => !isMinor) : mayHold.length > 0;
+    return { ...facts, culprit: mayMatter ? 'open' : 'program' };
+  }
   const wasSafeNowhere = saved.every((file) => lacksWrite(file, facts));
   return { ...facts, culprit: isAllKnown && wasSafeNowhere ? 'cut' : 'open' };
+}
+
+/** A file that the program has left alone since before the write began cannot have held it, whatever its name. */
+function wasIdle(damage: Damage, since: number): boolean {
+  const [path = ''] = pathsOf(damage);
+  return (damage.cut.lastChanged.get(path) ?? Infinity) < since;
 }
 
 /** Older runs recorded only the syncs of the files that lost writes. */

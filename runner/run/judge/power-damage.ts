@@ -9,7 +9,7 @@ import { andList, plural, showTime } from '../../shared/text.js';
 const MAX_NAMED = 4;
 /** A name such as `log`, which a reader would not take for a file. */
 const PLAIN_WORD = /^\w+$/;
-const ON_EXT4 = 'POSIX allows that, but ext4 prevents it by default (auto_da_alloc).';
+const ON_EXT4 = 'POSIX allows that, and ext4 only makes it unlikely (auto_da_alloc).';
 
 interface FileDamage {
   /**
@@ -86,10 +86,9 @@ export function pathsOf(damage: Damage): readonly string[] {
   return paths.filter((path) => path !== undefined);
 }
 
-/** Leaves out the minor damage, unless there is no other. */
+/** The damage that may keep a node from working. A torn page may do so in any file, even in a table behind a log. */
 export function mainDamage(damage: readonly Damage[]): readonly Damage[] {
-  const major = damage.filter(({ isMinor }) => !isMinor);
-  return major.length > 0 ? major : damage;
+  return damage.filter((one) => !one.isMinor || ('file' in one && one.file.isTorn === true));
 }
 
 /** Tells all the damage, in one sentence for each kind. */

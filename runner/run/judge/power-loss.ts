@@ -16,7 +16,7 @@ import { SpanIndex } from '../../../src/history/spans.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
 import type { AnalyzedHistory } from '../../analysis/analyzed-history.js';
 import { proofOf } from '../../analysis/incident.js';
-import { missingWrite } from '../../analysis/lost-write.js';
+import { missingWrite, writeMissedBy } from '../../analysis/lost-write.js';
 import type { NodeCut } from '../../analysis/power-cuts.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { shownBy } from '../../analysis/shown-writes.js';
@@ -41,6 +41,8 @@ export interface Suspicion {
   /** The time of the power failure, and what it did to each node. */
   readonly time: number;
   readonly cuts: readonly NodeCut[];
+  /** Whether another fault restarted one of these nodes between the power failure and the wrong answer. */
+  readonly wasRestartedLater: boolean;
   /** The numbers that the write stored, if it is known to be missing. */
   readonly numbers: readonly number[];
   /** The numbers of the writes that were in progress when the power failed. */
@@ -69,6 +71,9 @@ interface Rivals {
 
 /** Findings about sums, whose proofs need not name the writes that are missing. */
 const OF_SUMS = ['lost-add', 'wrong-balance', 'missing-account'];
+
+/** The faults that restart a program, and leave its files as they are. */
+const RESTARTS = ['kill', 'terminate', 'memory'];
 
 /** Traces the findings of a run back to its power failures. */
 export class PowerLosses {
@@ -106,6 +111,19 @@ export class PowerLosses {
       if (this.#hasOtherExplanation(failure, loss, symptom)) return [];
       return this.#suspicionsAbout(failure, loss, symptom);
     });
+  }
+
+  /** The restart in which the only node with data lost the write of a finding, if no other fault can have taken it. */
+  restartBehind(finding: StoredAnomaly): RecordedFault | undefined {
+    const symptom = this.#canFailOver ? undefined : this.#symptomOf(finding);
+    if (symptom === undefined) return undefined;
+    const { proof, wrong } = symptom.finding;
+    const lost = writeMissedBy(finding, proof, wrong, symptom.calls.all);
+    if (lost === undefined) return undefined;
+    const [since, until] = [Math.max(lost.invoke.time, symptom.lastSeen(lost)), acknowledgedAt(wrong)];
+    const between = this.#history.faults.filter(({ harm, from, to }) => harm.losesData && from < until && to > since);
+    const isRestart = (fault: RecordedFault): boolean => RESTARTS.includes(fault.nemesis);
+    return between.every(isRestart) ? between[0] : undefined;
   }
 
   #symptomOf(finding: StoredAnomaly): Symptom | undefined {
@@ -166,10 +184,16 @@ export class PowerLosses {
     this.#openNumbers ??= openNumbersOf(this.#failures, this.#history);
     const openNumbers = this.#openNumbers.get(failure) ?? [];
     const survivor = isNamed ? symptom.lastSurvivor(fault.from, (write) => precedes(write, failure)) : undefined;
+    const missed = acknowledgedAt(wrong);
+    const { others } = remembered(this.#rivals, fault.nemesis, () => this.#rivalsOf(fault.nemesis));
+    const restartsNode = ({ nemesis, from, targets }: RecordedFault): boolean =>
+      RESTARTS.includes(nemesis) && from < missed && targets.some((node) => lostPower(node, failure));
+    const wasRestartedLater = others.some(time, missed, restartsNode);
     return [loss.lost, ...laterLostWrites(failure, loss, symptom)].map((lost) => ({
       lost,
       acknowledged: lost === loss.lost ? loss.acknowledged : acknowledgedAt(lost),
-      missed: acknowledgedAt(wrong),
+      missed,
+      wasRestartedLater,
       isNamed,
       wasOnlyRead: !hasSucceeded(lost),
       time,

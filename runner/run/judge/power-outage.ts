@@ -1,20 +1,26 @@
 /** Tells how a power failure put a node out of service. */
+import { posix } from 'node:path';
 import { pointIn } from '../../../src/history/crash-points.js';
 import { isJournal } from '../../../src/history/data-files.js';
 import type { Key } from '../../../src/history/op.js';
 import { OUTCOME } from '../../../src/history/table/index.js';
-import { stepWords, type NodeCut } from '../../analysis/power-cuts.js';
+import { stepWords, type CutFile, type NodeCut } from '../../analysis/power-cuts.js';
 import { decisiveFindings } from '../../analysis/results.js';
 import { capitalized, clip, showTime } from '../../shared/text.js';
 import type { Plan } from '../../store/schema.js';
 import type { Diagnosis, Evidence } from './evidence.js';
 import { moment } from './fault-phrase.js';
 import { CURES, kindToCure, knownRisk, mayHaveReordered, withOrderAdvice, ZERO_TAIL_KIND } from './power-advice.js';
-import { damageOf, damageText, fileWords, mainDamage, zerosWords, type Damage } from './power-damage.js';
+import { damageOf, damageText, fileWords, mainDamage, pathsOf, zerosWords, type Damage } from './power-damage.js';
 import { crashOf } from './stuck-cause.js';
 
 const CUT_OFF_ZEROS = 'Let recovery treat zeros at the end of a file as an incomplete write, and cut them off.';
 const COPE = 'Sync a file before relying on it, and let recovery cope with an update that is incomplete.';
+/** The other cures are for those who can change the program. */
+const REPORT_IT =
+  'faultline knows no setting of this database that allows this. Report it to its developers, with faultline bundle.';
+/** The parts of paths. A bare word such as "log" need not mean a file. */
+const FILE_NAMES = /\/[\w#.-]*\w/g;
 /** The story is about one node, which its first word names. */
 const WORDING = { namesNodes: false, decimals: 1 };
 
@@ -30,7 +36,7 @@ export function outageStory(plan: Plan, evidence: Evidence, usual: Diagnosis): D
   if (cut === undefined) return undefined;
   const served = key === undefined ? 'never served' : `never served ${clip(String(key), 30)}`;
   const outcome = preventedStart(cut, evidence) ? 'did not start' : served;
-  const { cause, advice } = storyOf(plan, cut, outageSentence(cut, outcome));
+  const { cause, advice } = storyOf(plan, evidence, cut, outageSentence(cut, outcome));
   const crash = crashOf(results.nodes, cut.node);
   return { cause: `${cause} ${crash === undefined ? usual.cause : `It crashed ${crash}.`}`, advice };
 }
@@ -46,7 +52,7 @@ export function failedStartStory(
   const wasLoggedEarlier = typeof time === 'number' && time < cut.time;
   if (wasLoggedEarlier) return undefined;
   // After a crash at a point, the cause already says that the start failed.
-  return storyOf(plan, cut, isAtPoint === true ? cutSentence(cut) : outageSentence(cut, 'did not start'));
+  return storyOf(plan, evidence, cut, isAtPoint === true ? cutSentence(cut) : outageSentence(cut, 'did not start'));
 }
 
 function outageSentence(cut: NodeCut, outcome: string): string {
@@ -64,15 +70,30 @@ function didHarm(cut: NodeCut): boolean {
   return hasZeros || cut.after !== undefined || mayHaveReordered(cut) || damageOf(cut).some(({ isMinor }) => !isMinor);
 }
 
-function storyOf(plan: Plan, cut: NodeCut, opening: string): Diagnosis {
+function storyOf(plan: Plan, { results, traits }: Evidence, cut: NodeCut, opening: string): Diagnosis {
   const zeros = zerosWords(cut, WORDING);
-  const damage = mainDamage(damageOf(cut)).filter((one) => one.kind !== 'unsynced' || (one.file.zeros ?? 0) === 0);
+  const exits = results.nodes.find(({ name }) => name === cut.node)?.unexpectedExits ?? [];
+  const said = [...exits, decisiveFindings(results)[0]?.quote].join('\n');
+  const damage = suspectDamage(cut, said).filter((one) => one.kind !== 'unsynced' || (one.file.zeros ?? 0) === 0);
   const sentences = [
     opening,
     damageText(damage, WORDING),
     zeros && `The cut left ${zeros}, in place of unsynced data.`,
   ];
-  return { cause: sentences.filter(Boolean).join(' '), advice: adviceFor(plan, cut, damage) };
+  return { cause: sentences.filter(Boolean).join(' '), advice: adviceFor(plan, traits, cut, damage) };
+}
+
+/** The files that the node has named in its failure, if any. Otherwise a torn one says more than unsynced writes do. */
+function suspectDamage(cut: NodeCut, said: string): readonly Damage[] {
+  const all = damageOf(cut).map((one): Damage => (isTorn(one) ? { ...one, kind: 'torn' } : one));
+  const words = new Set(said.match(FILE_NAMES));
+  const named = all.filter((one) => pathsOf(one).some((path) => words.has(`/${posix.basename(path)}`)));
+  const torn = all.filter(({ kind }) => kind === 'torn');
+  return [named, torn].find(({ length }) => length > 0) ?? mainDamage(all);
+}
+
+function isTorn(damage: Damage): damage is Damage & { readonly file: CutFile } {
+  return damage.kind === 'unsynced' && damage.file.isTorn === true;
 }
 
 function momentWords({ after, heldSync }: NodeCut): string {
@@ -80,7 +101,7 @@ function momentWords({ after, heldSync }: NodeCut): string {
   return after === undefined ? '' : `, right after ${stepWords(after)}`;
 }
 
-function adviceFor(plan: Plan, cut: NodeCut, damage: readonly Damage[]): string {
+function adviceFor(plan: Plan, traits: Evidence['traits'], cut: NodeCut, damage: readonly Damage[]): string {
   const { files, after } = cut;
   const kind = kindToCure(damage, true);
   const zeroed = files.filter(({ zeros = 0 }) => zeros > 0);
@@ -90,6 +111,7 @@ function adviceFor(plan: Plan, cut: NodeCut, damage: readonly Damage[]): string 
   }
   const known = knownRisk(plan);
   if (known !== undefined) return known;
+  if (traits.hasReadSettings) return REPORT_IT;
   if (after?.step === 'overwrite') return capitalized(CURES.emptied);
   return withOrderAdvice(kind === 'unsynced' ? COPE : capitalized(CURES[kind]), [cut]);
 }

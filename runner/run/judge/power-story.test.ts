@@ -164,7 +164,9 @@ describe('a loss after a power failure', () => {
     ['. 2 more files lost writes.', { files: [file('wal'), file('server.log')], fileCount: 3 }, 'Sync each'],
     ['. 1 more file lost writes.', { files: [file('wal'), file('a.pid')], fileCount: 2, names: [RENAME] }, 'Sync each'],
     ['. 1 more file lost writes.', { files: [file('a.pid')], fileCount: 1, truncated: [TRUNCATE] }, 'Replace a file'],
-    ['to app.log (never', { files: [file('app.log')] }, 'Sync each'],
+    ['to app.log (never', { files: [file('app.log', undefined, { numbers: [2] })] }, 'Sync each'],
+    ['but nothing ties them to this write.', { files: [file('app.log')] }, 'Try --nemesis kill'],
+    ['to the file stats (never', { files: [file('stats', undefined, { numbers: [517] })] }, 'Try --nemesis kill'],
     [
       'The disk kept the truncation of state.json, but not the new contents. The cut took back unsynced writes to the',
       { files: [file('stats'), file('state.json', 10)], truncated: [TRUNCATE], after: TRUNCATE },
@@ -179,7 +181,7 @@ describe('a loss after a power failure', () => {
       'Sync each',
     ],
     [
-      'renamed over state.json, which came back empty. POSIX allows that, but ext4 prevents it by default',
+      'renamed over state.json, which came back empty. POSIX allows that, and ext4 only makes it unlikely',
       { files: [file('state.json', undefined, { renamedFrom: 'state.tmp', size: 0, changedAgoMs: 1 })] },
       'Sync the new',
     ],
@@ -210,7 +212,11 @@ describe('a loss after a power failure', () => {
     ["so it was only in the program's memory", {}, 'Write and sync'],
     ["so it was only in the program's memory", { names: [RENAME], namesAgoMs: 5 }, 'Write and sync'],
     ['So recovery lost the write, unless', { files: [file('wal', 100)] }, 'Check that a restart'],
-    ['only to base/5/16384, which', { files: [file('base/5/16384'), file('wal', 100)] }, 'Check that a restart'],
+    [
+      'nothing that the write is likely to need',
+      { files: [file('base/5/16384'), file('wal', 100)] },
+      'Check that a restart',
+    ],
     ['began, the file wal reached the disk.', { files: [file('table'), file('wal', 100)] }, 'Try --nemesis kill'],
     [
       'to the file wal (last synced at 2.9 s).',
@@ -230,6 +236,36 @@ describe('a loss after a power failure', () => {
     const durable = [{ ...synced('table', 100), wasSynced }];
     const { advice } = await judged([...STALE, cut(3.4, { files: [file('wal')], names: [RENAME], durable })]);
     expect(advice).toContain(cure);
+  });
+
+  it.each<[string, Partial<PowerRecord>, string]>([
+    ['LOCK', { files: [file('LOCK')] }, 'Try --nemesis kill'],
+    ['LOCK', { files: [file('LOCK')], idleMs: { LOCK: 3000 } }, 'Write and sync'],
+    ['owner', { files: [file('owner')], idleMs: { owner: 3000 } }, 'Write and sync'],
+    ['owner', { truncated: [{ step: 'truncate', path: 'owner' }], idleMs: { owner: 3000 } }, 'Write and sync'],
+    ['started', { names: [{ step: 'create', path: 'started' }], idleMs: { started: 3000 } }, 'Write and sync'],
+    ['owner', { files: [file('owner'), file('wal', 100)], idleMs: { owner: 3000 } }, 'Try --nemesis kill'],
+    ['owner', { files: [file('owner'), file('wal')], idleMs: { owner: 3000, wal: 10 } }, 'Sync each'],
+  ])('does not name the file %s, which nothing ties to the write (%#)', async (name, record, cure) => {
+    const { cause, advice } = await judged([...STALE, cut(3.4, record)]);
+    expect(cause).toContain('before the power cut');
+    expect(cause).not.toContain(name);
+    expect(advice).toContain(cure);
+  });
+
+  it('is blamed on a cut that a clean restart followed only if the lost bytes had the value', async () => {
+    const causeOf = async (numbers: number[]) =>
+      (await judged([...STALE, cut(3.4, { files: [file('wal', 500, { numbers })] }), fault(6, 'terminate', {})])).cause;
+    expect(await causeOf([2])).toContain('unsynced writes to the file wal');
+    expect(await causeOf([])).toEqual(UNBLAMED);
+  });
+
+  it('is not blamed on a missing sync if a clean restart was enough to lose another write', async () => {
+    const other = [write(5, 7), read(12, null)].flat().map((event) => ({ ...event, key: 'other' }));
+    const events = [write(1, 1), write(3.1, 2), cut(3.4, AOF), read(4.5, 1), other, fault(6, 'terminate', {})];
+    const { cause, advice } = await judged(events);
+    expect(cause).toContain('Another write was lost in a restart with the power on (terminate at');
+    expect(`${cause} ${advice}`).not.toMatch(/appendonly|Sync each/);
   });
 
   it('names the cut that took the write, not one that it survived or a later one', async () => {
@@ -449,6 +485,22 @@ describe('a node that never serves again', () => {
     const { cause, advice } = await judged([write(1, 1), torn, ...refused], {}, facts);
     expect(cause).toContain('after it lost power at 3.4 s, during a sync of the file db.');
     expect(advice).toMatch(/^Check that new data is synced before/);
+  });
+
+  it('names only the file that the node has complained of, whatever its name', async () => {
+    const nodes = [{ name: 'n1', unexpectedExits: ['exit code 1: Error: /data/server.pid is empty'] }];
+    const events = [write(1, 1), cut(3.4, { files: [file('wal'), file('server.pid')] }), ...refused];
+    expect((await judged(events, {}, { nodes })).cause).toContain('writes to server.pid (never synced under load). It');
+  });
+
+  it("names a known database's torn page, and gives no cure that would need a change of its code", async () => {
+    const files = [file('binlog.000002', 5), file('ibdata1', 5, { isTorn: true })];
+    const events = [write(1, 1), cut(3.4, { heldSync: 'ibdata1', files }), ...refused];
+    const history = new AnalyzedHistory(History.from(opsOf(events)), undefined);
+    const traits = { ...OWN_TRAITS, hasReadSettings: true };
+    const story = failedStartStory(PLAN, { results: await judged(events, {}, facts), history, traits }, { node: 'n1' });
+    expect(story?.cause).toMatch(/ibdata1\. The cut left a later update of the file ibdata1 half done\.$/);
+    expect(story?.advice).toContain('Report it to its developers');
   });
 
   describe('after a cut that left zeros', () => {

@@ -1,5 +1,7 @@
 /** Tells how a power failure led to a wrong answer, and what cures it. It states as fact only what the run shows. */
 import { callText } from '../../../src/history/call-text.js';
+import { isJournal } from '../../../src/history/data-files.js';
+import type { RecordedFault } from '../../../src/history/faults.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { SpanIndex } from '../../../src/history/spans.js';
 import { decisiveFindings } from '../../analysis/results.js';
@@ -27,6 +29,7 @@ import { PowerLosses, type Suspicion } from './power-loss.js';
 type Sentence = string | false | undefined;
 
 const MAX_FINDINGS = 30;
+const UNTIED = 'The cut took back some unsynced changes, but nothing ties them to this write.';
 
 const ADVICE = {
   unseen: 'Do not let reads see a write before it is synced. A database may have a setting for reads of durable data.',
@@ -48,21 +51,31 @@ export function lossStory(plan: Plan, evidence: Evidence): Diagnosis | undefined
   const [lead, ...others] = decisiveFindings(evidence.results).slice(0, MAX_FINDINGS);
   if (lead === undefined) return undefined;
   const losses = new PowerLosses(plan, evidence);
-  const blame = (suspicion: Suspicion): Blame => blameFor(suspicion, nodesWithData(plan));
-  const ofLead = losses.suspicionsOf(lead).map(blame);
+  const blamesOf = (suspicions: readonly Suspicion[]): readonly Blame[] =>
+    suspicions.map((suspicion) => blameFor(suspicion, nodesWithData(plan))).filter(outweighsRestart);
+  const ofLead = blamesOf(losses.suspicionsOf(lead));
   const best = bestOf(ofLead, plan, cuts);
+  const restart = best && others.map((finding) => losses.restartBehind(finding)).find(Boolean);
+  if (best !== undefined && restart !== undefined) return restartDiagnosis(plan, best, restart);
   if (best !== undefined && isConclusive(best)) return diagnosisOf(plan, best, cuts);
 
   // A damaged file loses every key, even those first read after a later cut.
   const until = best?.suspicion.time ?? Infinity;
   for (const finding of others) {
     const earlier = losses.suspicionsOf(finding).filter(({ time }) => time <= until);
-    const other = bestOf(earlier.map(blame), plan, cuts);
+    const other = bestOf(blamesOf(earlier), plan, cuts);
     if (other === undefined || !isConclusive(other)) continue;
     const { cause, advice } = diagnosisOf(plan, other, cuts);
     return { cause: `From another finding: ${cause}`, advice };
   }
   return best && diagnosisOf(plan, best, cuts);
+}
+
+/** A node that loses writes with its power on has a bug that no sync cures. */
+function restartDiagnosis(plan: Plan, blame: Blame, { nemesis, from }: RecordedFault): Diagnosis {
+  const other = `Another write was lost in a restart with the power on (${nemesis} at ${showTime(from, 1)})`;
+  const cause = `${writeText(blame.suspicion, plan.nodes, wordingOf(plan, blame))} ${other}, so this may need no cut.`;
+  return { cause, advice: ADVICE.either };
 }
 
 /** Takes the first power failure that can explain the loss. The program is blamed only if none can. */
@@ -98,6 +111,11 @@ function harmElsewhereTest(allCuts: readonly NodeCut[]): (suspicion: Suspicion) 
     const harmed = remembered(harmedNodes, `${acknowledged} ${missed}`, () => nodes.filter(wasHarmed));
     return harmed.some((node) => !cuts.some((cut) => cut.node === node));
   };
+}
+
+/** If another restart came before the loss showed, only the value in the lost bytes can tie it to the cut. */
+function outweighsRestart({ suspicion, droppedFrom, culprit }: Blame): boolean {
+  return !suspicion.wasRestartedLater || droppedFrom.length > 0 || culprit === 'program';
 }
 
 function isConclusive({ culprit, keptIn }: Blame): boolean {
@@ -188,12 +206,12 @@ function damageSentences(blame: Blame, wording: Wording): readonly Sentence[] {
   const unnamed = suspicion.cuts.reduce((sum, cut) => sum + unnamedFileCount(cut, damage), 0);
   const isOpen = culprit === 'open';
   return [
-    damageText(damage, wording),
+    damage.length === 0 ? UNTIED : damageText(damage, wording),
     droppedText(blame, wording),
     !isOpen && saved.length === 0 && 'Nothing was synced after the write began.',
     isOpen && keptText(blame, wording),
     isOpen && keptIn.length === 0 && saved.length > 0 && savedText(saved, wording),
-    unnamed > 0 && `${plural(unnamed, 'more file')} lost writes.`,
+    damage.length > 0 && unnamed > 0 && `${plural(unnamed, 'more file')} lost writes.`,
   ];
 }
 
@@ -225,11 +243,10 @@ function keptText({ suspicion, keptIn }: Blame, wording: Wording): Sentence {
 }
 
 function programSentences(blame: Blame, plan: Plan, wording: Wording): readonly Sentence[] {
-  const { suspicion, damage, saved, keptIn } = blame;
-  const nothingLost =
-    damage.length === 0
-      ? 'All that had been written before the acknowledgment survived the cut.'
-      : `The cut took back earlier writes only to ${namesOnly(damage, wording)}, which the write is unlikely to need.`;
+  const { suspicion, hasOtherDamage, saved, keptIn } = blame;
+  const nothingLost = hasOtherDamage
+    ? 'The cut took back nothing that the write is likely to need.'
+    : 'All that had been written before the acknowledgment survived the cut.';
   if (saved.length === 0) {
     const wasInMemory = suspicion.isNamed && wasNeverSaved(blame);
     return [
@@ -280,6 +297,13 @@ function lossAdvice(plan: Plan, blame: Blame, hadZeros: boolean): string {
   return knownRisk(plan) ?? withOrderAdvice(cureFor(blame, hadZeros), reorderingCuts(blame));
 }
 
+/** Whether all that was lost is unsynced text with other numbers, as in a file of statistics. */
+function lacksValue({ suspicion, damage, droppedFrom }: Blame): boolean {
+  const hasOnlyOthers = (one: Damage): boolean =>
+    one.kind === 'unsynced' && one.file.numbers.length > 0 && !isJournal(one.file.path);
+  return suspicion.isNamed && droppedFrom.length === 0 && damage.every(hasOnlyOthers);
+}
+
 function cureFor(blame: Blame, hadZeros: boolean): string {
   const { culprit, damage, keptIn, saved } = blame;
   if (culprit === 'program') {
@@ -289,6 +313,6 @@ function cureFor(blame: Blame, hadZeros: boolean): string {
   }
   const doesSync = saved.some(({ wasSynced }) => wasSynced !== false);
   const kind = kindToCure(damage, doesSync);
-  if (culprit === 'cut') return capitalized(CURES[kind]);
+  if (culprit === 'cut' && !lacksValue(blame)) return capitalized(CURES[kind]);
   return `${ADVICE.tryKill} Otherwise, ${kind === 'unsynced' ? ADVICE.syncNamed : CURES[kind]}`;
 }
