@@ -103,7 +103,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'clean',
     group: 'Tools',
-    summary: 'remove what killed runs left behind',
+    summary: 'remove what killed runs left behind, and the data that runs have kept',
     load: async () => (await import('./clean.js')).cleanCommand,
   },
   {
