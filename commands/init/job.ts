@@ -11,23 +11,37 @@ import { packageFolder } from '../../runner/shared/package-folder.js';
 import { packageManagerOf, usesPlugAndPlay } from '../../runner/shared/package-manager.js';
 import { andList, shellWord } from '../../runner/shared/text.js';
 import { applicationNeeds, type ApplicationNeeds } from './app-job.js';
+import { JOB_FILE, PIPELINE_FILE } from './gitlab/pipeline.js';
+import { placeInPipeline } from './gitlab/schedule.js';
 import { withPackageManager } from './job-install.js';
 import { githubJob, githubSecrets, gitlabJob, gitlabSecrets, type JobFit } from './job-text.js';
-import { gitState } from './project.js';
+import { gitState, repositoryRoot } from './project.js';
 import { jobInputs, type Secret } from './secrets.js';
 import { startSecrets } from './start-job.js';
 import { SUITE_FILE, type NewFile } from './file.js';
 
-const INCLUDE = "Add `include: '.gitlab/faultline.yml'` to .gitlab-ci.yml";
-const SCHEDULE = 'add a schedule under Build > Pipeline schedules.';
 const PRIVILEGED = 'Docker needs a privileged runner, such as those of GitLab.com. ';
 const IDLE = 'In a public repository, GitHub disables the schedule after 60 days without activity.';
 
-/** Where each job is written and what to do next, and the same for a job that is fitted to its suite. */
+/** Where a job is written and what to do next, and the same for a job that is fitted to its suite. */
+interface Service {
+  readonly to: string;
+  /** Fits the example to the project's own pipeline. */
+  readonly place?: (job: string) => string;
+  readonly next: (needed: string) => string;
+  readonly fitted: {
+    readonly job: (template: string, fit: JobFit) => string;
+    readonly secrets: (fit: JobFit) => string;
+    readonly commit: string;
+    readonly files: readonly string[];
+    readonly start: (fit: JobFit) => string;
+  };
+}
+
 export const SERVICES = {
-  github: {
+  github: (): Service => ({
     to: '.github/workflows/faultline.yml',
-    next: (needed: string) =>
+    next: (needed) =>
       `Commit it to the default branch with ${needed}. It runs every night, and on demand under Actions. ${IDLE}`,
     fitted: {
       job: githubJob,
@@ -36,28 +50,33 @@ export const SERVICES = {
       files: [],
       start: () => `Start the first run under Actions > faultline > Run workflow. It then runs every night. ${IDLE}`,
     },
+  }),
+  gitlab: (): Service => {
+    const { place, include, schedule } = placeInPipeline(repositoryRoot(process.cwd()) ?? '.');
+    return {
+      to: JOB_FILE,
+      place,
+      next: (needed) => `${include}. Commit both with ${needed}. Then ${schedule}`,
+      fitted: {
+        job: gitlabJob,
+        secrets: gitlabSecrets,
+        commit: `${include}, and commit these files:`,
+        files: [PIPELINE_FILE],
+        start: ({ hasContainers }) => `${hasContainers ? PRIVILEGED : ''}To run the job, ${schedule}`,
+      },
+    };
   },
-  gitlab: {
-    to: '.gitlab/faultline.yml',
-    next: (needed: string) => `${INCLUDE}. Commit both with ${needed}. Then ${SCHEDULE}`,
-    fitted: {
-      job: gitlabJob,
-      secrets: gitlabSecrets,
-      commit: `${INCLUDE}, and commit these files:`,
-      files: ['.gitlab-ci.yml'],
-      start: ({ hasContainers }: JobFit) => `${hasContainers ? PRIVILEGED : ''}To run the job, ${SCHEDULE}`,
-    },
-  },
-} as const;
+};
 
 /** The nightly job for the suite in the working directory. */
-export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFile> {
-  const { to } = SERVICES[service];
+export async function nightlyJob(name: keyof typeof SERVICES): Promise<NewFile> {
+  const service = SERVICES[name]();
+  const { to } = service;
   const manager = packageManagerOf();
-  const template = readFileSync(join(packageFolder(), `examples/ci/${service}-nightly.yml`), 'utf8');
-  const text = withPackageManager(template, manager, usesPlugAndPlay('.'));
+  const template = readFileSync(join(packageFolder(), `examples/ci/${name}-nightly.yml`), 'utf8');
+  const text = withPackageManager(service.place?.(template) ?? template, manager, usesPlugAndPlay('.'));
   const manifests = ['package.json', manager.lockFile, ...manager.settings.filter(existsSync)];
-  const next = SERVICES[service].next(
+  const next = service.next(
     `${SUITE_FILE}, your adapter, ${manifests.join(', ')} and, if you installed from a packed file, faultline-*.tgz`,
   );
   if (!existsSync(SUITE_FILE)) {
@@ -70,12 +89,12 @@ export async function nightlyJob(service: keyof typeof SERVICES): Promise<NewFil
   if (entries instanceof FaultlineError)
     return { to, text, about, next: `${next}\nwarning: the job is not fitted to the suite: ${entries.message}` };
   const isPlain = entries.every((options) => !usesContainers(options) && options.start === undefined);
-  return isPlain ? { to, text, about, next } : fittedJob(SERVICES[service], text, entries, manifests);
+  return isPlain ? { to, text, about, next } : fittedJob(service, text, entries, manifests);
 }
 
 /** The job for a suite that needs Docker or starts an application. `manifests` are the files that install faultline. */
 function fittedJob(
-  { to, fitted }: (typeof SERVICES)[keyof typeof SERVICES],
+  { to, fitted }: Service,
   template: string,
   entries: readonly TestOptions[],
   manifests: readonly string[],

@@ -82,7 +82,8 @@ function dependencyProblem(): string | undefined {
   return isOutside ? `faultline comes from ${path}, a path that a fresh clone will not have` : undefined;
 }
 
-function repositoryRoot(folder: string): string | undefined {
+/** The top of the Git repository that contains a folder. */
+export function repositoryRoot(folder: string): string | undefined {
   if (existsSync(join(folder, '.git'))) return folder;
   return dirname(folder) === folder ? undefined : repositoryRoot(dirname(folder));
 }

@@ -109,7 +109,7 @@ describe('the job for a compose project', () => {
   it('has an engine, Compose and the files on GitLab', () => {
     const text = gitlabJob(template('gitlab'), compose);
     expect(parse(text)).toMatchObject({
-      faultline: { image: 'node:22-trixie', services: [expect.any(String)], variables: { DOCKER_TLS_VERIFY: '1' } },
+      faultline: { image: 'node:26-trixie', services: [expect.any(String)], variables: { DOCKER_TLS_VERIFY: '1' } },
     });
     expect(text).toMatch(/# +GITHUB_PW.*docker-compose.*"\$FILE_A" '.\/my env\/a: #b'.*exec /s);
     expect(gitlabSecrets(compose)).toMatch(/GITHUB_PW --raw --masked.*FILE_A --raw --type file/s);

@@ -1,10 +1,14 @@
-# Include this in .gitlab-ci.yml, then add a schedule under Build > Pipeline schedules.
+# A schedule runs every job whose rules allow it. `faultline init gitlab` checks that yours do not, and picks the stage.
 # A suite with `cluster: docker` also needs a Docker engine: see node_modules/faultline/docs/guide/every-night.md.
 # Local nodes use relays, unless the runner is privileged and you add the packages named on that page.
 faultline:
-  image: node:22-trixie # names its Debian, so that a new one does not change the results
+  stage: test
+  needs: []
+  inherit:
+    default: [tags] # and no other default of the project, such as its before_script
+  image: node:26-trixie # names its Debian, so that a new one does not change the results
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+    - if: $CI_PIPELINE_SOURCE == "schedule"
   parallel: 3 # the number of shards; 1 works too
   timeout: 1 hour
   variables:
@@ -37,10 +41,13 @@ faultline:
 # Merges the shards into one table, artifact and index, even if they failed.
 # To read the night, download its artifact and open results/index.html.
 faultline-collect:
-  image: node:22-trixie
+  stage: test
   needs: [faultline]
+  inherit:
+    default: [tags]
+  image: node:26-trixie
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+    - if: $CI_PIPELINE_SOURCE == "schedule"
       when: always
   timeout: 15 minutes
   script:

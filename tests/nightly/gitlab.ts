@@ -10,6 +10,8 @@ const when = z.literal('always').optional();
 
 /** Strict, so that the jobs cannot use anything that is not emulated here. */
 const jobSchema = z.strictObject({
+  stage: z.literal('test'),
+  inherit: z.strictObject({ default: z.tuple([z.literal('tags')]) }),
   image: text,
   rules: z.tuple([z.strictObject({ if: text.includes('$CI_PIPELINE_SOURCE == "schedule"'), when })]),
   timeout: text.regex(/^\d+ (hour|minute)s?$/),
@@ -24,7 +26,7 @@ const jobSchema = z.strictObject({
   }),
 });
 const pipelineSchema = z.strictObject({
-  faultline: jobSchema.extend({ parallel: z.int().min(1).max(200) }),
+  faultline: jobSchema.extend({ needs: z.tuple([]), parallel: z.int().min(1).max(200) }),
   'faultline-collect': jobSchema.extend({ needs: z.tuple([z.literal('faultline')]) }),
 });
 
