@@ -55,7 +55,7 @@ function valueOf(token = '', variables: Variables): Value {
 function equals(a: Value, b: Value): Truth {
   if (a === undefined || b === undefined) return undefined;
   const mayBeBranch = (value: Value): boolean => value !== null && value !== '';
-  return a !== b && [a, b].includes(DEFAULT_BRANCH) && [a, b].every(mayBeBranch) ? undefined : a === b;
+  return a !== b && [a, b].includes(DEFAULT_BRANCH) && mayBeBranch(a) && mayBeBranch(b) ? undefined : a === b;
 }
 
 function matches(value: Value, pattern = ''): Truth {

@@ -72,8 +72,7 @@ function filesOf({ local }: Mapping, root: string): readonly string[] | undefine
   const path = posix.join('.', local);
   if (!path.includes('*')) return path === JOB_FILE || existsSync(join(root, path)) ? [path] : undefined;
   const folder = join(root, path.replace(/[^/]*\*.*/, ''));
-  const parts = path.split('**').map((part) => part.split('*').map(RegExp.escape).join('[^/]*'));
-  const pattern = new RegExp(`^${parts.join('.*')}$`);
+  const pattern = new RegExp(`^${RegExp.escape(path).replaceAll('\\*\\*', '.*').replaceAll('\\*', '[^/]*')}$`);
   return (existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : [])
     .map((name) => relativePath(root, join(folder, name)))
     .filter((file) => pattern.test(file))

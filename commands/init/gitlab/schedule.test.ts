@@ -13,7 +13,7 @@ const NEVER = `{ if: '${SCHEDULED}', when: never }`;
 const GUARDED = `[${NEVER}, { when: always }]`;
 
 /** The job and the steps for a project with this pipeline, or else the refusal. */
-function init(pipeline: string, files: Record<string, string> = {}) {
+function init(pipeline: string, files: Record<string, string> = {}): { jobs?: unknown; refusal?: string } {
   using root = temporaryFolder('faultline-test-');
   for (const [name, text] of Object.entries({ '.gitlab-ci.yml': pipeline, ...files })) {
     mkdirSync(dirname(join(root.path, name)), { recursive: true });

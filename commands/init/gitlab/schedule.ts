@@ -123,14 +123,14 @@ function sharedSchedule({ schedule, pipeline, intruders }: Examined): Error {
     : [`To keep them out, ${whole}`];
   const others =
     schedule === ANY
-      ? `That also applies to schedules that the project already has. To spare those, test ${NAMED.variable} for ` +
-        `"${NAMED.value}" instead of ${ANY.variable} for "${ANY.value}".`
-      : "The project's own schedules keep their jobs.";
+      ? 'These edits take the jobs out of every schedule. If the project has schedules that must keep them, compare ' +
+        `$${NAMED.variable} with "${NAMED.value}" wherever they compare $${ANY.variable} with "${ANY.value}".`
+      : "These edits leave the project's own schedules as they are.";
   return usageError(
     isKnown
       ? `a nightly schedule could also run ${andList(names, MAX_NAMES)}, so no job was written`
       : `cannot read ${andList(pipeline.unread, MAX_NAMES)}, whose jobs a nightly schedule could also run`,
-    [...remedies, `${others} Then run the command again.`].join('\n'),
+    [others, ...remedies, 'Then run the command again.'].join('\n').replaceAll('\n', '\n  '),
   );
 }
 
@@ -152,5 +152,5 @@ function editsOf(schedule: Schedule, { workflow }: Pipeline, intruders: Examined
 }
 
 function snippet(value: unknown): string {
-  return stringify(value, { lineWidth: 0 }).trimEnd().replace(/^/gm, '    ');
+  return stringify(value, { lineWidth: 0 }).trimEnd().replace(/^/gm, '  ');
 }
