@@ -1,4 +1,4 @@
-import { mkdtempSync } from 'node:fs';
+import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readRecord, recordFiles } from '../runner/store/batch-record.js';
@@ -83,8 +83,12 @@ describe('collect', () => {
     expect(code, err).toBe(0);
     return results;
   }
-  const collect = async (parts: readonly string[], line: string): Promise<number> =>
-    (await run(['collect', ...parts, '--results', mkdtempSync(join(folder, 'all-'))], '', variables(line))).code;
+  /** Collects copies, so that the parts are still new to the next call. */
+  async function collect(parts: readonly string[], line: string): Promise<number> {
+    const root = mkdtempSync(join(folder, 'all-'));
+    for (const [i, part] of parts.entries()) cpSync(part, join(root, `parts/${i}`), { recursive: true });
+    return (await run(['collect', join(root, 'parts'), '--results', join(root, 'results')], '', variables(line))).code;
+  }
 
   it.each([
     {

@@ -32,7 +32,8 @@ async function faultline(line: string, { environment = {}, onRun }: Setting = {}
   let [last, log] = ['{}', ''];
   const argv = `${line} --json`.split(' ').map((word) => (word.startsWith('@') ? at(word.slice(1)) : word));
   const code = await main(argv, {
-    ...{ environment, signal: abort.signal, terminal: false, columns: 100, stdin: Readable.from([]) },
+    environment: { BUILD_NUMBER: '1', ...environment },
+    ...{ signal: abort.signal, terminal: false, columns: 100, stdin: Readable.from([]) },
     out: (text) => void (last = text),
     err: (text) => {
       log += text;
@@ -156,7 +157,6 @@ describe('faultline collect', { timeout: 100_000 }, () => {
       copy('two', 'twin');
       variant('two', 'suite', { suite: 'weekly' });
       variant('two', 'revision', { revision: 'other' });
-      variant('two', 'stale', { started: '2020-01-01T00:00:00.000Z' });
       const again = { id: 'again', started: new Date().toISOString(), attempt: 2 };
       variant('two', 'edited', { ...again, planned: ['other'] });
       variant('two', 'retried', again);
@@ -175,7 +175,6 @@ describe('faultline collect', { timeout: 100_000 }, () => {
       ['@one @two @twin', /twin: .*duplicate/],
       ['@one @two @suite', /suite: .*"weekly"/],
       ['@one @two @revision', /revision: .*revision other/],
-      ['@one @stale', /stale: .*2020-01-01/],
       ['@one @overlap', /overlap: .*same suite file/],
       ['@one @two @parts/*', /parts\/\*: No folder matches/],
     ])('for %s', async (parts, problem) => {
@@ -197,4 +196,50 @@ describe('faultline collect', { timeout: 100_000 }, () => {
       expect(read('kept/index.ndjson')).toBe(read('one/index.ndjson'));
     });
   });
+});
+
+describe('without a pipeline that names the night', () => {
+  const OUTSIDE = { environment: { BUILD_NUMBER: '' } };
+  let cases = 0;
+
+  /** Each step stores a shard's record, such as `2` or `1-killed`, or collects. Returns the exit codes. */
+  async function play(steps: string): Promise<number[]> {
+    const name = `nights-${cases++}`;
+    const codes: number[] = [];
+    for (const [minute, step] of steps.split(' ').entries()) {
+      const [what = '', how] = step.split('-');
+      if (what === 'collect') {
+        if (how === 'copies') copy(`${name}/parts`, `${name}/copies`);
+        const parts = `@${name}/${how === 'copies' ? 'copies' : 'parts'}`;
+        const results = `@${name}/all${how === 'elsewhere' ? minute : ''}`;
+        codes.push((await faultline(`collect ${parts} --results ${results}`, OUTSIDE)).code);
+        continue;
+      }
+      const [file = ''] = recordFiles(at(what === '1' ? 'one' : 'two'));
+      const { pipeline: _, collected: __, exitCode = 0, ...record } = readRecord(file) as BatchRecord;
+      if (how === 'anew') rmSync(at(`${name}/parts/${what}`), { recursive: true });
+      writeRecord(at(`${name}/parts/${what}`), {
+        ...record,
+        id: `batch-${minute}`,
+        started: new Date(Date.UTC(2020, 0, how === 'yesterday' ? 1 : 2, 0, minute)).toISOString(),
+        ...(how !== 'killed' && { exitCode }),
+        ...(how === 'array' && { pipeline: 'array 7' }),
+      });
+    }
+    return codes;
+  }
+
+  it.each([
+    ['1 2 collect 2 1 collect', [0, 0]],
+    ['1 2 2 1 collect', [0]],
+    ['1 collect 2 collect', [255, 0]],
+    ['1-killed 2 collect 1 collect', [255, 0]],
+    ['1 2 1 collect 2 collect', [255, 0]],
+    ['2 1 1 collect', [255]],
+    ['1 2-yesterday collect', [255]],
+    ['1 2 collect collect', [0, 255]],
+    ['1 2 collect 1-anew collect-elsewhere', [0, 255]],
+    ['1 2 collect-copies 1-anew collect-copies', [0, 255]],
+    ['1-array 2-array collect 1-array collect collect', [0, 0, 255]],
+  ])('%s gives %j', async (steps, codes) => expect(await play(steps)).toEqual(codes));
 });

@@ -19,7 +19,7 @@ for (const [name, careless] of [['broken', true] as const, ['fixed', false] as c
   file(`${name}.json`, JSON.stringify({ name: 'n', entries: [{ ...ENTRY, option: { careless } }] }));
 
 async function faultline(line: string) {
-  const options = { cwd: folder, reject: false, extendEnv: false, env: { COLUMNS: '200' } };
+  const options = { cwd: folder, reject: false, extendEnv: false, env: { COLUMNS: '200', BUILD_NUMBER: '1' } };
   const { exitCode, stdout, stderr } = await execa(process.execPath, [BIN, ...line.split(' '), '--json'], options);
   const { runs = [] } = JSON.parse(stdout.split('\n').at(-1) || '{}') as { runs?: ReportedRun[] };
   return { code: exitCode, text: stderr.replace(/\s+/g, ' '), runs };

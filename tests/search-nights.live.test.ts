@@ -34,8 +34,11 @@ const SUITE = file(
 );
 const test = (results: string) => ['test', '--suite', SUITE, '--seed', '1', '--results', at(results)];
 
+/** It lets the same parts be collected again. */
+const NIGHT = { BUILD_NUMBER: '1' };
+
 async function collect(results: string, ...parts: string[]) {
-  const { code, out, err } = await run(['collect', ...parts.map(at), '--results', at(results), '--json']);
+  const { code, out, err } = await run(['collect', ...parts.map(at), '--results', at(results), '--json'], '', NIGHT);
   const verdicts = indexRows(at(results)).flatMap(({ entry, verdict }) => (entry === undefined ? [] : verdict));
   return { ...(JSON.parse(out) as ReportedBatch), code, err, verdicts };
 }
@@ -52,8 +55,8 @@ const keptSeeds = (results: string) =>
   (keptFailures(at(results), 'nightly').get('search') ?? []).flatMap(({ kept }) => kept.map(({ seed }) => seed));
 
 beforeAll(async () => {
-  expect((await run([...test('failing'), '--shard', '1/2'])).code).toBe(EXIT.invalid);
-  expect((await run([...test('passing'), '--shard', '2/2'])).code).toBe(EXIT.valid);
+  expect((await run([...test('failing'), '--shard', '1/2'], '', NIGHT)).code).toBe(EXIT.invalid);
+  expect((await run([...test('passing'), '--shard', '2/2'], '', NIGHT)).code).toBe(EXIT.valid);
 }, 120_000);
 
 describe('collect, for a divided search', () => {

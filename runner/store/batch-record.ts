@@ -101,6 +101,8 @@ export const batchRecordSchema = z.object({
   alsoCurrent: z.array(z.string()).exactOptional(),
   /** Why the remaining runs were not started. */
   stopped: z.string().exactOptional(),
+  /** When `collect` first merged it into a complete night. */
+  collected: z.iso.datetime().exactOptional(),
   /** Absent until the command ends. A killed command never sets it. */
   exitCode: z.literal<number[]>(Object.values(EXIT)).exactOptional(),
 });

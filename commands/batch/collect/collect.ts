@@ -1,17 +1,19 @@
 import { resolve } from 'node:path';
 import { EXIT, messageOf } from '../../../src/errors.js';
+import { wallClock } from '../../../src/time/clock.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { BatchProblem, ReportedBatch } from '../../../runner/report/batch.js';
 import { worstExitCode } from '../../../runner/run/judge/judge.js';
 import { replayCommand } from '../../../runner/run/report.js';
-import { writeRecord, type BatchRecord } from '../../../runner/store/batch-record.js';
+import { defined } from '../../../runner/shared/defined.js';
+import { readRecord, recordFiles, writeRecord, type BatchRecord } from '../../../runner/store/batch-record.js';
 import { keptFailures } from '../../../runner/store/kept-failures.js';
 import { ResultsMerger } from '../../../runner/store/merge.js';
 import { indexRows } from '../../../runner/store/run-index.js';
 import type { RunRow } from '../../../runner/store/run-row.js';
 import { SuiteHistory } from '../../../runner/store/suite-history.js';
 import { batchName, reportOf, withPlaces } from '../batch-report.js';
-import { nightOf } from './night.js';
+import { nightOf, type Found } from './night.js';
 import { readParts, type Part } from './parts.js';
 import { joinSearches } from './searches.js';
 
@@ -26,7 +28,8 @@ export function collect(
   paths: readonly string[],
   { root, artifact, pipeline }: CollectOptions,
 ): { readonly report: ReportedBatch; readonly code: number } {
-  const { parts, problems: unreadable } = readParts(paths);
+  const { parts: found, problems: unreadable } = readParts(paths);
+  const parts = withMarksIn(root, found);
   const night = nightOf(parts, pipeline);
   const problems: BatchProblem[] = [...unreadable, ...night.problems];
   const merger = new ResultsMerger(root);
@@ -35,8 +38,10 @@ export function collect(
   for (const part of parts) {
     try {
       places.set(part, merger.add(part.root));
-      for (const { record } of night.shards.filter((shard) => shard.part === part))
+      for (const shard of night.shards.filter((each) => each.part === part)) {
+        const record = night.isComplete ? marked(shard) : shard.record;
         if (resolve(part.root) !== resolve(root)) writeRecord(root, moved(record, root, places.get(part)));
+      }
     } catch (error) {
       problems.push({ name: part.root, message: `This part cannot be copied to ${root}: ${messageOf(error)}.` });
     }
@@ -64,6 +69,24 @@ export function collect(
     report: { ...report, shards, problems: [...problems, ...(report.problems ?? [])] },
     code: worstExitCode([...codes, problems.length > 0 ? EXIT.crash : EXIT.valid]),
   };
+}
+
+/** A part may be read-only, or a fresh copy of an old folder. Its mark is then only in the merged results. */
+function withMarksIn(root: string, parts: readonly Part[]): readonly Part[] {
+  const merged = recordFiles(root).flatMap((file) => readRecord(file) ?? []);
+  const marks = new Map(merged.map(({ id, collected }) => [id, defined({ collected })]));
+  return parts.map((part) => ({ ...part, records: part.records.map((one) => ({ ...one, ...marks.get(one.id) })) }));
+}
+
+/** Notes in its part that a shard has been collected, and returns its new record. */
+function marked({ part, record }: Found): BatchRecord {
+  const collected = { collected: wallClock().toISOString(), ...record };
+  try {
+    writeRecord(part.root, collected);
+  } catch {
+    // The merged results get the mark too.
+  }
+  return collected;
 }
 
 /** The record with the folders that its runs have after the merge. */

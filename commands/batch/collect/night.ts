@@ -6,6 +6,7 @@ import type { BatchRecord } from '../../../runner/store/batch-record.js';
 import { MAX_GAP_MS } from '../../../runner/store/latest-night.js';
 import { batchName } from '../batch-report.js';
 import { isOtherPipeline } from '../ci-environment.js';
+import { isFinished, oldShards } from './old-shards.js';
 import { newestFirst, type Part } from './parts.js';
 import { SAME_SUITE } from './searches.js';
 
@@ -18,6 +19,8 @@ export interface Found {
 export interface Night {
   /** The latest attempt of each shard, in the order of the shards. */
   readonly shards: readonly Found[];
+  /** Whether every shard has run to its end. */
+  readonly isComplete: boolean;
   readonly problems: readonly BatchProblem[];
 }
 
@@ -28,7 +31,7 @@ export function nightOf(parts: readonly Part[], pipeline: string | undefined): N
     latest.map(({ record }) => record).filter((record) => !isOtherPipeline(record.pipeline, pipeline)),
   );
   if (model === undefined)
-    return { shards: [], problems: latest.map((found) => foreign(found, `pipeline ${pipeline}`)) };
+    return { shards: [], isComplete: false, problems: latest.map((found) => foreign(found, `pipeline ${pipeline}`)) };
 
   const tonight = parts
     .flatMap((part) => part.records.map((record) => ({ part, record })))
@@ -36,16 +39,26 @@ export function nightOf(parts: readonly Part[], pipeline: string | undefined): N
     .sort((a, b) => newestFirst(a.record, b.record));
   const fits = ({ record }: Found): boolean => isSameNight(record, model) && originOf(record) === originOf(model);
   const attempts = groupBy(tonight.filter(fits), ({ record }) => record.shard.part);
-  const shards = [...attempts].sort(([a], [b]) => a - b).map(([, [newest]]) => newest);
+  const newest = [...attempts].sort(([a], [b]) => a - b).map(([, [found]]) => found);
+  const old = oldShards(
+    [...attempts.values()].flat().map(({ record }) => record),
+    newest.map(({ record }) => record),
+    pipeline,
+  );
+  const fresh = newest.filter(({ record }) => !old.includes(record));
+  // If nothing is new, the report shows the old night with its problems.
+  const shards = fresh.length > 0 ? fresh : newest;
 
   const misfits = [
     ...latest.filter((found) => !fits(found)),
     ...tonight.filter(({ record }) => record.suite !== model.suite),
   ];
-  const unused = latest.filter((found) => fits(found) && !shards.some(({ part }) => part === found.part));
+  const unused = latest.filter((found) => fits(found) && !newest.some(({ part }) => part === found.part));
   return {
     shards,
+    isComplete: fresh.length === model.shard.of && fresh.every(({ record }) => isFinished(record)),
     problems: [
+      ...newest.filter(({ record }) => old.includes(record)).map(stale),
       ...[...groupBy(misfits, ({ part }) => part).values()].map(([found]) => foreign(found, describe(model))),
       ...unused.flatMap((found) => duplicate(found, attempts.get(found.record.shard.part)?.[0])),
       ...Array.from({ length: model.shard.of }, (_, index) => ({ part: index + 1, of: model.shard.of }))
@@ -54,7 +67,7 @@ export function nightOf(parts: readonly Part[], pipeline: string | undefined): N
           name: batchName({ ...model, shard }),
           message: 'This shard is missing: no part has its results. See the log of its job.',
         })),
-      ...[...attempts.values()].flatMap(([newest, ...older]) => older.flatMap((found) => hidden(found, newest))),
+      ...[...attempts.values()].flatMap(([last, ...older]) => older.flatMap((found) => hidden(found, last))),
       ...overlap(shards),
     ],
   };
@@ -88,6 +101,16 @@ function foreign({ part, record }: Found, night: string): BatchProblem {
   return {
     name: part.root,
     message: `This part has results that do not belong to this night: ${describe(record)}. This night is ${night}.`,
+  };
+}
+
+function stale({ part, record }: Found): BatchProblem {
+  const why = record.collected === undefined ? 'another shard has run again since' : 'they were collected before';
+  return {
+    name: part.root,
+    message:
+      `This part has the results of an earlier night, because ${why}: ${describe(record)}. Run the shard again. ` +
+      'To retry a shard or to collect again, give all commands of a night the same BUILD_NUMBER.',
   };
 }
 
