@@ -212,6 +212,16 @@ describe('stored files', () => {
     expect(JSON.parse(files.get(`${name}/plan.json`)?.toString() ?? '')).toEqual(plan);
   });
 
+  it.runIf(process.platform === 'linux')('are zipped even if their names are not UTF-8', async () => {
+    const inData = (name: string) => Buffer.from(join(folder.root, RUN, 'nodes/n1/data', name), 'latin1');
+    mkdirSync(inData('d\u00E9'));
+    for (const name of ['\u00FE', '\u00FF', 'd\u00E9/a', '..\\b']) writeFileSync(inData(name), 'kept');
+    const response = await folder.app().request(`/zip/${RUN}.zip`);
+    const files = [...unzip(Buffer.from(await response.arrayBuffer()))].filter(([, bytes]) => String(bytes) === 'kept');
+    expect(files.map(([name]) => name.split('/data/')[1])).toEqual(['..%5Cb', 'd%E9/a', '%FE', '%FF']);
+    expect((await folder.app().request(runUrl(RUN))).status).toBe(200);
+  });
+
   it('stop streaming when the server stops, even in a zip', async () => {
     folder.write(
       `${RUN}/history.ndjson`,

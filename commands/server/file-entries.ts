@@ -10,7 +10,10 @@ export interface FileEntry {
 
 /** All files of a run with their sizes. */
 export async function fileEntries(path: string): Promise<readonly FileEntry[]> {
-  return withSizes(path, await filesBelow(path));
+  return withSizes(
+    path,
+    (await filesBelow(path)).map(({ name }) => name),
+  );
 }
 
 /** The files directly in a folder, sorted by name, with their sizes. */

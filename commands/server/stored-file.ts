@@ -1,10 +1,11 @@
+import { isUtf8 } from 'node:buffer';
 import { constants, createReadStream } from 'node:fs';
 import { open, type FileHandle, readdir } from 'node:fs/promises';
 import yazl from 'yazl';
 import { within } from '../../src/time/within.js';
 import { findInside, type Inside } from './inside.js';
 import { addAbortSignal, type Readable } from 'node:stream';
-import { join } from 'node:path';
+import { sep } from 'node:path';
 
 /** The timeout for downloading a file, in milliseconds. */
 const DEADLINE_MS = 30 * 60_000;
@@ -110,8 +111,8 @@ export async function archiveOf(dir: string, name: string, signal: AbortSignal):
   output.once('close', () => current?.destroy());
   zip.on('error', (error: Error) => output.destroy(error));
   for (const file of files) {
-    zip.addReadStreamLazy(`${name}/${file}`, (give) => {
-      open(join(dir, file), READ_FLAGS).then(
+    zip.addReadStreamLazy(`${name}/${file.name}`, (give) => {
+      open(file.path, READ_FLAGS).then(
         (handle) => {
           current = createReadStream('', { fd: handle }).once('error', (error) => output.destroy(error));
           give(undefined, current);
@@ -124,16 +125,29 @@ export async function archiveOf(dir: string, name: string, signal: AbortSignal):
   return bodyOf(output, within(ARCHIVE_DEADLINE_MS, signal));
 }
 
-/** Lists the files below a folder recursively, sorted, with forward slashes. */
-export async function filesBelow(dir: string, below = ''): Promise<readonly string[]> {
-  const files: string[] = [];
-  for (const entry of (await readdir(join(dir, below), { withFileTypes: true })).sort((a, b) =>
-    a.name < b.name ? -1 : 1,
-  )) {
-    const path = below === '' ? entry.name : `${below}/${entry.name}`;
-    if (entry.isFile()) files.push(path);
-    else if (entry.isDirectory()) files.push(...(await filesBelow(dir, path)));
+/** A file below a folder. Its `name` has forward slashes, and `%FF` for each byte that a zip archive cannot have. */
+export interface FileBelow {
+  readonly name: string;
+  readonly path: Buffer;
+}
+
+/** Lists the files below a folder recursively, sorted. */
+export async function filesBelow(dir: string | Buffer, below = ''): Promise<readonly FileBelow[]> {
+  const files: FileBelow[] = [];
+  const entries = await readdir(dir, { withFileTypes: true, encoding: 'buffer' });
+  for (const entry of entries.sort((a, b) => a.name.compare(b.name))) {
+    const name = below + printableName(entry.name);
+    const path = Buffer.concat([Buffer.from(dir), Buffer.from(sep), entry.name]);
+    if (entry.isFile()) files.push({ name, path });
+    else if (entry.isDirectory()) files.push(...(await filesBelow(path, `${name}/`)));
     if (files.length > MAX_FILES) break;
   }
   return files;
+}
+
+/** In an archive, a backslash would separate folders. */
+function printableName(bytes: Buffer): string {
+  const escape = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`;
+  const text = isUtf8(bytes) ? String(bytes) : bytes.toString('latin1').replace(/[\u0080-\u00FF]/g, escape);
+  return text.replaceAll('\\', escape);
 }
