@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { usageError } from '../../src/options/option-spec.js';
 import { messageOf } from '../../src/errors.js';
+import { hide, hideInData, hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
 import { deadlineIn, ifLate, leavingTime, msLeft, until, type Deadline } from '../../src/time/deadline.js';
 import { ReadTimer } from '../formats/read-timer.js';
 import type { ReadOp } from '../../src/history/table/index.js';
@@ -42,9 +43,9 @@ export function explainTarget(path: string): void {
 }
 
 /**
- * Writes the page that explains an invalid verdict, or reports why there is none. Checking a file discards the
- * operations' times and nodes, so they are read again from `history` if it is set. Throws a usage error if the page
- * cannot be written.
+ * Writes the page that explains an invalid verdict, without secrets, or reports why there is none. Checking a file
+ * discards the operations' times and nodes, so they are read again from `history` if it is set. Throws a usage error if
+ * the page cannot be written.
  */
 export async function writeExplanation(
   path: string,
@@ -65,11 +66,12 @@ export async function writeExplanation(
   const { explainHtml, findingsHtml, walkHtml } = await import('../report/explain/render.js');
   const { remarksOf, walkedOf } = await import('../report/explain/walked.js');
   const drawable = until(deadline, () => {
-    const findings = violationsOf(results).filter((finding) => eventsNamed(finding).length > 0);
-    return { explained: parseExplained(results), findings, walked: walkedOf(findings) };
+    const shown = hideInRecord(results);
+    const findings = violationsOf(shown).filter((finding) => eventsNamed(finding).length > 0);
+    return { explained: parseExplained(shown), findings, walked: walkedOf(findings), remarks: remarksOf(shown) };
   });
   if (drawable === undefined) return giveUp();
-  const { explained, findings, walked } = drawable;
+  const { explained, findings, walked, remarks } = drawable;
   if (explained.length + findings.length === 0) {
     const ranOutOfTime = violationsOf(results).some(({ advice }) => advice === UNEXPLAINED);
     return giveUp(
@@ -89,13 +91,13 @@ export async function writeExplanation(
   const read = history && (await operationsIn(history(timer), events).catch(ifLate));
   const operations = read ?? [];
   const page = until(deadline, () => {
-    const pageOptions = { ...options, operations };
+    const pageOptions = { ...hideInRecord(options), operations };
     if (explained.length > 0) {
       const timedKeys = explained.map((key) => timed(key, operations));
       return explainHtml(timedKeys, pageOptions);
     }
     if (walked.length > 0)
-      return walkHtml(walked, { ...pageOptions, remarks: [...remarksOf(results), ...(options.remarks ?? [])] });
+      return walkHtml(walked, { ...pageOptions, remarks: [...remarks, ...(pageOptions.remarks ?? [])] });
     return findingsHtml(findings, pageOptions);
   });
   if (page === undefined) return giveUp();
@@ -132,12 +134,20 @@ async function operationsIn(
       if (op === invoke) open.set(op.process, op);
       else open.delete(op.process);
       if (invoke === undefined || !(events.has(invoke.index) || events.has(op.index))) continue;
-      found.set(invoke.index, op === invoke ? { invoke } : { invoke, completion: op });
+      found.set(invoke.index, {
+        invoke: withoutSecrets(invoke),
+        ...(op !== invoke && { completion: withoutSecrets(op) }),
+      });
       if (op !== invoke) missing -= Number(events.has(invoke.index)) + Number(events.has(op.index));
     }
     if (missing === 0) break;
   }
   return [...found.values()].sort((a, b) => a.invoke.index - b.invoke.index);
+}
+
+/** No checker reads these events again, so the fields that are named like a secret can be hidden too. */
+function withoutSecrets(op: Op): Op {
+  return { ...hideInEvent(op), value: hideInData(op.value), ...(op.node !== undefined && { node: hide(op.node) }) };
 }
 
 /** Adds the recorded times and nodes to the explained operations. */
