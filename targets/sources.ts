@@ -35,7 +35,12 @@ export async function sourcesOf(
   const { files, variables } = publicCopies(all, used, environment, publicPlan(plan).systemOptions);
   return {
     folder: process.cwd(),
-    files: files.map((file) => ({ path: relativePath('.', file.path), kind: file.kind, digest: digestOf(file) })),
+    files: files.map((file, i) => ({
+      path: relativePath('.', file.path),
+      kind: file.kind,
+      ...(all[i]?.isSource && { isSource: true }),
+      digest: digestOf(file),
+    })),
     used,
     variables,
     packages: { ...packageVersion(knownDatabase(deployed?.database?.name)?.driver ?? ''), ...code.packages },

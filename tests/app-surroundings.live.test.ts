@@ -182,7 +182,7 @@ it.each([
 });
 
 it('bundles the failed round and the test file without secrets, so that the run repeats elsewhere', async () => {
-  const { out } = await faultline(folder, `bundle ${stored} --out report.zip`);
+  const { out } = await faultline(folder, `bundle ${stored} --sources --out report.zip`);
   expect(out).toMatch(/┌ buy +POST \/products\/\S+\/buy → 200/);
   expect(out).toMatch(/✓ charges/);
   expect(out).not.toContain('on key');

@@ -61,6 +61,17 @@ describe('faultline bundle', () => {
     expect(again.stderr).toContain('the same history, byte for byte');
   });
 
+  it("packs an application's sources only on request", async () => {
+    const packed = async (name: string, ...more: string[]) => {
+      const dir = variant(name, { plan: { app: join(folder, 'plugin.mjs') } });
+      const { out } = await bundle(dir, ...more);
+      const modules = [...unzip(readFileSync(`${dir}.zip`)).keys()].flatMap((path) => /\w+\.mjs$/.exec(path) ?? []);
+      return [...modules, out.includes('lacks 1 source file')];
+    };
+    expect(await packed('closed')).toEqual(['plugin.mjs', true]);
+    expect(await packed('open', '--sources')).toEqual(['plugin.mjs', 'helper.mjs', false]);
+  });
+
   it('overwrites nothing', async () => {
     const path = file('taken.zip', 'mine');
     expect((await bundle(variant('taken'))).code).toBe(EXIT.usage);

@@ -129,7 +129,7 @@ describe('no output has a secret', () => {
     await expectExit(EXIT.usage, `${test} throwing`);
     await expectExit(EXIT.invalid, `${test} stock --json --verbose`);
     await expectExit(EXIT.invalid, 'check out/latest');
-    await expectExit(EXIT.valid, 'bundle out/latest --out out/bug.zip');
+    await expectExit(EXIT.valid, 'bundle out/latest --sources --out out/bug.zip');
     expect(read('out/latest/history.ndjson')).toMatch(/postgres:\/\/shop:\*\*\*\w+@db/);
     expect(leaks()).toEqual([]);
   });
@@ -148,10 +148,41 @@ describe('no output has a secret', () => {
     const { expectExit, leaks, read } = project('client', { ...MODULES, 'client.mjs': client }, VARIABLES);
     await expectExit(EXIT.invalid, `test --at ${at} --client client.mjs --time 2s ${STORE}`);
     await expectExit(EXIT.invalid, 'check out/latest --explain out/why.html');
-    await expectExit(EXIT.valid, 'bundle out/latest --out out/bug.zip');
+    await expectExit(EXIT.valid, 'bundle out/latest --sources --out out/bug.zip');
     expect(read('out/latest/history.ndjson')).toContain('refused *** ***');
     expect(leaks()).toEqual([]);
   });
+
+  it.each(['register', 'set', 'list-append'])(
+    'in the explanation of a history file with the model %s',
+    async (model) => {
+      const [first, second] = [
+        VARIABLES.SHOP_API_KEY,
+        { password: planted('field'), url: `redis://u:${MARK}-7f3a9@db` },
+      ];
+      const [write, read] = {
+        register: [
+          { f: 'write', value: first },
+          { f: 'read', value: second },
+        ],
+        set: [
+          { f: 'add', value: first },
+          { f: 'read', value: [second] },
+        ],
+      }[model] ?? [
+        { f: 'txn', value: [['append', 'k', first]] },
+        { f: 'txn', value: [['r', 'k', [second]]] },
+      ];
+      const events = [write, read].flatMap((call) => ['invoke', 'ok'].map((type) => ({ process: 0, type, ...call })));
+      const history = events.map((event, time) =>
+        JSON.stringify({ ...event, time, node: `http://u:${MARK}-node9@db` }),
+      );
+      const { expectExit, leaks, read: textOf } = project(model, { 'history.ndjson': history.join('\n') }, VARIABLES);
+      await expectExit(EXIT.invalid, `check history.ndjson --model ${model} --explain out/why.html`);
+      expect(textOf('out/why.html')).toContain('***');
+      expect(leaks()).toEqual([]);
+    },
+  );
 
   it('with an adapter, its options and a suite', async () => {
     const adapter = `import { resolve } from 'node:path';
@@ -196,7 +227,7 @@ describe('no output has a secret', () => {
     await expectExit(EXIT.invalid, `${test} --suite nightly.yaml --parallel 2`);
     await expectExit(EXIT.invalid, `${test} -o ${options}`);
     expect(await expectExit(EXIT.invalid, 'check out/latest')).toContain('these are its original results');
-    await expectExit(EXIT.valid, 'bundle out/latest --out out/bug.zip');
+    await expectExit(EXIT.valid, 'bundle out/latest --sources --out out/bug.zip');
     await expectExit(EXIT.valid, 'list --results out');
     expect(await expectExit(EXIT.usage, 'replay out/latest')).toContain('needs -o password and url again');
     const again = await expectExit(EXIT.usage, 'replay out/latest', { ...VARIABLES, FAULTLINE_OPTION: options });
@@ -253,7 +284,7 @@ describe('no output has a secret', () => {
     await expectExit(EXIT.valid, `plan ${target}`);
     await expectExit(EXIT.valid, `plan ${target} --json`);
     await expectExit(EXIT.invalid, `test ${target} --nemesis none --time 2s ${STORE}`);
-    await expectExit(EXIT.valid, 'bundle out/latest --out out/bug.zip');
+    await expectExit(EXIT.valid, 'bundle out/latest --sources --out out/bug.zip');
     expect(read('out/latest/nodes/n1/log/shop.log')).toContain('--password=***');
     expect(leaks()).toEqual([]);
   });

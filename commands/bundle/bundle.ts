@@ -11,7 +11,7 @@ import { setupFacts } from '../../runner/report/setup.js';
 import { readRunHistory } from '../../runner/run/read-run.js';
 import { writePages } from '../../runner/run/report-pages.js';
 import { temporaryFolder } from '../../runner/shared/temporary-folder.js';
-import { andList } from '../../runner/shared/text.js';
+import { andList, plural } from '../../runner/shared/text.js';
 import { readLogs } from '../../runner/store/node-logs.js';
 import { learnSecretsOfPlan } from '../../runner/store/plan-secrets.js';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.js';
@@ -23,12 +23,19 @@ import { issueText } from './issue.js';
 import { projectOf, type Entry } from './project.js';
 import { copyRun } from './run-copy.js';
 
+export interface BundleOptions {
+  readonly out: string;
+  /** Pack the user's files even if they have changed since the run. */
+  readonly asIs: boolean;
+  readonly withSources: boolean;
+}
+
 /** Writes the archive of a run, and returns its text, the user's files in it, and what its reader must know. */
-export async function writeBundle(folder: RunFolder, out: string, asIs: boolean, signal: AbortSignal) {
+export async function writeBundle(folder: RunFolder, { out, asIs, withSources }: BundleOptions, signal: AbortSignal) {
   const { sources, doubts } = await recordedSources(folder, asIs, signal);
   learnSecretsOfPlan(folder.plan());
   await learnSecretsOfHistory(folder);
-  const project = projectOf(folder.plan(), sources);
+  const project = projectOf(folder.plan(), sources, withSources);
   if (project.changed.length > 0 && !asIs)
     throw usageError(
       `changed or missing since the run: ${andList(project.changed, 6)}`,
@@ -38,6 +45,9 @@ export async function writeBundle(folder: RunFolder, out: string, asIs: boolean,
     ...doubts,
     ...project.changed.map((name) => `Changed or missing since the run: ${name}.`),
     ...project.lacking.map((what) => `The reader must supply ${what}.`),
+    ...(project.withheld === 0
+      ? []
+      : [`The archive lacks ${plural(project.withheld, 'source file')}, which only --sources packs.`]),
   ];
   using scratch = temporaryFolder('faultline-bundle-');
   const copy = await copyRun(folder, scratch.path, project, sources);

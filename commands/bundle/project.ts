@@ -34,30 +34,40 @@ interface Layout {
 }
 
 /** The user's files as they go into a bundle: without passwords, and below one folder in their original layout. */
-export function projectOf(plan: StoredPlan, sources: StoredSources) {
+export function projectOf(plan: StoredPlan, sources: StoredSources, withSources: boolean) {
   // A run from another machine is bundled in a checkout of its project.
   const cwd = existsSync(sources.folder) ? resolve(sources.folder) : process.cwd();
   const { files, list } = copiesOf(sources, plan, (path) => resolve(cwd, path));
   learnSecretsOfFiles(files, list, sources);
   const layout = layoutOf(files, cwd, plan.plugins !== undefined);
   const { root, start, nameOf } = layout;
+  const locate = (named: string): string => resolve(cwd, relativePath(sources.folder, resolve(sources.folder, named)));
+  const testFile = plan.app === undefined ? undefined : locate(plan.app);
+  // Whatever an application mounts or its tests import may be its code.
+  const isSource = ({ path, kind }: PublicFile, i: number): boolean =>
+    testFile === undefined ? sources.files[i]?.isSource === true : kind === 'other' && path !== testFile;
+  const withheld = withSources ? [] : files.filter(isSource);
+  const packed = files.filter((file) => !withheld.includes(file));
+  const isChanged = (file: PublicFile): boolean => digestOf(file) !== sources.files[files.indexOf(file)]?.digest;
   const needsInstall = hasOwnCode(plan) && Object.keys(sources.packages).length > 0;
   return {
-    entries: [...files.flatMap((file) => entryOf(file, layout)), ...manifestOf(files, sources, needsInstall)],
+    entries: [...packed.flatMap((file) => entryOf(file, layout)), ...manifestOf(packed, sources, needsInstall)],
     /** What the packed run records of its files, so that `check` notices when its reader edits one. */
-    recorded: files.flatMap((file) => recordOf(file, layout)),
+    recorded: packed.flatMap((file) => recordOf(file, layout)),
     needsInstall,
     root,
     /** The folder of the bundle in which the run is repeated. */
-    start: files.some(({ text }) => text !== undefined) ? nameOf(start) : '.',
+    start: packed.some(({ text }) => text !== undefined) ? nameOf(start) : '.',
     variables: Object.entries(sources.variables).map(
       ([name, value]) => [name, portable(withWorkingStandIn(value), root, layout.anchor)] as const,
     ),
-    changed: files.filter((file, i) => digestOf(file) !== sources.files[i]?.digest).map(({ path }) => nameOf(path)),
-    lacking: [...files.flatMap(({ path, lack }) => (lack ? `${nameOf(path)}: ${lack}` : [])), ...sources.lacking],
+    changed: packed.filter(isChanged).map(({ path }) => nameOf(path)),
+    /** The number of source files that are left out. */
+    withheld: withheld.length,
+    lacking: [...packed.flatMap(({ path, lack }) => (lack ? `${nameOf(path)}: ${lack}` : [])), ...sources.lacking],
     /** Translates a path of the plan. The name of a package or a database stays. */
     moved: (named: string): string => {
-      const path = resolve(cwd, relativePath(sources.folder, resolve(sources.folder, named)));
+      const path = locate(named);
       if (!files.some((file) => isInside(path, file.path))) return named;
       return relativePath(nameOf(start), nameOf(path)) || '.';
     },

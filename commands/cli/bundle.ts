@@ -22,6 +22,11 @@ const OPTIONS = {
     help: 'pack the files even if they have changed since the run, and say so in the text',
     parse: flag,
   }),
+  sources: option({
+    flag: '--sources',
+    help: 'also pack the sources: build contexts, and all that an application mounts or its test file imports',
+    parse: flag,
+  }),
 } as const;
 
 /** `faultline bundle`: packs a bug report, and prints its text. */
@@ -31,14 +36,19 @@ export function bundleCommand(context: CliContext, done: (code: number) => void)
     .action(async (path: string, flags: Record<string, unknown>) => {
       const folder = RunFolder.open(realpathSync(RunFolder.open(path).dir));
       const { suite, seed } = folder.fullPlan();
-      const { out = `${suite.replace(/[^\w.-]/g, '-')}-${seed}.zip`, asIs = false } = parseFlags(OPTIONS, flags);
+      const options = parseFlags(OPTIONS, flags);
+      const { out = `${suite.replace(/[^\w.-]/g, '-')}-${seed}.zip`, asIs = false, sources = false } = options;
       if (!out.endsWith('.zip')) throw usageError(`--out ${out}: a bundle is a zip archive`, 'End its name in .zip.');
       if (existsSync(out)) throw usageError(`${out} already exists`, 'Choose another name with --out.');
       if (!folder.has(FILES.results))
         throw usageError('this run has no verdict', `Judge it first: faultline check ${shellWord(path)}`);
       // The pages are for another machine.
       setInvocation('faultline');
-      const { text: issue, caveats, files } = await writeBundle(folder, out, asIs, context.signal);
+      const {
+        text: issue,
+        caveats,
+        files,
+      } = await writeBundle(folder, { out, asIs, withSources: sources }, context.signal);
       context.out(issue);
       const lines = [
         '',

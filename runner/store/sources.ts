@@ -8,6 +8,8 @@ export const sourcesSchema = z.object({
     z.object({
       path: z.string(),
       kind: z.enum(['compose', 'env', 'secret', 'other']),
+      /** Set for a part of a build context. */
+      isSource: z.literal(true).exactOptional(),
       /** The start of the SHA-256 of the text, after its passwords were replaced. */
       digest: z.string(),
       /** The start and end of each further secret in that text, if the run has shown it to be one. */

@@ -10,6 +10,8 @@ import { yaml } from '../read/packages.js';
 export interface UserFile {
   readonly path: string;
   readonly kind: 'compose' | 'env' | 'secret' | 'other';
+  /** Set for a part of a build context. */
+  readonly isSource?: true;
 }
 
 export interface PublicFile extends UserFile {
