@@ -32,3 +32,10 @@ it("takes an application's sources, but no hidden or ignored file", () => {
 it('leaves them out if only a database is tested', () => {
   expect(ingredients(false).names).toEqual(['Dockerfile', 'compose.yaml']);
 });
+
+it('marks the build context of a database as its sources', () => {
+  const file = { services: { db: { build: { context: join(directory, 'src') } } } };
+  const project = { name: 'shop', directory, file, images: {}, paths: {} } as unknown as Project;
+  const { files } = ingredientsIn({ compose: [join(directory, 'compose.yaml')] }, project, ['db'], ['db']);
+  expect(files.filter(({ isSource }) => isSource).map(({ path }) => path)).toEqual([join(directory, 'src/api.js')]);
+});

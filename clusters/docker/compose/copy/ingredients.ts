@@ -97,7 +97,13 @@ class FileList {
     if (isOwn && this.isApplication) this.#addSources(name, build);
     else if (containsProject)
       this.lacking.push(`any files that the Dockerfile of ${name} copies: its context is the whole project`);
-    else this.#add(context, `the build context of ${name}`);
+    else this.#addContext(name, context);
+  }
+
+  #addContext(name: string, context: string): void {
+    const first = this.files.length;
+    this.#add(context, `the build context of ${name}`);
+    this.files.push(...this.files.splice(first).map((file) => ({ ...file, isSource: true as const })));
   }
 
   /** An application's finding is about its own code, without which its image cannot be built. */
