@@ -34,6 +34,7 @@ export type { SetUse } from './history/unordered.js';
 export { CONNECTION, END_TRANSACTION, type RecordedHit } from './history/hits.js';
 export { keyedPair } from './history/keyed-pair.js';
 export { argumentOf } from './history/lone-completion.js';
+export type { DiskSpace } from './control/disk.js';
 export * from './history/notes.js';
 export * from './history/objects.js';
 export { firstPosition, OperationList } from './history/operation-list.js';

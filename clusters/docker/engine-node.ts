@@ -92,7 +92,7 @@ export abstract class EngineNode {
       image: this.#spec.helperImage,
       program: () => (this.program?.alive === true ? this.program.id : undefined),
     });
-    return withCache(disk, this.#spec.cache);
+    return { ...disk, ...withCache(disk, this.#spec.cache) };
   }
 
   async restart(options: { readonly mayEnd?: boolean } = {}): Promise<void> {

@@ -10,6 +10,13 @@ export interface DiskFile {
   readonly bytes: number;
 }
 
+/** The room on the file system that holds a node's data. */
+export interface DiskSpace {
+  /** 0 if it can take no more files. */
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+}
+
 /**
  * Access to a node's data folder, whether or not its program is running. Paths are relative to that folder. Methods
  * throw FaultlineError `bad-path` for a path outside it, and `disk` for a file system error.
@@ -32,6 +39,8 @@ export interface Disk {
    * in `keep`. Use `.` for the data folder.
    */
   replace(from: string, to: string, keep: readonly string[]): Promise<void>;
+  /** Measures the free space, so that a node is not blamed for a full disk. Undefined if that is unknown. */
+  space?(): Promise<DiskSpace | undefined>;
   /** Uses up all free space. Requires the `full-disk` capability. */
   fill(): Promise<DiskFault>;
   /**

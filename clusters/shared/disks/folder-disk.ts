@@ -1,7 +1,9 @@
 import { cp, mkdir, readdir, rename, truncate } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { FaultlineError, messageOf, type Disk, type DiskFault, type DiskFile } from '../../../src/index.js';
+import type { DiskSpace } from '../../../src/internal.js';
 import { emptyFolder, listFiles, readPart, writePart } from './files.js';
+import { leastSpaceOf } from './space.js';
 import { delaying, effectIn, FAILING, type Tampering } from './sync-trace.js';
 import { attachTracer, type TracerSpec } from './tracer.js';
 
@@ -57,6 +59,10 @@ export class FolderDisk implements Disk {
       for (const name of names)
         await cp(join(source, name), join(target, name), { recursive: true, force: true, verbatimSymlinks: true });
     });
+  }
+
+  async space(): Promise<DiskSpace | undefined> {
+    return this.#tried('measure the free space', () => leastSpaceOf([this.#folder]));
   }
 
   async fill(): Promise<DiskFault> {

@@ -16,6 +16,7 @@ export const FILE_REQUESTS = {
   truncate: request({ path, length: byteCount }, DONE),
   rename: request({ from: path, to: path }, DONE),
   replace: request({ from: path, to: path, keep: z.array(path).readonly() }, DONE),
+  space: request({}, z.object({ freeBytes: z.number(), totalBytes: z.number() }).nullable()),
 };
 
 /** Serves these requests from a data folder. */
@@ -27,6 +28,7 @@ export function fileHandlers(files: DiskFiles): Handlers<typeof FILE_REQUESTS> {
     truncate: ({ path, length }) => files.truncate(path, length),
     rename: ({ from, to }) => files.rename(from, to),
     replace: ({ from, to, keep }) => files.replace(from, to, keep),
+    space: async () => (await files.space?.()) ?? null,
   };
 }
 
@@ -39,5 +41,6 @@ export function remoteFiles(helper: Calls<typeof FILE_REQUESTS>): DiskFiles {
     truncate: (path, length) => helper.truncate({ path, length }),
     rename: (from, to) => helper.rename({ from, to }),
     replace: (from, to, keep) => helper.replace({ from, to, keep }),
+    space: async () => (await helper.space()) ?? undefined,
   };
 }

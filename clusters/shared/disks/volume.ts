@@ -15,7 +15,9 @@ import {
 } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import type { DiskFault, DiskFile } from '../../../src/index.js';
+import type { DiskSpace } from '../../../src/internal.js';
 import { copyAsIs, emptyFolder, listFiles, makeFolderLike, readPart, writePart } from './files.js';
+import { leastSpaceOf } from './space.js';
 import { AgentError } from '../helpers/run-tool.js';
 
 const CHUNK = Buffer.alloc(1 << 20);
@@ -103,6 +105,13 @@ export class Volume {
     const volumes = await readdir(parent);
     if (volumes.length === 0) throw new AgentError('no-volume', 'it has no data volume to empty');
     for (const name of volumes) await emptyFolder(join(parent, name));
+  }
+
+  /** Of several mounted volumes, the fullest counts. */
+  async space(): Promise<DiskSpace | undefined> {
+    if (!this.#mountedData) return leastSpaceOf([this.#root]);
+    const parent = join(this.#root, 'data');
+    return leastSpaceOf((await readdir(parent)).map((name) => join(parent, name)));
   }
 
   /** Fills the volume and returns the number of bytes written. */
