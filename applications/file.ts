@@ -32,9 +32,6 @@ const LATER_SETTINGS = [
   'ignoredLogPatterns',
 ] as const;
 
-/** The time for jobs, unless the file has `settleMs`. Celery looks for abandoned jobs only every 100 s. */
-export const SETTLE_MS = { afterBreaks: 120_000, otherwise: 20_000 };
-
 const USUAL_CALLS = 16;
 const MAX_CALLS = 64;
 /** The scenarios of a test without rules grow with the cube of this number. */

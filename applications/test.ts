@@ -1,10 +1,11 @@
 import { defined, mayKeepObjects, planSchedule, type TargetTest } from '../runner/index.js';
+import { PATIENCE_MS } from '../src/plugin/limits.js';
 import type { Workload } from '../src/plugin/workload.js';
 import { applicationAnswer } from './answer/answer.js';
 import { withReplayWords } from './answer/replayed-holds.js';
 import { isCompared, type AppFile } from './file.js';
 import { introduction, steppingLines, testsLines } from './plan/describe.js';
-import { applicationSchedule, settleMsOf } from './plan/faults.js';
+import { applicationSchedule } from './plan/faults.js';
 import { reconnectionFamilies } from './plan/reconnections.js';
 import { steppingOf } from './plan/stepping.js';
 
@@ -14,11 +15,12 @@ export function applicationTest(file: AppFile, workload: Workload): TargetTest {
     hasFixedFaults: true,
     endsAtViolation: false,
     revealsSecrets: true,
+    statesBound: file.settleMs !== undefined,
     findings: file.tests.map(({ name }) => name),
     workload: () => workload,
     asksForLoad: () => true,
-    planFields: (options, nemeses) => ({
-      livenessBoundMs: settleMsOf(file, nemeses),
+    planFields: (options) => ({
+      livenessBoundMs: file.settleMs ?? PATIENCE_MS,
       ...defined({ stepping: steppingOf(file, options) }),
     }),
     schedule: (plan, options, setting) =>

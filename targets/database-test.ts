@@ -12,6 +12,7 @@ export const DATABASE_TEST: TargetTest = {
   hasFixedFaults: false,
   endsAtViolation: true,
   revealsSecrets: false,
+  statesBound: false,
   workload: (name) => lookUp('workload', name, workloads),
   asksForLoad,
   planFields: () => ({}),

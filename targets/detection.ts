@@ -1,4 +1,4 @@
-import { recoveryLimitMs } from '../src/plugin/limits.js';
+import { PATIENCE_MS, recoveryLimitMs } from '../src/plugin/limits.js';
 import type { System } from '../src/plugin/system.js';
 import { QUIET_MS } from '../runner/store/timing.js';
 
@@ -10,5 +10,6 @@ import { QUIET_MS } from '../runner/store/timing.js';
 export function withoutNeedlessDetection(system: System): System {
   const { detectionMs = 0, ...others } = system;
   if (system.unbearable?.['partition'] === undefined || detectionMs <= QUIET_MS) return system;
-  return { ...others, recoveryMs: detectionMs + recoveryLimitMs(system) };
+  const afterwardMs = Math.max(recoveryLimitMs(system), system.recoveryMs ?? PATIENCE_MS);
+  return { ...others, recoveryMs: detectionMs + afterwardMs };
 }

@@ -96,7 +96,7 @@ it.each<[NonNullable<StoredPlan['admin']>, boolean | 'unknown', RegExp]>([
   [{ calls: ['broken'], named: 'all' }, 'unknown', /^admin failed in \d+ calls, first with: no such shard$/],
 ])('judges the calls of %j as %s', async (admin, valid, summary) => {
   const { plan, ops } = await record(mixed, ['none'], { admin });
-  const context = { ...planContext(plan, undefined), timeLimitMs: 600_000, memoryLimitBytes: 1e9 };
+  const context = { ...planContext(plan, []), timeLimitMs: 600_000, memoryLimitBytes: 1e9 };
   const result = await adminChecker(admin).check(History.from(ops), context);
   expect(result.valid).toBe(valid);
   expect(result.summary).toMatch(summary);

@@ -39,7 +39,7 @@ async function faultline(argv: readonly string[], env: Record<string, string> = 
 async function testDeadlockOf(server: string) {
   const port = await freePort();
   const target = ['--start', `node ${server}`, '--at', `127.0.0.1:${port}`, '--app', APP];
-  const options = '--nemesis none --call-timeout 1s --time 1s'.split(' ');
+  const options = '--nemesis none --call-timeout 1s --time 1s --liveness-bound 20s'.split(' ');
   return await faultline(['test', ...target, ...options], { BUGS: 'deadlock', PORT: String(port) });
 }
 

@@ -1,6 +1,6 @@
 /** What the reference says about applications. */
 export { COMMAND_EXAMPLES } from '../commands.js';
-export { MAX_COMPARED_ACTIONS, MAX_TESTS, SETTING_ROWS, SETTLE_MS } from '../file.js';
+export { MAX_COMPARED_ACTIONS, MAX_TESTS, SETTING_ROWS } from '../file.js';
 export * as openApi from '../openapi/document/limits.js';
 export { COMMON_LEASE_MS } from '../plan/faults.js';
 export { MAX_RESPONSE_BYTES } from '../requests/body.js';

@@ -122,14 +122,10 @@ describe('the faults of an application', () => {
     expect(planOf(SHOP, { schedule: ['complete'] }).rounds).toEqual(planOf(SHOP).rounds);
   });
 
-  it.each(['kill', 'terminate', 'partition', 'request/cut'])(
-    'leave a queue over 100 s to find the jobs that a worker has abandoned at %s',
+  it.each(['kill', 'request/cut', 'pause', 'none'])(
+    'leave a queue over 100 s to find abandoned jobs or to retry failed ones, with %s',
     (fault) => expect(planOf(SHOP, { nemesis: [fault] }).livenessBoundMs).toBeGreaterThan(100_000),
   );
-
-  it.each(['none', 'pause'])('leave it less time after %s', (fault) => {
-    expect(planOf(SHOP, { nemesis: [fault] }).livenessBoundMs).toBeLessThan(30_000);
-  });
 });
 
 describe('the longest pause of an application', () => {

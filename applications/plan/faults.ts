@@ -25,7 +25,7 @@ import { isAddressedByUser } from '../../src/control/ownership.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { TestOptions } from '../../src/options/test-options.js';
 import { Random } from '../../src/random/random.js';
-import { isLasting, SETTLE_MS, type AppFile } from '../file.js';
+import { isLasting, type AppFile } from '../file.js';
 import { AFTER_LEASE_MS, LONGEST_PAUSE } from '../play/pause-watch.js';
 import { scenariosMs } from '../play/scenario-time.js';
 import { each, firstFaultRounds, laterFaultRounds, longestPauses, rolesOf, type Roles } from './fault-rounds.js';
@@ -46,9 +46,6 @@ export const COMMON_LEASE_MS = 30_000;
 const AROUND_PAUSE_MS = 5000;
 /** The longest pauses are left out if they would take more than this share of --time. */
 const PAUSES_SHARE = 1 / 3;
-
-/** The nemeses that end a worker or its connection. Its jobs then wait until the queue delivers them again. */
-const BREAKING = ['kill', 'terminate', 'partition', 'request'];
 
 /** What the families need to know about a run. */
 interface ApplicationRun extends Extent {
@@ -91,12 +88,6 @@ export const APPLICATION_FAMILIES: readonly FamilyRule<ApplicationRun>[] = [
       isDefault ? pauses.map((round) => ({ ...round, optional: true })) : pauses,
   },
 ];
-
-/** How long an application gets to recover and to finish its jobs. */
-export function settleMsOf(file: AppFile, nemeses: readonly string[]): number {
-  const mayAbandonJobs = nemeses.some((nemesis) => BREAKING.includes(nemesis));
-  return file.settleMs ?? (mayAbandonJobs ? SETTLE_MS.afterBreaks : SETTLE_MS.otherwise);
-}
 
 /** Returns undefined if the options name other faults or another schedule. */
 export function applicationSchedule(

@@ -1,6 +1,7 @@
 /** The end of each pass. It confirms the suspects, and looks for the statements of races that had no hold. */
+import { PATIENCE_MS } from '../../src/plugin/limits.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
-import { isCompared, READ, SETTLE_MS, type AppFile } from '../file.js';
+import { isCompared, READ } from '../file.js';
 import { courseOfFirstPass, FIRST_PASS, type FirstPassNote } from '../judge/first-pass.js';
 import { steppedIn } from '../judge/serial/wrong-state.js';
 import { courseOf, type Course } from '../judge/unreadable.js';
@@ -24,7 +25,6 @@ export class Closing {
   #latestNs = Infinity;
 
   constructor(
-    private readonly file: AppFile,
     private readonly caller: Caller,
     private readonly steering: Steering,
     private readonly stepping: Stepping | undefined,
@@ -86,11 +86,8 @@ export class Closing {
     return new Stage(caller, steering, Math.min(endNs, this.#latestNs));
   }
 
-  /** The longest time for jobs is meant for those that a killed process has abandoned. */
   get #firstPass(): Omit<FirstPassNote, 'failed'> {
-    const { clock, livenessBoundMs: boundMs = SETTLE_MS.otherwise } = this.caller.run;
-    const isForKills = this.file.settleMs === undefined && boundMs === SETTLE_MS.afterBreaks;
-    const settleMs = isForKills && this.stepping?.hasRestarted !== true ? SETTLE_MS.otherwise : boundMs;
+    const { clock, livenessBoundMs: settleMs = PATIENCE_MS } = this.caller.run;
     return { endNs: clock.now(), settleMs };
   }
 }

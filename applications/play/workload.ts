@@ -50,7 +50,7 @@ export function workloadOf(file: AppFile, surveyOf: (run: Run) => Survey = () =>
     return steering;
   };
   const closingOf = (run: Run, director: Director): Closing =>
-    new Closing(file, new Caller(run, director), steeringOf(run), steppings.get(run.cluster));
+    new Closing(new Caller(run, director), steeringOf(run), steppings.get(run.cluster));
   return {
     name: APP_WORKLOAD,
     description: `Plays the tests of ${path}.`,

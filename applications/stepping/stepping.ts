@@ -1,8 +1,9 @@
 /** The stepping of a run: most of it before the load, and afterward what confirms or explains a failure. */
 import { defined } from '../../runner/index.js';
+import { PATIENCE_MS } from '../../src/plugin/limits.js';
 import type { SteppingPlan } from '../../src/history/holds.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
-import { isLasting, SETTLE_MS, type AppFile, type Test } from '../file.js';
+import { isLasting, type AppFile, type Test } from '../file.js';
 import { steppingLine } from '../plan/describe.js';
 import type { Caller } from '../play/caller.js';
 import type { Survey } from '../play/survey.js';
@@ -59,16 +60,11 @@ export class Stepping {
     return this.#takeovers.some(({ node = '', leaseMs }) => nodes.includes(node) && leaseMs >= longestMs);
   }
 
-  /** Whether an interruption has made it necessary to restart a service. */
-  get hasRestarted(): boolean {
-    return this.#memory.restarts > 0;
-  }
-
   /** Steps all tests, as far as the time allows. */
   async open(caller: Caller): Promise<void> {
     const { cluster, concurrency, announce } = caller.run;
     const { statements } = cluster;
-    const { settleMs = SETTLE_MS.otherwise } = this.file;
+    const { settleMs = PATIENCE_MS } = this.file;
     const usual = { obstacles: [], cutShort: [], changed: [], settleMs, ...defined({ isAll: this.plan.isAll }) };
     const finish = (note: Partial<SteppedNote>): void =>
       caller.director.note(STEPPED, { ...usual, ...note } satisfies SteppedNote);

@@ -42,7 +42,7 @@ describe('a run that has failed only at holds', () => {
     expect((await replay(tests)).suite).toBe(`${PLAN.suite}-replay`);
   });
 
-  it('waits for jobs like a run without kills, unless the user has set the bound', async () => {
+  it('waits for jobs like any run, unless the user has set the bound', async () => {
     const calm = planOfShop({ app, nemesis: ['none'] });
     expect((await replay(tests)).livenessBoundMs).toBe(calm.livenessBoundMs);
     const plan = planOfShop({ app, livenessBound: 99_000 });

@@ -6,11 +6,11 @@ import {
   type StoredPlan,
   type StoredResults,
 } from '../../runner/index.js';
+import { PATIENCE_MS } from '../../src/plugin/limits.js';
 import type { Hold, SteppingPlan } from '../../src/history/holds.js';
 import { usageError } from '../../src/options/option-spec.js';
 import { functionsOf, SETUP, type AppFile } from '../file.js';
 import { applicationIn } from '../entries/open.js';
-import { settleMsOf } from '../plan/faults.js';
 import { usualSteppingTime } from '../plan/stepping.js';
 
 /** A replay of holds is no run of the suite, whose history would show it as a pass. */
@@ -82,7 +82,7 @@ function onlyHolds(
     throw usageError(`${file.path} no longer has ${lack}, which the replay needs`, toRunWhole(plan.origin));
   const tests = file.tests.filter(({ name }) => stepping.holds.some(({ test }) => test === name));
   const narrowed = { ...withoutLoadAndFaults(plan), tests: tests.map(({ name }) => name) };
-  const settleMs = plan.isBoundFixed === true ? undefined : settleMsOf(file, []);
+  const settleMs = plan.isBoundFixed === true ? undefined : (file.settleMs ?? PATIENCE_MS);
   return {
     ...narrowed,
     suite: plan.suite.endsWith(SUITE_SUFFIX) ? plan.suite : plan.suite + SUITE_SUFFIX,

@@ -102,7 +102,7 @@ export class DoctorTrial {
   async #catchUp(firstEvent: number): Promise<void> {
     const awaiting = this.#checkers().filter((checker) => 'awaits' in checker);
     if (awaiting.length === 0) return;
-    const boundMs = this.#recoveryMs;
+    const boundMs = (): number => this.#recoveryMs;
     const past = { log: this.#log, probed: keysWrittenSince(this.#log, firstEvent) };
     await this.#interpret(catchUp(this.run, awaiting, past, { boundMs }), { final: true });
   }

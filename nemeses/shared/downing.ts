@@ -4,7 +4,6 @@ import {
   FaultlineError,
   messageOf,
   releaseNode,
-  startLimitMs,
   waitUntil,
   whySilent,
   type FaultKind,
@@ -15,7 +14,7 @@ import {
   type Run,
   type TargetRule,
 } from '../../src/index.js';
-import { callOff, crashPointSchema, Obstacle, SPARED } from '../../src/internal.js';
+import { callOff, crashPointSchema, Obstacle, SPARED, startWaitMs } from '../../src/internal.js';
 import { ALIVE, NodeFault, targetKinds, type Findings } from './node-fault.js';
 
 /** What a round of crash points adds to the start of a fault. */
@@ -131,7 +130,7 @@ export abstract class Downing<Start extends DowningStart> extends NodeFault<Star
 
   async #ready(node: Node, crashes: number, signal: AbortSignal): Promise<void> {
     const over = new AbortController();
-    const timeoutMs = startLimitMs(this.run.system);
+    const timeoutMs = startWaitMs(this.run.system, node);
     const bounded = this.run.clock.within(timeoutMs, signal, over.signal);
     const wait = { clock: this.run.clock, timeoutMs, signal: bounded };
     const crash = waitUntil(`${node.name} answers`, () => crashesOf(this.run, node)[crashes], wait);
@@ -141,7 +140,8 @@ export abstract class Downing<Start extends DowningStart> extends NodeFault<Star
     try {
       await Promise.race([this.run.system.ready(node, this.run, bounded), crashed]);
     } catch (error) {
-      throw new FaultlineError('silent', whySilent(error, bounded, signal, this.run.system), { cause: error });
+      const why = whySilent(error, bounded, signal, this.run.system, timeoutMs);
+      throw new FaultlineError('silent', why, { cause: error });
     } finally {
       callOff(over);
       await crashed.catch(() => undefined);

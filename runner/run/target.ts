@@ -78,14 +78,16 @@ export interface TargetTest {
   readonly endsAtViolation: boolean;
   /** Whether the calls of a run may reveal that something which is already stored is a secret. */
   readonly revealsSecrets: boolean;
+  /** Whether it says itself how soon the system must recover. */
+  readonly statesBound: boolean;
   /** The names that its findings can have, if they are known in advance. */
   readonly findings?: readonly string[];
   /** Throws a usage error if there is no such workload. */
   workload(name: string): Workload;
   /** Whether the workload keeps its own rate and clients even on servers that may have other users. */
   asksForLoad(options: Options, workload: Workload, promise: string | undefined): boolean;
-  /** The fields that it adds to a plan with these nemeses. A bound that the user has set overrules its own. */
-  planFields(options: Options, nemeses: readonly string[]): Partial<Pick<Plan, 'stepping' | 'livenessBoundMs'>>;
+  /** The fields that it adds to a plan. A bound that the user has set overrules its own. */
+  planFields(options: Options): Partial<Pick<Plan, 'stepping' | 'livenessBoundMs'>>;
   /** Chooses the schedule and the length of the load, and draws the rounds from its table of families. */
   schedule(plan: Plan, options: Options, setting: ScheduleSetting): PlannedSchedule;
   /** A generous estimate of the final reads at the plan's rate, in milliseconds. */

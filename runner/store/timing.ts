@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import type { LimitsNote } from '../../src/history/notes.js';
-import type { RoundEnd, Timing } from '../../src/history/rounds.js';
+import type { Timing } from '../../src/history/rounds.js';
 import { budgetLeftMs, type Budgeted } from './budget.js';
 import { COMPLETE } from './families.js';
 
@@ -86,25 +85,4 @@ export function usualLoadMs(plan: Lengths, { unitMs, probedMs }: { unitMs: numbe
   const usualMs = Math.min(timeMs, Math.max(leastTimeMs, ELECTIONS_IN_LOAD * unitMs)) / sharers;
   const restMs = Math.max(leastTimeMs / sharers, Math.min(AFTER_PROBE.mostMs, AFTER_PROBE.elections * unitMs));
   return Math.round(awaitsFailover(plan) ? Math.max(usualMs, probedMs + restMs) : usualMs);
-}
-
-interface Bound {
-  readonly livenessBoundMs: number;
-  readonly isBoundFixed?: true;
-  readonly timing?: Timing | undefined;
-}
-
-/** The time that the system gets to recover. Neither slow elections nor slow calls must look like being stuck. */
-export function livenessBoundOf(
-  { livenessBoundMs, isBoundFixed, timing }: Bound,
-  latest: Pick<RoundEnd, 'unitMs' | 'unitFrom'> | undefined,
-  limits?: LimitsNote,
-): number {
-  if (limits !== undefined && isBoundFixed !== true) return Math.max(livenessBoundMs, limits.recoveryMs);
-  if (timing === undefined || !timing.adaptsBound || !timing.failover) return livenessBoundMs;
-  // A system that states its timeout has no excuse for slower elections.
-  const isMeasured = latest !== undefined && latest.unitFrom !== 'guess' && timing.declared?.by !== 'electionTimeoutMs';
-  const electionMs = isMeasured ? latest.unitMs : timing.declared?.ms;
-  const neededMs = electionMs === undefined ? 2 * timing.quietMs : ELECTIONS_TO_RECOVER * electionMs;
-  return Math.max(livenessBoundMs, Math.ceil(neededMs / 1000) * 1000);
 }

@@ -257,7 +257,7 @@ export const TEST_OPTIONS = {
     flag: '--liveness-bound <duration>',
     group: 'Load',
     help: 'time after healing within which every client must succeed again',
-    defaultText: "the system's own limit, or 15s; longer if a failover is slow",
+    defaultText: "the system's own limit, or at least 2m",
     ...timeSpan(500),
     plan: planField('livenessBoundMs', z.number()),
   },

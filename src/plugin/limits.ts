@@ -1,8 +1,20 @@
 import { messageOf } from '../errors.js';
-import { stretched } from '../time/timeout-factor.js';
+import type { Node } from '../control/cluster.js';
+import { stretched, timeoutFactor } from '../time/timeout-factor.js';
 import type { Run, System } from './system.js';
 
 type Limits = Pick<System, 'recoveryMs' | 'startMs' | 'statusMs'>;
+
+/** The system of a run on real nodes, with what the runner knows about its limits. */
+export interface LimitedSystem extends Limits, Pick<System, 'name'> {
+  /** Set if nobody has stated how soon it recovers. */
+  readonly needsPatience?: true;
+  /** Set if its limits come with faultline, so that the user cannot edit them. */
+  readonly hasFixedLimits?: true;
+}
+
+/** The least time that a system gets before it is blamed, unless a limit was stated for it. */
+export const PATIENCE_MS = 120_000;
 
 /** The default for `startMs`: how long a node may take to become ready, in milliseconds. */
 const START_MS = 15_000;
@@ -14,6 +26,21 @@ const PRIMARIES_MS = 500;
 /** Returns how long a node may take to become ready after a start or restart, in milliseconds. */
 export function startLimitMs({ startMs = START_MS }: Limits): number {
   return startMs;
+}
+
+/**
+ * Returns how long a run waits for a node that it has started, in milliseconds. The `startMs` of a node that comes with
+ * its program is only an estimate.
+ */
+export function startWaitMs(system: LimitedSystem, { instance }: Pick<Node, 'instance'>): number {
+  const isStated = system.startMs !== undefined && instance === undefined;
+  return Math.max(startLimitMs(system), system.needsPatience === true && !isStated ? PATIENCE_MS : 0);
+}
+
+/** Returns how the user can raise a limit. `inAdapter` is the answer for a system that the user has defined. */
+export function toRaiseLimit({ hasFixedLimits }: LimitedSystem, inAdapter: string): string {
+  if (hasFixedLimits !== true) return inAdapter;
+  return `use a higher --timeout-factor than ${timeoutFactor()}`;
 }
 
 /** Returns how far `startMs` exceeds its default, in milliseconds. Steps that start nodes get this much more time. */
@@ -79,5 +106,6 @@ export function whySilent(
 ): string {
   const why = messageOf(error);
   if (!inTime.aborted || signal.aborted) return why;
-  return `${why} (the limit is ${stretched(limitMs) / 1000} s; to raise it, set startMs in the system ${system.name})`;
+  const remedy = toRaiseLimit(system, `set startMs in the system ${system.name}`);
+  return `${why} (the limit is ${stretched(limitMs) / 1000} s; to raise it, ${remedy})`;
 }

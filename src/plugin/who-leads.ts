@@ -1,5 +1,5 @@
 import { messageOf } from '../errors.js';
-import { leaderLimitMs } from './limits.js';
+import { leaderLimitMs, toRaiseLimit } from './limits.js';
 import type { Run } from './system.js';
 import { stretched } from '../time/timeout-factor.js';
 
@@ -33,7 +33,7 @@ async function askPrimaries(run: Run, signal: AbortSignal): Promise<readonly str
     return `${run.system.name} does not report its leader (add status or primaries to the adapter)`;
   const askMs = leaderLimitMs(run.system);
   const bounded = run.clock.within(askMs, signal);
-  const remedy = 'raise statusMs in the adapter';
+  const remedy = toRaiseLimit(run.system, 'raise statusMs in the adapter');
   const late = `${run.system.name} did not report its leader within ${stretched(askMs)} ms (${remedy})`;
   const silence = new Promise<string>((resolve) => {
     bounded.addEventListener('abort', () => void run.clock.sleep(GRACE_MS).then(() => resolve(late)), { once: true });

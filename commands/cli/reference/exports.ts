@@ -1,3 +1,4 @@
+import { PATIENCE_MS } from '../../../src/plugin/limits.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { workloads } from '../../../runner/registry/built-ins.js';
 import { APP_START_MS } from '../../../runner/registry/figures.js';
@@ -94,7 +95,6 @@ function operationsRow(workload: Workload): Blocks {
 }
 
 function testFileBlocks(): Blocks {
-  const { afterBreaks, otherwise } = app.SETTLE_MS;
   return [
     '## Test files of applications',
     '[Your application](../guide/applications.md) explains how to write a file for `--app`.',
@@ -109,8 +109,8 @@ function testFileBlocks(): Blocks {
     definitions('option', membersOf(APP_TYPES, 'RequestOptions')),
     '### Settings of a test file',
     settingsTable(app.SETTING_ROWS),
-    `\`settleMs\` defaults to ${formatDuration(afterBreaks)} if the faults end processes or connections, and ` +
-      `otherwise to ${formatDuration(otherwise)}. \`leaseMs\` defaults to ${formatDuration(app.COMMON_LEASE_MS)}, ` +
+    `\`settleMs\` defaults to at least ${formatDuration(PATIENCE_MS)}, like the [time to recover]` +
+      `(thresholds.md#the-time-to-recover). \`leaseMs\` defaults to ${formatDuration(app.COMMON_LEASE_MS)}, ` +
       `and \`startMs\` to ${formatDuration(APP_START_MS)}.`,
     'Two more exports hold shell commands. An object gives them for each service.',
     definitions('export', {

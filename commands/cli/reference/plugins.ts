@@ -1,7 +1,7 @@
 import type { Cluster, Node } from '../../../src/control/cluster.js';
 import type { DatabaseHints } from '../../../src/control/deployment.js';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
-import { leaderLimitMs, recoveryLimitMs, startLimitMs } from '../../../src/plugin/limits.js';
+import { leaderLimitMs, PATIENCE_MS, startLimitMs } from '../../../src/plugin/limits.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { ADMIN_CALL_MS } from '../../../runner/registry/built-ins.js';
 import { DEFAULT_LIMITS } from '../../../runner/registry/models.js';
@@ -14,7 +14,11 @@ import { CLIENT_FIELDS, RARE_FIELDS, SYSTEM_FIELDS } from './plugin-fields.js';
 
 /** Rows of: what is limited, the default, and how to change it. */
 const TIME_LIMITS: readonly (readonly string[])[] = [
-  ['A node starts or restarts', formatDuration(startLimitMs({})), '`startMs`'],
+  [
+    'A node starts or restarts',
+    `${formatDuration(PATIENCE_MS)}, or ${formatDuration(startLimitMs({}))} if the time to recover is stated`,
+    '`startMs`',
+  ],
   ['A client connects, or performs an operation', TEST_OPTIONS.callTimeout.defaultText, '`--call-timeout`'],
   ['`status` or `primaries` answers', formatDuration(leaderLimitMs({})), '`statusMs`'],
   [
@@ -25,7 +29,11 @@ const TIME_LIMITS: readonly (readonly string[])[] = [
   ['A nemesis starts or stops a fault', formatDuration(CALL_MS), 'grows with `startMs`'],
   ['A nemesis heals its faults at the end', formatDuration(HEAL_MS), 'grows with `startMs`'],
   ['An administrative call returns', formatDuration(ADMIN_CALL_MS), '`--admin-timeout`'],
-  ['Every client succeeds after healing', formatDuration(recoveryLimitMs({})), '`recoveryMs`, `--liveness-bound`'],
+  [
+    'Every client succeeds after healing',
+    `[at least ${formatDuration(PATIENCE_MS)}](thresholds.md#the-time-to-recover)`,
+    '`recoveryMs`, `--liveness-bound`',
+  ],
   ['A checker reaches its verdict', formatDuration(DEFAULT_LIMITS.timeLimitMs), '`faultline check --time-limit`'],
 ];
 

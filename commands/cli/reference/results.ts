@@ -58,6 +58,8 @@ const RUNNER_NOTES = {
   [AUDIT_END]: 'The load goes on after an audit.',
   [VIOLATED]: 'The load ends, because the history already shows a violation.',
   [SHORTAGE]: `The load ends, because ${orList(RESOURCES.map(code))} is running short.`,
+  patience: 'Nobody has stated how soon the system recovers, so from now on it gets at least `ms` milliseconds.',
+  stall: 'faultline itself did not run for the `ms` milliseconds before this note.',
   replicas: "The nodes' own copies have been compared. The value counts the keys, and has an `example` that differs.",
   held: 'In stepping, a repetition has been interrupted. The value has its `key` and the `trace` of its statements.',
   judged: 'The load has stood still for this many milliseconds, while its first pass was judged.',

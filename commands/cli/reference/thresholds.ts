@@ -1,4 +1,4 @@
-import { recoveryLimitMs } from '../../../src/plugin/limits.js';
+import { PATIENCE_MS, recoveryLimitMs } from '../../../src/plugin/limits.js';
 import * as figures from '../../../runner/registry/figures.js';
 import { MIN_CALM_FAILURES, MIN_SUCCESS_SHARE } from '../../../runner/run/judge/admin-calls.js';
 import { STARVED_SHARE } from '../../../runner/run/judge/starvation.js';
@@ -7,6 +7,7 @@ import { BUDGET_SHARE, type FamilyRule } from '../../../runner/run/plan/family.j
 import type { RunShape } from '../../../runner/run/plan/run-shape.js';
 import { MIN_ROUNDS, ROUND_MS } from '../../../runner/run/plan/schedule.js';
 import { EXTENSION } from '../../../runner/run/record/catch-up.js';
+import { SLOWEST_RECOVERIES } from '../../../runner/run/record/patience.js';
 import { LEAST_SPARE, MOST_WAITING } from '../../../runner/run/record/overload-watch.js';
 import { formatDuration, showCount } from '../../../runner/shared/text.js';
 import { COMPLETE_LIMIT_MS, ELECTIONS_TO_RECOVER, LONG_LOAD_MS, QUIET_MS } from '../../../runner/store/timing.js';
@@ -98,15 +99,23 @@ function familyRow({ name, description, budgetMs }: FamilyRule): Blocks {
 function recoveryBlocks(): Blocks {
   return [
     '## The time to recover',
-    'Once the faults are healed, every client must succeed within the _liveness bound_. That is ' +
-      `${formatDuration(recoveryLimitMs({}))}, or ${ELECTIONS_TO_RECOVER} times as long as a failover if that is ` +
-      'more. Set it with `--liveness-bound`, or with `recoveryMs` in an adapter.',
+    'Once the faults are healed, every client must succeed within the _liveness bound_. You can state it with ' +
+      '`--liveness-bound`, with `recoveryMs` in an adapter or with `settleMs` in a test file, and some known ' +
+      `databases state their own. Otherwise it is at least ${formatDuration(PATIENCE_MS)}, and ` +
+      `${SLOWEST_RECOVERIES} times as long as the slowest recovery during the load. A node then also gets ` +
+      `${formatDuration(PATIENCE_MS)} to start, unless its adapter has \`startMs\`.`,
+    `Simulations and the systems that faultline sets up itself get ${formatDuration(recoveryLimitMs({}))}, or ` +
+      `${ELECTIONS_TO_RECOVER} times as long as a failover if that is more. So does a system in which some clients ` +
+      'have only a node that has exited again after its restart. Time in which faultline itself did not run is ' +
+      'added to any bound.',
     'Lagging nodes get the same time to catch up. Unless you have set the bound yourself, nodes that are still ' +
       `making progress get up to ${EXTENSION.mostBounds} times as long.`,
     '## An overloaded machine',
     'A system that is slow to recover may only lack processor time. The machine counts as overloaded while less than ' +
       `${showShare(LEAST_SPARE)} of one processor is idle, or while the clients spend over ` +
       `${showShare(MOST_WAITING)} of their time waiting for one. If that lasts for more than ` +
-      `${showShare(STARVED_SHARE)} of the recovery, a stuck run is UNKNOWN instead of INVALID.`,
+      `${showShare(STARVED_SHARE)} of the recovery, a stuck run is UNKNOWN instead of INVALID, unless the machine ` +
+      'turns out to be idle once the nodes are gone. If nobody has stated a bound, the same goes for writes and jobs ' +
+      'that are still missing after the wait.',
   ];
 }

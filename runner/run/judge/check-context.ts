@@ -1,17 +1,12 @@
-import type { LimitsNote } from '../../../src/history/notes.js';
-import type { RoundEnd } from '../../../src/history/rounds.js';
+import type { Op } from '../../../src/history/op.js';
 import type { CheckContext } from '../../../src/plugin/checker.js';
 import { askedKinds, scopedFaults } from '../../store/fault-names.js';
+import { LivenessBound } from '../../store/liveness-bound.js';
 import type { Plan } from '../../store/schema.js';
 import { clientNodesOf, tiersOf } from '../../store/tiers.js';
-import { livenessBoundOf } from '../../store/timing.js';
 
-/** What the checkers of a run are told about it. `round` is the latest that has ended. */
-export function planContext(
-  plan: Plan,
-  round: RoundEnd | undefined,
-  limits?: LimitsNote,
-): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {
+/** What the checkers of a run are told about it. */
+export function planContext(plan: Plan, notes: readonly Op[]): Omit<CheckContext, 'timeLimitMs' | 'memoryLimitBytes'> {
   const nodes = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
   const served = clientNodesOf(plan);
   return {
@@ -24,7 +19,7 @@ export function planContext(
     timing: plan.timing,
     hasFixedLoad: plan.script?.load !== undefined,
     withoutData: nodes.filter((node) => !served.includes(node)),
-    livenessBoundMs: livenessBoundOf(plan, round, limits),
+    livenessBoundMs: new LivenessBound(plan, notes).ms,
     concurrency: plan.concurrency,
     sqlBegin: plan.sqlBegin,
     leaseMs: plan.leaseMs,

@@ -11,6 +11,7 @@ import type { Judgement } from '../../registry/built-ins.js';
 import { defined } from '../../shared/defined.js';
 import { reachSchema } from '../../store/reach.js';
 import type { StoredFault, StoredResults } from '../../store/schema.js';
+import { patienceIn } from '../../store/wait-notes.js';
 
 /** The measurements of the liveness checker. */
 const measured = z.object({
@@ -57,13 +58,16 @@ export function figuresOf(history: AnalyzedHistory, { outcomes }: Judgement): No
   };
 }
 
-/** Adds the wait before the final phase, in which a system whose failovers are awaited does most of its recovering. */
+/**
+ * Adds the wait before the final phase, in which a system whose failovers are awaited does most of its recovering. A
+ * slow recovery between two rounds counts too.
+ */
 function slowestRecoveryMs(notes: readonly Op[], inFinalPhaseMs: readonly number[]): number | null {
   if (inFinalPhaseMs.length === 0) return null;
   const healed = notes.find((op) => isRunnerNote(op, 'await-complete'));
   const final = phaseStart(notes, 'final');
   const waitedMs = healed && final ? Math.round((final.time - healed.time) / NS_PER_MS) : 0;
-  return waitedMs + Math.max(...inFinalPhaseMs);
+  return Math.max(waitedMs + Math.max(...inFinalPhaseMs), patienceIn(notes)?.slowestRecoveryMs ?? 0);
 }
 
 /** The length of the load in milliseconds, if a check during the run ended it. */

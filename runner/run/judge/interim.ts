@@ -17,7 +17,6 @@ import type { TargetOutline } from '../target.js';
 import { planContext } from './check-context.js';
 import { crashCheckers } from './crashes.js';
 import { isKnownIn } from './known.js';
-import { latestRound } from './rounds.js';
 import { termCheckers } from './term-findings.js';
 import { trustedClientCheckers } from './trusted-client.js';
 
@@ -85,7 +84,7 @@ export class RunningJudge implements InterimJudge {
     const { plan } = this;
     const checkers = [...this.#checkers, ...trustedClientCheckers(history).filter(takesPartialHistories)];
     const deadline = deadlineIn(LIMITS.timeLimitMs);
-    const context = { ...LIMITS, ...planContext(plan, latestRound(history.notes)), deadline };
+    const context = { ...LIMITS, ...planContext(plan, history.notes), deadline };
     // The final check reports an error, with its remedy.
     const judgement = await judge(checkers, history, context).catch(() => undefined);
     return (judgement?.outcomes ?? []).flatMap((outcome, i) => {

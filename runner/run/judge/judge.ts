@@ -40,12 +40,12 @@ import { logCheckers, type LogFacts } from './log-findings.js';
 import { missedRateWarnings } from './missed-rate.js';
 import { unlessEndedEarly } from './ended-early.js';
 import { unlessNeverServed } from './never-served.js';
+import { withOwnSideChecked } from './own-side.js';
 import { roundsAndPortion } from './portion.js';
 import { burstsIn } from './rates.js';
 import { replicasChecker } from './replicas.js';
-import { latestRound, optionalNemeses, playedRounds } from './rounds.js';
-import { overloadWarnings, stuckOverloadWarnings, unlessStarved } from './starvation.js';
-import { unlessClientStuck } from './stuck-client.js';
+import { optionalNemeses, playedRounds } from './rounds.js';
+import { overloadWarnings, stuckOverloadWarnings } from './starvation.js';
 import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
 import { trustedClientCheckers } from './trusted-client.js';
@@ -119,21 +119,22 @@ async function runCheckers(
   const { notes } = paired;
   const prepared = until(deadline, () => {
     const history = new AnalyzedHistory(paired, plan.nemesisTraits);
-    return { history, round: latestRound(notes), optional: optionalNemeses(plan, history) };
+    return { history, optional: optionalNemeses(plan, history) };
   });
   if (prepared === undefined) return undefined;
-  const { history, round, optional } = prepared;
+  const { history, optional } = prepared;
   const workload = test.workload(plan.workload);
   const promised = [...plannedCheckers(workload, plan), ...followerCheckers(plan)];
   const checkers = [...promised, ...checkersOfRun(plan, traits, workload, paired, facts)];
   const setting = {
     ...limits,
-    ...planContext(plan, round, limitsIn(notes)),
+    ...planContext(plan, notes),
     deadline: deadline && leavingTime(deadline, paired.length),
     optionalNemeses: optional,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
-  const judged = markKnown(await judge(unlessStarved(checkers, paired, facts), paired, context), plan);
+  const fair = withOwnSideChecked(checkers, paired, { ...facts, plan });
+  const judged = markKnown(await judge(fair, paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;
   const led = mayBeFaultFree ? await preferFaultFree(judged, promised, history, context) : { judgement: judged };
@@ -169,7 +170,7 @@ function checkersOfRun(
       // A simulation may start its first fault before any client has been served.
       const mayBeSetUpWrong = isUsersSystem(plan, traits) && plan.world === undefined && !hasMadeEveryCall;
       const ofMembers = traits.confirmsRemovals ? unlessMembersMissing(checker) : checker;
-      return unlessNeverServed(unlessClientStuck(unlessEndedEarly(ofMembers)), workload, mayBeSetUpWrong);
+      return unlessNeverServed(unlessEndedEarly(ofMembers), workload, mayBeSetUpWrong);
     });
   return [
     ...terms.filter(({ judges }) => judges === 'safety'),

@@ -16,17 +16,21 @@ export const replicasChecker: Checker = {
   name: 'replicas',
   description: "After the final reads, every node's own copy of each key comes to be the same.",
   judges: 'safety',
-  check: async ({ notes }) => check(notes.findLast((op) => isRunnerNote(op, REPLICAS))),
+  check: async ({ notes }, { livenessBoundMs }) =>
+    check(
+      notes.findLast((op) => isRunnerNote(op, REPLICAS)),
+      livenessBoundMs,
+    ),
 };
 
-function check(event: Op | undefined): CheckResult {
+function check(event: Op | undefined, boundMs: number): CheckResult {
   if (event === undefined) return { valid: true, summary: 'the replicas were not compared', anomalies: [] };
   const note = event.value as ReplicasNote;
   const { example, agreeing, differing, waitedMs, isChanging } = note;
   if (example === undefined) return agreement(note);
   const summary = `the replicas still differed on ${plural(differing, 'key')} after ${formatDuration(waitedMs)}`;
-  if (isChanging) {
-    const brief = 'The replicas were still catching up when the run ended.';
+  if (isChanging || waitedMs < boundMs) {
+    const brief = `The replicas ${isChanging ? 'were still' : 'may still have been'} catching up when the run ended.`;
     const reason = { kind: 'too-little-evidence', brief, advice: WAIT_LONGER } as const;
     return { valid: 'unknown', summary, anomalies: [], reason };
   }

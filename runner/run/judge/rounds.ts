@@ -4,7 +4,6 @@ import {
   isRunnerNote,
   leaderNote,
   phaseStart,
-  roundEndNote,
   roundStartNote,
   VIOLATED,
   type Phase,
@@ -66,11 +65,6 @@ export function optionalNemeses(plan: Plan, history: AnalyzedHistory): readonly 
   const starts = history.notes.filter((op) => isRunnerNote(op, 'round') && op.index < last.startIndex);
   const isAfterProbe = starts.length > 1 || starts.some((op) => roundStartNote(op)?.sequence !== 'probe');
   return isAfterProbe ? nemeses : [];
-}
-
-export function latestRound(notes: readonly Op[]): RoundEnd | undefined {
-  const last = notes.findLast((op) => roundEndNote(op) !== undefined);
-  return last && roundEndNote(last);
 }
 
 /** Reads the rounds of a history. Undefined if none has ended. */

@@ -14,6 +14,7 @@ interface Overload {
   readonly final?: number;
   readonly parallel?: number;
   readonly wasBusyWithoutNodes?: true;
+  readonly interrupted?: true;
 }
 
 async function simulate(options: TargetOptions, seed: number, change = (ops: readonly Op[]) => ops) {
@@ -48,7 +49,8 @@ describe('a stuck run', () => {
     expect(results).toMatchObject({
       verdict: 'unknown',
       headline: 'The run got too little processor time to show whether the system recovers.',
-      advice: 'Use a lower --parallel than 4, or repeat this run alone.',
+      advice:
+        'Use a lower --parallel than 4, or repeat this run alone. To wait longer instead, raise --timeout-factor.',
     });
     expect(results.cause).toMatch(/^With up to 4 runs at once, the machine was overloaded for 5\d s of the 6\d s/);
   });
@@ -57,7 +59,7 @@ describe('a stuck run', () => {
     const results = await judgeStuck({ final: 0.9, parallel: 1 });
     expect(results).toMatchObject({ verdict: 'invalid', kind: 'liveness' });
     expect(results.troubles).toEqual([
-      expect.stringMatching(/overloaded for 5\d s .* final phase\. If other programs/),
+      expect.stringMatching(/overloaded for 5\d s .* final phase\. The machine had time to spare/),
     ]);
     expect((await judgeStuck({ final: 0.4, parallel: 1 })).troubles).toEqual([]);
   });
@@ -66,11 +68,18 @@ describe('a stuck run', () => {
     const results = await judgeStuck({ final: 0.9, parallel: 1, wasBusyWithoutNodes: true });
     expect(results).toMatchObject({
       verdict: 'unknown',
-      advice: 'Repeat the run while the machine has less to do.',
+      advice: 'Repeat the run while the machine has less to do. To wait longer instead, raise --timeout-factor.',
       troubles: [],
       wasBusyWithoutNodes: true,
     });
     expect(results.cause).toMatch(/^Other programs were busy: .* 5\d s of the 6\d s .* nodes had been removed\.$/);
+  });
+
+  it('is unknown if a signal kept it from measuring the machine without its nodes', async () => {
+    const results = await judgeStuck({ final: 0.9, parallel: 1, interrupted: true });
+    expect(results.verdict).toBe('unknown');
+    expect(results.checkers.find(({ name }) => name === 'liveness')?.reason?.message).toContain('was not measured');
+    expect((await judgeStuck({ final: 0.4, parallel: 1, interrupted: true })).verdict).toBe('invalid');
   });
 
   it('stays stuck if other programs were busy for only a part of the recovery', async () => {

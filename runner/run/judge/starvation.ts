@@ -1,15 +1,18 @@
 import type { History } from '../../../src/history/history.js';
 import { corePhaseOf, overloadNote, phaseStart } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
-import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
+import type { Anomaly, Checker, UnknownReason } from '../../../src/plugin/checker.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { showTime } from '../../shared/text.js';
+import { canMeasureWithoutNodes } from '../record/overload-watch.js';
+import type { Plan } from '../../store/schema.js';
+import { patienceIn } from '../../store/wait-notes.js';
 import type { RunOutcome } from '../record/record.js';
 
 /*
  * Runs note in their history when the machine is overloaded. A starved system may fail to make progress through no
- * fault of its own. It must still give no wrong answer, so violations are never excused. A busy loop in the system is
- * an overload too, so a run that is alone is excused only if the overload has outlasted its nodes.
+ * fault of its own. It must still give no wrong answer, so those are never excused. A busy loop in the system is an
+ * overload too, so a run that is alone has no excuse if the machine was found idle once its nodes were gone.
  */
 
 /** How long the machine was overloaded during some part of a run. */
@@ -25,22 +28,38 @@ interface Span {
   readonly to: number;
 }
 
+/** What tells whether the machine was busy with anything but the nodes of a run. */
+export interface Machine extends Pick<RunOutcome, 'interrupted' | 'wasBusyWithoutNodes'> {
+  readonly plan: Plan;
+}
+
 /** Whatever took the processors from a run. */
-interface Rival {
+export interface Rival {
+  /** False if it may also have been the system itself. */
+  readonly isProven: boolean;
   /** Turns the measurement into a sentence. */
   readonly message: (measured: string) => string;
   readonly advice: string;
 }
 
 export const STARVED_SHARE = 0.5;
+const RECOVERY = 'whether the system recovers';
 
 const OTHER_PROGRAMS: Rival = {
+  isProven: true,
   message: (measured) => `Other programs were busy: ${measured}, and still was after the nodes had been removed.`,
   advice: 'Repeat the run while the machine has less to do.',
 };
 
+const UNMEASURED: Rival = {
+  isProven: false,
+  message: (measured) => `Other programs may have been busy: ${measured}, and was not measured without the nodes.`,
+  advice: OTHER_PROGRAMS.advice,
+};
+
 function otherRuns(parallel: number): Rival {
   return {
+    isProven: true,
     message: (measured) => `With up to ${parallel} runs at once, ${measured}.`,
     advice: overloadAdvice(parallel),
   };
@@ -59,17 +78,24 @@ export function overloadAdvice(parallel: number): string {
   return `Use a lower --parallel than ${parallel}, or repeat this run alone.`;
 }
 
-/** Makes each checker name the overload if that explains why the system was stuck or the run tested too little. */
-export function unlessStarved(checkers: readonly Checker[], history: History, outcome: RunOutcome): readonly Checker[] {
-  const rival = rivalOf(history, outcome);
-  if (rival === undefined) return checkers;
-  return checkers.map((checker) => ({
-    ...checker,
-    async check(checked, context) {
-      const result = await checker.check(checked, context);
-      return excused(result, checker.judges, history, rival) ?? result;
-    },
-  }));
+/** Undefined if any overload was the work of the system itself. A missing measurement does not show that. */
+export function rivalOf(history: History, machine: Machine): Rival | undefined {
+  const parallel = parallelIn(history);
+  if (parallel !== undefined) return otherRuns(parallel);
+  if (machine.wasBusyWithoutNodes === true) return OTHER_PROGRAMS;
+  return canMeasureWithoutNodes(machine.plan, machine.interrupted) ? undefined : UNMEASURED;
+}
+
+/** The reason for no verdict, if the machine was overloaded for most of the run. */
+export function starvedRun(history: History, judges: Checker['judges'], rival: Rival): UnknownReason | undefined {
+  return starvedIn([wholeRun(history)], history, rival, judges === 'liveness' ? RECOVERY : 'enough');
+}
+
+/** The same for the phases in which the system had to recover: those of these findings, or else the final one. */
+export function starvedRecovery(history: History, stuck: readonly Anomaly[], rival: Rival): UnknownReason | undefined {
+  const setting = patienceIn(history.notes) === undefined ? '--timeout-factor' : '--liveness-bound';
+  const advice = `${rival.advice} To wait longer instead, raise ${setting}.`;
+  return starvedIn(recoverySpans(history, stuck), history, { ...rival, advice }, RECOVERY);
 }
 
 /** A warning about a starved run, whatever its verdict. */
@@ -86,14 +112,8 @@ export function stuckOverloadWarnings(history: History): readonly string[] {
   const span = finalPhase(history);
   const load = loadIn(history, span);
   if (!isStarved(load)) return [];
-  const advice = 'If other programs caused that, the system may only have been slow, so repeat the run without them';
+  const advice = 'The machine had time to spare once the nodes were gone, so look for a busy loop in the system';
   return [`${overloadText(load, span.name)}. ${advice}`];
-}
-
-function rivalOf(history: History, { wasBusyWithoutNodes }: RunOutcome): Rival | undefined {
-  const parallel = parallelIn(history);
-  if (parallel !== undefined) return otherRuns(parallel);
-  return wasBusyWithoutNodes === true ? OTHER_PROGRAMS : undefined;
 }
 
 /** The value of --parallel, if the run was parallel and the machine was ever overloaded. */
@@ -103,33 +123,18 @@ function parallelIn({ notes }: History): number | undefined {
   return parallel === 1 ? undefined : parallel;
 }
 
-function excused(result: CheckResult, judges: Checker['judges'], history: History, rival: Rival) {
-  const spans = decisiveSpans(result, judges, history);
+function starvedIn(spans: readonly Span[], history: History, rival: Rival, unknown: string): UnknownReason | undefined {
   const [span] = spans;
-  const areAllStarved = spans.every((part) => isStarved(loadIn(history, part)));
-  if (span === undefined || !areAllStarved) return undefined;
-  const unknown = judges === 'liveness' ? 'whether the system recovers' : 'enough';
-  const measured = overloadText(loadIn(history, span), span.name);
+  if (span === undefined || !spans.every((part) => isStarved(loadIn(history, part)))) return undefined;
   return {
-    ...result,
-    valid: 'unknown',
-    anomalies: [],
-    reason: {
-      kind: 'too-little-evidence',
-      brief: `The run got too little processor time to show ${unknown}.`,
-      message: rival.message(measured),
-      advice: rival.advice,
-    },
-  } satisfies CheckResult;
+    kind: 'too-little-evidence',
+    brief: `The run got too little processor time to show ${unknown}.`,
+    message: rival.message(overloadText(loadIn(history, span), span.name)),
+    advice: rival.advice,
+  };
 }
 
-/** The parts of the run on which a result rests. Empty if no overload could explain it. */
-function decisiveSpans(result: CheckResult, judges: Checker['judges'], history: History): readonly Span[] {
-  const { valid, anomalies, reason } = result;
-  if (valid === true) return [];
-  if (judges === 'coverage') return [wholeRun(history)];
-  if (valid === 'unknown') return reason?.kind === 'too-little-evidence' ? [wholeRun(history)] : [];
-  if (judges === 'safety') return [];
+function recoverySpans(history: History, anomalies: readonly Anomaly[]): readonly Span[] {
   const core = corePhaseOf(history.notes);
   const isInCore = ({ ops: [first] }: Anomaly): boolean => first === core?.start.index;
   const final = finalPhase(history);

@@ -181,7 +181,7 @@ function nodesDown({ results, history }: Standstill): Diagnosis | undefined {
   }
   return {
     cause: sentence,
-    advice: `Read the log of ${down[0] ?? ''}. If it only starts slowly, raise startMs in the adapter.`,
+    advice: `Read the log of ${down[0] ?? ''}. If it only starts slowly, raise --liveness-bound.`,
   };
 }
 

@@ -1,6 +1,7 @@
 /** Turns a target and the names in a plan into the objects that a run works with. */
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
+import type { LimitedSystem } from '../../../src/plugin/limits.js';
 import type { Nemesis } from '../../../src/plugin/nemesis.js';
 import type { System } from '../../../src/plugin/system.js';
 import { adminNemesis, logFollowers, nemeses } from '../../registry/built-ins.js';
@@ -32,7 +33,7 @@ export function partsOf(target: Target, plan: Plan): RunParts {
     provider,
     spared,
     traits,
-    system: runningSystem(system, spared, plan.promise),
+    system: withLimitsOf(target, plan, runningSystem(system, spared, plan.promise)),
     systemOptions: parsed.data,
     skipsLayer: skipsLayer(plan, system, provider),
     workload: target.test.workload(plan.workload),
@@ -54,6 +55,18 @@ function runningSystem(system: System, spared: Target['spared'], promise: string
   if (spared.length === 0) return running;
   const reasons = Object.fromEntries(spared.map(({ fault, why }) => [withSpace(fault), why]));
   return { ...running, unbearable: { ...reasons, ...system.unbearable } };
+}
+
+/** Adds whose limits these are. A simulation has neither a slow machine nor a slow start, so it keeps them as given. */
+function withLimitsOf(target: Target, plan: Plan, system: System): System & LimitedSystem {
+  const { provider, deployment, traits, test } = target;
+  if (provider.virtual !== undefined) return system;
+  const isStated = plan.isBoundFixed === true || system.recoveryMs !== undefined || test.statesBound;
+  return {
+    ...system,
+    ...(!isStated && !traits.isBundled && { needsPatience: true }),
+    ...((traits.isBundled || deployment !== undefined) && { hasFixedLimits: true }),
+  };
 }
 
 /** Returns a stored plan with its links checked on this machine. A local run that does not name them used relays. */

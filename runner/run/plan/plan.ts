@@ -178,7 +178,7 @@ function derivedFields(options: Options, choices: Choices, load: Load) {
   // Servers that may have other users are not asked for their terms. A single node needs no votes, so it may lead
   // before its term is on disk.
   const checksTerms = ownership.processes !== 'out-of-reach' && choices.nodes !== 1;
-  const { livenessBoundMs: boundOfTest, ...ofTest } = target.test.planFields(options, choices.faults.nemeses);
+  const { livenessBoundMs: boundOfTest, ...ofTest } = target.test.planFields(options);
   return {
     ...choices.links,
     ...declaredTiers,

@@ -32,7 +32,8 @@ export interface Past {
 
 /** How long to wait for nodes that lag. */
 export interface Patience {
-  readonly boundMs: number;
+  /** It may grow during the wait. */
+  readonly boundMs: () => number;
   /** Asked before each further pass. */
   readonly givesUp?: (awaited: readonly Call[]) => boolean;
   /**
@@ -65,20 +66,21 @@ function* passes(run: Place, checkers: readonly Checker[], { log, probed }: Past
   const fromNs = run.clock.now();
   const waitedMs = (): number => (run.clock.now() - fromNs) / NS_PER_MS;
   const isWorthExtending = (): boolean => {
-    if (isSlow === undefined || waitedMs() > EXTENSION.mostBounds * boundMs) return false;
+    if (isSlow === undefined || waitedMs() > EXTENSION.mostBounds * boundMs()) return false;
     return progress.hasAdvanced() || isSlow(reads, waitedMs());
   };
 
-  let limitMs = boundMs;
+  let extendedMs = 0;
+  const limitMs = (): number => Math.max(boundMs(), extendedMs);
   reads = yield* awaited.ask();
   while (reads.length > 0 && givesUp?.(reads) !== true) {
-    yield gen.sleep(Math.max(PAUSE.leastMs, Math.min(PAUSE.share * waitedMs(), limitMs - waitedMs())));
-    const isLast = waitedMs() > limitMs;
+    yield gen.sleep(Math.max(PAUSE.leastMs, Math.min(PAUSE.share * waitedMs(), limitMs() - waitedMs())));
+    const isLast = waitedMs() > limitMs();
     yield* pass(run, nodes.length, isLast ? reads : reads.slice(-WATCHED_KEYS));
     reads = yield* awaited.ask();
     if (!isLast) continue;
     if (!isWorthExtending()) return;
-    limitMs = waitedMs() + EXTENSION.share * boundMs;
+    extendedMs = waitedMs() + EXTENSION.share * boundMs();
   }
 }
 

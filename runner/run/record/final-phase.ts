@@ -66,18 +66,20 @@ async function ruleOutLag(recording: Recording, past: Past): Promise<void> {
   const run = regularRun(plan, recording.run);
   const lag = parts.suspectedLag;
   if (lag === undefined || !(isViolated || (await lag.isViolated(past.log)))) return;
-  const reads = catchUp(run, lag.checkers, past, { boundMs: stretched(SUSPECTED_LAG_MS) });
+  const reads = catchUp(run, lag.checkers, past, { boundMs: () => stretched(SUSPECTED_LAG_MS) });
   await recording.interpret(clients(paced(recording, reads)), { final: true });
 }
 
-function limitsOf({ limits, answerMs, hasProof, recoveryMs, sinceLoadMs }: Recording): FinalLimits {
-  const longMs = MAX_STRETCH * recoveryMs;
+function limitsOf(recording: Recording): FinalLimits {
+  const { limits, answerMs, hasProof, recoveryMs, usualBoundMs, sinceLoadMs } = recording;
+  const usualMs = usualBoundMs + answerMs;
+  const longMs = MAX_STRETCH * usualMs;
   return {
-    leastMs: recoveryMs,
+    leastMs: () => (hasProof ? usualMs : Math.min(recording.recoveryMs, MAX_STRETCH * recoveryMs)),
     // An attempt may time out, and the next one take as long to succeed.
     stallMs: Math.max(2 * answerMs, limits?.recoveryMs ?? 0),
     longMs,
-    mostMs: hasProof ? recoveryMs : Math.max(longMs, sinceLoadMs),
+    mostMs: hasProof ? usualMs : Math.max(longMs, sinceLoadMs) + recoveryMs - usualMs,
   };
 }
 
@@ -96,7 +98,9 @@ function noteUnread({ parts, recorder }: Recording, progress: FinalProgress, key
 }
 
 /** A bound that the user or the system has set is kept. */
-function patienceOf({ plan, parts, livenessBoundMs: boundMs }: Recording, past: Past): Patience {
+function patienceOf(recording: Recording, past: Past): Patience {
+  const { plan, parts } = recording;
+  const boundMs = (): number => recording.livenessBoundMs;
   if (plan.isBoundFixed === true || parts.system.recoveryMs !== undefined) return { boundMs };
   return { boundMs, isSlow: (awaited, waitedMs) => waitedMs < SLOW_NODES_MS && isAnyProbed(awaited, past) };
 }
@@ -107,10 +111,10 @@ function isAnyProbed(awaited: readonly Call[], { probed }: Past): boolean {
 
 /** Runs the same operations in the middle of the load. Returns whether they got to their end. */
 export async function auditReads(recording: Recording, round: number): Promise<boolean> {
-  const { plan, parts, log, livenessBoundMs, isViolated } = recording;
+  const { plan, parts, log, usualBoundMs, isViolated } = recording;
   const run = regularRun(plan, recording.run);
   const firstEvent = log.size;
-  const auditMs = Math.max(isViolated ? livenessBoundMs : AUDIT.leastMs, AUDIT.shareOfLoad * recording.sinceLoadMs);
+  const auditMs = Math.max(isViolated ? usualBoundMs : AUDIT.leastMs, AUDIT.shareOfLoad * recording.sinceLoadMs);
   const endNs = run.clock.now() + auditMs * NS_PER_MS;
   const isUnserved = unservedFor(AUDIT_PATIENCE_MS, recording);
   let isWhole = true;
@@ -127,7 +131,7 @@ export async function auditReads(recording: Recording, round: number): Promise<b
   const slowNs = run.clock.now() + AUDIT_PATIENCE_MS * NS_PER_MS;
   const givesUp = (awaited: readonly Call[]): boolean =>
     givesUpIf(run.clock.now() > slowNs && isAnyProbed(awaited, past));
-  const reads = catchUp(run, parts.awaiting, past, { boundMs: livenessBoundMs, givesUp });
+  const reads = catchUp(run, parts.awaiting, past, { boundMs: () => recording.livenessBoundMs, givesUp });
   await recording.interpret(clients(reads), { final: true });
   return isWhole && recording.goesOn;
 }

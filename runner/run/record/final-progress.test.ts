@@ -8,7 +8,7 @@ const KEYS = Array.from({ length: 10 }, (_, i) => `k${i}`);
 function play(mostMs: number, failing?: string, longMs = mostMs) {
   const progress = new FinalProgress(KEYS);
   const reads = gen.concat(...KEYS.map((key) => gen.untilOk(gen.repeat({ f: 'read', key, value: null }))));
-  const limited = progress.limit(reads, { leastMs: 350, stallMs: 150, longMs, mostMs });
+  const limited = progress.limit(reads, { leastMs: () => 350, stallMs: 150, longMs, mostMs });
   const model = ({ key }: gen.SimulatedCall): gen.SimulatedOutcome => ({
     type: key === failing ? 'fail' : 'ok',
     latencyMs: 100,
@@ -50,7 +50,7 @@ describe('a final phase that is cut short', () => {
     ['still reaches new keys', false, gen.concat(...KEYS.flatMap((key) => [untilOk(key), untilOk(key)]))],
   ])('and %s is repeating: %s', (_, isRepeating, reads) => {
     const progress = new FinalProgress(KEYS);
-    const limited = progress.limit(reads, { leastMs: 350, stallMs: 250, longMs: 750, mostMs: 750 });
+    const limited = progress.limit(reads, { leastMs: () => 350, stallMs: 250, longMs: 750, mostMs: 750 });
     const model = ({ key }: gen.SimulatedCall): gen.SimulatedOutcome => ({
       type: key === 'refused' ? 'fail' : 'ok',
       latencyMs: 40,
@@ -66,7 +66,7 @@ it.each<[string, number, (offset: number) => readonly number[]]>([
   ['ends if it gets the same ones', 400, () => [0]],
 ])('the final phase of a log %s', (_, endMs, recordsAt) => {
   const polls = Array.from({ length: 10 }, (_poll, value) => ({ f: 'read', key: 'k0', value }));
-  const limits = { leastMs: 350, stallMs: 150, longMs: 5000, mostMs: 5000 };
+  const limits = { leastMs: () => 350, stallMs: 150, longMs: 5000, mostMs: 5000 };
   const limited = new FinalProgress(['k0'], true).limit(gen.fromArray(polls), limits);
   const model = ({ value }: gen.SimulatedCall): gen.SimulatedOutcome => ({
     type: 'ok',

@@ -8,8 +8,8 @@ import { gated } from './gates.js';
 
 /** The time limits of a final phase, in milliseconds. */
 export interface FinalLimits {
-  /** It may always take this long. */
-  readonly leastMs: number;
+  /** It may always take this long, which may grow meanwhile. */
+  readonly leastMs: () => number;
   /** After that, it ends if it has not advanced for this long. */
   readonly stallMs: number;
   /** Once it has gone on for this long, one hiccup must not waste it, so it may stall for `leastMs` too. */
@@ -65,9 +65,9 @@ export class FinalProgress {
     return gated(this.follow(operations), (inner, context) => {
       startNs ??= context.time;
       const isLong = this.#advancedNs > startNs + longMs * NS_PER_MS;
-      const patienceMs = isLong ? Math.max(leastMs, stallMs) : stallMs;
+      const patienceMs = isLong ? Math.max(leastMs(), stallMs) : stallMs;
       const stalledNs = Math.min(this.#advancedNs + patienceMs * NS_PER_MS, startNs + mostMs * NS_PER_MS);
-      const endNs = Math.max(startNs + leastMs * NS_PER_MS, stalledNs);
+      const endNs = Math.max(startNs + leastMs() * NS_PER_MS, stalledNs);
       const next = ask(inner, context);
       if (next.kind === 'done') return next;
       if (context.time >= endNs) {

@@ -25,8 +25,14 @@ const POLL_MS = 200;
  * whether all of that has worked. The system may still fail to recover.
  */
 export async function healPhase(recording: Recording): Promise<boolean> {
-  const { run, signal, nemeses, activity } = recording;
+  const { run, signal, nemeses, activity, patience } = recording;
   const earlierTroubles = recording.troubles.length;
+  const sinceNs = patience?.sinceNs ?? run.clock.now();
+  // A node that hangs is waited for only once, and then again in the final phase.
+  const revive = (mayEnd: boolean): Promise<readonly string[]> => {
+    const isHurried = recording.hasProof || patience?.hasRunOut(sinceNs, run.clock.now()) === true;
+    return reviveNodes(run, signal, { mayEnd, isHurried });
+  };
   // There are at most two rounds of healing and starting nodes.
   recording.begin('heal', 2 * stretched(healLimitMs(recording) + startLimitMs(run.system)));
   await Promise.all([...nemeses].map(([name, nemesis]) => heal(recording, name, nemesis)));
@@ -38,18 +44,28 @@ export async function healPhase(recording: Recording): Promise<boolean> {
   if (ownershipIn(recording.plan).processes === 'out-of-reach') return true;
   const unhealed = (): readonly [string, RunningNemesis][] => [...nemeses].filter(([name]) => activity.hasFault(name));
   const open = unhealed();
-  let failures = await reviveNodes(run, signal, { mayEnd: open.length > 0 });
+  let failures = await revive(open.length > 0);
   if (open.length > 0) {
     // Some faults can be healed only once crashed nodes are back. Adding a member, for example, needs a majority.
     await Promise.all(open.map(([name, nemesis]) => heal(recording, name, nemesis)));
-    failures = await reviveNodes(run, signal, { mayEnd: unhealed().length > 0 });
+    failures = await revive(unhealed().length > 0);
   }
   for (const failure of failures) recording.trouble(`not up after healing: ${failure}`);
+  if (patience !== undefined && failures.length > 0 && (await hasLostClientNode(run))) patience.giveUp();
   const bad = recording.checksLinks ? await unhealthyLinks(run, signal) : undefined;
   if (bad !== undefined && !signal.aborted) recording.trouble(`after healing: ${bad}`);
   const isHealed = recording.troubles.length === earlierTroubles;
   if (nemeses.size > 0 && failures.length === 0 && recording.goesOn) await awaitComplete(recording);
   return isHealed;
+}
+
+/** Whether some clients have only a node that has exited again, and that nothing will restart. */
+async function hasLostClientNode(run: Run): Promise<boolean> {
+  const { cluster, system } = run;
+  const mayBeRestarted = ownershipOf(cluster).processes !== 'ours' || system.countsOnRestarts === true;
+  if (mayBeRestarted || system.client.routes?.(run) === true) return false;
+  const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
+  return states.slice(0, run.concurrency).includes('stopped');
 }
 
 /** The members of a copy that has split may never be restored, and its verdict is known already. */
@@ -83,9 +99,9 @@ async function awaitComplete(recording: Recording): Promise<void> {
 }
 
 /** How long to wait for a complete cluster. A system that needs all of this time can still be VALID. */
-function patienceMs({ livenessBoundMs, hasProof }: Recording): number {
+function patienceMs({ livenessBoundMs, usualBoundMs, hasProof }: Recording): number {
   // A node that has diverged may never rejoin, and the verdict is already known.
-  return hasProof ? Math.min(stretched(HEAL_MS), livenessBoundMs) : livenessBoundMs;
+  return hasProof ? Math.min(stretched(HEAL_MS), usualBoundMs) : livenessBoundMs;
 }
 
 /** Waits until the system's `settled` succeeds, if it has one. Rejects with its last error once `limit` aborts. */

@@ -21,13 +21,17 @@ import { healPhase } from './heal-phase.js';
 import { noteLinks, unhealthyLinks, watchLinks } from './links.js';
 import { loadPhase } from './load-phase.js';
 import { Monitor } from './monitor/monitor.js';
-import { OverloadWatch, staysOverloaded } from './overload-watch.js';
+import { canMeasureWithoutNodes, OverloadWatch, staysOverloaded } from './overload-watch.js';
 import { GoneWatch } from './gone-servers.js';
 import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
+import { SpaceWatch } from './space-watch.js';
 import { unlessBreached } from '../../shared/breach.js';
+
+/** An overload excuses a recovery if it took half of it, and a recovery can be judged slightly before its bound. */
+const TELLING_OVERLOAD = 0.45;
 
 /** A run's results other than its history. The schema of results.json describes the fields. */
 export type RunOutcome = Pick<
@@ -71,7 +75,7 @@ export async function recordRun(
   let outcome: RunOutcome;
   try {
     recording = new Recording(plan, parts, sinks, run, signal);
-    outcome = collectOutcome(recording, await recordPhases(recording, claims));
+    outcome = collectOutcome(recording, await recordWithRoom(recording, claims));
     if (sinks.kept !== undefined && !signal.aborted) {
       // The report is written before the nodes are removed.
       await fetchLogs(run);
@@ -83,7 +87,7 @@ export async function recordRun(
     throw error;
   }
   const leftovers = await tearDown(run);
-  const wasBusyWithoutNodes = leftovers.length === 0 && (await isBusyWithoutNodes(recording));
+  const wasBusyWithoutNodes = await isBusyWithoutNodes(recording, outcome);
   return {
     ...outcome,
     troubles: [...outcome.troubles, ...leftovers],
@@ -95,10 +99,10 @@ export async function recordRun(
  * A system in a busy loop overloads the machine just as other programs do, but only until its nodes are removed. The
  * measurement takes time, so it is made only if the overload lasted long enough to make the system look stuck.
  */
-async function isBusyWithoutNodes({ plan, run, signal, overloadedMs, livenessBoundMs }: Recording): Promise<boolean> {
-  const areNodesGone = ownershipIn(plan).processes === 'ours';
-  const mayLookStuck = plan.parallel === undefined && overloadedMs > livenessBoundMs / 2;
-  return areNodesGone && mayLookStuck && !signal.aborted && (await staysOverloaded(run.clock));
+async function isBusyWithoutNodes(recording: Recording, { interrupted }: RunOutcome): Promise<boolean> {
+  const { plan, run, overloadedMs, usualBoundMs } = recording;
+  const mayLookStuck = plan.parallel === undefined && overloadedMs > TELLING_OVERLOAD * usualBoundMs;
+  return mayLookStuck && canMeasureWithoutNodes(plan, interrupted) && (await staysOverloaded(run.clock));
 }
 
 async function fetchLogs(run: Run): Promise<void> {
@@ -136,8 +140,23 @@ async function idle({ clock, cluster }: Run, signal: AbortSignal): Promise<void>
   }
 }
 
+/** A full disk outranks whatever it has led to, be that a finding or an error. */
+async function recordWithRoom(recording: Recording, claims: ClaimWatch | undefined): Promise<Monitor | undefined> {
+  if (recording.parts.provider.virtual !== undefined) return recordPhases(recording, claims);
+  using space = new SpaceWatch(recording);
+  try {
+    return await recordPhases(recording, claims, space);
+  } finally {
+    if (!recording.signal.aborted) await space.confirm();
+  }
+}
+
 /** Returns the monitor, unless a crash has ended the run before its load. */
-async function recordPhases(recording: Recording, claims: ClaimWatch | undefined): Promise<Monitor | undefined> {
+async function recordPhases(
+  recording: Recording,
+  claims: ClaimWatch | undefined,
+  space?: SpaceWatch,
+): Promise<Monitor | undefined> {
   const { plan, run, signal } = recording;
   await using gone = ownershipIn(plan).processes === 'out-of-reach' ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
@@ -160,10 +179,12 @@ async function recordPhases(recording: Recording, claims: ClaimWatch | undefined
   const monitor = startMonitor(recording);
   using _overload = plan.parallel === undefined ? undefined : watchOverload(recording);
   try {
+    using _stalls = recording.watchStalls();
     await stepPhase(recording);
     await withFollowers(recording, async () => {
       await loadPhase(recording);
       monitor.endLoad();
+      if (!signal.aborted) await space?.confirm();
       if (!recording.hasFinalReads) await recover(recording, monitor);
     });
     await noteStuckClient(recording);

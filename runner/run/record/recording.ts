@@ -2,28 +2,20 @@ import { clientNodes, type Node } from '../../../src/control/cluster.js';
 import { FaultlineError, messageOf } from '../../../src/errors.js';
 import type { Generator } from '../../../src/generator/index.js';
 import { isFaultEvent } from '../../../src/history/faults.js';
-import {
-  isRunnerNote,
-  LIMITS,
-  NEWS,
-  PROGRESS,
-  SHORTAGE,
-  type LimitsNote,
-  type Phase,
-} from '../../../src/history/notes.js';
+import { LIMITS, NEWS, PROGRESS, SHORTAGE, type LimitsNote, type Phase } from '../../../src/history/notes.js';
 import { isClientOp, type Key, type Op } from '../../../src/history/op.js';
-import type { RoundEnd } from '../../../src/history/rounds.js';
 import { extraCallMs } from '../../../src/plugin/call-patience.js';
 import { interceptorOf } from '../../../src/plugin/call-interceptor.js';
-import { restoringMs, slowStartMs } from '../../../src/plugin/limits.js';
+import { PATIENCE_MS, restoringMs, slowStartMs, type LimitedSystem } from '../../../src/plugin/limits.js';
 import type { FaultEnd, NemesisCall, RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { NS_PER_MS } from '../../../src/time/clock.js';
 import { heeding } from '../../../src/time/within.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
 import { defined } from '../../shared/defined.js';
+import { LivenessBound } from '../../store/liveness-bound.js';
 import type { Plan } from '../../store/schema.js';
-import { livenessBoundOf } from '../../store/timing.js';
+import { PATIENCE, STALL } from '../../store/wait-notes.js';
 import { Activity } from './activity.js';
 import { started } from './deadlines.js';
 import { DisruptionWatch } from './disruption-watch.js';
@@ -31,9 +23,11 @@ import { EventLog } from './event-log.js';
 import { earlyEndNote, FailFast } from './fail-fast.js';
 import { interpret, INTERRUPTED, type InterpreterOptions } from './interpreter.js';
 import { aiming, atMoment } from './moments.js';
+import { Patience } from './patience.js';
 import type { RunParts, RunSinks } from './provision.js';
 import { Recorder } from './recorder.js';
 import { ShardNotes } from './shard-notes.js';
+import { StallWatch } from './stall-watch.js';
 import type { NemesisInvoke } from './worker-nemesis.js';
 import { thrownError } from './worker.js';
 
@@ -47,6 +41,8 @@ export class Recording {
   readonly recorder: Recorder;
   readonly failFast: FailFast;
   readonly activity: Activity;
+  /** Set if nobody has stated how soon the system recovers. */
+  readonly patience: Patience | undefined;
   readonly nemeses: ReadonlyMap<string, RunningNemesis>;
   /** The keys that clients have used, in order of first use. */
   readonly keys = new Set<Key>();
@@ -75,6 +71,7 @@ export class Recording {
   overloadedMs = 0;
   /** What the client has measured in its trial, if it does that. */
   limits: LimitsNote | undefined;
+  readonly #bound: LivenessBound;
   readonly #looksBack: boolean;
   readonly #halt = new AbortController();
   readonly #proven = new AbortController();
@@ -86,7 +83,7 @@ export class Recording {
   #events: Op[] | undefined;
   #loadNs = 0;
   #phase: Phase | undefined;
-  #latestRound: RoundEnd | undefined;
+  #stalls: StallWatch | undefined;
   #processes: readonly number[] | undefined;
   /** The number of calls to each nemesis. */
   readonly #calls = new Map<string, number>();
@@ -110,6 +107,10 @@ export class Recording {
     this.#disruptions = plan.keepsLastWrites === true ? new DisruptionWatch(parts.nemeses) : undefined;
     this.failFast = new FailFast(parts.monitors ?? [], (trouble) => this.trouble(trouble));
     this.recorder = new Recorder(run.clock, (op) => this.#record(op));
+    this.#bound = new LivenessBound(plan);
+    const { needsPatience }: LimitedSystem = parts.system;
+    this.patience =
+      needsPatience && new Patience(stretched(PATIENCE_MS), (note) => this.recorder.note('runner', PATIENCE, note));
     // An adapter may have a member of its own that is called `shardOf`.
     this.#shardNotes = new ShardNotes(parts.traits.hasReadSettings ? run.system : {}, this.recorder);
     this.nemeses = new Map(parts.nemeses.map((nemesis) => [nemesis.name, nemesis.create(run)]));
@@ -118,7 +119,7 @@ export class Recording {
   /** The run for the workload's generators. */
   get workloadRun(): Run {
     const watch = this.#disruptions;
-    const livenessBoundMs = this.limits && this.livenessBoundMs;
+    const livenessBoundMs = (this.limits ?? this.patience) && this.livenessBoundMs;
     const changes = defined({ livenessBoundMs, deletes: this.plan.deletes });
     const run = Object.keys(changes).length === 0 ? this.run : { ...this.run, ...changes };
     return watch === undefined ? run : { ...run, disruptions: () => watch.current };
@@ -163,7 +164,7 @@ export class Recording {
 
   /** Extra time for a nemesis, which may have to start the nodes one after the other. */
   get slowStartsMs(): number {
-    return this.plan.nodes * slowStartMs(this.parts.system);
+    return this.plan.nodes * slowStartMs(this.parts.system) + (this.patience === undefined ? 0 : PATIENCE_MS);
   }
 
   /** Time limit of a phase that shows whether the system serves its clients again. */
@@ -188,14 +189,28 @@ export class Recording {
     return this.limits?.requestMs ?? this.plan.callTimeoutMs;
   }
 
+  /** The time after which the system can be blamed. It grows if faultline stalls, so ask again during a wait. */
   get livenessBoundMs(): number {
-    return livenessBoundOf(this.plan, this.#latestRound, this.limits);
+    return this.#bound.ms + (this.#stalls?.unreportedMs ?? 0);
+  }
+
+  /** The limit for a wait that leads to no finding. */
+  get usualBoundMs(): number {
+    return this.#bound.usualMs;
+  }
+
+  /** Notes the times in which faultline itself does not run, until the result is disposed. */
+  watchStalls(): Disposable | undefined {
+    if (this.parts.provider.virtual !== undefined) return undefined;
+    this.#stalls = new StallWatch(this.run.clock, (note) => this.recorder.note('runner', STALL, note));
+    return this.#stalls;
   }
 
   /** Takes over the limits of a client that has been set up, and notes them for the checkers. */
   adoptLimits(): void {
     this.limits = this.run.system.client.limits?.(this.run);
     if (this.limits !== undefined) this.recorder.note('runner', LIMITS, this.limits);
+    if (this.patience !== undefined) this.recorder.note('runner', PATIENCE, this.patience.note);
   }
 
   /** Whether a nemesis changes the members of a private copy, which may take a minute to undo. */
@@ -206,6 +221,7 @@ export class Recording {
   begin(phase: Phase, limitMs?: number): void {
     this.#progress = { words: '', atNs: -Infinity };
     if (phase === 'load') this.#loadNs = this.run.clock.now();
+    if (phase === 'core' || phase === 'final') this.patience?.settle();
     this.#phase = phase;
     this.sinks.phase?.(phase, limitMs);
     this.recorder.note('runner', 'phase', phase);
@@ -321,7 +337,7 @@ export class Recording {
   #record(op: Op): void {
     if (isClientOp(op)) {
       if (op.key !== undefined) this.keys.add(op.key);
-    } else if (isRunnerNote(op, 'round-end')) this.#latestRound = op.value as RoundEnd;
+    } else this.#bound.observe(op);
     this.activity.observe(op);
     this.#disruptions?.observe(op);
     if (isFaultEvent(op)) this.parts.workload.observeFault?.(op, this.run);
@@ -331,6 +347,7 @@ export class Recording {
     this.sinks.event?.(op);
     this.observer?.(op);
     if (this.failFast.observe(op)) this.#failFast();
+    this.patience?.observe(op);
     if (this.#phase === 'load' && isClientOp(op)) this.#endIfShort();
   }
 

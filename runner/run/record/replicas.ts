@@ -33,14 +33,15 @@ export async function compareReplicas(recording: Recording, isHealed: boolean): 
 
 /** Copies that differ get the whole bound after their last change, because a node may catch up in leaps. */
 async function awaitAgreement(recording: Recording, copies: ReplicaCopies) {
-  const { plan, run, livenessBoundMs, halted } = recording;
-  const boundMs = plan.isBoundFixed === true ? livenessBoundMs : Math.max(livenessBoundMs, stretched(SLOW_NODES_MS));
+  const { plan, run, halted } = recording;
+  const leastMs = plan.isBoundFixed === true ? 0 : stretched(SLOW_NODES_MS);
   const fromNs = run.clock.now();
   const elapsedMs = (): number => Math.round((run.clock.now() - fromNs) / NS_PER_MS);
   let waitedMs = 0;
   let changedMs = 0;
   let hasDiffered = false;
   while (copies.open.length > 0 && recording.goesOn) {
+    const boundMs = Math.max(recording.livenessBoundMs, leastMs);
     // A node that has differed is asked for the whole bound, even if it misses some passes.
     hasDiffered ||= copies.differing.length > 0;
     const leftMs = changedMs + (hasDiffered ? boundMs : stretched(SILENCE_MS)) - waitedMs;

@@ -1,6 +1,6 @@
 import { FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
 import { labelOf, type Node } from '../../../src/control/cluster.js';
-import { startLimitMs, whySilent } from '../../../src/plugin/limits.js';
+import { startLimitMs, startWaitMs, toRaiseLimit, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { callOff } from '../../../src/time/within.js';
@@ -11,6 +11,7 @@ import { explained, listensOnLoopback, ONLY_LOOPBACK } from './isolation.js';
 
 /** Time after the deadline in which `ready` can still report its own error, in milliseconds. */
 const READY_GRACE_MS = 500;
+const STATE_POLL_MS = 1000;
 
 /**
  * Installs and starts the system on every node, and waits until each answers. Throws FaultlineError `node-start` that
@@ -62,9 +63,9 @@ async function startNode(node: Node, run: Run, signal: AbortSignal, onStep: (ste
   await system.start(node, run);
   onStep(node.instance === undefined ? 'be ready' : 'accept connections');
   const ready = new AbortController();
-  const stop = run.clock.within(startLimitMs(system), signal, ready.signal);
+  const stop = run.clock.within(startWaitMs(system, node), signal, ready.signal);
   try {
-    await Promise.race([system.ready(node, run, stop), deathOf(node, run, stop)]);
+    await Promise.race([system.ready(node, run, stop), deathOf(node, run, stop), seclusionOf(node, run, stop)]);
     onStep();
   } catch (error) {
     signal.throwIfAborted();
@@ -90,12 +91,12 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
   const endpoint = port === undefined ? undefined : node.endpoint(port);
   const why = endpoint === undefined || run.cluster.exchange !== undefined ? undefined : await whyUnreachable(endpoint);
   const where = endpoint === undefined ? '' : ` at ${endpoint.host}:${endpoint.port}`;
-  const limitS = startLimitMs(run.system) / 1000;
-  const limit = `within ${stretched(startLimitMs(run.system)) / 1000} s of starting`;
-  const more = `startMs: ${2000 * limitS} allows ${stretched(2000 * limitS) / 1000} s`;
+  const limitMs = startWaitMs(run.system, node);
+  const limit = `within ${stretched(limitMs) / 1000} s of starting`;
+  const more = `startMs: ${2 * limitMs} allows ${stretched(2 * limitMs) / 1000} s`;
   const remedy =
     node.instance === undefined
-      ? `raise the limit in the adapter of ${run.system.name} (${more})`
+      ? toRaiseLimit(run.system, `raise the limit in the adapter of ${run.system.name} (${more})`)
       : 'give its container a health check with a longer start_period';
   const longer = `If the node needs more time, ${remedy}.`;
   const log = `Its log is in ${node.logDir}.`;
@@ -124,36 +125,66 @@ async function deathOf(node: Node, run: Run, signal: AbortSignal): Promise<never
   }
 }
 
+/** Rejects after the usual time for a start if the node listens where no client can reach it. It is not merely slow. */
+async function seclusionOf(node: Node, run: Run, signal: AbortSignal): Promise<never> {
+  const [port] = run.system.ports;
+  const usualMs = startLimitMs(run.system);
+  if (port !== undefined && startWaitMs(run.system, node) > usualMs) {
+    await run.clock.sleep(stretched(usualMs), signal);
+    const endpoint = node.endpoint(port);
+    const isUnreachable = (await whyUnreachable(endpoint)) !== undefined;
+    if (isUnreachable && (await listensOnLoopback(node, endpoint.port, run))) throw new Error(ONLY_LOOPBACK);
+  }
+  return new Promise(() => undefined);
+}
+
 /**
  * Resumes or restarts every program that is not running, and waits until all nodes are ready. With `mayEnd`, a program
- * may exit again without counting as a crash. Returns a message for each node that did not come up.
+ * may exit again without counting as a crash. With `isHurried`, it gets only the usual time for a start. Returns a
+ * message for each node that did not come up.
  */
 export async function reviveNodes(
   run: Run,
   signal: AbortSignal,
-  options: { readonly mayEnd?: boolean } = {},
+  { isHurried = false, ...options }: { readonly mayEnd?: boolean; readonly isHurried?: boolean } = {},
 ): Promise<readonly string[]> {
   const failures = await Promise.all(
     run.cluster.nodes.map(async (node) => {
+      const limitMs = isHurried ? startLimitMs(run.system) : startWaitMs(run.system, node);
+      const over = new AbortController();
       let inTime = signal;
       try {
         const state = await node.state();
         if (state === 'paused') await node.signal('SIGCONT');
         if (state === 'stopped') await node.restart(options);
-        inTime = run.clock.within(startLimitMs(run.system), signal);
+        inTime = run.clock.within(limitMs, signal, over.signal);
+        if (limitMs > startLimitMs(run.system)) void abortOnceStopped(node, run, over);
         await run.system.ready(node, run, inTime);
         // An earlier restart may have allowed the program to exit.
         if (options.mayEnd !== true) node.expectEnd(false);
         return [];
       } catch (error) {
         const hasEnded = (await node.lastEnd().catch(() => undefined)) !== undefined && inTime !== signal;
-        return [
-          `${node.name}: ${hasEnded ? 'it exited after its restart' : whySilent(error, inTime, signal, run.system)}`,
-        ];
+        const why = hasEnded ? 'it exited after its restart' : whySilent(error, inTime, signal, run.system, limitMs);
+        return [`${node.name}: ${why}`];
+      } finally {
+        callOff(over);
       }
     }),
   );
   return failures.flat();
+}
+
+/** Only a node that is still running gets more than the usual time for its start. */
+async function abortOnceStopped(node: Node, { clock, system }: Run, wait: AbortController): Promise<void> {
+  try {
+    await clock.sleep(stretched(startLimitMs(system)), wait.signal);
+    while ((await node.state()) !== 'stopped') await clock.sleep(STATE_POLL_MS, wait.signal);
+  } catch {
+    // The wait is over, or must run to its limit.
+    return;
+  }
+  callOff(wait);
 }
 
 function indent(text: string): string {

@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../../../src/errors.js';
 import type { ClocksNote, GroupDataNote, RoleChange, SeveralLeadersNote } from '../../../../src/history/notes.js';
-import { leaderLimitMs } from '../../../../src/plugin/limits.js';
+import { leaderLimitMs, toRaiseLimit } from '../../../../src/plugin/limits.js';
 import type { Node } from '../../../../src/control/cluster.js';
 import type { NodeStatus, System, Run } from '../../../../src/plugin/system.js';
 import { heeding } from '../../../../src/time/within.js';
@@ -149,8 +149,9 @@ export class Monitor implements AsyncDisposable {
     const slow = [...this.#punctuality].filter(([, { inTime, late }]) => late >= SLOW && late > inTime);
     if (slow.length === 0) return undefined;
     const names = slow.map(([name]) => name).join(', ');
-    const { name: system } = this.#run.system;
-    return `${names} returned no status within ${this.#answerMs} ms; raise statusMs in the adapter of ${system}`;
+    const { system } = this.#run;
+    const remedy = toRaiseLimit(system, `raise statusMs in the adapter of ${system.name}`);
+    return `${names} returned no status within ${this.#answerMs} ms; ${remedy}`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

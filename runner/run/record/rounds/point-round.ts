@@ -1,6 +1,6 @@
 import type { Node } from '../../../../src/control/cluster.js';
 import { pointIn, type CrashPoint, type PointsNote } from '../../../../src/history/crash-points.js';
-import { startLimitMs } from '../../../../src/plugin/limits.js';
+import { startWaitMs } from '../../../../src/plugin/limits.js';
 import type { FaultEnd, FaultValue } from '../../../../src/plugin/nemesis.js';
 import type { Random } from '../../../../src/random/random.js';
 import { stretched } from '../../../../src/time/timeout-factor.js';
@@ -197,7 +197,7 @@ export class PointRound {
     const { timer, progress, recording } = this.context;
     const { run } = recording;
     const sinceNs = run.clock.now();
-    await started(() => run.system.ready(node, run, run.clock.within(startLimitMs(run.system), signal)));
+    await started(() => run.system.ready(node, run, run.clock.within(startWaitMs(run.system, node), signal)));
     const hasOwnClients = progress.answeredSince(0).includes(node.name);
     const serves = (): boolean => signal.aborted || progress.answeredSince(sinceNs).includes(node.name);
     await timer.until(serves, hasOwnClients ? timer.recoveryMs : AFTER_READY_MS, POLL_MS);

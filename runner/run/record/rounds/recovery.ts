@@ -55,8 +55,9 @@ export class Recovery {
     await this.#reviveCrashed();
     const endNs = clock.now();
     progress.countFrom(endNs);
-    await this.served();
+    const isServed = await this.served();
     if (cluster.nodes.length === 1) {
+      if (!isServed && recording.patience !== undefined && !(await this.#getsUnstuck(endNs))) return false;
       await this.#writeBriefly();
       return true;
     }
@@ -77,18 +78,24 @@ export class Recovery {
   async #getsUnstuck(endNs: number): Promise<boolean> {
     if (!this.#mayWaitForBound) return true;
     const { timer, progress, recording } = this.context;
-    const isStuck = async (): Promise<boolean> => progress.keepsFailingSince(endNs) && (await this.#isUndisturbed());
-    const leftMs = recording.livenessBoundMs - timer.msSince(endNs);
-    const isUnstuck = await timer.until(async () => !(await isStuck()), leftMs);
+    const { patience } = recording;
+    // The fault of a node that has not answered since its restart still counts as in force.
+    const restartNs = patience?.sinceNs ?? endNs;
+    const hasHung = patience?.hasRunOut(restartNs, endNs) === true;
+    const isFree = async (): Promise<boolean> =>
+      !progress.keepsFailingSince(endNs) || !(hasHung || (await this.#isUndisturbed()));
+    const leftMs = (): number => recording.livenessBoundMs - timer.msSince(hasHung ? restartNs : endNs);
+    let isUnstuck = await timer.until(isFree, leftMs());
+    while (!isUnstuck && leftMs() > 0) isUnstuck = await timer.until(isFree, leftMs());
     if (!isUnstuck) recording.recorder.note('runner', NOT_RECOVERED, null);
     return isUnstuck;
   }
 
   /** A simulated seed must keep its history, and an application's load decides for itself when to go on. */
   get #mayWaitForBound(): boolean {
-    const { parts, livenessBoundMs } = this.context.recording;
+    const { parts, usualBoundMs } = this.context.recording;
     if (parts.provider.virtual !== undefined || parts.workload.steersItself === true) return false;
-    return this.patienceMs === livenessBoundMs;
+    return this.patienceMs === usualBoundMs;
   }
 
   /** Whether all nodes run, and no nemesis with its own pace has a fault in force. */
@@ -106,11 +113,11 @@ export class Recovery {
     await parts.rejoined?.(run, run.clock.within(unstretched(recoveryMs), signal)).catch(() => undefined);
   }
 
-  /** Waits for the next successful operation. A system that is stuck gets further faults eventually. */
-  async served(): Promise<void> {
+  /** Waits for the next successful operation, and returns whether it came in the usual time. */
+  served(): Promise<boolean> {
     const { timer, progress, recording } = this.context;
     const nowNs = recording.run.clock.now();
-    await timer.until(() => progress.servedSince(nowNs).length > 0, this.patienceMs);
+    return timer.until(() => progress.servedSince(nowNs).length > 0, this.patienceMs);
   }
 
   /** Waits for the next successful write, if there has ever been one. */
@@ -122,8 +129,8 @@ export class Recovery {
 
   /** The longest wait for a single success. */
   get patienceMs(): number {
-    const { plan, livenessBoundMs } = this.context.recording;
-    return isOpenEnded(plan) ? livenessBoundMs : Math.min(livenessBoundMs, plan.timeMs / 3);
+    const { plan, usualBoundMs } = this.context.recording;
+    return isOpenEnded(plan) ? usualBoundMs : Math.min(usualBoundMs, plan.timeMs / 3);
   }
 
   async #writeBriefly(): Promise<void> {

@@ -1,0 +1,75 @@
+/**
+ * A wrong answer proves itself, but "stuck" and "never caught up" only say that something has not happened in time.
+ * Before such a finding counts, faultline's own side is checked here. Two more checks need no verdict: a full disk ends
+ * the run, and the time in which faultline did not run is added to the liveness bound.
+ */
+import type { History } from '../../../src/history/history.js';
+import { isRunnerNote, STUCK_CLIENT } from '../../../src/history/notes.js';
+import type { CheckContext, Checker, CheckResult, UnknownReason } from '../../../src/plugin/checker.js';
+import { patienceIn } from '../../store/wait-notes.js';
+import { rivalOf, starvedRecovery, starvedRun, type Machine, type Rival } from './starvation.js';
+
+/** Makes each checker withhold the findings that faultline or its machine may have caused. */
+export function withOwnSideChecked(
+  checkers: readonly Checker[],
+  history: History,
+  machine: Machine,
+): readonly Checker[] {
+  const rival = rivalOf(history, machine);
+  return checkers.map((checker) => ({
+    ...checker,
+    async check(checked, context) {
+      const result = await checker.check(checked, context);
+      if (result.valid === true) return result;
+      if (result.valid === 'unknown' || checker.judges === 'coverage')
+        return withStarvedRun(result, checker, history, rival);
+      if (checker.judges === 'liveness') return unlessDoubted(result, history, rival);
+      return (await withoutWaitFindings(checker, result, checked, context, rival)) ?? result;
+    },
+  }));
+}
+
+/** A run that has tested too little names the overload, instead of advising a longer run. */
+function withStarvedRun(result: CheckResult, { judges }: Checker, history: History, rival: Rival | undefined) {
+  const isThin = judges === 'coverage' || result.reason?.kind === 'too-little-evidence';
+  const reason = isThin && rival?.isProven === true ? starvedRun(history, judges, rival) : undefined;
+  return reason === undefined ? result : withheld(result, reason);
+}
+
+function unlessDoubted(stuck: CheckResult, history: History, rival: Rival | undefined): CheckResult {
+  const starved = rival && starvedRecovery(history, stuck.anomalies, rival);
+  if (starved !== undefined) return withheld(stuck, starved);
+  const note = history.notes.find((op) => isRunnerNote(op, STUCK_CLIENT));
+  if (note === undefined) return stuck;
+  const reason: UnknownReason = {
+    kind: 'too-little-evidence',
+    brief: 'The client got stuck, so the run cannot show whether the system recovers.',
+    message: String(note.value),
+    advice: 'Look for a deadlock in the client, an exhausted pool, or a driver that does not reconnect.',
+  };
+  return { ...withheld(stuck, reason), summary: 'the client got stuck' };
+}
+
+/**
+ * Judges again as if the nodes had unlimited time, if faultline's own limit has run out on a starved machine. What is
+ * still found then does not depend on the wait.
+ */
+async function withoutWaitFindings(
+  checker: Checker,
+  { summary }: CheckResult,
+  history: History,
+  context: CheckContext,
+  rival: Rival | undefined,
+): Promise<CheckResult | undefined> {
+  if (rival === undefined || patienceIn(history.notes) === undefined) return undefined;
+  const starved = starvedRecovery(history, [], rival);
+  if (starved === undefined) return undefined;
+  const unhurried = await checker.check(history, { ...context, livenessBoundMs: Infinity });
+  if (unhurried.valid === false) return unhurried;
+  const brief = 'The run got too little processor time to show whether what is missing is lost or only late.';
+  return { ...withheld(unhurried, { ...starved, brief }), summary };
+}
+
+function withheld(result: CheckResult, reason: UnknownReason): CheckResult {
+  return { ...result, valid: 'unknown', anomalies: [], reason };
+}
