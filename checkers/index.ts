@@ -17,7 +17,7 @@ import { withLeases } from './leases/index.js';
 import { liveness } from './liveness/index.js';
 import { log } from './log/index.js';
 import { markers } from './log/markers.js';
-import { lost, mentioningLostWrites, withLostElements, withLostWrites } from './lost/index.js';
+import { lost, withDurableWrites, withLostElements, withLostWrites } from './lost/index.js';
 import { objectStore } from './objects/index.js';
 import { predicates } from './predicates/index.js';
 import { queue } from './queue/index.js';
@@ -82,7 +82,7 @@ export const checkers: Readonly<Record<string, CheckerFactory>> = {
   },
   consistency: (options) => {
     const chosen = parsed('consistency', CONSISTENCY_OPTIONS, options);
-    return mentioningLostWrites(consistency(chosen), chosen.init);
+    return withDurableWrites(consistency(chosen), chosen.init);
   },
   isolation: (options) => isolation(parsed('isolation', ISOLATION_OPTIONS, options)),
   predicates: (options) => predicates(parsed('predicates', PREDICATE_OPTIONS, options).level),

@@ -15,6 +15,7 @@ import { tooLittleEvidence, type StatedReason } from '../shared/reasons.js';
 import { isOkAt, nameAt } from '../shared/rows.js';
 import { typeSlips } from '../shared/type-slips.js';
 import { lostElements } from './elements.js';
+import { missingInRegisters } from './lagging-registers.js';
 import { FOR_GOOD, groupShares, lossBrief, lossesOf, MAYBE_LATE, tellLoss, type Loss } from './losses.js';
 import type { LostElement } from './lost-element.js';
 import { lostInRegisters } from './registers.js';
@@ -59,18 +60,31 @@ export function withLostWrites(checker: Checker, init: unknown): Checker {
   });
 }
 
-/** A promise that ignores real time can survive a lost write. This keeps such a result valid, but mentions the loss. */
-export function mentioningLostWrites(checker: Checker, init: unknown): Checker {
+/** A lost write need not break a promise that ignores real time, but no promise excuses it. */
+export function withDurableWrites(checker: Checker, init: unknown): Checker {
   return {
     ...checker,
+    stands: (finding) => finding.kind !== LOST && checker.stands?.(finding) === true,
+    awaits: (history) =>
+      missingInRegisters(history, init).behind.map((key) => ({
+        f: 'read',
+        value: null,
+        ...(key !== undefined && { key }),
+      })),
     check: async (history, context) => {
       const result = await checker.check(history, context);
-      if (result.valid !== true || phaseStart(history.notes, 'final') === undefined) return result;
-      const initial = init === undefined ? context.initial : init;
-      const count = until(context.deadline, () => lostInRegisters(history, initial).length) ?? 0;
-      if (count === 0) return result;
-      const writes = plural(count, 'acknowledged write');
-      return withRemarks(result, [`every node's final reads lack ${writes}, which this promise allows`]);
+      const { livenessBoundMs } = context;
+      const { lost: writes, behind } = missingInRegisters(history, init ?? context.initial, livenessBoundMs);
+      if (writes.length > 0) {
+        const describe = (): readonly Anomaly[] =>
+          explain(writes, history, context).findings.map((finding) => afterWaiting(finding, livenessBoundMs));
+        const anomalies = [...result.anomalies, ...explainedInTime('An acknowledged write was lost.', describe)];
+        const summary = `${plural(writes.length, 'acknowledged write')} lost`;
+        return result.valid === false ? { ...result, anomalies } : { valid: false, summary, anomalies };
+      }
+      if (result.valid !== true || behind.length === 0) return result;
+      const reason = stillBehind(`the final reads of ${plural(behind.length, 'key')} lack writes`, livenessBoundMs);
+      return { ...result, valid: 'unknown', summary: reason.message, reason };
     },
   };
 }

@@ -68,7 +68,7 @@ describe.skipIf(!canTellDiallers)(
         require('node:net').createServer().listen(Number(process.argv[2]), '127.0.0.1'))`;
       for (const node of [n1(), n2()]) {
         const client = node.listen('client');
-        const argv = [process.execPath, '-e', program, String(portOf(node)), String(client.port)];
+        const argv = [process.execPath, '-e', program, String(portOf(node)), String(client.port)] as const;
         expect(await look()).toEqual([]);
         await node.start({ argv, logFile: 'node.log' });
         await eventually('its sockets', async () => {

@@ -257,12 +257,14 @@ describe('a weaker promise of registers', () => {
   });
 
   it.each([
-    ['null', ["every node's final reads lack 1 acknowledged write, which this promise allows"]],
-    ['1', undefined],
-  ])('mentions a write only if all nodes have lost it: n1 ends with %s', async (value, remarks) => {
-    const calls = { 11: 'n1 write 1 k', 61: `n1 read ${value} k`, 62: 'n2 read null k' };
-    const [checker] = (await judged(calls, { promise: 'sequential' })).checkers;
-    expect([checker?.valid, checker?.extent?.remarks]).toEqual([true, remarks]);
+    ['null', 80, 'invalid'],
+    ['null', 63, 'unknown'],
+    ['1', 80, true],
+  ])('excuses no lost write: n1 ends with %s after %i s', async (value, second, expected) => {
+    const calls = { 11: 'n1 write 1 k', 62: 'n2 read null k', [second]: `n1 read ${value} k` };
+    const [checker] = (await judged(calls, { promise: 'sequential', livenessBoundMs: 10_000 })).checkers;
+    const kinds = checker?.anomalies.map(({ kind }) => kind);
+    expect([checker?.valid, kinds]).toEqual(expected === 'invalid' ? [false, ['lost-acknowledged']] : [expected, []]);
   });
 });
 
