@@ -9,7 +9,7 @@ const { folder, file } = scratchFolder();
 const SERVER = join(import.meta.dirname, 'mirrors/server.mjs');
 
 /** Two nodes, so that a run which stops both before one has recovered loses all data. */
-function clientFile(bug: string): string {
+function clientFile(bug: string, more = ''): string {
   file(
     `${bug}.mjs`,
     `export const nodes = 2, peerPorts = ['client'], survivesOneLoss = true, failover = false, trustClient = true;
@@ -27,7 +27,8 @@ async function ask(node, request, signal) {
 }
 export const read = (db, key, signal) => ask(db, { f: 'read', key }, signal);
 export const write = (db, key, value, signal) => ask(db, { f: 'write', key, value }, signal);
-export const ready = async (all) => (await Promise.all(all.map((node) => ask(node, { f: 'ready' })))).every(Boolean);`,
+export const ready = async (all) => (await Promise.all(all.map((node) => ask(node, { f: 'ready' })))).every(Boolean);
+${more}`,
   );
   return `${bug}.mjs`;
 }
@@ -39,14 +40,23 @@ async function faultline(line: string, code: number): Promise<string> {
   return all;
 }
 
+const READ_REPLICA = `export const readReplica = (db, key, signal) => ask(db, { f: 'own', key }, signal);`;
 const RUN = '--nemesis kill --fault-length 250ms --time 10s --seed 1';
+const LONGER = RUN.replace('10s', '30s');
 
 it('passes a store in memory that survives the loss of one node at a time', async () => {
   expect(await faultline(`test --client ${clientFile('none')} ${RUN}`, EXIT.valid)).toContain('No stale or lost data');
 });
 
 it('finds the data that such a store loses with a node', { tags: 'long' }, async () => {
-  expect(await faultline(`test --client ${clientFile('forgets')} ${RUN}`, EXIT.invalid)).toContain('returned null');
+  expect(await faultline(`test --client ${clientFile('forgets', READ_REPLICA)} ${RUN}`, EXIT.invalid)).toContain(
+    'returned null',
+  );
+});
+
+it('passes such a store if it says too early that it is ready', { tags: 'long' }, async () => {
+  const output = await faultline(`test --client ${clientFile('hasty', READ_REPLICA)} ${LONGER}`, EXIT.valid);
+  expect(output).toContain('No stale or lost data');
 });
 
 it('injects no further fault while the store is not ready', { tags: 'long' }, async () => {

@@ -43,3 +43,6 @@ export function patienceIn(notes: readonly Op[]): PatienceNote | undefined {
 function hasMs(value: unknown): value is { readonly ms: number } {
   return isRecord(value) && typeof value['ms'] === 'number';
 }
+
+/** The runner's note that only `ready` said that a system with `survivesOneLoss` had recovered from a loss. */
+export const COPIES_UNSEEN = 'copies-unseen';

@@ -49,6 +49,7 @@ import { overloadWarnings, stuckOverloadWarnings } from './starvation.js';
 import type { Evidence } from './evidence.js';
 import { termCheckers } from './term-findings.js';
 import { trustedClientCheckers } from './trusted-client.js';
+import { unlessCopiesUnseen } from './unconfirmed-copies.js';
 import { unreadCheckers } from './unread-keys.js';
 import { unlessMembersMissing } from './unrestored-members.js';
 import { namesInData } from './names-in-data.js';
@@ -133,7 +134,7 @@ async function runCheckers(
     optionalNemeses: optional,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
-  const fair = withOwnSideChecked(checkers, paired, { ...facts, plan });
+  const fair = withOwnSideChecked(unlessCopiesUnseen(checkers, paired), paired, { ...facts, plan });
   const judged = markKnown(await judge(fair, paired, context), plan);
   const isViolated = judged.valid === false && judged.kind === 'safety';
   const mayBeFaultFree = isViolated && workload.choosesExamples !== true;

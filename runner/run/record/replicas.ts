@@ -2,6 +2,7 @@
  * Reads every node's own copy of the keys until all copies agree. These reads may lag, so they stay out of the history,
  * whose checkers would take them for stale.
  */
+import type { Key } from '../../../src/history/op.js';
 import { clientNodes } from '../../../src/control/cluster.js';
 import * as gen from '../../../src/generator/index.js';
 import { READ_REPLICA, REPLICAS, type ReplicasNote } from '../../../src/history/replicas.js';
@@ -21,14 +22,29 @@ const SILENCE_MS = 5000;
 
 /** A replica cannot be blamed unless the cluster `isHealed`, so the note then says that nothing was compared. */
 export async function compareReplicas(recording: Recording, isHealed: boolean): Promise<void> {
-  const { run, recorder } = recording;
-  const keys = isHealed ? [...recording.keys].slice(-MOST_KEYS) : [];
-  const nodes = clientNodes(run.cluster).map(({ name }) => name);
-  const isUnordered = run.forms?.[READ_REPLICA]?.result === 'unordered';
-  const copies = new ReplicaCopies(keys, nodes, isUnordered);
+  const copies = copiesOf(recording, isHealed ? [...recording.keys] : []);
   await readOpenKeys(recording, copies);
   const wait = await awaitAgreement(recording, copies);
-  if (recording.goesOn) recorder.note('runner', REPLICAS, { ...copies.summary(), ...wait } satisfies ReplicasNote);
+  if (recording.goesOn)
+    recording.recorder.note('runner', REPLICAS, { ...copies.summary(), ...wait } satisfies ReplicasNote);
+}
+
+/** Waits until the copies of each key have agreed once. The load may go on meanwhile. */
+export async function untilCopiesAgree(recording: Recording, signal: AbortSignal): Promise<void> {
+  const copies = copiesOf(recording, [...recording.keys]);
+  for (;;) {
+    await readOpenKeys(recording, copies);
+    const [key] = copies.open;
+    if (key === undefined) return;
+    await recording.run.clock.sleep(PAUSE.leastMs, signal).catch(() => {
+      throw new Error(`the nodes' copies of ${key} do not agree`);
+    });
+  }
+}
+
+function copiesOf({ run }: Recording, keys: readonly Key[]): ReplicaCopies {
+  const nodes = clientNodes(run.cluster).map(({ name }) => name);
+  return new ReplicaCopies(keys.slice(-MOST_KEYS), nodes, run.forms?.[READ_REPLICA]?.result === 'unordered');
 }
 
 /** Copies that differ get the whole bound after their last change, because a node may catch up in leaps. */
