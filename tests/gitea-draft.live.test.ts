@@ -39,7 +39,7 @@ it.skipIf(obstacle !== undefined)(
     const faultline = execa({ cwd, env: { GITEA_TOKEN: token }, reject: false, all: true });
     const header = `Authorization: token ${token}`;
 
-    const options = ['--at', at, '--header', header, '--any-value', 'assignees'];
+    const options = ['--at', at, '--header', header, '--yes-harm-it'];
     const draft = await faultline`${process.execPath} ${BIN} init app --openapi /swagger.v1.json ${options}`;
     expect(draft.exitCode, draft.all).toBe(EXIT.valid);
     expect(Number(/covers (\d+) of/.exec(draft.all)?.[1]), draft.all).toBeGreaterThanOrEqual(50);

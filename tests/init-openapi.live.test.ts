@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -58,7 +58,8 @@ async function project(name: string, settings: string, programs: Record<string, 
   const options = { cwd, env: { FAULTLINE_PULL: 'never' }, reject: false, all: true } as const;
   const run = (words: string) => execa(options)`node ${BIN} ${words.split(' ')}`;
   const init = (openapi: string) => run(`init app --openapi ${openapi} --compose compose.yaml --login login.mjs`);
-  return { run, init, hasDraft: () => existsSync(join(cwd, 'app.faultline.mjs')) };
+  const file = join(cwd, 'app.faultline.mjs');
+  return { run, init, hasDraft: () => existsSync(file), draft: () => readFileSync(file, 'utf8') };
 }
 
 /** The name of a copy's network has the process ID of its command. */
@@ -76,6 +77,16 @@ describe.skipIf(obstacle !== undefined)(`init app --openapi --compose${skipped}`
     expect(await leftoversOf(drafting)).toEqual([]);
     const tried = await run('doctor --compose compose.yaml --app app.faultline.mjs');
     expect(tried.exitCode, tried.all).toBe(EXIT.valid);
+  });
+
+  it('begins again in a new copy if an operation stops the server, and lists that operation', async () => {
+    const stopping = API.replace('return delete notes[index] && [204]', 'process.exit(0)');
+    const { init, draft } = await project('stopping', PREPARE, { api: stopping });
+    const { exitCode, all } = await init('/openapi.json');
+    expect(exitCode, all).toBe(EXIT.valid);
+    expect(draft()).toMatch(/a stop of the server.*\n.*DELETE \/notes/);
+    expect(draft()).toContain('export const onlyInCopy = true;');
+    expect(all).not.toContain('ended early');
   });
 
   describe('in other shapes', { tags: 'long' }, () => {

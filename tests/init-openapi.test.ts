@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
+import { addCollection, FakeApi, object, STRING } from '../applications/openapi/draft/testing/fake-api.js';
 import { run, scratchFolder } from './command.js';
 import { type Intercept, NOTES_DOCUMENT, type Received, startNotes } from './notes-api.js';
 
@@ -20,7 +21,7 @@ afterEach(() => {
 });
 
 const init = (openapi: string, at: string, more: readonly string[] = [], environment: Record<string, string> = {}) =>
-  run(['init', 'app', '--openapi', openapi, '--at', at, ...more], '', environment);
+  run(['init', 'app', '--openapi', openapi, '--at', at, '--yes-harm-it', ...more], '', environment);
 /** A process loads each path only once. */
 const doctor = (at: string) => run(['doctor', '--at', at, '--app', resolve(DRAFT)]);
 const draft = (): string => readFileSync(DRAFT, 'utf8');
@@ -180,13 +181,33 @@ describe('no request is sent', () => {
     expect(requests).toEqual([]);
   });
 
-  // On Linux, this address leads to the same server, although it is not one of loopback.
-  it.skipIf(process.platform !== 'linux')('to another host without consent on the command line', async () => {
-    const { port, requests } = await startNotes();
-    const { err } = await init('/openapi.json', `0.0.0.0:${port}`, [], { FAULTLINE_YES_HARM_IT: '1' });
-    expect(err).toContain('add --yes-harm-it');
+  it('without consent on the command line, even on loopback', async () => {
+    const { url, requests } = await startNotes();
+    const words = ['init', 'app', '--openapi', '/openapi.json', '--at', url];
+    const { code, err } = await run(words, '', { FAULTLINE_YES_HARM_IT: '1' });
+    expect(err).toMatch(/every operation[^]*send mail or take payments[^]*add --yes-harm-it/);
+    expect(code).toBe(254);
     expect(requests).toEqual([]);
-    expect(await init('/openapi.json', `0.0.0.0:${port}`, ['--yes-harm-it'])).toMatchObject({ code: 0 });
+  });
+
+  it('to a copy that reaches the internet, without consent', async () => {
+    writeFileSync('compose.yaml', 'services: {}');
+    writeFileSync('login.mjs', 'export const internet = true;');
+    const words = ['init', 'app', '--openapi', '/openapi.json', '--compose', 'compose.yaml', '--login', 'login.mjs'];
+    expect((await run(words)).err).toMatch(/exports internet[^]*add --yes-harm-it/);
+  });
+
+  it('by a file that was drafted in a copy, to any other server', async () => {
+    const { url, requests } = await startNotes();
+    const api = new FakeApi();
+    addCollection(api, '/api/notes', object({ title: STRING }));
+    writeFileSync(DRAFT, (await api.draft({ onlyInCopy: true })).text);
+    for (const words of [['test'], ['doctor'], ['test', '--start', 'false']]) {
+      const { code, err } = await run([...words, '--at', url, '--app', resolve(DRAFT)]);
+      expect(err).toContain('may run only in a private copy');
+      expect(code).toBe(254);
+    }
+    expect(requests).toEqual([]);
   });
 
   it.each([
@@ -215,6 +236,21 @@ describe('no request is sent', () => {
   });
 });
 
+describe('--without', () => {
+  it('keeps an operation from being sent', async () => {
+    const { url, requests } = await startNotes();
+    expect(await init('/openapi.json', url, ['--without', 'DELETE /notes/{id}'])).toMatchObject({ code: 0 });
+    expect(requests.map(({ method }) => method)).not.toContain('DELETE');
+    expect(draft()).toMatch(/Named by --without.*\n.*DELETE \/notes/);
+  });
+
+  it('refuses a misspelled operation before any write', async () => {
+    const { url, requests } = await startNotes();
+    expect((await init('/openapi.json', url, ['--without', 'DELETE /note'])).err).toContain('has no operation');
+    expect(writes(requests)).toEqual([]);
+  });
+});
+
 it('says that a server does not speak TLS', async () => {
   const { port } = await startNotes();
   expect((await init(saved(), `https://127.0.0.1:${port}`)).err).toContain('it does not speak TLS');
@@ -227,7 +263,7 @@ describe('in the middle of a draft', () => {
       if (method === 'PATCH') interruption.abort();
       return method === 'PATCH';
     });
-    const words = ['init', 'app', '--openapi', '/openapi.json', '--at', url];
+    const words = ['init', 'app', '--openapi', '/openapi.json', '--at', url, '--yes-harm-it'];
     expect(await run(words, '', {}, { signal: interruption.signal })).toMatchObject({ code: 130 });
     expect(existsSync(DRAFT)).toBe(false);
   });

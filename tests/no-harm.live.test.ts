@@ -16,7 +16,6 @@ import { freePort } from '../clusters/host/sockets.js';
 import { KernelFence } from '../src/fence/kernel-fence.js';
 import { EXIT } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
-import { startSeededApi } from './seeded-api.js';
 
 const missing = ['docker', 'psql', 'redis-server'].find((name) => spawnSync(name, ['--version']).status !== 0);
 const obstacle = (await composeObstacle()) ?? (await KernelFence.obstacle()) ?? (missing && `missing: ${missing}`);
@@ -185,15 +184,5 @@ export const write = (_db, _key, value) => pool.query('UPDATE mine SET a = $1', 
 
     it('survives an application that overrides its environment', () =>
       expectRefusal(besideCopy({}, `set -a; . ./.env; ${COUNTER}`), REFUSAL));
-  });
-
-  it('in an API survives a draft, and a run of that draft', async () => {
-    const { url, harm } = await startSeededApi();
-    const draft = await faultline('init', 'app', '--openapi', '/openapi.json', '--at', url);
-    expect(draft.exitCode, draft.output).toBe(EXIT.valid);
-    expect(harm()).toEqual([]);
-    const { output } = await faultline('test', '--at', url, '--app', 'app.faultline.mjs', '--time', '5s');
-    expect(output).toMatch(/✓ VALID|\? UNKNOWN/);
-    expect(harm()).toEqual([]);
   });
 });

@@ -22,11 +22,13 @@ import { hide } from '../../src/secrets/hide.js';
 import { asWebAddresses } from '../../targets/addresses.js';
 import { addressedIn } from '../addressed.js';
 import { projectOf } from '../draft.js';
-import { requireLoopback } from './consent.js';
+import { requireNoReach } from './consent.js';
 import { belowAddress } from './document/paths.js';
 import { excerptOf } from './document/raw.js';
 import type { ReadDocument } from './document/read.js';
-import { draftTests } from './draft/draft.js';
+import type { ApiDocument } from './document/types.js';
+import { type Draft, draftTests, ServerLost } from './draft/draft.js';
+import { Hazards, nameOf } from './draft/plan/hazards.js';
 import { readHeaders, valuesOf, variableAdvice } from './headers.js';
 import { OPENAPI_OPTIONS } from './options.js';
 import { recognizeApi } from './server/recognize.js';
@@ -37,30 +39,28 @@ import { documentOn, naming, sourceOf } from './source.js';
 
 const DRAFT_FILE = 'app.faultline.mjs';
 const SHOWN_WARNINGS = 5;
+/** A draft that ruins its copy begins again in a new one. */
+const MAX_COPIES = 8;
 
 type Flags = Readonly<Record<string, unknown>>;
 
 /** Returns the file for the caller to write. */
 export async function draftFromDocument(named: string | undefined, flags: Flags, context: CliContext) {
   const order = await orderOf(named, flags, context);
-  const { target, headers, module, source, app, command } = order;
-  const settings = { ...module?.settings, headers: { ...module?.settings.headers, ...valuesOf(headers) } };
-  const addressed = module && addressedIn({ ...settings, path: module.path, tests: [] });
-  const { text, summary } = await visitServer(
-    {
-      target: { ...target, ...defined({ addressed }) },
-      settings,
-      recognize: (server, signal) => recognizeApi(source, server, signal),
-      work: (server, waiting) => naming(order.openapi, () => draftAt(server, order, waiting, context)),
-    },
-    context,
-  );
+  const { headers, app, command } = order;
+  const hazards = new Hazards(order.without);
+  let draft: Draft | undefined;
+  for (let copies = 1; draft === undefined; copies++) {
+    const mayStartOver = order.target.at === undefined && copies < MAX_COPIES;
+    draft = await draftOnce({ ...order, hazards, mayStartOver }, context);
+  }
+  const { text, summary } = draft;
   context.signal.throwIfAborted();
   const next = [...summary, ...variableAdvice(headers), 'Look through the file, and run it:', `    ${command}`];
   return { files: { [app]: text }, next: next.join('\n') };
 }
 
-type Order = Awaited<ReturnType<typeof orderOf>>;
+type Order = Awaited<ReturnType<typeof orderOf>> & { readonly hazards: Hazards; readonly mayStartOver: boolean };
 
 /** Reads the options. Whatever can be refused without the server is refused here, before any request to it. */
 async function orderOf(named: string | undefined, flags: Flags, context: CliContext) {
@@ -74,34 +74,76 @@ async function orderOf(named: string | undefined, flags: Flags, context: CliCont
   const addresses = at && asWebAddresses(at);
   const app = relative('.', join(folder, DRAFT_FILE));
   requireFreePlace(app);
-  if (options.yesHarmIt !== true) requireLoopback(at ?? []);
+  const module = options.login === undefined ? undefined : await loadLoginModule(options.login);
+  if (options.yesHarmIt !== true) requireNoReach({ at, internet: module?.settings.internet });
   return {
     openapi,
     headers,
     app,
-    permission: { isCopy: at === undefined, anyValue: new Set(options.anyValue) },
+    without: options.without ?? [],
     command: runCommand(defined({ at, compose, service, app })),
     target: defined({ at: addresses, compose, service, pull: pullOf(context) }),
-    module: options.login === undefined ? undefined : await loadLoginModule(options.login),
+    module,
     source: await sourceOf(openapi, originOf(addresses?.[0]), context.signal),
   };
 }
 
+/** Undefined if the draft has to begin again. */
+async function draftOnce(order: Order, context: CliContext): Promise<Draft | undefined> {
+  const { target, headers, module, source } = order;
+  const settings = { ...module?.settings, headers: { ...module?.settings.headers, ...valuesOf(headers) } };
+  const addressed = module && addressedIn({ ...settings, path: module.path, tests: [] });
+  const work = async (server: Server, waiting: (what: string) => void): Promise<Draft | undefined> => {
+    try {
+      return await naming(order.openapi, () => draftAt(server, order, waiting, context));
+    } catch (error) {
+      if (!(error instanceof ServerLost)) throw error;
+      showProgress(context, '');
+      notice(context, `${error.message} The draft begins again in a new copy.`);
+      return undefined;
+    }
+  };
+  return await visitServer(
+    {
+      target: { ...target, ...defined({ addressed }) },
+      settings,
+      recognize: (server, signal) => recognizeApi(source, server, signal),
+      work,
+    },
+    context,
+  );
+}
+
 async function draftAt(server: Server, order: Order, waiting: (what: string) => void, context: CliContext) {
-  const { source, target, headers, module, app, command, permission } = order;
+  const { source, target, headers, module, app, command, hazards, mayStartOver } = order;
   waiting('the document');
   const whole = 'path' in source ? await documentOn(server.site, source, context.signal) : source.document;
   const document = belowAddress(whole, server.endpoint.basePath ?? '');
+  requireOperations(order.without, document);
   showProgress(context, '');
   notice(context, announcement(whole, target.at !== undefined));
   return await draftTests(document, server.transportBelow(document.basePath), {
     command: printable(command),
     preamble: preambleOf(headers, module, dirname(app)),
     ...(module?.settings.login && { signIn: SIGN_IN }),
-    permission,
+    onlyInCopy: target.at === undefined,
+    hazards,
+    mayStartOver,
     hide,
     progress: (line) => waiting(`the draft: ${line}`),
   });
+}
+
+/** A misspelled name would let the operation be sent. */
+function requireOperations(names: readonly string[], { operations }: ApiDocument): void {
+  const known = operations.map(nameOf);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  const example = operations.find(({ method }) => method !== 'GET');
+  throw usageError(
+    `--without: the document has no operation "${unknown}"`,
+    example && `Give its method and its path as the document has them, as in: ${printable(nameOf(example))}`,
+  );
 }
 
 function noServer(): Error {

@@ -1,20 +1,27 @@
-import { isIPv4 } from 'node:net';
 import { usageError } from '../../src/options/option-spec.js';
 
-/** Throws a usage error unless every address is on this machine. Call it before any request. */
-export function requireLoopback(addresses: readonly string[]): void {
-  const remote = addresses.find((address) => !isLoopback(address));
-  if (remote === undefined) return;
-  throw usageError(
-    `this would create, change and delete data at ${remote}, which is not a loopback address.`,
-    'The draft names only what it has created, but it cannot know what else your server does with a request. Its ' +
-      'data stays behind, and your other clients see it.\n  ' +
-      'Use a private copy instead: --compose compose.yaml. To go on, add --yes-harm-it to the command line.',
-  );
+const EVERY_OPERATION =
+  'A draft calls every operation that it can, including those that replace or delete data, send mail or take payments.';
+
+/** What a draft could reach beyond a private copy. */
+export interface Reach {
+  /** The addresses of `--at`. Even one of loopback may be a tunnel to production. */
+  readonly at: readonly string[] | undefined;
+  /** Whether the copy may reach the outside world. */
+  readonly internet: boolean | undefined;
 }
 
-/** `address` is `[scheme://]host[:port][/path]`, in lowercase. */
-function isLoopback(address: string): boolean {
-  const [, host = ''] = /^(?:\w+:\/\/)?(\[.*?\]|[^:/]*)/.exec(address) ?? [];
-  return host === 'localhost' || host === '[::1]' || (isIPv4(host) && host.startsWith('127.'));
+/** Throws a usage error unless a draft can harm nothing. Call it before any request, unless the user has agreed. */
+export function requireNoReach({ at, internet }: Reach): void {
+  if (at !== undefined)
+    throw usageError(
+      `a draft could harm the data at ${at.join(', ')}, and whatever that server reaches`,
+      `${EVERY_OPERATION}\n  ` +
+        'Use a private copy instead: --compose compose.yaml. To go on, add --yes-harm-it to the command line.',
+    );
+  if (internet === true)
+    throw usageError(
+      'a draft could harm whatever the copy reaches, because the module of --login exports internet',
+      `${EVERY_OPERATION}\n  Remove that export. To go on, add --yes-harm-it to the command line.`,
+    );
 }

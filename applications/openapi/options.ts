@@ -20,18 +20,16 @@ export const OPENAPI_OPTIONS = {
     help: 'with --openapi: a module that exports login, or other settings of a test file, such as prepare',
     parse: filled,
   },
-  anyValue: {
-    flag: '--any-value <fields>',
-    help: 'with --openapi: fields that may get small numbers, examples, codes and guessed ids outside a private copy',
+  without: {
+    flag: '--without <operation>',
+    help: 'with --openapi: never send this operation, such as "POST /orders/{id}/pay"; repeatable',
     repeatable: true,
-    parse: (names: string, source: string) =>
-      filled(names, source)
-        .split(',')
-        .map((name) => name.trim()),
+    separator: '\0',
+    parse: (names: string, source: string) => filled(names, source).split('\0'),
   },
   yesHarmIt: {
     flag: '--yes-harm-it',
-    help: 'with --openapi: allow the draft to write data to an address other than loopback',
+    help: 'with --openapi: let the draft call every operation on the server of --at, or in a copy with internet',
     parse: flag,
   },
 } as const;

@@ -12,6 +12,14 @@ export type Send = (method: string, path: string, body?: unknown, options?: Send
 
 export type SendOptions = Pick<RequestOptions, 'headers'>;
 
+export interface Transport {
+  readonly send: Send;
+  /** Sends a GET once, with the session as it is or without any credentials. Throws like `send`, but never gives up. */
+  readonly look: (path: string, as: 'session' | 'nobody') => Promise<AppResponse>;
+  /** Calls the user's `login` again. Returns whether there is one, and it has worked. */
+  readonly logIn: () => Promise<boolean>;
+}
+
 /** A request was not sent, took too long, lost its connection, or got a response that cannot be read. */
 export class NoAnswer extends Error {
   override readonly name = 'NoAnswer';

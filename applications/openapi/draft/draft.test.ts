@@ -3,10 +3,8 @@ import { NS_PER_S, realClock } from '../../../src/time/clock.js';
 import { drafted } from './testing/drafted.js';
 import {
   addCollection,
-  allowing,
   BOOLEAN,
   FakeApi,
-  IN_COPY,
   INTEGER,
   listOf,
   NOT_FOUND,
@@ -22,10 +20,10 @@ describe('a drafted file', () => {
   it('is written as a person would write it', async () => {
     const { text, summary } = await drafted((api) => {
       addCollection(api, '/notes', object({ title: STRING, state: { enum: ['open', 'done'] } }, 'title'));
-      api.on('POST /webhooks', () => [201, {}]);
+      api.on('POST /logout', () => [201, {}]);
       api.on('POST /photos', () => [422, { message: 'image is missing' }]);
       api.on('GET /photos/{id}', () => NOT_FOUND);
-    }, allowing('state'));
+    });
     expect(text).toMatchInlineSnapshot(`
       "// Tests for faultline, drafted from an OpenAPI document. Run them with:
       //   faultline test
@@ -63,8 +61,8 @@ describe('a drafted file', () => {
 
       // Left out: 2 of 5 writing operations.
       //
-      // Risky: hooks, mail, credentials, administration, payments, jobs and the like (1)
-      //   Those with webhooks in a path, a tag or a required field
+      // Not about one entity that each round can have for itself (1)
+      //   POST /logout
       //
       // Refused by the server (1)
       //   POST /photos → 422 image is missing
@@ -73,7 +71,7 @@ describe('a drafted file', () => {
     expect(summary).toMatchInlineSnapshot(`
       [
         "The draft has 2 tests with 4 actions, and covers 3 of 5 writing operations. Left out:",
-        "    1  risky: hooks, mail, credentials, administration, payments, jobs and the like",
+        "    1  not about one entity that each round can have for itself",
         "    1  refused by the server",
       ]
     `);
@@ -251,7 +249,7 @@ describe('the draft copes with', () => {
         !hotels.rows.some(({ code }) => code === row['code']);
       api.on('POST /hotels', (request) => (isValid(request.body) ? [201, hotels.add(request.body)] : [400]), { body });
       addCollection(api, '/hotels', body, hotels);
-    }, IN_COPY);
+    });
     expect(actions['hotels']).toEqual(expect.arrayContaining(['setCode', 'setStars', 'delete']));
   });
 
@@ -284,7 +282,7 @@ describe('the draft copes with', () => {
       api.on('DELETE /tickets/{id}/labels/{label}', ({ keys }) =>
         change(keys, (ids) => ids.splice(ids.indexOf(keys[1]), 1)),
       );
-    }, allowing('assignees'));
+    });
     expect(actions).toMatchObject({
       tickets: ['setAssignees', 'setTitle', 'close', 'star', 'delete'],
       ticketsAfterClose: ['reopen'],
@@ -301,7 +299,7 @@ describe('the draft copes with', () => {
       const body = object({ title: STRING, reviewer_id: INTEGER });
       api.on('POST /docs', (request) => [201, docs.add({ ...request.body, owner: { id: firstId + 7 } })], { body });
       addCollection(api, '/docs', body, docs);
-    }, IN_COPY);
+    });
     expect(sent.map(({ body }) => body)).toContainEqual({ reviewer_id: 507 });
   });
 
@@ -315,7 +313,7 @@ describe('the draft copes with', () => {
           (request) => shops.with(request.keys[0], (row) => [200, Object.assign(row, request.body)]),
           { body },
         );
-    }, allowing('currency'));
+    });
     expect(actions['shops']).toEqual(['replace', 'setName', 'setCurrency', 'delete']);
     expect(sent.filter(({ method }) => method === 'PATCH').at(-1)?.body).toEqual({ currency: 'CHF' });
   });
@@ -339,7 +337,7 @@ describe('the draft copes with', () => {
       api.on('GET /audits', ({ query }) => [200, auditsOf(query.get('account_id'))], { query: ['account_id', 'page'] });
     });
     expect(actions).toMatchObject({ newTransfer: ['create'], newAudit: ['create'] });
-    expect(text).toContain('{ from_account: account.id, to_account: otherAccount.id, amount: 866025000 }');
+    expect(text).toContain('{ from_account: account.id, to_account: otherAccount.id, amount: 5 }');
     expect(text).toContain('/audits?account_id=');
   });
 

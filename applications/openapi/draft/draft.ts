@@ -1,35 +1,40 @@
 /** Drafts a test file from an OpenAPI document. Every guess is tried on the server, and kept only if it works. */
-import { formatDuration, plural, printable } from '../../../runner/index.js';
+import { formatDuration, plural, printable, shellWord } from '../../../runner/index.js';
 import { FaultlineError } from '../../../src/errors.js';
 import { groupBy } from '../../../src/history/group-by.js';
 import { type Clock, realClock } from '../../../src/time/clock.js';
 import type { ApiDocument } from '../document/types.js';
-import type { Send } from '../transport.js';
+import type { Transport } from '../transport.js';
 import { draftAll } from './actions/tests.js';
 import { Coverage } from './coverage.js';
 import { Drafting } from './drafting.js';
-import type { Test } from './plan/plan.js';
+import { pathOf, requestTo } from './guess/requests.js';
+import type { Hazards } from './plan/hazards.js';
+import { everythingIn, type Test, type Value } from './plan/plan.js';
 import { Run } from './plan/round.js';
-import { type Bounds, type Permission, Server } from './plan/server.js';
+import { type Ruin, Sentry } from './plan/sentry.js';
+import { type Bounds, Server } from './plan/server.js';
 import { Setback } from './plan/setback.js';
-import { fileText, type Frame, needsCopy } from './print/file.js';
+import { fileText, type Frame } from './print/file.js';
 import { rehearsed } from './rehearsal.js';
 import type { Hide } from './remarks.js';
 import { discoverResources } from './resources/discovery.js';
-import { currentUser } from './resources/user.js';
-import { objectionTo } from './risks.js';
-import { endsInParameter, isSearch, nounOf, routesOf, wordOf } from './routes.js';
+import { currentUser, userRoutesIn } from './resources/user.js';
+import { endsInParameter, isPlainGet, isSearch, nounOf, obstacleIn, type Route, routesOf, wordOf } from './routes.js';
 import { isPlural } from './words.js';
 
 /** Each of the three stages may take this much: finding resources, finding actions, and playing the file. */
 const BOUNDS: Bounds = { requests: 5000, ms: 180_000 };
 const MAX_TESTS = 100;
+const MAX_WITNESSES = 12;
 
 export interface DraftOptions extends Frame {
   /** Hides the secrets in text that comes from the server. */
   readonly hide: Hide;
   readonly progress: (text: string) => void;
-  readonly permission: Permission;
+  readonly hazards: Hazards;
+  /** Whether a fresh server can be had if a request ruins this one. */
+  readonly mayStartOver?: boolean;
   readonly bounds?: Bounds;
   readonly clock?: Clock;
 }
@@ -41,38 +46,92 @@ export interface Draft {
   readonly tests: number;
 }
 
-/** Throws a usage error if no test could be drafted. */
-export async function draftTests(document: ApiDocument, send: Send, options: DraftOptions): Promise<Draft> {
-  const { bounds = BOUNDS, hide, permission } = options;
-  const server = new Server(send, options.clock ?? realClock(), permission);
+/** A request has ruined the server. The hazards know which, so a draft on a fresh one gets further. */
+export class ServerLost extends Error {
+  override readonly name = 'ServerLost';
+}
+
+/** Throws `ServerLost` if it may start over, and a usage error if no test could be drafted. */
+export async function draftTests(document: ApiDocument, transport: Transport, options: DraftOptions): Promise<Draft> {
+  const { bounds = BOUNDS, clock = realClock(), hide, hazards } = options;
+  const server = new Server(transport, clock);
+  const sentry = new Sentry({ server, hazards, clock, logIn: transport.logIn });
   const everyRoute = routesOf(document);
-  const routes = everyRoute.filter((route) => !isSearch(route));
-  const objections = new Map(routes.map((route) => [route, objectionTo(route)]));
-  const allowed = routes.filter((route) => objections.get(route) === undefined);
-  const listed = routes.filter((route) => endsInParameter(route) || isPlural(wordOf(route)));
-  const knowledge = { resources: [], collections: listed, nouns: new Set(listed.map(nounOf)), permission };
-  const drafting = new Drafting(allowed, new Run(server), knowledge, (text) => options.progress(printable(text)));
-  for (const [{ operation }, objection] of objections) if (objection !== undefined) drafting.note(operation, objection);
+  const drafting = draftingOf(everyRoute, new Run(server, sentry), options);
 
   server.allow(bounds);
-  drafting.knowledge.user = await currentUser(drafting, routes);
-  await discoverResources(drafting);
-  server.allow(bounds);
-  const drafted = await draftAll(drafting);
-  for (const { request } of drafted.slice(MAX_TESTS).flatMap(({ actions }) => actions))
-    drafting.note(request.operation, new Setback('cut'));
-  server.allow(bounds);
-  const tests = await rehearsed(drafting, drafted.slice(0, MAX_TESTS));
+  await sentry.chooseWitness(await witnessesOf(drafting, document));
+  const tests = await testsOf(drafting, bounds, hazards);
+  if (options.mayStartOver === true) await sentry.linger();
+  const { ruin } = sentry;
+  if (ruin !== undefined && options.mayStartOver === true) throw new ServerLost(wordsOfRuin(ruin, hide));
 
-  const coverage = new Coverage(everyRoute, tests, drafting, hide);
-  if (tests.length === 0) throw nothingDrafted(coverage);
-  const summary = [...coverage.summary, ...copyAdvice(tests), ...(server.wasSpent ? [cutShort(bounds)] : [])];
+  for (const { operation } of everyRoute) {
+    const hazard = hazards.against(operation);
+    if (hazard !== undefined) drafting.note(operation, hazard);
+  }
+  const coverage = new Coverage(everyRoute, tests, drafting.setbacks, hide);
+  const remedy = ruin && remedyFor(ruin, hide);
+  if (tests.length === 0) throw nothingDrafted(coverage, remedy);
+  const ending = remedy ?? (server.wasSpent ? cutShort(bounds) : undefined);
+  const summary = [...coverage.summary, ...(ending === undefined ? [] : [ending])];
   return { text: fileText(tests, options, coverage.comment), summary, tests: tests.length };
 }
 
-function copyAdvice(tests: readonly Test[]): readonly string[] {
-  if (!needsCopy(tests)) return [];
-  return ['Some requests could reach existing data, so the file runs only in a private copy. Its head says why.'];
+function draftingOf(everyRoute: readonly Route[], run: Run, { hazards, progress }: DraftOptions): Drafting {
+  const routes = everyRoute.filter((route) => !isSearch(route));
+  const usable = routes.filter((route) => (obstacleIn(route) ?? hazards.against(route.operation)) === undefined);
+  const listed = routes.filter((route) => endsInParameter(route) || isPlural(wordOf(route)));
+  const knowledge = { resources: [], collections: listed, nouns: new Set(listed.map(nounOf)) };
+  const drafting = new Drafting(usable, run, knowledge, (text) => progress(printable(text)));
+  for (const route of routes) {
+    const obstacle = obstacleIn(route);
+    if (obstacle !== undefined) drafting.note(route.operation, new Setback('unsupported', obstacle));
+  }
+  return drafting;
+}
+
+/** The paths of reads that may show whether the server still knows the draft's login. */
+async function witnessesOf({ routes, run }: Drafting, { basePath }: ApiDocument) {
+  const lists = routes.filter((route) => isPlainGet(route) && isPlural(wordOf(route)));
+  const reads = [...userRoutesIn(routes), ...lists].map((route) => requestTo(route, pathOf(route, undefined)));
+  const paths = await Promise.all(reads.map(async ({ path }) => String(await run.shared.evaluate(path))));
+  return [...paths.slice(0, MAX_WITNESSES), `${basePath}/`];
+}
+
+async function testsOf(drafting: Drafting, bounds: Bounds, hazards: Hazards): Promise<readonly Test[]> {
+  const { server, sentry } = drafting.run;
+  drafting.knowledge.user = await currentUser(drafting, drafting.routes);
+  await discoverResources(drafting);
+  server.allow(bounds);
+  const drafted = withoutHazards(await draftAll(drafting), hazards);
+  for (const { request } of drafted.slice(MAX_TESTS).flatMap(({ actions }) => actions))
+    drafting.note(request.operation, new Setback('cut'));
+  server.allow(bounds);
+  const kept = drafted.slice(0, MAX_TESTS);
+  const played = await rehearsed(drafting, kept);
+  // Each of the actions has worked once, and no server is left to say more.
+  return sentry.ruin === undefined ? played : withoutHazards(kept, hazards);
+}
+
+/** An operation may have worked before it turned out to be fatal with other fields. */
+function withoutHazards(tests: readonly Test[], hazards: Hazards): readonly Test[] {
+  const isSafe = (...values: readonly Value[]): boolean =>
+    everythingIn(values).every((value) => value.kind !== 'request' || hazards.against(value.operation) === undefined);
+  return tests
+    .filter(({ read, prelude }) => isSafe(read, ...prelude))
+    .map((test) => ({ ...test, actions: test.actions.filter(({ request }) => isSafe(request)) }))
+    .filter(({ actions }) => actions.length > 0);
+}
+
+function wordsOfRuin({ reason, after }: Ruin, hide: Hide): string {
+  const what = reason === 'stop' ? 'The server stopped answering' : 'The server no longer accepted the login';
+  return `${what} after ${printable(hide(after))}.`;
+}
+
+function remedyFor(ruin: Ruin, hide: Hide): string {
+  const option = `--without ${shellWord(printable(hide(ruin.after)))}`;
+  return `${wordsOfRuin(ruin, hide)} So the draft ended early. To cover more, draft again with ${option}`;
 }
 
 function cutShort({ requests, ms }: Bounds): string {
@@ -88,7 +147,7 @@ const HINTS: Readonly<Record<number, string>> = {
   429: 'Turn the rate limit off.',
 };
 
-function nothingDrafted(coverage: Coverage): FaultlineError {
+function nothingDrafted(coverage: Coverage, remedy: string | undefined): FaultlineError {
   const answered = coverage.leftOut.filter(({ setback }) => setback.response !== undefined);
   const byStatus = [...groupBy(answered, ({ setback }) => setback.response?.status ?? 0)];
   const [commonest = -1, examples = coverage.leftOut] = byStatus.sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
@@ -99,7 +158,6 @@ function nothingDrafted(coverage: Coverage): FaultlineError {
     ...coverage.counts,
     ...examples.slice(0, 3).map((each) => `    ${coverage.lineOf(each)}`),
   ];
-  const advice = coverage.advice.length > 0 ? coverage.advice.join('\n  ') : undefined;
-  const hint = advice ?? HINTS[commonest] ?? 'Write a test by hand instead. `faultline init app` gives you a start.';
+  const hint = remedy ?? HINTS[commonest] ?? 'Write a test by hand instead. `faultline init app` gives you a start.';
   return new FaultlineError('nothing-drafted', lines.join('\n'), { hint, kind: 'usage' });
 }

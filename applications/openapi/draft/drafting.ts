@@ -7,10 +7,11 @@ import type { Route } from './routes.js';
 
 /** An operation may be tried in several roles. The reason that comes first here says the most about it. */
 const MOST_TELLING: readonly Reason[] = [
+  'logout',
+  'stop',
+  'unwanted',
   'unsteady',
-  'risky',
   'unsupported',
-  'doubt',
   'refused',
   'unseen',
   'lost',
@@ -19,8 +20,6 @@ const MOST_TELLING: readonly Reason[] = [
 
 export class Drafting {
   readonly setbacks = new Map<Operation, Setback>();
-  /** The fields that got no action, although their update has others, because their values were withheld. */
-  readonly unsetFields = new Set<string>();
 
   constructor(
     /** The operations that may be sent. */

@@ -12,9 +12,14 @@ import { type Api, importText, strictApi, type WrittenTest } from './written-fil
 const NEIGHBORS = 3;
 
 export async function rehearsed(drafting: Drafting, tests: readonly Test[]): Promise<readonly Test[]> {
-  const { server } = drafting.run;
+  const { server, sentry } = drafting.run;
   const file = await importText(fileText(tests, { command: '', preamble: '' }, []));
-  const api = strictApi(server);
+  const api = strictApi({
+    send: async (...request) => {
+      if (sentry.ruin !== undefined) throw new Setback('cut');
+      return await sentry.pass(() => server.send(...request));
+    },
+  });
   const loginFailure = await failureOf(async () => void (await file.login?.(api)));
   const failuresIn = async ({ name, actions }: Test): Promise<ReadonlyMap<Action, Setback>> => {
     drafting.progress(`playing ${name}`);
@@ -77,10 +82,10 @@ class Rehearsal {
     if (action.isJudgedByAnswer === true) return;
     const after = await this.test.read(this.api, id);
     if (areAlike(before, after, new Variation())) throw new Setback('unsteady', 'it changed nothing');
-    if (isSwitch(action)) await this.#besideOthers(action, id);
+    if (action.isOnCollection === true || isSwitch(action)) await this.#besideOthers(action, id);
   }
 
-  /** Only a few entities may be pinned, or only one may be the favorite. Rounds would then disturb each other. */
+  /** Only one entity may be the favorite, or a verb may reach them all. Rounds would then disturb each other. */
   async #besideOthers({ name }: Action, id: unknown): Promise<void> {
     const variation = new Variation();
     const first = await this.test.read(this.api, id);

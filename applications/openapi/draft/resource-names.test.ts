@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readDocument } from '../document/read.js';
 import { draftTests } from './draft.js';
-import { objectionTo } from './risks.js';
+import { Hazards } from './plan/hazards.js';
 import { type Route, routesOf } from './routes.js';
-import { allowing, FakeApi, NOT_FOUND, object, play, type Reply, type Row, STRING } from './testing/fake-api.js';
+import { FakeApi, NOT_FOUND, object, play, type Reply, type Row, STRING } from './testing/fake-api.js';
 
 function routeOf(path: string, pattern?: string): Route {
   const parameters = [{ name: 'name', in: 'path', type: 'string', pattern }];
@@ -21,10 +21,6 @@ describe('a parameter that holds a whole name', () => {
     ['/v1/{name}', 'books/.+', '/v1/{}'],
   ])('makes %s with the pattern %s into %s', (path, pattern, shape) => {
     expect(routeOf(path, pattern).shape).toBe(shape);
-  });
-
-  it('does not hide a risky word', () => {
-    expect(objectionTo(routeOf('/v1/{name}', 'webhooks/[^/]+'))?.reason).toBe('risky');
   });
 
   it('is filled from the name of a new entity, and not from its id', async () => {
@@ -49,8 +45,8 @@ describe('a parameter that holds a whole name', () => {
     const written = JSON.stringify(api.document)
       .replace('/shelves/{s}/books/{b}', '/{name=shelves/*/books/*}')
       .replaceAll('/shelves/{s}', '/{name=shelves/*}');
-    const options = { command: '', preamble: '', hide: String, progress: () => undefined, ...allowing() };
-    const { text } = await draftTests(readDocument(written), api.send, options);
+    const options = { command: '', preamble: '', hide: String, progress: () => undefined, hazards: new Hazards() };
+    const { text } = await draftTests(readDocument(written), api.transport, options);
     expect(await play(text, api)).toEqual({ shelves: ['setTitle'], books: ['setTitle'] });
     expect(rows.get('shelves/1')).toEqual({ title: 'old' });
   });

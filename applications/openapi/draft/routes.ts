@@ -99,6 +99,18 @@ export function isSearch(route: Route): boolean {
   return hasMethod(route, 'POST') && /^(filter|search|query|count|paginate)$/.test(lastWordOf(route.segments) ?? '');
 }
 
+/** Whether it is a read whose path has no parameter. */
+export function isPlainGet(route: Route): boolean {
+  return hasMethod(route, 'GET') && route.operation.problem === undefined && parametersOf(route.segments).length === 0;
+}
+
+/** Why no request can be written for the route, if there is a reason. */
+export function obstacleIn({ operation: { problem, body }, segments }: Route): string | undefined {
+  if (problem !== undefined) return problem;
+  if (literalsOf(segments).some((literal) => /[{}]/.test(literal))) return 'a parameter is only a part of a segment';
+  return body?.kind === 'unsupported' ? body.mediaType : undefined;
+}
+
 export function hasMethod({ operation }: Route, ...methods: readonly Operation['method'][]): boolean {
   return methods.includes(operation.method);
 }

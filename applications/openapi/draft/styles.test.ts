@@ -2,10 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { drafted } from './testing/drafted.js';
 import {
   addCollection,
-  allowing,
   BOOLEAN,
   FakeApi,
-  IN_COPY,
   INTEGER,
   listOf,
   object,
@@ -74,14 +72,14 @@ describe('an action', () => {
   it('takes its values from the query if it has no body, but no switch', async () => {
     const { text } = await drafted((api, firstId) => {
       const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
-      const parameters = Object.entries({ amount: INTEGER, quiet: BOOLEAN, scope: STRING }).map(([name, schema]) => {
+      const parameters = Object.entries({ amount: INTEGER, quiet: BOOLEAN }).map(([name, schema]) => {
         return { name, in: 'query', schema };
       });
       api.on('POST /accounts/{id}/fill', ({ keys, query }) => add(accounts, keys[0], query.get('amount')), {
         more: { parameters },
       });
     });
-    expect(text).toContain('api.post(`${accountPath}/fill?amount=${n + 173205000}`)');
+    expect(text).toContain('api.post(`${accountPath}/fill?amount=${n}`)');
   });
 
   it('sets a value that can be compared, if the id of the round is too long for the field', async () => {
@@ -104,67 +102,69 @@ describe('an operation on a collection', () => {
         body,
       });
     });
-    expect(actions).toEqual({ pet: ['setName', 'setAge'] });
+    expect(actions).toEqual({ pet: ['setPhotoUrls', 'setName', 'setAge'] });
   });
 
   it('may be a verb that names the entity', async () => {
-    const { actions, text } = await drafted(
-      (api, firstId) => {
-        const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
-        api.on(
-          'POST /accounts/raise',
-          ({ body }) => add(accounts, (body['names'] as Row[])[0], body['slots'], 'name'),
-          {
-            body: object({ names: listOf(STRING), slots: INTEGER, everyone: BOOLEAN }, 'names', 'slots'),
-          },
-        );
-        const transfer = ({ from, to, amount }: Row): Reply =>
-          accounts.with(to, () => add(accounts, from, -Number(amount)));
-        api.on('POST /accounts/transfer', ({ body }) => transfer(body), {
-          body: object({ from: INTEGER, to: INTEGER, amount: INTEGER }),
-        });
-      },
-      allowing('names', 'slots', 'from', 'to', 'amount'),
-    );
+    const { actions, text } = await drafted((api, firstId) => {
+      const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
+      api.on('POST /accounts/raise', ({ body }) => add(accounts, (body['names'] as Row[])[0], body['slots'], 'name'), {
+        body: object({ names: listOf(STRING), slots: INTEGER, everyone: BOOLEAN }, 'names', 'slots'),
+      });
+      const transfer = ({ from, to, amount }: Row): Reply =>
+        accounts.with(to, () => add(accounts, from, -Number(amount)));
+      api.on('POST /accounts/transfer', ({ body }) => transfer(body), {
+        body: object({ from: INTEGER, to: INTEGER, amount: INTEGER }),
+      });
+    });
     expect(actions['accounts']).toEqual(['setName', 'setBalance', 'raise', 'transfer', 'delete']);
     expect(text).toContain("api.post('/accounts/raise', { names: [account.name], slots: n })");
     expect(text).toContain('{ from: account.id, to: thirdAccount.id, amount: n }');
   });
 
-  it('is not sent if it may reach other entities', async () => {
+  it('may look its entity up by another key', async () => {
+    const { actions } = await drafted((api, firstId) => {
+      const notes = addCollection(api, '/notes', NOTE, new Table(firstId));
+      api.on('DELETE /notes/title/{title}', ({ keys }) => notes.with(keys[0], (row) => notes.remove(row), 'title'));
+      api.on('POST /notes/by-title/{title}/close', ({ keys }) =>
+        notes.with(keys[0], (row) => [200, (row['closed'] = true)], 'title'),
+      );
+    });
+    expect(actions['notes']).toEqual(expect.arrayContaining(['deleteByTitle', 'closeByTitle']));
+  });
+
+  it('is left out if it also changes the entities of other rounds', async () => {
     const api = new FakeApi();
-    const byId = object({ id: INTEGER }, 'id');
-    const operations = {
-      'POST /notes/keep-only': object({ ids: listOf(INTEGER) }, 'ids'),
-      'POST /notes/reorder': object({ ids: listOf(INTEGER) }, 'ids'),
-      'POST /notes/snapshot': object({ title: STRING }, 'title'),
-      'POST /notes/archive': object({ from: INTEGER, to: INTEGER }, 'from', 'to'),
-      'POST /notes/close': object({ id: INTEGER, mode: { enum: ['one', 'all'] } }, 'id', 'mode'),
-      'POST /notes/broadcast': object({ note: STRING }, 'note'),
-      'POST /notes/select': byId,
-      'POST /notes/add': byId,
-      'PUT /notes': object({ ids: listOf(INTEGER), title: STRING }, 'ids'),
-      'PATCH /notes': byId,
-      'PUT /users': object({ id: INTEGER, name: STRING }),
-    };
-    for (const path of ['/notes', '/users']) addCollection(api, path, NOTE);
-    for (const [route, body] of Object.entries(operations)) api.on(route, () => [200], { body });
-    await api.draft(IN_COPY);
-    expect(api.requests.filter(({ method, path }) => `${method} ${path}` in operations)).toEqual([]);
+    const notes = addCollection(api, '/notes', NOTE);
+    const body = object({ ids: listOf(INTEGER) }, 'ids');
+    const mark = (isMarked: (row: Row) => boolean): Reply => [
+      200,
+      notes.rows.map((row) => (row['on'] = isMarked(row))),
+    ];
+    const isIn = (sent: Row, row: Row): boolean => (sent['ids'] as unknown[]).includes(row['id']);
+    api.on('POST /notes/choose', (request) => mark((row) => isIn(request.body, row)), { body });
+    api.on(
+      'POST /notes/bulk-delete',
+      ({ body: sent }) => notes.with((sent['ids'] as unknown[])[0], (row) => notes.remove(row)),
+      { body },
+    );
+    const { text } = await api.draft();
+    expect((await play(text, api))['notes']).toEqual(['setTitle', 'setDone', 'bulkDelete', 'delete']);
+    expect(text).toContain('POST /notes/choose: it changes other entities too');
   });
 
   it.each([
     ['is sent if the API has only one resource', [], INTEGER, true],
     ['is sent if their description names one', ['/boxes'], { ...INTEGER, description: 'The account that pays.' }, true],
     ['is not sent if they may be of another resource', ['/boxes'], INTEGER, false],
-  ])('in a copy, with plain from and to, %s', async (_, others, end, isSent) => {
+  ])('with plain from and to, %s', async (_, others, end, isSent) => {
     const { sent } = await drafted((api, firstId) => {
       const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
       for (const path of others) addCollection(api, path, ACCOUNT);
       api.on('POST /transfers', ({ body }) => accounts.with(body['from'], () => add(accounts, body['to'], 1)), {
         body: object({ from: end, to: end, amount: INTEGER }, 'from', 'to', 'amount'),
       });
-    }, IN_COPY);
+    });
     expect(sent.some(({ path }) => path === '/transfers')).toBe(isSent);
   });
 
@@ -200,6 +200,21 @@ describe('a creation that no list shows', () => {
     addTags(api, (tags, body) => tags.rows.find(({ name }) => name === body['name']) ?? tags.add(body));
     expect(await play((await api.draft()).text, api)).toEqual({ tags: ['delete', 'getOrCreate'] });
   });
+});
+
+it('covers hooks, payments and administration, with addresses that lead nowhere', async () => {
+  const hook = object({ name: STRING, target: { ...STRING, example: 'https://hooks.example.com/in' } }, 'target');
+  const { summary, sent } = await drafted((api, firstId) => {
+    addCollection(api, '/webhooks', hook, new Table(firstId));
+    addCollection(api, '/admin/users', object({ name: STRING, password: STRING }, 'password'), new Table(firstId));
+    const accounts = addCollection(api, '/accounts', ACCOUNT, new Table(firstId));
+    api.on('POST /checkout', ({ body }) => add(accounts, body['account_id'], -1), {
+      body: object({ account_id: INTEGER }),
+    });
+  });
+  expect(summary[0]).toContain('covers 10 of 10');
+  expect(JSON.stringify(sent)).toContain('https://example.invalid/');
+  expect(JSON.stringify(sent)).not.toContain('example.com');
 });
 
 it('names a test after its resource, even if a variable cannot have that name', async () => {

@@ -15,7 +15,7 @@ async function connect(intercept?: Intercept, settings: Settings = {}) {
   const server = new Server(node, { cluster, clock, settings, signal: new AbortController().signal });
   onTestFinished(() => server[Symbol.dispose]());
   const letPass = (seconds: number): void => void (nowNs += seconds * NS_PER_S);
-  return { server, send: server.transportBelow('/api'), requests, letPass };
+  return { server, send: server.transportBelow('/api').send, requests, letPass };
 }
 
 it.each(['/admin', '/apis', '/api/notes/..', '/api/%2e%2e/admin', '/api//notes', '/api/a\\..\\..'])(

@@ -2,6 +2,7 @@
 import { defined } from '../../../runner/index.js';
 import type { Cluster, Endpoint, Node } from '../../../src/control/cluster.js';
 import { isAddressedByUser, ownershipOf } from '../../../src/control/ownership.js';
+import { isUsageError } from '../../../src/errors.js';
 import { usageError } from '../../../src/options/option-spec.js';
 import type { AppResponse } from '../../../src/plugin/app-tests.js';
 import { type Clock, NS_PER_S } from '../../../src/time/clock.js';
@@ -13,7 +14,7 @@ import { endpointOf, Routes } from '../../requests/routes.js';
 import { isBelow, isPlainPath } from '../document/paths.js';
 import { reasonOf, type Site } from '../download.js';
 import type { Settings } from '../settings.js';
-import { NoAnswer, type Send, type SendOptions } from '../transport.js';
+import { NoAnswer, type Send, type SendOptions, type Transport } from '../transport.js';
 import { logIn } from './login.js';
 
 const UNAUTHORIZED = 401;
@@ -32,6 +33,7 @@ export interface Place {
 
 interface Options extends SendOptions {
   readonly signal?: AbortSignal;
+  readonly identity?: Identity;
 }
 
 export class Server implements Disposable {
@@ -73,16 +75,34 @@ export class Server implements Disposable {
   }
 
   /** Returns a transport that reaches nothing outside `basePath`. */
-  transportBelow(basePath: string): Send {
-    return async (method, path, body, options) => {
+  transportBelow(basePath: string): Transport {
+    const requireBelow = (path: string): void => {
       const [route = ''] = path.split('?');
       if (!isPlainPath(route) || !isBelow(route, basePath)) throw new NoAnswer('the path leaves the API');
+    };
+    const look: Transport['look'] = async (path, as) => {
+      requireBelow(path);
+      return await this.send('GET', path, undefined, as === 'nobody' ? { identity: new Identity() } : {});
+    };
+    const send: Send = async (method, path, body, options) => {
+      requireBelow(path);
       const response = await this.#sendOrGiveUp(method, path, body, options);
       const mayHaveExpired = this.place.clock.now() - this.#loggedInNs > LEAST_SESSION_NS;
       if (response.status !== UNAUTHORIZED || !mayHaveExpired) return response;
       await this.logIn();
       return await this.#sendOrGiveUp(method, path, body, options);
     };
+    return { send, look, logIn: () => this.#logInAgain() };
+  }
+
+  async #logInAgain(): Promise<boolean> {
+    try {
+      await this.logIn();
+      return this.place.settings.login !== undefined;
+    } catch (error) {
+      if (isUsageError(error)) return false;
+      throw error;
+    }
   }
 
   async #sendOrGiveUp(method: string, path: string, body: unknown, options?: SendOptions): Promise<AppResponse> {
@@ -101,12 +121,12 @@ export class Server implements Disposable {
 
   /** Throws NoAnswer, or the reason of the signal. */
   async send(method: string, path: string, body?: unknown, given: Options = {}): Promise<AppResponse> {
-    const { signal = this.place.signal, ...options } = given;
+    const { signal = this.place.signal, identity = this.#identity, ...options } = given;
     const { clock } = this.place;
     const limit = clock.within(REQUEST_S * 1000, signal);
     try {
       const { endpoint } = this;
-      const draft = draftOf(method, path, [body, options], this.#identity);
+      const draft = draftOf(method, path, [body, options], identity);
       const { message } = await requestOf(draft, endpoint.basePath ?? '', clock.wallMs());
       signal.throwIfAborted();
       const response = await this.#connections.send(endpoint, message, limit);

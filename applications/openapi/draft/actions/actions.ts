@@ -2,13 +2,11 @@
 import type { Drafting } from '../drafting.js';
 import { fieldsFor } from '../guess/fields.js';
 import { isIdWord } from '../guess/references.js';
-import { restOf } from '../guess/requests.js';
 import type { Choice, Field, Knowledge } from '../guess/scope.js';
-import { choiceOf, firstChoice, mayBeChosen, search } from '../guess/search.js';
+import { choiceOf, firstChoice, search } from '../guess/search.js';
 import { type Slot, slotsOf } from '../guess/slots.js';
 import { Setback } from '../plan/setback.js';
-import { mayDisplace } from '../risks.js';
-import { hasMethod, literalsOf, nounOf, wordOf } from '../routes.js';
+import { hasMethod, nounOf, wordOf } from '../routes.js';
 import { keyOf } from '../words.js';
 import type { Bench } from './bench.js';
 import { attemptOf, type Found, type Move } from './move.js';
@@ -22,14 +20,8 @@ const ATTEMPTS = 5;
 export async function actionsFor(drafting: Drafting, bench: Bench, move: Move): Promise<readonly Found[]> {
   drafting.checkBounds();
   const { route, target } = move;
-  // Only below a parent of the draft are all the rivals of an entity the draft's own.
-  const hasRivals = target.resource.parent === undefined;
-  if (hasRivals && literalsOf(restOf(route, target.resource)).some(mayDisplace)) throw new Setback('foreign');
-  const inPath = parameterFields(drafting, route, target.resource);
-  if (inPath.some(({ guesses, withheld }) => guesses.length + withheld.length === 0)) throw new Setback('orphan');
-  // The current user may only leave what setup has made them join.
-  const removesUser = hasMethod(route, 'DELETE') && inPath.some(({ kind }) => kind === 'user');
-  if (removesUser && bench.prelude.length === 0) throw new Setback('foreign');
+  const inPath = move.isOnCollection === true ? [] : parameterFields(drafting, route, target.resource);
+  if (inPath.some(({ guesses }) => guesses.length === 0)) throw new Setback('orphan');
 
   const child = drafting.knowledge.resources.find(({ producer }) => producer === route);
   const fields = child?.fields ?? [...inPath, ...fieldsOf(move, drafting.knowledge)];
@@ -58,9 +50,7 @@ function fieldsOf(move: Move, knowledge: Knowledge): readonly Field[] {
   const { resource } = move.target;
   const isOfItem = route.shape === resource.item?.shape;
   const standIns = isOfItem ? [resource.producer.operation.body?.schema, resource.get?.operation.response] : [];
-  const displaces = ({ name, schema, isRequired }: Slot): boolean =>
-    resource.parent === undefined && !isRequired && schema.type === 'boolean' && mayDisplace(name);
-  const slots = slotsOf(route.operation, wordOf(route), standIns).filter((slot) => !displaces(slot));
+  const slots = slotsOf(route.operation, wordOf(route), standIns);
   if (route.operation.body?.kind === 'patch' && slots.length === 0)
     throw new Setback('unsupported', 'the document does not say which fields its JSON Patch may set');
   const around = { knowledge, within: resource };
@@ -75,5 +65,5 @@ function fieldsOf(move: Move, knowledge: Knowledge): readonly Field[] {
 function startOf(fields: readonly Field[]): Choice {
   const inBody = fields.filter((field) => field.in === 'body');
   if (inBody.length !== 1) return firstChoice(fields);
-  return choiceOf(fields.filter((field) => field.in === 'body' || mayBeChosen(field)));
+  return choiceOf(fields);
 }

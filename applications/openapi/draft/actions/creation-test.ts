@@ -4,7 +4,7 @@ import type { Drafting } from '../drafting.js';
 import { fieldsFor } from '../guess/fields.js';
 import { pathOf, requestOf, requestTo, valuesIn } from '../guess/requests.js';
 import { type Choice, type Resource, type Scope, SUBJECT } from '../guess/scope.js';
-import { firstChoice, search } from '../guess/search.js';
+import { choiceOf, firstChoice, search } from '../guess/search.js';
 import { slotsOf } from '../guess/slots.js';
 import { type Action, ID, partsOf, type Request, type Test, type Value } from '../plan/plan.js';
 import { Round } from '../plan/round.js';
@@ -13,10 +13,11 @@ import { orSetback, Setback } from '../plan/setback.js';
 import { getOf } from '../resources/candidates.js';
 import { scopeOfCreation } from '../resources/entities.js';
 import { rowsIn } from '../resources/listing.js';
-import { collectionOf, hasMethod, isWithin, parametersOf, type Route, shapeOf, wordOf } from '../routes.js';
-import { camelCase, isPlural, keyOf, singularWords } from '../words.js';
+import { collectionOf, hasMethod, parametersOf, type Route, shapeOf, wordOf } from '../routes.js';
+import { camelCase, keyOf, singularWords } from '../words.js';
 import { Bench } from './bench.js';
 import { titleOf } from './names.js';
+import { routesOnCollection } from './on-collection.js';
 
 const ATTEMPTS = 5;
 /** No setup creates the entity of this slot. */
@@ -73,19 +74,18 @@ function readByName({ get, isKeyedByName, sampleKeys }: Resource): Request | und
   return requestTo(get, pathOf(get, undefined, keys));
 }
 
-/** The POSTs, such as `/transfers`, whose entities have no path. `/cart/items` would change the user's cart. */
-export function loosePosts({ routes, knowledge }: Drafting): readonly Route[] {
-  const singletons = routes.filter(
-    (route) => hasMethod(route, 'GET') && route.shape !== '' && !isPlural(wordOf(route)),
-  );
+/** The POSTs, such as `/transfers` or `/checkout`, whose entities have no path. */
+export function loosePosts(drafting: Drafting): readonly Route[] {
+  const { routes, knowledge } = drafting;
   const posts = routes.filter((route) => hasMethod(route, 'POST') && parametersOf(route.segments).length === 0);
-  return posts.filter((post) => {
-    const isProducer = knowledge.resources.some(({ producer }) => producer === post);
-    return isPlural(wordOf(post)) && !isProducer && !singletons.some((singleton) => isWithin(post, singleton));
-  });
+  const taken = knowledge.resources.flatMap((resource) => [
+    resource.producer,
+    ...routesOnCollection(drafting, resource),
+  ]);
+  return posts.filter((post) => !taken.includes(post));
 }
 
-/** Such a POST is sent only if it must name an entity of the draft, in which a read can see its effect. */
+/** Such a POST is sent only if it can name an entity of the draft, in which a read can see its effect. */
 export async function loosePostTest(drafting: Drafting, route: Route): Promise<readonly Test[]> {
   const creation = { route, name: camelCase(...singularWords(wordOf(route))), reads: [], scope: SUBJECT };
   return await noting(drafting, route, () => {
@@ -93,9 +93,11 @@ export async function loosePostTest(drafting: Drafting, route: Route): Promise<r
       knowledge: drafting.knowledge,
       within: undefined,
     });
-    if (!fields.some(({ kind, isRequired }) => kind === 'reference' && isRequired)) throw new Setback('foreign');
+    const references = fields.filter(({ kind }) => kind === 'reference');
+    if (references.length === 0) throw new Setback('foreign');
+    const start = new Map([...firstChoice(fields), ...choiceOf(references.slice(0, 1))]);
     const attempt = (choice: Choice): Promise<Test> => testOf(drafting, creation, choice);
-    return search({ fields, starts: [firstChoice(fields)], attempts: ATTEMPTS, attempt });
+    return search({ fields, starts: [start], attempts: ATTEMPTS, attempt });
   });
 }
 

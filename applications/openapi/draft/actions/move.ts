@@ -3,8 +3,10 @@ import { requestOf, requestTo, restOf } from '../guess/requests.js';
 import type { Choice, Entity, Field, Scope } from '../guess/scope.js';
 import type { Request } from '../plan/plan.js';
 import { collectionOf, hasMethod, lastWordOf, type Route, type Segment } from '../routes.js';
+import { camelCase } from '../words.js';
 import type { Bench } from './bench.js';
 import { actionName } from './names.js';
+import { lookupKeyOf } from './on-collection.js';
 
 export interface Move {
   readonly route: Route;
@@ -43,10 +45,19 @@ export function attemptOf(bench: Bench, move: Move, field?: Field): (choice: Cho
     return {
       move,
       choice,
-      name: actionName(route, tellingPartOf(move), field),
+      name: nameOf(move, field),
       request: await bench.probe(request, survivor),
     };
   };
+}
+
+function nameOf(move: Move, field: Field | undefined): string {
+  const part = tellingPartOf(move);
+  const key = move.isOnCollection === true ? lookupKeyOf(move.route, move.subject.resource) : undefined;
+  // A lookup begins with a word and its key.
+  return key === undefined
+    ? actionName(move.route, part, field)
+    : camelCase(actionName(move.route, part.slice(2)), 'by', key);
 }
 
 /** The segments that say what the move does to the entity under test. */

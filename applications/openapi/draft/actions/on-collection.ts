@@ -1,53 +1,60 @@
-/** Finds the operations that name their entity in a field, such as `POST /limits/increment` with `{ names }`. */
-import { ownIdsOf, valueAt } from '../data.js';
+/**
+ * Finds the operations that do not use the path of their entity. They name it in a field, as `POST /limits/increment`
+ * does with `{ names }`, or look it up by another key, as in `DELETE /variables/name/{name}`.
+ */
+import { fieldsKeyed, ownIdsOf, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
-import { isUnmistakable } from '../guess/counted-ids.js';
 import { endsIn, withEndsNamed } from '../guess/ends.js';
-import { fieldsFor, isOwnId } from '../guess/fields.js';
-import { isTiedTo, namesUser, type Surroundings } from '../guess/references.js';
-import { admitted, withSafety } from '../guess/safety.js';
+import { fieldsFor } from '../guess/fields.js';
+import { type Surroundings } from '../guess/references.js';
 import { isAmount, isNumeric } from '../guess/scalars.js';
-import { type Field, labelOf, type Resource, SUBJECT } from '../guess/scope.js';
+import { type Field, type Resource, SUBJECT } from '../guess/scope.js';
 import { simplest, type Slot } from '../guess/slots.js';
 import { pick, text, type Value } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
 import { getOf } from '../resources/candidates.js';
-import { mayWiden } from '../risks.js';
-import { collectionOf, hasMethod, nounOf, type Route, shapeOf, wordOf } from '../routes.js';
-import { anyOf, isPlural, keyOf, singularWords, wordsOf } from '../words.js';
+import { collectionOf, hasMethod, parametersOf, type Route, shapeOf, wordOf } from '../routes.js';
+import { isPlural, keyOf, singularWords } from '../words.js';
 
-/** In `POST /carts/add`, an `id` is rather that of a product. */
-const takesOtherKind = anyOf('add remove');
-
-/** The PUT of the collection itself, and the verbs directly below it. */
+/** The PUT of the collection itself, the verbs directly below it, and its lookups. */
 export function routesOnCollection({ routes, knowledge }: Drafting, resource: Resource): readonly Route[] {
-  const { item, parent, producer, noun } = resource;
+  const { item, parent, producer } = resource;
   if (item === undefined || parent !== undefined) return [];
   const collection = shapeOf(collectionOf(item));
-  // `PUT /user` and `PUT /cart` may ignore the id, and change the current user or cart.
-  const isSingleton = !isPlural(wordOf(item)) && getOf(collection, routes) !== undefined;
-  if (isSingleton || namesUser(noun)) return [];
-
   const isUpdate = (route: Route): boolean =>
     hasMethod(route, 'PUT') && route.shape === collection && route.shape === producer.shape;
   const isVerb = (route: Route): boolean =>
-    hasMethod(route, 'POST', 'PUT', 'PATCH') &&
+    !hasMethod(route, 'GET') &&
     route.shape === `${collection}/${wordOf(route)}` &&
-    !knowledge.nouns.has(nounOf(route)) &&
-    getOf(route.shape, routes) === undefined &&
-    !mayWiden(wordOf(route)) &&
-    !wordsOf(wordOf(route)).some(takesOtherKind);
+    getOf(route.shape, routes) === undefined;
+  const isLookup = (route: Route): boolean => !hasMethod(route, 'GET') && lookupKeyOf(route, resource) !== undefined;
   const producers = new Set(knowledge.resources.map((other) => other.producer));
-  return routes.filter((route) => !producers.has(route) && (isUpdate(route) || isVerb(route)));
+  return routes.filter((route) => !producers.has(route) && (isUpdate(route) || isVerb(route) || isLookup(route)));
 }
 
-/** Throws unless a field names the entity under test, and no other field can reach beyond it. */
+/** The field by which the route finds an entity: `slug` for `/posts/by-slug/{slug}/publish`. */
+export function lookupKeyOf({ segments }: Route, { item, sample }: Resource): string | undefined {
+  const collection = item === undefined ? [] : collectionOf(item);
+  const [word, key] = segments.slice(collection.length);
+  const isBelow = shapeOf(segments.slice(0, collection.length)) === shapeOf(collection);
+  if (!isBelow || parametersOf(segments).length !== 1) return undefined;
+  if (word === undefined || key === undefined || !('literal' in word) || !('parameter' in key)) return undefined;
+  return fieldsKeyed(sample, [keyOf(word.literal).replace(/^by/, '')])[0];
+}
+
+/** Throws unless a field names the entity under test. */
 export function fieldsOnCollection(
   route: Route,
   slots: readonly Slot[],
   around: Surroundings & { readonly within: Resource },
 ): readonly Field[] {
   const resource = around.within;
+  const lookupKey = lookupKeyOf(route, resource);
+  if (lookupKey !== undefined) {
+    const guesses = [() => pick(resource.entityIn(SUBJECT).record, [lookupKey])];
+    const inPath: Field = { in: 'path', at: [lookupKey], name: lookupKey, isRequired: true, kind: 'kept', guesses };
+    return [inPath, ...fieldsFor(slots, around)];
+  }
   const [from] = endsIn(slots, resource.noun) ?? [];
   const keyOfSlot = (slot: Slot): string | undefined =>
     slot === from ? ownIdsOf(resource.sample, resource.noun)[0] : keyNamedBy(slot, resource);
@@ -55,31 +62,14 @@ export function fieldsOnCollection(
   const key = naming && keyOfSlot(naming);
   if (naming === undefined || key === undefined) throw new Setback('foreign');
   const isVerb = route.shape !== resource.producer.shape;
-  const isOwn = !isVerb || namesOnlySubject(naming, key, around);
-  const guess = withSafety(isOwn ? 'own' : undefined, () => valueFor(naming, key, resource));
-  const values = admitted(labelOf(naming), [guess], around.knowledge.permission);
-  const own: Field = { ...naming, isRequired: true, kind: 'kept', ...values };
+  const own: Field = { ...naming, isRequired: true, kind: 'kept', guesses: [() => valueFor(naming, key, resource)] };
   const others = withEndsNamed(slots, resource).filter(({ at }) => at !== naming.at);
-
-  if (isVerb) return [own, ...fieldsFor(argumentsOfVerb(others), around)];
-  // With a list of ids, or with only a name, a PUT may replace the whole collection.
-  if (!isOwnId(naming.name)) throw new Setback('foreign');
-  return [own, ...fieldsFor(others, around)];
+  return [own, ...fieldsFor(isVerb ? others.map(withAmountRequired) : others, around)];
 }
 
-/** A verb may keep the entities of a list and remove the rest. A bare `id` or `from` may be a number of anything. */
-function namesOnlySubject({ name, schema }: Slot, key: string, around: Surroundings & { within: Resource }): boolean {
-  const resource = around.within;
-  if (schema.type === 'array') return false;
-  return isUnmistakable(valueAt(resource.sample, [key]), resource) || isTiedTo(resource, name, around);
-}
-
-/** An optional field may be a filter or a switch that widens the request, so only an amount is sent. */
-function argumentsOfVerb(slots: readonly Slot[]): readonly Slot[] {
-  const sent = slots.filter(({ name, schema, isRequired }) => isRequired || (isNumeric(schema) && isAmount(name)));
-  const isSingle = ({ schema }: Slot): boolean => schema.type !== 'array' && schema.type !== 'object';
-  if (!sent.every((slot) => isSingle(slot) && !mayWiden(slot.name, slot.schema))) throw new Setback('foreign');
-  return sent.map((slot) => ({ ...slot, isRequired: true }));
+/** A verb without its amount would change nothing. */
+function withAmountRequired(slot: Slot): Slot {
+  return isNumeric(slot.schema) && isAmount(slot.name) ? { ...slot, isRequired: true } : slot;
 }
 
 /** The field of the entity that a slot such as `id`, `limit_id` or `names` takes, if only this entity has its value. */

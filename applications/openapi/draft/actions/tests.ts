@@ -1,6 +1,6 @@
 /** Drafts the tests of the resources that the draft can create. */
 import { type Drafting, mapSideBySide } from '../drafting.js';
-import type { Test } from '../plan/plan.js';
+import type { Action, Test } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { hasMethod, wordOf } from '../routes.js';
 import { camelCase, Names, wordsOf } from '../words.js';
@@ -48,7 +48,7 @@ async function testsOf(drafting: Drafting, topic: Topic): Promise<readonly Test[
     const actions = await orSetback(() => actionsFor(drafting, bench, move));
     if (actions instanceof Setback) {
       drafting.note(move.route.operation, actions);
-      if (['refused', 'doubt', 'unseen', 'foreign'].includes(actions.reason)) failed.push(move);
+      if (['refused', 'unseen'].includes(actions.reason)) failed.push(move);
     } else found.push(...actions);
   }
   const sequels = await sequelsOf(drafting, bench, found, failed);
@@ -80,5 +80,8 @@ function testOf(name: string, { read, prelude }: Bench, found: readonly Found[])
   const names = new Names(NO_ACTIONS);
   const isDelete = ({ move }: Found): number => Number(hasMethod(move.route, 'DELETE'));
   const actions = found.toSorted((a, b) => isDelete(a) - isDelete(b)).slice(0, MAX_ACTIONS);
-  return { name, prelude, read, actions: actions.map((action) => ({ ...action, name: names.take(action.name) })) };
+  const named = ({ name: wish, request, move }: Found): Action => {
+    return { name: names.take(wish), request, isOnCollection: move.isOnCollection === true };
+  };
+  return { name, prelude, read, actions: actions.map(named) };
 }

@@ -2,9 +2,8 @@
 import { isScalar, valueAt } from '../data.js';
 import type { Drafting } from '../drafting.js';
 import { isOwnId } from '../guess/fields.js';
-import { nameless, withSafety } from '../guess/safety.js';
-import { type Entity, type Field, SETTABLE_KINDS } from '../guess/scope.js';
-import { choiceOf, mayBeChosen, search } from '../guess/search.js';
+import { type Entity, type Field, type Guess, SETTABLE_KINDS } from '../guess/scope.js';
+import { choiceOf, search } from '../guess/search.js';
 import { pick } from '../plan/plan.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { hasMethod } from '../routes.js';
@@ -19,10 +18,8 @@ const MAX_FIELDS = { kept: 8, keptOfOneKind: 4, failed: 6 };
 export async function updateActions(drafting: Drafting, bench: Bench, move: Move, fields: readonly Field[]) {
   const patch = drafting.routes.find((route) => route.shape === move.route.shape && hasMethod(route, 'PATCH'));
   const isBesidePatch = patch !== undefined && patch !== move.route;
-  const { found, doubts } = await fieldActions(bench, move, fields, isBesidePatch ? 1 : MAX_FIELDS.kept);
-  if (isBesidePatch) return found.map((action): Found => ({ ...action, name: 'replace' }));
-  for (const name of doubts) drafting.unsetFields.add(name);
-  return found;
+  const found = await fieldActions(bench, move, fields, isBesidePatch ? 1 : MAX_FIELDS.kept);
+  return isBesidePatch ? found.map((action): Found => ({ ...action, name: 'replace' })) : found;
 }
 
 /** Each field of an update is an action of its own, so that one of them can undo another. */
@@ -31,7 +28,7 @@ async function fieldActions(
   move: Move,
   fields: readonly Field[],
   most: number,
-): Promise<{ found: readonly Found[]; doubts: readonly string[] }> {
+): Promise<readonly Found[]> {
   const others = new Map(fields.map((field) => [field, unchanged(field, move.target)]));
   const replaces = hasMethod(move.route, 'PUT');
   const created = new Set([...move.target.resource.choice.keys()].map(({ name }) => name));
@@ -41,12 +38,12 @@ async function fieldActions(
     (field.kind === 'kept' && isStored(field, move.target));
   const found: (Found & { readonly field: Field })[] = [];
   const setbacks: Setback[] = [];
-  for (const field of worthSetting(fields.filter(({ guesses }) => guesses.length > 0))) {
+  for (const field of worthSetting(fields)) {
     if (found.length === most || setbacks.length === MAX_FIELDS.failed) break;
     if (found.filter((action) => action.field.kind === field.kind).length === MAX_FIELDS.keptOfOneKind) continue;
     const focus = { ...field, isRequired: true };
     const usable = fields.map((other) => (other === field ? focus : (others.get(other) ?? other)));
-    const needed = usable.filter(isNeeded).filter(mayBeChosen);
+    const needed = usable.filter(isNeeded);
     // A document often calls fields required that a PATCH can do without. To send them would hide a lost update.
     const isVersion = ({ kind, name }: Field): boolean => kind === 'kept' && !isOwnId(name);
     const least = needed.filter((other) => other === focus || other.in !== 'body' || isVersion(other));
@@ -56,10 +53,7 @@ async function fieldActions(
     if (result instanceof Setback) setbacks.push(result);
     else found.push({ ...result, field });
   }
-  const unset = fields.filter(({ guesses }) => guesses.length === 0).flatMap(({ withheld }) => withheld);
-  const doubts = [...unset, ...setbacks.flatMap((setback) => setback.doubts)];
-  if (found.length > 0) return { found, doubts };
-  if (doubts.length > 0) throw Setback.inDoubt(doubts);
+  if (found.length > 0) return found;
   throw setbacks[0] ?? new Setback('unsupported', 'it has no field that may be set');
 }
 
@@ -78,9 +72,11 @@ function isStored({ name }: Field, { resource }: Entity): boolean {
 export function unchanged(field: Field, entity: Entity): Field {
   if (field.in === 'path') return field;
   // It repeats what the draft's entity has already.
-  const stored = isStored(field, entity) ? [nameless(() => pick(entity.record, [field.name]))] : [];
-  const asInSetup = field.guesses.map((guess) =>
-    withSafety(guess.safety, (scope) => guess({ ...scope, stage: 'setup', slot: 0 })),
+  const stored = isStored(field, entity) ? [() => pick(entity.record, [field.name])] : [];
+  const asInSetup = field.guesses.map(
+    (guess): Guess =>
+      (scope) =>
+        guess({ ...scope, stage: 'setup', slot: 0 }),
   );
   return { ...field, guesses: field.kind === 'kept' && stored.length > 0 ? stored : [...stored, ...asInSetup] };
 }

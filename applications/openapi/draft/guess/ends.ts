@@ -1,6 +1,6 @@
 /** Tells what the two ends of a transfer refer to, if their names are only `from` and `to`. */
 import { fieldsOf, ownIdsOf, valueAt } from '../data.js';
-import { anyOf, keyOf, singular, wordsOf } from '../words.js';
+import { anyOf, singular, wordsOf } from '../words.js';
 import { isIdWord, isSecondEnd, namesUser } from './references.js';
 import { isAmount, isNumeric } from './scalars.js';
 import type { Knowledge, Resource } from './scope.js';
@@ -25,8 +25,7 @@ export function withEndsNamed(slots: readonly Slot[], { noun }: Resource): reado
   const ends: readonly Slot[] = endsIn(slots, noun) ?? [];
   return slots.map((slot) => {
     if (!ends.includes(slot)) return slot;
-    const isKindGuessed = !keyOf(slot.name).includes(noun);
-    return { ...slot, name: `${wordsOf(slot.name)[0]} ${noun} id`, isRequired: true, isKindGuessed };
+    return { ...slot, name: `${wordsOf(slot.name)[0]} ${noun} id`, isRequired: true };
   });
 }
 

@@ -2,12 +2,11 @@
 import type { Schema } from '../../document/types.js';
 import { constant } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
-import { isEmailField, isRiskyField } from '../risks.js';
 import { anyOf, isPlural, keyOf, singularWords, wordsOf } from '../words.js';
+import { anEmail, isEmailField } from './contacts.js';
 import { holderOf, withEndsNamed } from './ends.js';
 import {
   isIdWord,
-  isTiedTo,
   mayRefer,
   namesUser,
   referenceGuesses,
@@ -15,9 +14,8 @@ import {
   resourceNamedBy,
   userGuesses,
 } from './references.js';
-import { admitted, type Admitted, madeOf, nameless } from './safety.js';
-import { emails, isAmount, isNameWord, isNumeric, isStateWord, scalarGuesses, unusedIds, usable } from './scalars.js';
-import { type Field, type Guess, labelOf, uniqueText } from './scope.js';
+import { isAmount, isNameWord, isNumeric, isStateWord, scalarGuesses, unusedIds, usable } from './scalars.js';
+import { type Field, type Guess, uniqueText } from './scope.js';
 import { MAX_DEPTH, simplest, type Slot, writable } from './slots.js';
 
 const MAX_PARTS_OF_OBJECT = 10;
@@ -25,46 +23,40 @@ const MAX_ITEMS = 3;
 const isProseWord = anyOf('content body text message comment note description');
 const isVersionWord = anyOf('version revision rev etag sha');
 
-const NO_ITEMS = nameless(() => ({ kind: 'list', items: [] }));
+const NO_ITEMS: Guess = () => ({ kind: 'list', items: [] });
 
-type Filling = Pick<Field, 'kind' | 'guesses' | 'withheld'>;
-type Guessed = Pick<Field, 'kind' | 'guesses'>;
+type Filling = Pick<Field, 'kind' | 'guesses'>;
 
-/** Throws if a required field must not or cannot be filled. */
+/** Throws if a required field cannot be filled. */
 export function fieldsFor(slots: readonly Slot[], around: Surroundings): readonly Field[] {
   const holder = around.within === undefined ? holderOf(slots, around.knowledge) : undefined;
   return (holder === undefined ? slots : withEndsNamed(slots, holder)).flatMap((slot): readonly Field[] => {
     if (!slot.isRequired && isEmailField(slot.name, slot.schema))
-      return [{ ...slot, kind: 'email', guesses: emails(), withheld: [] }];
-    const filling = fillingOf({ ...slot, label: labelOf(slot) }, around, 0);
-    if (filling.guesses.length > 0 || filling.withheld.length > 0) return [{ ...slot, ...filling }];
+      return [{ ...slot, kind: 'email', guesses: [anEmail] }];
+    const filling = fillingOf(slot, around, 0);
+    if (filling.guesses.length > 0) return [{ ...slot, ...filling }];
     if (!slot.isRequired) return [];
-    const isRisky = isRiskyField(slot.name, slot.schema);
-    if (isRisky) throw new Setback('risky', slot.name);
     throw new Setback('unsupported', `no value for ${slot.name}`);
   });
 }
 
 /** A field, or a part of one. */
-interface Described extends Pick<Slot, 'name' | 'schema' | 'isRequired' | 'isKindGuessed'> {
-  readonly label: string;
-}
+type Described = Pick<Slot, 'name' | 'schema' | 'isRequired'>;
 
 function fillingOf(slot: Described, around: Surroundings, depth: number): Filling {
   const { name, schema, isRequired } = slot;
-  if (isEmailField(name, schema)) return { kind: 'plain', guesses: isRequired ? emails() : [], withheld: [] };
-  if (isRiskyField(name, schema) || depth > MAX_DEPTH)
-    return { kind: 'plain', guesses: isRequired && schema.type === 'array' ? [NO_ITEMS] : [], withheld: [] };
-  if (schema.type === 'array') return { kind: 'list', ...lists(slot, around, depth) };
-  if (schema.properties.size > 0) return { kind: 'plain', ...objects(slot, around, depth) };
-  if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot), withheld: [] };
-  const { kind, guesses } = scalars(slot, around);
-  return { kind, ...admitted(slot.label, guesses, around.knowledge.permission) };
+  if (isEmailField(name, schema)) return { kind: 'plain', guesses: isRequired ? [anEmail] : [] };
+  if (schema.format === 'binary' || depth > MAX_DEPTH)
+    return { kind: 'plain', guesses: isRequired && schema.type === 'array' ? [NO_ITEMS] : [] };
+  if (schema.type === 'array') return { kind: 'list', guesses: lists(slot, around, depth) };
+  if (schema.properties.size > 0) return { kind: 'plain', guesses: objects(slot, around, depth) };
+  if (schema.type === 'object' && name !== 'name') return { kind: 'plain', guesses: maps(slot) };
+  return scalars(slot, around);
 }
 
-function scalars(slot: Described, around: Surroundings): Guessed {
-  const { name, schema, label } = slot;
-  const guesses = (): readonly Guess[] => scalarGuesses(name, schema, around.knowledge.permission.anyValue.has(label));
+function scalars(slot: Described, around: Surroundings): Filling {
+  const { name, schema } = slot;
+  const guesses = (): readonly Guess[] => scalarGuesses(name, schema);
   if (schema.enum !== undefined) return { kind: 'choice', guesses: guesses() };
   if (isOwnId(name)) return { kind: 'kept', guesses: unusedIds(schema) };
   if (schema.type === 'boolean') return { kind: 'switch', guesses: guesses() };
@@ -91,11 +83,10 @@ function kindOf(name: string): Field['kind'] {
   return isNameWord(last) ? 'name' : 'plain';
 }
 
-/** Even in a copy, such a field gets no small number or example, which could be the id of another round's entity. */
-function references({ name, schema, isRequired, isKindGuessed }: Described, around: Surroundings): Guessed | undefined {
+/** Such a field gets no small number or example, which could be the id of another round's entity. */
+function references({ name, schema, isRequired }: Described, around: Surroundings): Filling | undefined {
   const target = resourceNamedBy(name, around, isRequired);
-  const isTied = target !== undefined && isKindGuessed !== true && isTiedTo(target, name, around);
-  const own = target === undefined ? [] : referenceGuesses(name, schema, target, isTied);
+  const own = target === undefined ? [] : referenceGuesses(name, schema, target);
   const users = namesUser(name) ? userGuesses(name, schema, around.knowledge.user) : [];
   if (own.length === 0 && !mayRefer(name, around.knowledge)) return undefined;
   // A text such as `author` or `username` may be just a text.
@@ -106,25 +97,19 @@ function references({ name, schema, isRequired, isKindGuessed }: Described, arou
   return { kind: users.length > 0 ? 'user' : 'plain', guesses: [...users, ...unused] };
 }
 
-function lists(list: Described, around: Surroundings, depth: number): Admitted {
-  const { name, schema, isRequired, label } = list;
+function lists(list: Described, around: Surroundings, depth: number): readonly Guess[] {
+  const { name, schema, isRequired } = list;
   const item = simplest(schema.items ?? { ...schema, type: undefined });
   // A list of numbers is nearly always a list of ids.
   const itemName = isNumeric(item) && !isIdWord(wordsOf(name).at(-1)) ? `${singularWords(name).join(' ')} id` : name;
-  const { guesses, withheld } = fillingOf({ ...list, name: itemName, schema: item }, around, depth + 1);
+  const { guesses } = fillingOf({ ...list, name: itemName, schema: item }, around, depth + 1);
   const length = Math.min(Math.max(schema.minItems ?? 1, 1), MAX_ITEMS);
-  const filled = guesses.map((guess) =>
-    madeOf([guess], (scope) => {
-      const items = Array.from({ length }, (_, i) => guess({ ...scope, slot: scope.slot + i }));
-      return { kind: 'list', items };
-    }),
-  );
+  const filled = guesses.map((guess): Guess => (scope) => {
+    const items = Array.from({ length }, (_, i) => guess({ ...scope, slot: scope.slot + i }));
+    return { kind: 'list', items };
+  });
   const examples = mayRefer(name, around.knowledge) ? [] : exampleLists(schema);
-  const given = admitted(label, examples, around.knowledge.permission);
-  return {
-    guesses: [...given.guesses, ...filled, ...(isRequired ? [NO_ITEMS] : [])],
-    withheld: [...given.withheld, ...withheld],
-  };
+  return [...examples, ...filled, ...(isRequired ? [NO_ITEMS] : [])];
 }
 
 /** A list of texts often takes only certain words, which its example shows. */
@@ -136,36 +121,42 @@ function exampleLists({ examples }: Schema): readonly Guess[] {
     : [({ stage }) => ({ kind: 'list', items: stage === 'action' ? items : items.slice(0, 1) })];
 }
 
-/** An object is either a reference, as in `category: { id }`, or has its required fields and its name. */
-function objects({ name, schema, isRequired, label }: Described, around: Surroundings, depth: number): Admitted {
-  const properties = writable(schema);
+/** An object is either a reference, as in `category: { id }`, or a value with fields of its own. */
+function objects(slot: Described, around: Surroundings, depth: number): readonly Guess[] {
+  const references = objectReferences(slot, around, depth);
+  const values = objectValues(slot, around, depth);
+  const needsMore = [...slot.schema.required].some((key) => !isIdWord(keyOf(key)));
+  const isKnown = [slot.name, slot.schema.name ?? ''].some((word) => resourceNamedBy(word, around, true) !== undefined);
+  return needsMore && !isKnown ? [...values, ...references] : [...references, ...values];
+}
+
+function objectReferences({ name, schema, isRequired }: Described, around: Surroundings, depth: number) {
   const id = [...schema.properties].find(([key]) => isIdWord(keyOf(key)));
   const noun = [name, schema.name ?? ''].find((word) => mayRefer(word, around.knowledge));
-  if (id !== undefined && noun !== undefined) {
-    const { guesses, withheld } = fillingOf(
-      { name: `${noun} id`, schema: id[1], isRequired, label },
-      around,
-      depth + 1,
-    );
-    return { guesses: guesses.map((guess) => objectOf([[id[0], guess]])), withheld };
-  }
+  if (id === undefined || noun === undefined) return [];
+  const { guesses } = fillingOf({ name: `${noun} id`, schema: id[1], isRequired }, around, depth + 1);
+  return guesses.map((guess) => objectOf([[id[0], guess]]));
+}
+
+/** It has its required fields, or else its first ones. */
+function objectValues({ schema, isRequired }: Described, around: Surroundings, depth: number): readonly Guess[] {
+  const properties = writable(schema);
   const required = properties.filter(([key]) => schema.required.has(key));
   const wanted = required.length > 0 ? required : properties.filter(([key]) => !isIdWord(keyOf(key))).slice(0, 2);
   const parts = wanted.slice(0, MAX_PARTS_OF_OBJECT).map(([key, property]) => {
-    const part = { name: key, label: key, schema: property, isRequired: isRequired && schema.required.has(key) };
+    const part = { name: key, schema: property, isRequired: isRequired && schema.required.has(key) };
     return { key, ...fillingOf(part, around, depth + 1) };
   });
   const known = parts.flatMap(({ key, guesses: [guess] }) => (guess === undefined ? [] : [[key, guess] as const]));
   const isComplete = known.length >= Math.max(1, required.length);
-  return { guesses: isComplete ? [objectOf(known)] : [], withheld: parts.flatMap(({ withheld }) => withheld) };
+  return isComplete ? [objectOf(known)] : [];
 }
 
 function objectOf(entries: readonly (readonly [string, Guess])[]): Guess {
-  const parts = entries.map(([, guess]) => guess);
-  return madeOf(parts, (scope) => ({ kind: 'object', entries: entries.map(([key, guess]) => [key, guess(scope)]) }));
+  return (scope) => ({ kind: 'object', entries: entries.map(([key, guess]) => [key, guess(scope)]) });
 }
 
 function maps({ isRequired }: Described): readonly Guess[] {
   // Nothing is known about its keys, so it is better left out.
-  return isRequired ? [objectOf([]), objectOf([['note', nameless(uniqueText)]])] : [];
+  return isRequired ? [objectOf([]), objectOf([['note', uniqueText]])] : [];
 }

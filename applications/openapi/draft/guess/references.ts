@@ -4,8 +4,6 @@ import { fieldsKeyed, HANDLES, ownIdsOf, valueAt } from '../data.js';
 import { pick, text, type Value } from '../plan/plan.js';
 import { parametersOf } from '../routes.js';
 import { anyOf, keyOf, singular, singularWords } from '../words.js';
-import { hasTwoNumbers, isUnmistakable, namesOnly } from './counted-ids.js';
-import { withSafety } from './safety.js';
 import { isNameWord, isNumeric } from './scalars.js';
 import {
   type CurrentUser,
@@ -49,7 +47,7 @@ export function namesUser(name: string): boolean {
   return isUserWord(stem.at(isQualified ? -2 : -1));
 }
 
-/** Whether the field seems to be a reference. This only chooses its guesses, and proves nothing about their safety. */
+/** Whether the field seems to be a reference. */
 export function mayRefer(name: string, { nouns }: Knowledge): boolean {
   const last = singularWords(name).at(-1);
   return isIdWord(last) || isOwnKind(last) || namesUser(name) || nounsIn(name).some((noun) => nouns.has(noun));
@@ -97,16 +95,8 @@ function mayBeOfOwnKind(name: string, { noun }: Resource): boolean {
   return stemOf(name).join('') !== noun;
 }
 
-/** Whether the name that the document gives a field says which id of which resource it takes. */
-export function isTiedTo(target: Resource, name: string, { knowledge, within }: Surroundings): boolean {
-  const isKeyName = isKeyNameOf(target, name);
-  if (isKeyName && lineOf(within).includes(target)) return true;
-  const saysWhichNumber = isKeyName || isIdWord(singularWords(name).at(-1)) || !hasTwoNumbers(target);
-  return saysWhichNumber && namesOnly(stemOf(name), target, within, knowledge);
-}
-
-/** The ways to name an entity of the target in a field of this schema. `isTied` is the answer of `isTiedTo`. */
-export function referenceGuesses(name: string, schema: Schema, target: Resource, isTied: boolean): readonly Guess[] {
+/** The ways to name an entity of the target in a field of this schema. */
+export function referenceGuesses(name: string, schema: Schema, target: Resource): readonly Guess[] {
   const { sample, sampleKeys, noun } = target;
   const inRecord = (field: string): Naming<Entity> => ({
     sample: valueAt(sample, [field]),
@@ -116,22 +106,14 @@ export function referenceGuesses(name: string, schema: Schema, target: Resource,
   const keys = sampleKeys.slice(-1).map((key): Naming<Entity> => ({ sample: key, of: lastKeyOf }));
   const names = fieldsKeyed(sample, ['slug', 'name']).map(inRecord);
   const unique = isKeyNameOf(target, name) ? [...keys, ...ids] : [...ids, ...keys];
-  // If the server refuses the id, it must not get the entity's number, which is the id of another one.
-  const isOwn = (value: unknown): boolean => {
-    if (!unique.some((naming) => naming.sample === value)) return target.isMarked(value);
-    return isUnmistakable(value, target) || (isTied && value === unique[0]?.sample);
-  };
   const namings = isKeyNameOf(target, name) ? unique : [...unique, ...names];
-  return typed(namings, schema).map((naming) =>
-    withSafety(isOwn(naming.sample) ? 'own' : undefined, (scope) => naming.of(referredTo(target, name, scope))),
-  );
+  return typed(namings, schema).map((naming) => (scope) => naming.of(referredTo(target, name, scope)));
 }
 
 function lastKeyOf({ keys, record }: Entity): Value {
   return keys.at(-1) ?? record;
 }
 
-/** The current user is existing data, so these guesses have no safety. */
 export function userGuesses(name: string, schema: Schema, user: CurrentUser | undefined): readonly Guess[] {
   if (user === undefined) return [];
   const ids = ownIdsOf(user.sample, 'user');

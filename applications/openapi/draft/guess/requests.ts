@@ -3,8 +3,7 @@ import { groupBy } from '../../../../src/history/group-by.js';
 import { call, constant, partsOf, type Request, text, type Value } from '../plan/plan.js';
 import { Setback } from '../plan/setback.js';
 import { isWithin, type Route, type Segment } from '../routes.js';
-import { isSafe } from './safety.js';
-import { type Choice, type Entity, type Field, labelOf, lineOf, type Resource, type Scope } from './scope.js';
+import { type Choice, type Entity, type Field, lineOf, type Resource, type Scope } from './scope.js';
 
 /** The segments that the route adds to the path of the nearest resource that it lies below. */
 export function restOf(route: Route, within: Resource | undefined): readonly Segment[] {
@@ -57,14 +56,10 @@ export function valuesIn(part: Field['in'], choice: Choice, scope: Scope): reado
 }
 
 export function requestOf(route: Route, choice: Choice, scope: Scope): Request {
-  const inDoubt = [...choice].filter(([{ guesses }, i]) => !isSafe(guesses[i]));
-  const doubts = inDoubt.flatMap(([field]) => (field.withheld.length > 0 ? field.withheld : [labelOf(field)]));
-  // Without its withheld values, the request could not even be written.
-  if (inDoubt.some(([{ guesses }]) => guesses.length === 0)) throw Setback.inDoubt(doubts);
   const keys = valuesIn('path', choice, scope).map(([, value]) => encoded(value));
   const query = valuesIn('query', choice, scope).map(([{ at }, value]) => [String(at[0]), value] as const);
   const path = pathOf(route, scope.within, keys);
-  const request = { ...requestTo(route, path, query), needsCopy: inDoubt.length > 0, doubts };
+  const request = requestTo(route, path, query);
   const { body } = route.operation;
   if (body === undefined) return request;
   const values = valuesIn('body', choice, scope);

@@ -3,13 +3,11 @@ import type { Schema } from '../../document/types.js';
 import { isScalar } from '../data.js';
 import { shaped } from '../plan/helpers.js';
 import { call, constant, type Scalar, text, type Value } from '../plan/plan.js';
-import { isRiskyValue, mayWiden } from '../risks.js';
 import { anyOf, isPlural, wordsOf } from '../words.js';
-import { madeOf, nameless, own } from './safety.js';
+import { contactFor, isAddress } from './contacts.js';
 import { type Guess, uniqueText } from './scope.js';
 import {
   fits,
-  isVast,
   LARGE_NUMBER_SHAPE,
   roomyShapesFor,
   shapesFor,
@@ -21,9 +19,9 @@ import {
 const LARGEST_N = 110;
 /** It is far above the ids that a database counts up, and twelve times as much still fits into 31 bits. */
 const HUGE_UNIT = 173_205_000;
-/** No data is about such a year. A timestamp of MySQL ends in 2038, so the near one is needed too. */
-const YEARS = { far: 2236, near: 2036 };
-const ODD_TIME = 'T03:47:19';
+/** It is in the future, but before the end of MySQL's timestamps. */
+const YEAR = 2036;
+const TIME = 'T03:47:19';
 const ODD_WORD = 'qzxvj';
 const MAX_OPTIONS = 4;
 const MAX_CONSTANT_LENGTH = 60;
@@ -51,21 +49,22 @@ function always(value: Scalar): Guess {
   return () => constant(value);
 }
 
-const roundText = own(uniqueText);
+const roundText: Guess = uniqueText;
 
 function ofShape(shape: string): Guess {
-  const guess: Guess = (scope) => call('shaped', constant(shape), uniqueText(scope));
-  return isVast(shape) ? own(guess) : guess;
+  return (scope) => call('shaped', constant(shape), uniqueText(scope));
 }
 
 const largeNumber: Guess = (scope) => call('number', ofShape(LARGE_NUMBER_SHAPE)(scope));
 
 /** Values that no existing entity has as its id. */
 export function unusedIds(schema: Schema): readonly Guess[] {
-  if (isNumeric(schema)) return [own(largeNumber)];
+  if (isNumeric(schema)) return [largeNumber];
   if (schema.format === 'uuid') return [ofShape(UUID_SHAPE)];
 
-  return [...(fits(LONGEST_TEXT, schema) ? [roundText] : fitting(roomyShapesFor(schema), schema)), ofShape(UUID_SHAPE)];
+  const ofShapes = fitting(roomyShapesFor(schema), schema);
+  // A server may take only letters, whatever its document says.
+  return [...(fits(LONGEST_TEXT, schema) ? [roundText, ...ofShapes.slice(0, 1)] : ofShapes), ofShape(UUID_SHAPE)];
 }
 
 export function isNumeric({ type }: Schema): boolean {
@@ -77,19 +76,12 @@ export function isAmount(name: string): boolean {
   return isAmountWord(wordsOf(name).at(-1));
 }
 
-export function emails(): readonly Guess[] {
-  return [own((scope) => text(uniqueText(scope), '@example.invalid'))];
-}
-
-/** `isPlain` says that the field is known to name nothing. */
-export function scalarGuesses(name: string, schema: Schema, isPlain: boolean): readonly Guess[] {
-  // The only possible value chooses nothing, as with the `type` of JSON:API.
-  if (schema.enum?.length === 1) return choices(usable(schema.enum)).map(nameless);
+export function scalarGuesses(name: string, schema: Schema): readonly Guess[] {
   if (schema.enum !== undefined) return choices(usable(schema.enum));
   const words = wordsInPattern(schema);
   if (words.length > 0) return choices(usable(words));
-  if (schema.type === 'boolean') return [schema.default !== true, schema.default === true].map(always).map(nameless);
-  const guesses = isNumeric(schema) ? numbersFor(name, schema, isPlain) : texts(name, schema);
+  if (schema.type === 'boolean') return [schema.default !== true, schema.default === true].map(always);
+  const guesses = isNumeric(schema) ? numbersFor(name, schema) : texts(name, schema);
   // The server may be less strict than its document. If it is not, its refusal says what it wants.
   return guesses.length > 0 ? guesses : [roundText];
 }
@@ -97,7 +89,7 @@ export function scalarGuesses(name: string, schema: Schema, isPlain: boolean): r
 /** Some of the values that the document offers. */
 export function usable(values: readonly unknown[]): readonly Scalar[] {
   const short = values.filter(isScalar).filter((value) => String(value).length <= MAX_CONSTANT_LENGTH);
-  return short.filter((value) => value !== '' && !isRiskyValue(value)).slice(0, MAX_OPTIONS);
+  return short.filter((value) => value !== '' && !isAddress(value)).slice(0, MAX_OPTIONS);
 }
 
 /** Setup takes the first option, so an action with an `n` of 1 takes the second. */
@@ -111,21 +103,16 @@ function choices(options: readonly Scalar[]): readonly Guess[] {
 }
 
 /**
- * Any small number may be an id. Even in a copy, that of another round would disturb that round. So a number of unknown
+ * Any small number may be an id. That of another round's entity would disturb that round. So a number of unknown
  * meaning is huge if it can be, and otherwise one of the first few.
  */
-function numbersFor(name: string, schema: Schema, isPlain: boolean): readonly Guess[] {
+function numbersFor(name: string, schema: Schema): readonly Guess[] {
   // The server may want a number that no other entity has.
   const unique = schema.maximum === undefined || schema.maximum >= 2e9 ? [largeNumber] : [];
-  const huge = [...hugeNumbers(schema), ...unique].map((guess) => unlessBound(name, guess));
-  const isMeasure = isPlain || isAmount(name) || isPlural(name) || huge.length === 0;
+  const huge = [...hugeNumbers(schema), ...unique];
+  const isMeasure = isAmount(name) || isPlural(name) || huge.length === 0;
   if (isMeasure) return [...numbers(schema), ...huge];
   return [...huge, ...firstNumbers(schema).slice(0, 1), ...usable(schema.examples).map(always)];
-}
-
-/** As the bound of a range, a huge number or a late day would reach everything below it. */
-function unlessBound(name: string, guess: Guess): Guess {
-  return mayWiden(name) ? guess : nameless(guess);
 }
 
 /** As with small numbers, what setup provides lasts for a few calls. */
@@ -166,13 +153,15 @@ function texts(name: string, schema: Schema): readonly Guess[] {
   if (format === 'date-time') return moments(name);
   if (format === 'time') return [(scope) => text('12:', twoDigits(scope), ':00')];
   if (format === 'uuid') return [ofShape(UUID_SHAPE)];
-  if (format === 'decimal') return decimals(name);
+  if (format === 'decimal') return [(scope) => text(twoDigits(scope), '.00')];
+  const contact = contactFor(name, schema);
+  if (contact !== undefined) return [contact, roundText];
   if (format === 'byte' || /base ?64/i.test(`${words.join('')} ${description}`))
-    return [own((scope) => call('base64', uniqueText(scope))), roundText];
-  if (isColor(last)) return ['#3b7d', '3b7d'].map((start) => nameless((scope) => text(start, twoDigits(scope))));
+    return [(scope) => call('base64', uniqueText(scope)), roundText];
+  if (isColor(last)) return ['#3b7d', '3b7d'].map((start) => (scope) => text(start, twoDigits(scope)));
   const codes = CODES.get(words.filter((word) => word !== 'code').at(-1) ?? '');
   if (codes !== undefined) return [...given.slice(0, 1), ...choices(codes), roundText];
-  if (isTimeWord(last)) return [...moments(name).slice(0, 2), ...days(name), roundText];
+  if (isTimeWord(last)) return [...moments(name).slice(0, 1), ...days(name), roundText];
   if (isStateWord(last)) return [...given, ...choices(['open', 'closed']).slice(0, 1), roundText];
   const ofShapes = fitting(shapesFor(schema), schema).slice(0, 2);
   if (isNameWord(last)) return names(schema);
@@ -180,14 +169,9 @@ function texts(name: string, schema: Schema): readonly Guess[] {
   return [...shortTexts(schema), ...ofShapes, ...given];
 }
 
-function decimals(name: string): readonly Guess[] {
-  const huge: Guess = (scope) => text(String(HUGE_UNIT / 100), twoDigits(scope), '.00');
-  return [(scope) => text(twoDigits(scope), '.00'), unlessBound(name, huge)];
-}
-
 /** Such a text is the same in every round, and so can be compared, which most shaped values cannot. */
 function shortTexts(schema: Schema): readonly Guess[] {
-  if (fits(`${ODD_WORD}10`, schema)) return [nameless((scope) => text(ODD_WORD, twoDigits(scope)))];
+  if (fits(`${ODD_WORD}10`, schema)) return [(scope) => text(ODD_WORD, twoDigits(scope))];
   return fits('v10', schema) ? [(scope) => text('v', twoDigits(scope))] : [];
 }
 
@@ -199,7 +183,7 @@ function names(schema: Schema): readonly Guess[] {
   const [first] = short;
   const [inAction] = shortTexts(schema);
   if (first === undefined || inAction === undefined) return short;
-  return [madeOf([first, inAction], (scope) => (scope.stage === 'action' ? inAction : first)(scope)), ...short];
+  return [(scope) => (scope.stage === 'action' ? inAction : first)(scope), ...short];
 }
 
 function fitting(shapes: readonly string[], schema: Schema): readonly Guess[] {
@@ -212,18 +196,15 @@ function twoDigits({ stage }: Parameters<Guess>[0]): Value | string {
 }
 
 function days(name: string): readonly Guess[] {
-  return [unlessBound(name, day(name, YEARS.far, '')), day(name, YEARS.near, '')];
+  return [day(name, '')];
 }
 
-/** Nothing is about such an odd second, even in a year that is near. */
 function moments(name: string): readonly Guess[] {
-  const inZone = (zone: string): readonly Guess[] =>
-    [YEARS.far, YEARS.near].map((year) => unlessBound(name, day(name, year, ODD_TIME + zone)));
-  return [...inZone('Z'), ...inZone('')];
+  return [day(name, `${TIME}Z`), day(name, TIME)];
 }
 
 /** An end comes after a start. */
-function day(name: string, year: number, time: string): Guess {
+function day(name: string, time: string): Guess {
   const month = wordsOf(name).some(isEndWord) ? '06' : '05';
-  return (scope) => text(`${year}-${month}-`, twoDigits(scope), time);
+  return (scope) => text(`${YEAR}-${month}-`, twoDigits(scope), time);
 }

@@ -1,6 +1,5 @@
 /** Where in a test a guessed value is used, and the resources and entities that it may refer to. */
 import { ID, type Place, type Step, text, type Value } from '../plan/plan.js';
-import type { Permission } from '../plan/server.js';
 import type { Route } from '../routes.js';
 
 export interface Scope {
@@ -16,19 +15,8 @@ export interface Scope {
 export const SHARED: Scope = { stage: 'login', slot: 0, within: undefined };
 export const SUBJECT: Scope = { stage: 'setup', slot: 0, within: undefined };
 
-/**
- * Why a value names no existing data:
- * - `own`: it is an entity of the draft, or a name that is made from the id of its round.
- * - `nameless`: nothing has it as a key, as with a switch, a huge number or a day in the far future.
- * - `allowed`: the user has said so.
- */
-export type Safety = 'own' | 'nameless' | 'allowed';
-
-/** One way to fill a field, wherever its request is used. Without a `safety`, it is tried only in a private copy. */
-export interface Guess {
-  (scope: Scope): Value;
-  readonly safety?: Safety;
-}
+/** One way to fill a field, wherever its request is used. */
+export type Guess = (scope: Scope) => Value;
 
 /** A kind of entity that the draft has learned to create. */
 export interface Resource {
@@ -47,8 +35,6 @@ export interface Resource {
   readonly sample: unknown;
   /** The values of the parameters in that entity's path. */
   readonly sampleKeys: readonly unknown[];
-  /** Whether a part of that record has a value that was made for this entity alone. */
-  readonly isMarked: (data: unknown) => boolean;
   /** Whether the name that creates an entity is all that its path needs. */
   readonly isKeyedByName: boolean;
   /** The fields that create an entity, and all that could be sent. */
@@ -84,7 +70,6 @@ export interface Knowledge {
   readonly collections: readonly Route[];
   /** Their nouns. A field of such a name is taken for a reference. */
   readonly nouns: ReadonlySet<string>;
-  readonly permission: Permission;
   user?: CurrentUser | undefined;
 }
 
@@ -97,15 +82,8 @@ export interface Field {
   readonly isRequired: boolean;
   /** An update repeats a `kept` field, such as an id or a version. An `email` is sent only if the server insists. */
   readonly kind: (typeof SETTABLE_KINDS)[number] | 'kept' | 'email';
-  /** The likeliest first. There are none if all of them are withheld. */
+  /** The likeliest first. */
   readonly guesses: readonly Guess[];
-  /** The names of the field, or of its parts, that have further guesses which could name existing data. */
-  readonly withheld: readonly string[];
-}
-
-/** The name that the document gives the field. `name` may be a reading of it, such as `label ids` for `ids`. */
-export function labelOf({ at, name }: Pick<Field, 'at' | 'name'>): string {
-  return String(at.at(-1) ?? name);
 }
 
 /** The kinds of fields that an update sets, the best first. */

@@ -1,5 +1,4 @@
 /** Searches for fields and values that the server accepts, guided by its refusals. */
-import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { isList, isObject } from '../../../serial/variation.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { anyOf, wordsOf } from '../words.js';
@@ -7,8 +6,6 @@ import { type Choice, type Field, SUBJECT } from './scope.js';
 
 /** No other body helps against these. */
 const FINAL_STATUSES = [0, 401, 405, 415, 429, 501];
-/** These are about the user or the server, and not about a value. */
-const STATUSES_BESIDE_VALUES = new Set([...FINAL_STATUSES, 403]);
 const MAX_DEPTH = 5;
 const MAX_REFUSAL_LENGTH = 4000;
 /** These parts of a refusal repeat the request or lead to a manual. */
@@ -33,8 +30,7 @@ export function choiceOf(fields: readonly Field[]): Choice {
 }
 
 /** The required fields and supplies, and a text for the round's id, which proves that an entity is new. */
-export function firstChoice(all: readonly Field[]): Choice {
-  const fields = all.filter(mayBeChosen);
+export function firstChoice(fields: readonly Field[]): Choice {
   const required = fields.filter(({ isRequired, name }) => isRequired || isSupply(wordsOf(name).at(-1)));
   const isText = ({ kind, guesses }: Field): boolean => kind !== 'kept' && guesses[0]?.(SUBJECT).kind === 'id';
   if (required.some(isText)) return choiceOf(required);
@@ -43,15 +39,9 @@ export function firstChoice(all: readonly Field[]): Choice {
   return choiceOf([...required, ...[...names, ...texts].slice(0, 1)]);
 }
 
-/** A required field stays even if all its guesses are withheld, so that its request is not sent without it. */
-export function mayBeChosen({ isRequired, guesses }: Field): boolean {
-  return isRequired || guesses.length > 0;
-}
-
 /** Returns the result of the first choice that works. Otherwise it throws the most telling setback. */
 export async function search<T>(options: Search<T>): Promise<T> {
-  const { starts, attempts, attempt } = options;
-  const fields = options.fields.filter(mayBeChosen);
+  const { fields, starts, attempts, attempt } = options;
   const tried = new Set<string>();
   const idOf = (choice: Choice): string => fields.map((field) => choice.get(field)).join();
   const setbacks: Setback[] = [];
@@ -65,24 +55,11 @@ export async function search<T>(options: Search<T>): Promise<T> {
     setbacks.push(result);
     if (isFinal(result)) break;
     const named = result.reason === 'refused' ? namedIn(result.response?.body, fields) : [];
-    const blind = blindTries(current, result, { ...options, fields });
+    const blind = blindTries(current, result, options);
     queue = [...repairs(current, named), ...queue, ...blind].filter((next) => !tried.has(idOf(next)));
   }
   const accepted = setbacks.find(({ reason }) => reason === 'unseen' || reason === 'lost');
-  throw accepted ?? doubtIn(setbacks, options) ?? setbacks[0] ?? new Setback('cut');
-}
-
-/** Blames the first and the last refusal on the values that were withheld, unless they are about other fields. */
-function doubtIn(setbacks: readonly Setback[], { fields, starts, focus }: Search<unknown>): Setback | undefined {
-  const refusals = setbacks.filter(({ reason }) => reason === 'refused').flatMap(({ response }) => response ?? []);
-  const sent = focus === undefined ? starts.flatMap((choice) => [...choice.keys()]) : [focus];
-  const doubtsOf = ({ status, body }: AppResponse): readonly string[] => {
-    if (STATUSES_BESIDE_VALUES.has(status)) return [];
-    const named = namedIn(body, fields);
-    return (named.length > 0 ? named : sent).flatMap(({ withheld }) => withheld);
-  };
-  const blamed = [...refusals.slice(0, 1), ...refusals.slice(-1)].filter((refusal) => doubtsOf(refusal).length > 0);
-  return blamed.length === 0 ? undefined : Setback.inDoubt(blamed.flatMap(doubtsOf), blamed[0]);
+  throw accepted ?? setbacks[0] ?? new Setback('cut');
 }
 
 /** What to try if the response gives no hint. */
@@ -98,7 +75,7 @@ function blindTries(choice: Choice, { reason }: Setback, { fields, focus }: Sear
 }
 
 function isFinal({ reason, response }: Setback): boolean {
-  return reason === 'lost' || FINAL_STATUSES.includes(response?.status ?? -1);
+  return ['lost', 'logout', 'stop', 'unwanted'].includes(reason) || FINAL_STATUSES.includes(response?.status ?? -1);
 }
 
 /** Adds the named fields that are missing, gives the others another value, or drops them. */

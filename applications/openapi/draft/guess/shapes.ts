@@ -8,8 +8,8 @@ export const LARGE_NUMBER_SHAPE = '19' + '0'.repeat(8);
 /** It has the form of a round's id, so a run still compares a field that has such a value. */
 export const SHORT_ID_SHAPE = 'aa-aa-000000';
 const USUAL_LENGTH = 12;
-/** A shape needs so many values to give the rounds different names, and to miss all existing keys in a whole run. */
-const LEAST_VALUES = { forRounds: 1e6, besideData: 1e9 };
+/** A shape needs so many values to give the rounds different names. */
+const LEAST_VALUES = 1e6;
 const VALUES_OF_CHARACTER: Readonly<Record<string, number>> = { a: 26, A: 26, 0: 10 };
 const MAX_LENGTH = 100;
 const PATTERN_TIMEOUT_MS = 50;
@@ -49,12 +49,7 @@ export function shapesFor({ minLength = 0, maxLength = Infinity, pattern, exampl
 
 /** The shapes that have enough values to make a clash between two rounds unlikely. */
 export function roomyShapesFor(schema: Schema): readonly string[] {
-  return shapesFor(schema).filter((shape) => valuesOf(shape) >= LEAST_VALUES.forRounds);
-}
-
-/** Whether the shape has so many values that none of those which a run makes is an existing key. */
-export function isVast(shape: string): boolean {
-  return valuesOf(shape) >= LEAST_VALUES.besideData;
+  return shapesFor(schema).filter((shape) => valuesOf(shape) >= LEAST_VALUES);
 }
 
 function valuesOf(shape: string): number {

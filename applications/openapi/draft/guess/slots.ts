@@ -1,7 +1,6 @@
 /** Lists the fields that the document gives the body and the query of a request. */
 import type { Operation, Parameter, Schema } from '../../document/types.js';
 import type { Place } from '../plan/plan.js';
-import { isRiskyField, mayWiden } from '../risks.js';
 import { anyOf, keyOf } from '../words.js';
 import type { Field } from './scope.js';
 
@@ -12,8 +11,6 @@ const isEnvelope = anyOf('data attribute');
 /** A field as the document describes it, before it has any values. */
 export interface Slot extends Pick<Field, 'in' | 'at' | 'name' | 'isRequired'> {
   readonly schema: Schema;
-  /** Whether only the draft, and not the document, has put the noun of a resource into the name. */
-  readonly isKindGuessed?: boolean;
 }
 
 /** If the document names no field of the body, the first of the `standIns` that has any lends them. */
@@ -38,9 +35,9 @@ function querySlots({ method, body, parameters }: Operation): readonly Slot[] {
     .map(({ name, schema, required }) => ({ in: 'query', at: [name], name, isRequired: required, schema }));
 }
 
-/** A switch such as `force` or `cascade` is never sent unless it is required. */
-function isValue({ name, schema }: Parameter): boolean {
-  return ['string', 'integer', 'number'].includes(schema.type ?? '') && !mayWiden(name, schema);
+/** A switch such as `dry_run` or `quiet` carries no value. */
+function isValue({ schema }: Parameter): boolean {
+  return ['string', 'integer', 'number'].includes(schema.type ?? '');
 }
 
 function bodySlots(
@@ -71,7 +68,7 @@ function slotsIn(given: Schema, at: Place, nameOfBody: string): readonly Slot[] 
   if (properties.length === 0) return [{ in: 'body', at: [...at, 'name'], name: 'name', isRequired: false, schema }];
   return properties.flatMap(([name, property]): readonly Slot[] => {
     const wraps = properties.length === 1 || isEnvelope(keyOf(name));
-    const isOpened = wraps && property.properties.size > 0 && at.length < MAX_DEPTH && !isRiskyField(name, property);
+    const isOpened = wraps && property.properties.size > 0 && at.length < MAX_DEPTH;
     if (isOpened) return slotsIn(property, [...at, name], nameOfBody);
     return [{ in: 'body', at: [...at, name], name, isRequired: schema.required.has(name), schema: property }];
   });

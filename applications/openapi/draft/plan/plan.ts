@@ -27,10 +27,6 @@ export interface Request {
   readonly body?: Value | undefined;
   /** Whether its value is the whole response, and not only the body. */
   readonly isWhole?: boolean;
-  /** Whether it could reach existing data, so that it may be sent only to a private copy. */
-  readonly needsCopy?: boolean;
-  /** The fields that are the reason for this. */
-  readonly doubts?: readonly string[];
 }
 
 /** A variable that is set before the actions begin. Steps of the same name are the same step. */
@@ -51,6 +47,8 @@ export interface Action {
   readonly request: Request;
   /** Any other action must change the read. */
   readonly isJudgedByAnswer?: boolean;
+  /** Whether its path is that of a collection, so that it may concern more entities than the one that it names. */
+  readonly isOnCollection?: boolean;
 }
 
 export interface Test {

@@ -4,6 +4,7 @@ import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { isScalar, valueAt } from '../data.js';
 import { helperNamed, type HelperName } from './helpers.js';
 import { contentTypeOf, type Request, type Step, stepsOf, type Value } from './plan.js';
+import type { Sentry } from './sentry.js';
 import { endsCall, isOk, type Server } from './server.js';
 import { Setback } from './setback.js';
 
@@ -19,7 +20,10 @@ export class Run {
   readonly entityPaths = new Set<unknown>();
   readonly shared: Round;
 
-  constructor(readonly server: Server) {
+  constructor(
+    readonly server: Server,
+    readonly sentry: Sentry,
+  ) {
     this.shared = new Round(this);
   }
 }
@@ -47,13 +51,14 @@ export class Round {
 
   /** Sends the request, and returns its response whatever the status. */
   async send(request: Request): Promise<AppResponse> {
-    const { operation, path, body, needsCopy, doubts = [] } = request;
-    if (needsCopy === true && !this.run.server.permission.isCopy) throw Setback.inDoubt(doubts);
+    const { operation, path, body } = request;
     const target = String(await this.evaluate(path));
     if (STRAY_SEGMENT.test(target)) throw new Setback('lost', 'its id does not fit into a path');
     const type = contentTypeOf(request);
     const options = type === undefined ? {} : { headers: { 'content-type': type } };
-    return await this.run.server.send(operation.method, target, body && (await this.evaluate(body)), options);
+    const content = body && (await this.evaluate(body));
+    const { server, sentry } = this.run;
+    return await sentry.watch(request, () => server.send(operation.method, target, content, options));
   }
 
   /** Gives a step the response that its request has already got. */

@@ -2,15 +2,7 @@
 import { randomInt } from 'node:crypto';
 import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { type Clock, NS_PER_MS } from '../../../../src/time/clock.js';
-import { NoAnswer, type Send } from '../../transport.js';
-
-/** What the user has said about the server. */
-export interface Permission {
-  /** Whether it is a private copy, in which every guess may be tried. */
-  readonly isCopy: boolean;
-  /** The fields that may get every guess anywhere. */
-  readonly anyValue: ReadonlySet<string>;
-}
+import { NoAnswer, type Send, type Transport } from '../../transport.js';
 
 export interface Bounds {
   readonly requests: number;
@@ -20,7 +12,8 @@ export interface Bounds {
 /** The status of a request that got no response. */
 export const NO_ANSWER = 0;
 const SLOW = { ms: 300, medians: 10 };
-const PAUSES_AFTER_429_MS = [500, 2000, 5000];
+/** These ask for another try, and these are the pauses before it. */
+const BUSY = { statuses: [429, 503], pausesMs: [500, 2000, 5000] };
 /** Ids are as long as the longest of a run, so that a name that fits now fits then. */
 const ID_WORD = 'draftprobe';
 const RUN_TOKENS = [36 ** 6, 36 ** 7] as const;
@@ -43,11 +36,11 @@ export class Server {
   #ids = 0;
   #requestsLeft = 0;
   #endMs = 0;
+  #isAbandoned = false;
 
   constructor(
-    private readonly transport: Send,
+    private readonly transport: Transport,
     private readonly clock: Clock,
-    readonly permission: Permission,
   ) {}
 
   /** Begins a stage of the work. */
@@ -56,11 +49,16 @@ export class Server {
     this.#endMs = this.#nowMs + ms;
   }
 
+  /** No probe begins after this. */
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
+
   /** Whether the stage has reached a bound. A probe that has begun may still finish. */
   get isSpent(): boolean {
     const isSpent = this.#requestsLeft <= 0 || this.#nowMs >= this.#endMs;
     this.wasSpent ||= isSpent;
-    return isSpent;
+    return isSpent || this.#isAbandoned;
   }
 
   /** An id of the form that a round gets in a run. */
@@ -70,12 +68,16 @@ export class Server {
 
   async send(...request: Parameters<Send>): Promise<AppResponse> {
     let response = await this.#sendOnce(request);
-    for (const pauseMs of PAUSES_AFTER_429_MS) {
-      if (response.status !== 429 || this.isSpent) break;
+    for (const pauseMs of BUSY.pausesMs) {
+      if (!BUSY.statuses.includes(response.status) || this.isSpent) break;
       await this.clock.sleep(pauseMs);
       response = await this.#sendOnce(request);
     }
     return response;
+  }
+
+  look(...request: Parameters<Transport['look']>): Promise<AppResponse> {
+    return responseOf(this.transport.look(...request));
   }
 
   /** Whether a write took far longer than most, which a busy machine does not explain. */
@@ -98,13 +100,17 @@ export class Server {
     const [method] = request;
     this.#requestsLeft--;
     const startMs = this.#nowMs;
-    try {
-      const response = await this.transport(...request);
-      if (method !== 'GET') this.#notePace(response, this.#nowMs - startMs);
-      return response;
-    } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error;
-      return { status: NO_ANSWER, headers: {}, body: error.message };
-    }
+    const response = await responseOf(this.transport.send(...request));
+    if (method !== 'GET' && response.status !== NO_ANSWER) this.#notePace(response, this.#nowMs - startMs);
+    return response;
+  }
+}
+
+async function responseOf(request: Promise<AppResponse>): Promise<AppResponse> {
+  try {
+    return await request;
+  } catch (error) {
+    if (!(error instanceof NoAnswer)) throw error;
+    return { status: NO_ANSWER, headers: {}, body: error.message };
   }
 }

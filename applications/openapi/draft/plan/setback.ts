@@ -3,16 +3,17 @@ import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 
 /** Each text follows a count of operations. They are in the order of the summary. */
 export const REASONS = {
-  risky: 'risky: hooks, mail, credentials, administration, payments, jobs and the like',
-  foreign: 'not confined to what the draft creates',
-  doubt: 'in need of a value that could name existing data',
+  logout: "followed by the end of the draft's own login",
+  stop: 'followed by a stop of the server',
+  unwanted: 'named by --without',
+  foreign: 'not about one entity that each round can have for itself',
   orphan: 'in need of something that the draft could not create',
   refused: 'refused by the server',
   unseen: 'sent and accepted, but whatever they changed is not in what the draft reads',
   lost: 'without an entity that is new and can be found again',
   unsupported: 'with a request that the draft cannot write',
   unsteady: 'successful once, but not when the file was played',
-  cut: 'beyond the bounds on time, requests and tests',
+  cut: 'not tried before the draft ended',
 } as const;
 
 export type Reason = keyof typeof REASONS;
@@ -23,14 +24,8 @@ export class Setback extends Error {
     readonly reason: Reason,
     /** A remark, or the response that caused it. Both may hold text of the document or the server. */
     readonly detail: string | AppResponse = '',
-    /** The fields whose withheld values might have helped. */
-    readonly doubts: readonly string[] = [],
   ) {
     super(REASONS[reason]);
-  }
-
-  static inDoubt(fields: readonly string[], response?: AppResponse): Setback {
-    return new Setback('doubt', response, [...new Set(fields)]);
   }
 
   get response(): AppResponse | undefined {

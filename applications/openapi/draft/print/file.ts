@@ -1,6 +1,6 @@
 /** Puts the test file together. */
 import { printable } from '../../../../runner/index.js';
-import { everythingIn, type Request, type Test, valuesOf } from '../plan/plan.js';
+import type { Test } from '../plan/plan.js';
 import { comment } from './code.js';
 import { helpersCode, loginCode, testsCode } from './tests.js';
 
@@ -8,7 +8,8 @@ const ABOUT =
   'These tests need no rules: two actions at once must leave a state that one of their serial orders leaves. ' +
   'Every request has worked on the server. Edit them as you like.';
 
-const MAX_DOUBTS = 25;
+const ONLY_IN_COPY = `// On a server with data, these tests may delete it, send mail or take payments.
+export const onlyInCopy = true;`;
 
 export interface Frame {
   /** The command that runs the file. */
@@ -17,9 +18,12 @@ export interface Frame {
   readonly preamble: string;
   /** The name under which the preamble imports the user's own login. It returns headers, or nothing. */
   readonly signIn?: string | undefined;
+  /** Whether the file refuses to run outside a private copy, because nobody has agreed to any harm. */
+  readonly onlyInCopy?: boolean;
 }
 
-export function fileText(tests: readonly Test[], { command, preamble, signIn }: Frame, end: readonly string[]): string {
+export function fileText(tests: readonly Test[], frame: Frame, end: readonly string[]): string {
+  const { command, preamble, signIn, onlyInCopy } = frame;
   const { imports, definitions } = helpersCode(tests);
   const head = [
     '// Tests for faultline, drafted from an OpenAPI document. Run them with:',
@@ -27,31 +31,7 @@ export function fileText(tests: readonly Test[], { command, preamble, signIn }: 
     ...comment(ABOUT),
     ...imports,
   ];
-  const settings = [preamble.trim(), onlyInCopyCode(tests)];
+  const settings = [preamble.trim(), onlyInCopy === true ? ONLY_IN_COPY : ''];
   const blocks = [head.join('\n'), ...settings, loginCode(tests, signIn), testsCode(tests), ...definitions];
   return `${[...blocks, end.join('\n')].filter((block) => block !== '').join('\n\n')}\n`;
-}
-
-/** Whether a request of the tests could reach existing data. */
-export function needsCopy(tests: readonly Test[]): boolean {
-  return requestsInDoubt(tests).length > 0;
-}
-
-function requestsInDoubt(tests: readonly Test[]): readonly Request[] {
-  const values = tests.flatMap((test) => everythingIn(valuesOf(test)));
-  return values.filter((value) => value.kind === 'request').filter((request) => request.needsCopy === true);
-}
-
-function onlyInCopyCode(tests: readonly Test[]): string {
-  const lineOf = ({ operation: { method, path }, doubts = [] }: Request): string =>
-    `${method} ${path}: ${doubts.length > 0 ? doubts.join(', ') : 'it may concern entities that are not new'}`;
-  const all = [...new Set(requestsInDoubt(tests).map(lineOf))];
-  if (all.length === 0) return '';
-  const more = all.length > MAX_DOUBTS ? [`and ${all.length - MAX_DOUBTS} more`] : [];
-  return [
-    ...comment('On a server with data, these requests could reach entities that the tests have not made:'),
-    ...[...all.slice(0, MAX_DOUBTS), ...more].flatMap((line) => comment(line, '  ', '  ')),
-    ...comment('So the file runs only with --compose. If they can do no harm on your server, remove the next line.'),
-    'export const onlyInCopy = true;',
-  ].join('\n');
 }

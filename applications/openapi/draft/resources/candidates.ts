@@ -1,23 +1,21 @@
 /** Guesses from the paths alone which resources an API has, and which operations may create their entities. */
 import { groupBy } from '../../../../src/history/group-by.js';
 import type { Link, Schema } from '../../document/types.js';
-import { namesUser } from '../guess/references.js';
 import {
   collectionOf,
   endsInParameter,
   hasMethod,
   isWithin,
-  literalsOf,
   nounOf,
   parametersOf,
   type Route,
   shapeOf,
   wordOf,
 } from '../routes.js';
-import { isPlural, keyOf } from '../words.js';
-import { isCreatingWord, isPutOfCollection } from './creating-put.js';
+import { anyOf, isPlural, keyOf } from '../words.js';
 
 const MAX_PRODUCERS = 3;
+const isCreatingWord = anyOf('new create add');
 
 export interface Candidate {
   /** A route that has the path of an entity. Some collections only have a list. */
@@ -27,7 +25,7 @@ export interface Candidate {
   readonly producers: readonly [Route, ...Route[]];
 }
 
-/** `collections` also has the routes that must never be sent. */
+/** `collections` also has the routes that cannot be sent. */
 export function candidatesIn(routes: readonly Route[], collections: readonly Route[]): readonly Candidate[] {
   const posts = routes.filter((route) => hasMethod(route, 'POST') && !endsInParameter(route));
   const items = [...groupBy(routes.filter(endsInParameter), ({ shape }) => shape).values()];
@@ -67,7 +65,7 @@ function putsFor(item: Route, routes: readonly Route[], collections: readonly Ro
   const collection = shapeOf(collectionOf(item));
   const isOfCollection = ({ shape }: Route): boolean => shape === collection;
   const hasPost = [...routes, ...collections].filter(isOfCollection).some((route) => hasMethod(route, 'POST'));
-  return hasPost ? [] : routes.filter(isOfCollection).filter(isPutOfCollection);
+  return hasPost ? [] : routes.filter(isOfCollection).filter((route) => hasMethod(route, 'PUT'));
 }
 
 function isSameSchema(a: Schema | undefined, b: Schema | undefined): boolean {
@@ -86,10 +84,8 @@ export function linkBetween(producer: Route, { operation }: Route): Link | undef
   return producer.operation.links.find(leadsThere);
 }
 
-/** Below the current user, such a request would rather change the account than create something. */
 function createsAtItsPath(route: Route): boolean {
-  const isOfUser = literalsOf(route.segments).some((literal) => /^(me|user|self|account|profile)$/.test(literal));
-  return hasMethod(route, 'POST', 'PUT') && !isOfUser && !parametersOf(route.segments).some(namesUser);
+  return hasMethod(route, 'POST', 'PUT');
 }
 
 /** Below a parent, such a POST is tried as an action of that parent. */

@@ -1,7 +1,6 @@
 /** Learns to create the entities of a resource, and makes sure that they are new and can be found again. */
 import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { fieldsKeyed, fieldsOf, HANDLES, ownIdsOf, recordPlace, valueAt } from '../data.js';
-import { countedKeysOf, isUnmistakable } from '../guess/counted-ids.js';
 import { pathOf, requestOf, requestTo, restOf, valuesIn } from '../guess/requests.js';
 import { type Choice, type Resource, SUBJECT } from '../guess/scope.js';
 import { constant } from '../plan/plan.js';
@@ -10,16 +9,12 @@ import { isOk } from '../plan/server.js';
 import { orSetback, Setback } from '../plan/setback.js';
 import { endsInParameter, parametersOf } from '../routes.js';
 import { linkBetween } from './candidates.js';
-import { isPutOfCollection } from './creating-put.js';
 import { type Key, type Recipe, scopeOfCreation, stepsFor } from './entities.js';
 import { keysFor } from './keys.js';
 import { listingOf, rowsIn, rowsOf } from './listing.js';
-import { freeIdAfter, isConfined, isPathOfProducer, possibleFilters } from './ownership.js';
 import { isOfOthers, isReferredTo, type Sent } from './strangers.js';
 
 const PLAIN_KEY = /^(\d+|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12})$/i;
-
-const UNPROVEN = 'nothing shows that its entity is new, so it is used only in a private copy of --compose';
 
 export type Outline = Pick<Resource, 'name' | 'noun' | 'parent' | 'producer' | 'item' | 'get' | 'list'>;
 
@@ -30,22 +25,14 @@ interface Specimen {
   readonly sent: Sent;
 }
 
-export interface Learned extends Pick<Resource, 'sample' | 'sampleKeys' | 'isKeyedByName' | 'isMarked'> {
+export interface Learned extends Pick<Resource, 'sample' | 'sampleKeys' | 'isKeyedByName'> {
   readonly recipe: Recipe;
-}
-
-interface Located extends Learned {
-  /** Whether its path leads to a record with a value that was made for it. */
-  readonly isRecognized: boolean;
 }
 
 /** Tries one choice of fields. Throws a setback unless it gives a new entity twice. */
 export async function learnCreation(run: Run, outline: Outline, choice: Choice): Promise<Learned> {
   const { producer, item, get, noun, list, parent } = outline;
   const scope = scopeOfCreation(parent, SUBJECT);
-  const { isCopy } = run.server.permission;
-  const doubts = possibleFilters(outline, choice, run.server.permission);
-  if (doubts.length > 0 && !isCopy) throw Setback.inDoubt(doubts);
   const specimen = await create(run, outline, choice);
   const { round, response } = specimen;
   const listed = list && (await orSetback(() => listingOf(list, round, scope)));
@@ -57,29 +44,13 @@ export async function learnCreation(run: Run, outline: Outline, choice: Choice):
   const parameters = item === undefined ? [] : parametersOf(restOf(item, parent));
   for (const keys of keysFor(parameters, clues)) {
     const record = { from: 'answer', at: [] } as const;
-    const recipe: Recipe = { ...outline, choice, sharedChoice: choice, keys, record, listing, needsCopy: false };
+    const recipe: Recipe = { ...outline, choice, sharedChoice: choice, keys, record, listing };
     const located = await orSetback(() => locate(recipe, specimen, row, noun));
     if (located instanceof Setback) continue;
-    const isOwn = isShownToBeOwn(located, await confirm(run, outline, located, round));
-    if (!isOwn && !isCopy) throw new Setback('lost', UNPROVEN);
-    const needsCopy = isCopy && (!isOwn || doubts.length > 0 || hasTwinOfKey(located, noun));
-    return { ...located, recipe: { ...located.recipe, needsCopy } };
+    await confirm(run, outline, located.recipe, round);
+    return located;
   }
   throw new Setback('lost');
-}
-
-/** In an empty copy, an id and a number are equal by chance. Elsewhere, the wrong one would lead to a stranger. */
-function hasTwinOfKey({ sample, sampleKeys }: Located, noun: string): boolean {
-  return countedKeysOf(sample, noun).filter((key) => key === sampleKeys.at(-1)).length > 1;
-}
-
-/** `wasAbsent` says that the entity of a second creation was seen not to exist before. */
-function isShownToBeOwn(located: Located, wasAbsent: boolean): boolean {
-  const { recipe, isRecognized, sampleKeys } = located;
-  if (isRecognized) return true;
-  const isKeyUnmistakable = sampleKeys.some((key) => isUnmistakable(key, located));
-  if (!isPathOfProducer(recipe, isKeyUnmistakable)) return false;
-  return wasAbsent || recipe.parent !== undefined || isConfined(recipe.choice);
 }
 
 async function create(run: Run, { producer, get, parent }: Outline, choice: Choice): Promise<Specimen> {
@@ -100,7 +71,7 @@ async function create(run: Run, { producer, get, parent }: Outline, choice: Choi
 }
 
 /** Follows the keys of the recipe, and throws unless they lead to the specimen. */
-async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: string): Promise<Located> {
+async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: string): Promise<Learned> {
   const { round, response, sent } = specimen;
   const { get, parent } = recipe;
   const { creation, path, keys } = stepsFor(recipe, SUBJECT);
@@ -130,8 +101,6 @@ async function locate(recipe: Recipe, specimen: Specimen, row: unknown, noun: st
     sample: isAnswerEnough ? answer : stored,
     sampleKeys,
     isKeyedByName: sampleKeys.length > 0 && sampleKeys.every((key) => key === round.id),
-    isMarked: (data) => round.isMarked(data),
-    isRecognized: found !== undefined && round.isMarked(stored),
   };
 }
 
@@ -145,39 +114,28 @@ function isSame(stored: unknown, answer: unknown, { keys }: Recipe, { round }: S
   return keys.every(namesItself);
 }
 
-/**
- * A second entity must have a path of its own, and must not have been in the list before. Returns whether it was seen
- * to be absent. That a list lacks it proves this only if the list has it afterwards, because a list may have pages.
- */
-async function confirm(run: Run, { list, noun }: Outline, located: Located, first: Round): Promise<boolean> {
-  const { recipe, sampleKeys, isRecognized } = located;
+/** A second entity must have a path of its own, be new to the list, and leave the first in place. */
+async function confirm(run: Run, { list, noun }: Outline, recipe: Recipe, first: Round): Promise<void> {
   const { path, record, parent, keys } = stepsFor(recipe, SUBJECT);
   if (path !== undefined) await first.evaluate(path);
   const second = new Round(run);
-  const listed = async (): Promise<readonly unknown[]> => {
-    const response = list && (await orSetback(() => second.send(requestTo(list, pathOf(list, parent)))));
-    return response instanceof Setback ? [] : (rowsIn(response?.body) ?? []);
-  };
-  const before = await listed();
-  const freeId = isRecognized ? undefined : await freeIdAfter(sampleKeys.at(-1), recipe, second);
+  const listed = list && (await orSetback(() => second.send(requestTo(list, pathOf(list, parent)))));
+  const before = listed instanceof Setback ? [] : (rowsIn(listed?.body) ?? []);
   const failure = await orSetback(() => second.prepare([path ?? record, record]));
   if (failure instanceof Setback) throw failure.reason === 'orphan' ? new Setback('refused', failure.detail) : failure;
 
-  if (isPutOfCollection(recipe.producer) && !(await isStillThere(recipe, first)))
-    throw new Setback('lost', 'its second call replaced the entity of the first');
+  if (await isGone(recipe, first)) throw new Setback('lost', 'its second call replaced the entity of the first');
 
   const created = await second.evaluate(record);
   const key = await second.evaluate(keys.at(-1) ?? record);
   const ids = [...ownIdsOf(created, noun), ...fieldsKeyed(created, HANDLES)];
   const id = ids.find((name) => valueAt(created, [name]) === key) ?? ids[0];
-  const isAmong = (rows: readonly unknown[]): boolean =>
-    id !== undefined && rows.some((row) => valueAt(row, [id]) === valueAt(created, [id]));
-  if (isAmong(before)) throw new Setback('lost', 'it returned an entity that had existed before');
-  return isRecognized || String(key) === freeId || isAmong(await listed());
+  if (id !== undefined && before.some((row) => valueAt(row, [id]) === valueAt(created, [id])))
+    throw new Setback('lost', 'it returned an entity that had existed before');
 }
 
-/** Whether the entity that the round has created can still be read. */
-async function isStillThere(recipe: Recipe, round: Round): Promise<boolean> {
+/** Whether the entity that the round has created can no longer be read. */
+async function isGone(recipe: Recipe, round: Round): Promise<boolean> {
   const { path } = stepsFor(recipe, SUBJECT);
-  return recipe.get !== undefined && path !== undefined && isOk(await round.send(requestTo(recipe.get, path)));
+  return recipe.get !== undefined && path !== undefined && !isOk(await round.send(requestTo(recipe.get, path)));
 }

@@ -4,7 +4,6 @@ import type { Drafting } from '../drafting.js';
 import { fieldsFor } from '../guess/fields.js';
 import { namesUser, userGuesses } from '../guess/references.js';
 import { restOf } from '../guess/requests.js';
-import { admitted } from '../guess/safety.js';
 import { unusedIds } from '../guess/scalars.js';
 import { type Entity, type Field, type Resource, type Scope, SHARED, SUBJECT } from '../guess/scope.js';
 import { firstChoice, search } from '../guess/search.js';
@@ -22,9 +21,8 @@ import {
   shapeOf,
   wordOf,
 } from '../routes.js';
-import { anyOf, camelCase, keyOf, Names, singularWords, wordsOf } from '../words.js';
+import { anyOf, camelCase, Names, singularWords, wordsOf } from '../words.js';
 import { type Candidate, candidatesIn, getOf } from './candidates.js';
-import { isPutOfCollection, whyPutMayReplace } from './creating-put.js';
 import { type Learned, learnCreation, type Outline } from './creation.js';
 import { type Recipe, scopeOfCreation, stepsFor, variablesOf } from './entities.js';
 import { rowsOf } from './listing.js';
@@ -74,16 +72,11 @@ async function tryProducer(drafting: Drafting, candidate: Candidate, producer: R
   drafting.checkBounds();
   const { knowledge, routes, run } = drafting;
   const { item, get } = candidate;
-  const danger = isPutOfCollection(producer) ? whyPutMayReplace(producer) : undefined;
-  if (danger !== undefined) throw new Setback('foreign', danger);
   const parent = ownerOf(producer, knowledge.resources);
   const inPath = pathFields(drafting, producer, parent);
   const slots = slotsOf(producer.operation, wordOf(producer), [get?.operation.response]);
   const fields = [...inPath, ...fieldsFor(slots, { knowledge, within: parent })];
   if (fields.some((field) => field.at.length === 0)) throw new Setback('unsupported', 'its body is no single entity');
-
-  const isBulk = fields.some(({ kind, name }) => kind === 'list' && keyOf(name) === keyOf(wordOf(producer)));
-  if (isBulk && parent === undefined) throw new Setback('foreign');
 
   const route = item ?? producer;
   drafting.progress(`creating ${wordOf(route)}`);
@@ -112,25 +105,18 @@ function pathFields({ knowledge }: Drafting, producer: Route, parent: Resource |
     const ofUser = namesUser(name) || collection === 'users' ? userGuesses(name, schema, knowledge.user) : [];
     const guesses = isLast ? unusedIds(schema) : ofUser;
     if (guesses.length === 0) throw new Setback('orphan');
-    return {
-      in: 'path',
-      at: [name],
-      name,
-      isRequired: true,
-      kind: 'name',
-      ...admitted(name, guesses, knowledge.permission),
-    };
+    return { in: 'path', at: [name], name, isRequired: true, kind: 'name', guesses };
   });
 }
 
-async function withFeatures({ server }: Run, recipe: Recipe, fields: readonly Field[]): Promise<Recipe> {
+async function withFeatures({ server, sentry }: Run, recipe: Recipe, fields: readonly Field[]): Promise<Recipe> {
   const isOn = (field: Field): number =>
     field.guesses.findIndex((guess) => isDeepStrictEqual(guess(SHARED), constant(true)));
   const switches = fields.filter(({ kind, name }) => kind === 'switch' && wordsOf(name).some(switchesOn));
   if (switches.length === 0) return recipe;
   const sharedChoice = new Map([...recipe.choice, ...switches.map((field) => [field, isOn(field)] as const)]);
   const { creation } = stepsFor({ ...recipe, sharedChoice }, SHARED);
-  const failure = await orSetback(() => new Round(new Run(server)).prepare([creation]));
+  const failure = await orSetback(() => new Round(new Run(server, sentry)).prepare([creation]));
   return failure instanceof Setback ? recipe : { ...recipe, sharedChoice };
 }
 

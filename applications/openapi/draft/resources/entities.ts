@@ -27,8 +27,6 @@ export interface Recipe extends Pick<Resource, 'name' | 'parent' | 'producer' | 
   readonly record: { readonly from: 'answer' | 'row' | 'get'; readonly at: Place };
   /** The list in which a new entity can be found. */
   readonly listing: Listing | undefined;
-  /** Whether its entities may not be new, or their creation may reach others. */
-  readonly needsCopy: boolean;
 }
 
 /** All variables that the entities of a resource may need. */
@@ -56,8 +54,7 @@ export function stepsFor(recipe: Recipe, given: Scope): Omit<Entity, 'resource'>
   const choice = isShared ? recipe.sharedChoice : recipe.choice;
   const isWhole = recipe.keys.some(({ from }) => from === 'location');
   const request = requestOf(producer, choice, scope);
-  const needsCopy = recipe.needsCopy || request.needsCopy === true;
-  const creation: Step = { kind: 'step', name, isShared, value: { ...request, isWhole, needsCopy } };
+  const creation: Step = { kind: 'step', name, isShared, value: { ...request, isWhole } };
   const step = (suffix: string, value: Value): Step => ({ ...creation, name: name + suffix, value, after: creation });
 
   const answer = pick(creation, isWhole ? ['body'] : []);

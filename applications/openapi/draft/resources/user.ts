@@ -6,7 +6,7 @@ import { type CurrentUser, type Resource, SHARED } from '../guess/scope.js';
 import { pick, type Step } from '../plan/plan.js';
 import { Round } from '../plan/round.js';
 import { isOk } from '../plan/server.js';
-import { hasMethod, parametersOf, type Route, wordOf } from '../routes.js';
+import { isPlainGet, type Route, wordOf } from '../routes.js';
 import { keyOf } from '../words.js';
 
 export const ME = 'me';
@@ -14,13 +14,8 @@ const USER_PATHS = ['me', 'user', 'whoami', 'myself', 'self', 'currentuser', 'cu
 const OWNER = /^(owner|author|creator|createdby|user)$/;
 const MAX_TRIES = 4;
 
-/** `routes` includes the risky ones, because reading `/auth/me` does no harm. */
 export async function currentUser({ run }: Drafting, routes: readonly Route[]): Promise<CurrentUser | undefined> {
-  const isPlainGet = (route: Route): boolean =>
-    hasMethod(route, 'GET') && route.operation.problem === undefined && parametersOf(route.segments).length === 0;
-  const gets = routes.filter(isPlainGet);
-  const likely = USER_PATHS.flatMap((word) => gets.filter((route) => keyOf(wordOf(route)) === word));
-  for (const route of likely.filter(isAboutUser).slice(0, MAX_TRIES)) {
+  for (const route of userRoutesIn(routes).slice(0, MAX_TRIES)) {
     const request = requestTo(route, pathOf(route, undefined));
     const response = await new Round(run).send(request);
     const at = recordPlace(response.body, 'user');
@@ -29,6 +24,12 @@ export async function currentUser({ run }: Drafting, routes: readonly Route[]): 
     if (isOk(response) && hasId(sample)) return { record: pick(step, at), sample };
   }
   return undefined;
+}
+
+/** The reads that may answer with the current user, the likeliest first. */
+export function userRoutesIn(routes: readonly Route[]): readonly Route[] {
+  const gets = routes.filter(isPlainGet);
+  return USER_PATHS.flatMap((word) => gets.filter((route) => keyOf(wordOf(route)) === word)).filter(isAboutUser);
 }
 
 /** `/workspaces/current` is no user. */

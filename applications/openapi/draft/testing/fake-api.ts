@@ -1,8 +1,9 @@
 /** A small API in memory, with its OpenAPI document, for the tests of the draft. */
 import type { AppResponse } from '../../../../src/plugin/app-tests.js';
 import { readDocument } from '../../document/read.js';
-import type { Send } from '../../transport.js';
+import type { Send, Transport } from '../../transport.js';
 import { type Draft, type DraftOptions, draftTests } from '../draft.js';
+import { Hazards } from '../plan/hazards.js';
 import { importText, strictApi } from '../written-file.js';
 
 export type Row = Record<string, unknown>;
@@ -31,14 +32,6 @@ export const STRING = { type: 'string' };
 export const INTEGER = { type: 'integer' };
 export const BOOLEAN = { type: 'boolean' };
 export const NOT_FOUND: Reply = [404, { message: 'not found' }];
-
-/** The options for a draft on a private copy. */
-export const IN_COPY = { permission: { isCopy: true, anyValue: new Set<string>() } };
-
-/** The options for a draft on a server with data, with the fields of `--any-value`. */
-export function allowing(...fields: readonly string[]): Pick<DraftOptions, 'permission'> {
-  return { permission: { isCopy: false, anyValue: new Set(fields) } };
-}
 
 export function object(properties: Row, ...required: readonly string[]): Row {
   return { type: 'object', properties, required };
@@ -73,6 +66,13 @@ export class FakeApi {
     return Promise.resolve({ status, headers, body: viaJson(answer) } as AppResponse);
   };
 
+  /** It knows no login, so everyone gets the same answers. */
+  readonly transport: Transport = {
+    send: this.send,
+    look: (path) => this.send('GET', path),
+    logIn: () => Promise.resolve(false),
+  };
+
   get document(): Row {
     return { openapi: '3.0.3', info: { title: 'Fake' }, paths: this.#paths };
   }
@@ -80,7 +80,7 @@ export class FakeApi {
   draft(options: Partial<DraftOptions> = {}): Promise<Draft> {
     const document = readDocument(JSON.stringify(this.document));
     const defaults = { command: 'faultline test', preamble: '', hide: String, progress: () => undefined };
-    return draftTests(document, this.send, { ...defaults, ...allowing(), ...options });
+    return draftTests(document, this.transport, { ...defaults, hazards: new Hazards(), ...options });
   }
 
   #reply(method: string, target: string, body: Row, contentType: string | undefined): Reply {
