@@ -30,7 +30,12 @@ export type Tracer = (failure: Failure) => Trace | undefined;
 export function proofOf(failure: Failure | WrongState, tracer: Tracer): TestProof {
   const { broken, text, calls, wrong, contrasts } = failure;
   const trace = tracer(failure);
-  const proof = { broken, text, steps: stepsOf(calls, wrong, contrasts), ...(trace && { trace: explain(trace) }) };
+  const proof = {
+    broken,
+    text,
+    steps: stepsOf(calls, wrong, contrasts),
+    ...(trace && { trace: explain(trace, calls) }),
+  };
   if (!('states' in failure)) return proof;
   const { states, rounds, scenarios } = failure;
   return { ...proof, states, alike: { rounds: rounds.length, scenarios } };

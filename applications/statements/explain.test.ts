@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Operation } from '../../src/history/op.js';
 import type { Protocol } from '../../src/control/statements.js';
 import type { Explained, Trace, Traced } from '../../runner/store/stepping.js';
 import { A_READ } from '../round.js';
@@ -11,7 +12,12 @@ const ACT = { f: 'act', value: 1 };
 const REDIS = /^(GET|SET|DEL|INCR|LPUSH|EVAL) /;
 
 /** Explains a trace that has a line such as `A held: SELECT n FROM a → 1` for each statement. */
-function explained(script: string, extra: Partial<Trace> = {}, dialect: Protocol = 'postgres'): Explained {
+function explained(
+  script: string,
+  extra: Partial<Trace> = {},
+  dialect: Protocol = 'postgres',
+  status = 500,
+): Explained {
   const open = new Set<string>();
   const statements = script.split(/\n\s*/).map((line): Traced => {
     const { call = '', mark, text = '', result } = LINE.exec(line)?.groups ?? {};
@@ -33,7 +39,10 @@ function explained(script: string, extra: Partial<Trace> = {}, dialect: Protocol
   const kind = script.includes(' cut: ') ? 'cut' : 'hold';
   const calls = { first: ACT, ...(kind === 'hold' && { second: ACT }) };
   const hold = { test: 'test', kind, prefix: [], ...calls, shape: '', occurrence: 0 } as const;
-  return explain({ hold, statements, total: statements.length, ...extra });
+  const event = { ...ACT, index: 0, time: 0, process: 0 };
+  const requests = [{ method: 'POST', path: '/', node: 'n1', status }];
+  const call: Operation = { invoke: { ...event, type: 'invoke' }, completion: { ...event, type: 'ok', requests } };
+  return explain({ hold, statements, total: statements.length, ...extra }, [call]);
 }
 
 /** Both calls read, and then both write. */
@@ -192,7 +201,7 @@ describe('a read that misses a write', () => {
       B: UPDATE users SET visits = 2 → 1 row
       B: SELECT * FROM orders JOIN items ON true → no rows
       A: INSERT INTO items VALUES (1) → 1 row`);
-    expect(found.cure).toBe(CURES.transaction);
+    expect(found.story).toMatch(/^A committed its INSERT into orders and its INSERT into items separately/);
   });
 
   it('is not claimed if that write was rolled back', () => {
@@ -225,6 +234,7 @@ describe('a race', () => {
   ])('is only a candidate if %s has also come before %s', (early, meanwhile) => {
     const found = besideCache(early, meanwhile);
     expect(found.story).toBe(`${STORY} This is only a candidate for the cause, because the calls also raced on pages.`);
+    expect(found.cure).toBeUndefined();
     expect(linesOf(found)).toEqual(expect.arrayContaining([`first ${early}`, `second ${meanwhile}`]));
   });
 
@@ -372,6 +382,50 @@ describe('other races', () => {
     expect(found.cure).toBe(CURES.lockOrder);
     expect(linesOf(found).filter((line) => line.includes('UPDATE'))).toHaveLength(4);
   });
+});
+
+describe('an error of the database', () => {
+  const VIOLATION = 'duplicate key value violates unique constraint';
+  const failing = (error: string, before: string, status?: number): Explained => {
+    const script = `A held: SELECT * FROM likes → no rows
+      B: INSERT INTO likes VALUES (1) → 1 row
+      ${before}
+      A: INSERT INTO likes VALUES (1) → ERROR: ${error}`;
+    return explained(script, {}, 'postgres', status);
+  };
+  const COUNT = 'A: UPDATE posts SET likes = likes + 1 → 1 row';
+
+  it.each([VIOLATION, 'deadlock detected', 'could not serialize access'])(
+    'has no cure if its call has already changed a counter: %s',
+    (error) => {
+      const found = failing(error, COUNT);
+      expect(found.story).toContain("A's UPDATE of posts had already been committed, and stayed.");
+      expect(found.cure).toBeUndefined();
+      expect(linesOf(found)).toContain('first UPDATE posts SET likes = likes + 1');
+    },
+  );
+
+  it('has its cure if that change was rolled back', () => {
+    const script = `A held: BEGIN
+      B: INSERT INTO likes VALUES (1) → 1 row
+      ${COUNT}
+      A: INSERT INTO likes VALUES (1) → ERROR: ${VIOLATION}
+      A: ROLLBACK`;
+    expect(explained(script).cure).toBe(CURES.violation);
+  });
+
+  it('is not to be caught if the application has already made a refusal of it', () => {
+    expect(failing(VIOLATION, 'A: SELECT 1 → 1', 409).cure).toBeUndefined();
+  });
+});
+
+it('does not say that an old value stayed in a cache that was cleared afterward', () => {
+  const found = explained(`A held: SELECT price FROM prices → 1
+    B: DEL price:1 → 0
+    B: UPDATE prices SET price = 2 → 1 row
+    A: SET price:1 1 → OK
+    B: DEL price:1 → 1`);
+  expect(found.story).not.toContain('stayed in the cache');
 });
 
 describe('a lost reply', () => {

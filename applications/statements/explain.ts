@@ -1,5 +1,7 @@
 /** Explains the trace of a round that has failed, by how it differs from the serial order of its calls. */
 import { defined, type Explained, type Trace, type Traced } from '../../runner/index.js';
+import type { Operation } from '../../src/history/op.js';
+import { isServerError, requestsOf } from '../round.js';
 import { covers, deviationsIn, halfDone, otherResult } from './differing.js';
 import { overtakenRead, staleCache } from './patterns/cache.js';
 import { deadlock, serializationFailure, uniqueViolation } from './patterns/errors.js';
@@ -38,12 +40,17 @@ const PATTERNS_OF_HOLDS: readonly Pattern[] = [
 ];
 const PATTERNS_OF_CUTS: readonly Pattern[] = [repeatedWrite, unsentWrite, undoneWrite];
 
-export function explain(trace: Trace): Explained {
-  const timeline = new Timeline(trace);
+/** `calls` are those of the round. */
+export function explain(trace: Trace, calls: readonly Operation[]): Explained {
+  const timeline = new Timeline(trace, calls.some(hasErred));
   const { core, story, cure } = withRivals(accountOf(timeline), timeline);
   const kept = new Set(byImportance(timeline, core).slice(0, MOST_STATEMENTS));
   const statements = relettered(trace.statements.filter((one) => kept.has(one)));
   return { ...trace, statements, story, ...defined({ cure }) };
+}
+
+function hasErred(call: Operation): boolean {
+  return call.completion?.type === 'info' || requestsOf(call).some(isServerError);
 }
 
 /** A pattern gives its cure only if it accounts for all that differs from the serial order. */

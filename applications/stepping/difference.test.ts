@@ -20,7 +20,7 @@ async function explained(world: World, act: (state: State) => Promise<unknown>, 
   const test = { actions: { act }, read: async (state: State) => state, always };
   const { held, hasFailed } = await world.step(test, { hasFaults: false });
   expect(hasFailed).toBe(true);
-  return explain(held.at(-1)!.trace!);
+  return explain(held.at(-1)!.trace!, []);
 }
 
 describe('the difference from the serial order', () => {

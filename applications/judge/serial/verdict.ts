@@ -27,7 +27,8 @@ export function serialVerdict(test: Test, rounds: Rounds, course: Course): Seria
   const comparison = new Comparison(test, rounds, course);
   const findings = comparison.findings.filter(({ isAtomic }) => isAtomic);
   const failures = findings.map((finding) => wrongStateOf(finding, comparison));
-  const hasCure = ({ trace }: WrongState): boolean => trace !== undefined && explain(trace).cure !== undefined;
+  const hasCure = ({ trace, calls }: WrongState): boolean =>
+    trace !== undefined && explain(trace, calls).cure !== undefined;
   const verdict = {
     failures,
     advice: adviceAboutStates(findings, !failures.every(hasCure)),

@@ -12,7 +12,11 @@ export function fillsCache(statement: Traced): boolean {
 export function staleCache(timeline: Timeline): Account | undefined {
   const { sent, changes } = timeline;
   const clearings = changes.filter((one) => isRedis(one) && (one.verb === 'delete' || fillsCache(one)));
-  const overtaken = pairsOf(changes.filter(fillsCache), clearings).filter(
+  const hasStayed = (fill: Traced): boolean =>
+    !clearings.some(
+      (later) => sharedTable(later, fill) !== undefined && timeline.inOrder(fill, later) && later.by !== fill.by,
+    );
+  const overtaken = pairsOf(changes.filter(fillsCache).filter(hasStayed), clearings).filter(
     ([fill, clearing]) =>
       fill.by !== clearing.by && sharedTable(clearing, fill) !== undefined && timeline.inOrder(clearing, fill),
   );

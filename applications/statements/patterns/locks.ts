@@ -26,7 +26,7 @@ export function expiredLease(timeline: Timeline): Account | undefined {
   const expiry = `A's lock ${tableOf(locks[0])} expired after ${formatDuration(leaseMs)}`;
   return {
     story: `${expiry}, B took it, and A went on ${late === undefined ? '' : `to write ${tableOf(late)} `}without it.`,
-    cure: CURES.lease,
+    ...(late !== undefined && { cure: CURES.lease }),
     core: [...locks, ...(staleRead(timeline)?.core ?? changes)],
   };
 }

@@ -15,7 +15,7 @@ interface Conflict {
   readonly other: Traced;
 }
 
-/** Calls a race a candidate if one on other tables may have done the harm, and adds the statements of such a one. */
+/** Calls a race a candidate if one on other tables may have done the harm. It then has no cure, but shows both. */
 export function withRivals(account: Account, timeline: Timeline): Account {
   const { overtaken, story, core } = account;
   if (overtaken === undefined) return account;
@@ -26,7 +26,6 @@ export function withRivals(account: Account, timeline: Timeline): Account {
   if (rival === undefined) return account;
   const tables = andList([...new Set(rivals.map(({ write }) => tableOf(write)))], MOST_NAMED);
   return {
-    ...account,
     story: `${story} This is only a candidate for the cause, because the calls also raced on ${tables}.`,
     core: [...core, rival.write, rival.other],
   };

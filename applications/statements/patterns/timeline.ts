@@ -24,9 +24,12 @@ export class Timeline {
   readonly changes: readonly Traced[];
   /** The statement that was held, or whose reply was lost. */
   readonly marked: Traced | undefined;
+  /** Whether a call has ended in an error of the server, so that the application has not dealt with one. */
+  readonly hasErred: boolean;
 
-  constructor(trace: Trace) {
+  constructor(trace: Trace, hasErred: boolean) {
     this.trace = trace;
+    this.hasErred = hasErred;
     const takesPart = ({ by }: Traced): boolean => by !== 'background' || isBesideJobs(trace);
     this.sent = trace.statements.filter((one) => one.mark !== 'unsent' && takesPart(one));
     this.marked = this.sent.find(({ mark }) => mark === 'held' || mark === 'cut');
