@@ -113,7 +113,10 @@ describe('an action', () => {
     ['two refusals', [409, 429], inOrder('POST /a', 'POST /b'), 'refused'],
     ['a second try', [409, 200], inOrder('PUT /a', 'PUT /a'), 'ok'],
     ['a missing page and a change', [404, 201], inOrder('GET /a', 'POST /a'), 'ok'],
-    ['a redirect that it follows', [302, 200], inOrder('POST /a', 'GET /b'), 'ok'],
+    ['a redirect that it follows', [302, 200], inOrder('POST /a', 'GET /b'), 'neither'],
+    ['a redirect', [303], post, 'neither'],
+    ['a redirect for a GET', [302], inOrder('GET /a'), 'neither'],
+    ['a redirect that it expects', [303], (api) => api.post('/a', {}, { answeredBy: 303 }), 'ok'],
     ['a 200 with an error', [CONFLICT], post, 'neither'],
     ['a 200 with ok: false', [[200, { ok: false }]], post, 'neither'],
     ['a 200 with success: false', [[200, { success: false }]], post, 'neither'],
@@ -561,5 +564,44 @@ describe('api', () => {
 
   it('refuses a service that it does not know', async () => {
     await expect(effectAfter([200], (api) => api.at('constructor'))).rejects.toThrow('does not know the service');
+  });
+});
+
+describe('an answer with the status of a success', () => {
+  it.each<[string, readonly Reply[], Reply, boolean]>([
+    ['another word', [[200, { status: 'bought' }]], [200, { status: 'busy' }], true],
+    ['another code', [[200, { result: { code: 0 } }]], [200, { result: { code: 17 } }], true],
+    ['another text', [[200, 'OK']], [200, 'BUSY'], true],
+    ['another status', [201], 200, true],
+    ['a further field', [[200, { id: 'a1' }]], [200, { id: 'a2', rejected: true }], true],
+    [
+      'no id',
+      [
+        [200, { id: 1 }],
+        [200, { id: 2 }],
+      ],
+      [200, { id: null }],
+      true,
+    ],
+    [
+      'another id',
+      [
+        [200, { id: 1 }],
+        [200, { id: 2 }],
+      ],
+      [200, { id: 3 }],
+      false,
+    ],
+    ['another time', [[200, { at: '10:01' }]], [200, { at: '10:02' }], false],
+  ])('is marked as novel or not if it has %s', async (_, inTrial, later, isNovel) => {
+    const { call, onTrial } = await client(inTurn(...inTrial, later), {});
+    for (let i = 0; i < inTrial.length; i++) await onTrial();
+    expect((await call()).completion?.requests?.[0]?.novelty !== undefined).toBe(isNovel);
+  });
+
+  it('is not marked if outcome has decided', async () => {
+    const { call, onTrial } = await client(inTurn([200, 'OK'], [200, 'FINE']), {}, { outcome: () => 'ok' });
+    await onTrial();
+    expect((await call()).completion?.requests?.[0]).not.toHaveProperty('novelty');
   });
 });

@@ -27,6 +27,7 @@ import { isHeldKey, isSerialKey, LOGIN, SESSION_LOST, testOf } from './round.js'
 import { Routes } from './requests/routes.js';
 import { withCalls } from './proof/steps.js';
 import { LONGEST_REQUEST_MS, Survey } from './play/survey.js';
+import { kindOfRequest, UsualAnswers } from './requests/usual-answers.js';
 import { Watchdog } from './requests/watchdog.js';
 
 /** With `retry`, the client gives up on this share of the calls, after at most this multiple of their usual length. */
@@ -80,6 +81,7 @@ export class Session {
   readonly #latenciesMs = new Map<Test, number>();
   /** The doubtful responses that each function got in the trial. They are ordinary answers for that function. */
   readonly #usual = new Set<string>();
+  readonly #answers = new UsualAnswers();
   readonly #denials = new Denials();
   #limits: LimitsNote | undefined;
   #ids = 0;
@@ -97,6 +99,7 @@ export class Session {
   /** Call it before the trial starts over. What an application answers while it is starting is not usual. */
   forgetTrial(): void {
     this.#usual.clear();
+    this.#answers.clear();
     this.survey = new Survey();
   }
 
@@ -229,6 +232,7 @@ export class Session {
       givesUpMs,
       patienceMs,
       trustsSession,
+      noveltyOf: purpose === 'action' ? this.#noveltyIn(name) : undefined,
     });
     const routes = this.#routesOf(node);
     const api = this.file.connect === undefined ? apiOf({ exchange, routes, users, identity }) : driver;
@@ -266,6 +270,15 @@ export class Session {
     };
     const timing = { signal: watchdog.signal, onProgress: () => watchdog.renew() };
     return new Exchange({ ...setting, ...timing, clock: this.run.clock, outcome: this.file.outcome, isUsual });
+  }
+
+  /** `name` is that of an action, with its test. */
+  #noveltyIn(name: string): CallSetting['noveltyOf'] {
+    return (request, response) => {
+      const kind = `${name} ${kindOfRequest(request)}`;
+      if (this.isOnTrial) this.#answers.learn(kind, response);
+      return this.isOnTrial ? undefined : this.#answers.noveltyOf(kind, response);
+    };
   }
 
   #routesOf(node: Node): Routes {

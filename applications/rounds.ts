@@ -74,6 +74,17 @@ export class Rounds implements Iterable<Round> {
     });
   }
 
+  /** `change` must keep the key of a round, and which of its calls were answered. */
+  map(change: (round: Round) => Round): Rounds {
+    const { store } = this;
+    return new Rounds(this.keys, {
+      *read(some) {
+        for (const round of store.read(some)) yield change(round);
+      },
+      isAllAnswered: (key) => store.isAllAnswered?.(key) === true,
+    });
+  }
+
   /** The keys must be among its own. */
   withKeys(keys: readonly Key[]): Rounds {
     return new Rounds(keys, this.store);

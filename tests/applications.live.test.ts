@@ -361,6 +361,23 @@ it.skipIf(!hasOpenssl)('speaks TLS to a development server below a base path (ne
   expect((await tested(COUNTER, { at: address })).text).toContain('has https:// if it speaks TLS');
 });
 
+it('asks for outcome if a correct server refuses with status 200', async () => {
+  const count = counter();
+  const busy = new Set<unknown>();
+  await using server = createHttpServer((request, response) => {
+    if (request.method === 'GET') return count(request, response);
+    if (busy.has(request.url)) return void response.end('"busy"');
+    busy.add(request.url);
+    setTimeout(() => busy.delete(request.url) && count(request, response), 5);
+  });
+  const at = await listening(server);
+  const asked = await tested(COUNTER, { at });
+  expect(asked.text).toMatch(/200 "busy".*Export outcome/);
+  expect(asked.code).toBe(254);
+  const told = await tested(`${COUNTER} export const outcome = ({ body }) => body === 'busy' && 'refused';`, { at });
+  expect(told.code, told.text).toBe(0);
+});
+
 it('passes on a server that keeps forgetting its sessions', async () => {
   const count = counter();
   let [session, requests] = [0, 0];

@@ -4,6 +4,7 @@ import { History } from '../../src/history/history.js';
 import type { Op } from '../../src/history/op.js';
 import type { AppTest } from '../../src/plugin/app-tests.js';
 import type { CheckContext } from '../../src/plugin/checker.js';
+import { hashString } from '../../src/random/random.js';
 import { NS_PER_S } from '../../src/time/clock.js';
 import type { TestResult } from '../../runner/store/app-tests.js';
 import { checkerOf } from './checker.js';
@@ -27,7 +28,10 @@ function eventsOf([f, value, from, to, outcome = null, round = 1]: Call, process
   const call = { process, f, key: `test-${round}` };
   const type = outcome === 'info' || outcome === 'fail' ? outcome : 'ok';
   const marks = outcome === 'unclear' && ({ mayBeRefusal: true, effect: 'unclear' } as const);
-  const requests = [{ method: 'POST', path: '/', node: 'n1', status: outcome === 409 ? 409 : 200, ...marks }];
+  const novelty = String(outcome).startsWith('busy') && { novelty: [[1, hashString(String(outcome))] as const] };
+  const requests = [
+    { method: 'POST', path: '/', node: 'n1', status: outcome === 409 ? 409 : 200, ...marks, ...novelty },
+  ];
   return [
     { ...call, type: 'invoke', value, time: from * NS_PER_S },
     { ...call, type, value: type === 'ok' ? outcome : value, time: to * NS_PER_S, requests },
@@ -105,6 +109,34 @@ describe('a rule about the calls', () => {
     const result = await judged({ always }, calls);
     expect(result?.verdict).toBe('valid');
     expect(result?.warning).toMatch(/^1 call counted as neither ok nor refused, such as POST .*export outcome/);
+  });
+
+  describe('and an answer that the trial has not seen', () => {
+    const missing = (answer: unknown, round: number, list = [1]): Call[] => [
+      ['add', 1, 10 * round, 10 * round + 2, null, round],
+      ['add', 2, 10 * round + 1, 10 * round + 3, answer, round],
+      ['read', null, 10 * round + 4, 10 * round + 5, list, round],
+    ];
+
+    it('asks for outcome if the test fails only by that answer', async () => {
+      await expect(judged({ always }, missing('busy', 1))).rejects.toMatchObject({
+        message: expect.stringContaining('200 "busy"') as string,
+        hint: expect.stringContaining('Export outcome') as string,
+        exitCode: 254,
+      });
+    });
+
+    it.each([
+      ['another call of its round is missing', missing('busy', 1, []), 1],
+      ['another round fails without one', [...missing('busy', 1), ...missing(null, 2)], 1],
+      ['the field takes many values', [1, 2, 3, 4, 5].flatMap((round) => missing(`busy ${round}`, round)), 5],
+    ])('fails if %s', async (_, calls, failedRounds) => {
+      expect(await judged({ always }, calls)).toMatchObject({ verdict: 'invalid', failedRounds });
+    });
+
+    it('passes if nothing is missing', async () => {
+      expect((await judged({ always }, missing('busy', 1, [1, 2])))?.verdict).toBe('valid');
+    });
   });
 
   it('does not expect a call that ended during the read', async () => {

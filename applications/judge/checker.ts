@@ -7,6 +7,7 @@ import { failureIn, unreadable, unsettledIn, type Failure } from './failure.js';
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { courseOfFirstPass, firstPassIn } from './first-pass.js';
 import { adviceAbout, gapIn, warningAboutUnclear, warningsAbout } from './gaps.js';
+import { NovelAnswers } from './novel-answers.js';
 import { SecretNeeded } from './originals.js';
 import { endOf, isHeldKey, isLost, isSerialKey, readsOf } from '../round.js';
 import { keyOfRound, Rounds } from '../rounds.js';
@@ -26,6 +27,10 @@ type Round = readonly Operation[];
 interface Judged {
   readonly result: TestResult;
   readonly failures?: Failures;
+  /** The rounds that have failed. */
+  readonly failed?: ReadonlySet<Key>;
+  /** The usage error to throw, if the verdict depends on what an answer means. */
+  readonly question?: Error;
 }
 
 export function checkerOf(file: AppFile): Checker {
@@ -101,6 +106,8 @@ function check(file: AppFile, history: History, context: CheckContext): CheckRes
     const extent = { unit: 'test', total: tests.length, affected: anomalies.length, state: 'failed' };
     return { ...facts, valid: false, summary, extent };
   }
+  const question = judged.find((one) => one.question !== undefined)?.question;
+  if (question !== undefined) throw question;
   const weak = tests.find(({ verdict }) => verdict === 'unknown');
   if (weak === undefined) return { ...facts, valid: true, summary: `${plural(tests.length, 'test')} passed` };
   const summary = `${weak.name}: ${weak.text}`;
@@ -119,7 +126,7 @@ function judgeInPasses(test: Test, history: History, course: Course): Judged {
 
 function judgeIfPossible(test: Test, rounds: Rounds, course: Course): Judged {
   try {
-    return judgeTest(test, rounds, course);
+    return judgeBeyondDoubt(test, rounds, course);
   } catch (error) {
     if (!(error instanceof SecretNeeded)) throw error;
     const counts = { rounds: rounds.filter(wasPlayed).length, calmRounds: 0, failedRounds: 0 };
@@ -127,6 +134,29 @@ function judgeIfPossible(test: Test, rounds: Rounds, course: Course): Judged {
     const advice = 'Start a new run with faultline test, in which the rules see the real values.';
     return { result: { name: test.name, verdict: 'unknown', needsSecret: true, text, advice, ...counts } };
   }
+}
+
+/** Judges again, with the novel answers of the failed rounds in doubt, until no further such round fails. */
+function judgeBeyondDoubt(test: Test, rounds: Rounds, course: Course): Judged {
+  const plain = judgeTest(test, rounds, course);
+  if (plain.failed === undefined) return plain;
+  const answers = new NovelAnswers(test, rounds);
+  const doubted = new Set<Key>();
+  const hasNovel = (round: Round): boolean => round.some((call) => answers.isNovel(call));
+  let judged = plain;
+  while (judged.failed !== undefined) {
+    const { keys } = rounds.withKeys([...judged.failed].filter((key) => !doubted.has(key))).filter(hasNovel);
+    if (keys.length === 0) return judged;
+    for (const key of keys) doubted.add(key);
+    judged = judgeTest(test, answers.doubtedIn(rounds, doubted), course);
+  }
+  const [round = []] = rounds.withKeys([...doubted]);
+  const question = answers.questionAbout(test, round);
+  const gap = {
+    text: 'it fails only if an unfamiliar answer is a success',
+    advice: 'Export outcome to say what it means.',
+  };
+  return { result: { ...judged.result, verdict: 'unknown', ...gap }, question };
 }
 
 function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
@@ -145,7 +175,8 @@ function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
   const tracer: Tracer = (one) => traceOf(one, test, rounds, course);
   const failure = wrongState ?? simplestOf(failures, course, tracer);
   const failed = states.length > 0 ? states.flatMap((one) => one.rounds) : failures.map(({ calls }) => calls);
-  const counts = review.countsWith(new Set(failed.map(keyOfRound)));
+  const failedKeys = new Set(failed.map(keyOfRound));
+  const counts = review.countsWith(failedKeys);
   const warnings = [
     ...warningsAbout(rounds, course, failure),
     warningAboutUnclear(review.unclear),
@@ -169,7 +200,7 @@ function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
       ...proofOf(failure, tracer),
       ...defined({ advice, others, standstill }),
     };
-    return { result, failures: [failure, ...otherStates] };
+    return { result, failures: [failure, ...otherStates], failed: failedKeys };
   }
   const races = rounds.where((key) => isRace(test, key));
   const doubts = { undecided, unsettled: unsettled.length, course };

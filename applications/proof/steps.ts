@@ -3,7 +3,7 @@ import { defined, lineOf, type TestStep } from '../../runner/index.js';
 import { isRecord } from '../../src/history/is-record.js';
 import { jsonOf } from '../../src/history/json.js';
 import { answeredBy, type Operation } from '../../src/history/op.js';
-import { isRefusal, isSuccess, type RecordedRequest } from '../../src/history/requests.js';
+import { isRefusal, isSuccess, isUnexplainedRedirect, type RecordedRequest } from '../../src/history/requests.js';
 import { parsed } from '../requests/body.js';
 import { ROUND_ID } from '../requests/credentials.js';
 import { clipDiffering, clipForm, showDiffering } from './differences.js';
@@ -192,11 +192,11 @@ class CallWords {
 /** Says what a response has meant. A GET that finds nothing was not refused anything. */
 function noteOn(request: RecordedRequest): string {
   const { method, status = 0, outcome, isReadOnly, mayBeRefusal } = request;
-  if (mayBeRefusal) return ' (perhaps refused)';
+  const isWrite = method !== 'GET' && isReadOnly !== true;
+  if (mayBeRefusal || (isWrite && isUnexplainedRedirect(request))) return ' (perhaps refused)';
   if (outcome === 'unknown') return ' (outcome unknown)';
   if (outcome === 'refused') return ' (refused)';
   if (outcome === 'ok') return status >= 400 ? ' (counts as done)' : '';
-  const isWrite = method !== 'GET' && isReadOnly !== true;
   return isWrite && status >= 400 && status < 500 ? ' (refused)' : '';
 }
 

@@ -1,5 +1,5 @@
 /** Decides what a call of several requests has done, since its last status does not speak for the others. */
-import { isRefusal, isSuccess, type RecordedRequest } from '../../src/history/requests.js';
+import { isRefusal, isSuccess, isUnexplainedRedirect, type RecordedRequest } from '../../src/history/requests.js';
 
 /** A request whose response the test has got. */
 export interface Answer {
@@ -20,9 +20,11 @@ export function effectOf(
   answers: readonly Answer[],
   isUsual: (course: string) => boolean,
 ): RecordedRequest['effect'] {
+  if (isUnexplainedRedirect(last)) return 'unclear';
   if (!isSuccess(last)) return answers.some((one) => one.record !== last && isChange(one)) ? 'partial' : undefined;
   const lastWrite = answers.findLast(({ isReadOnly }) => !isReadOnly);
   if (lastWrite?.record.mayBeRefusal === true) return 'unclear';
+  if (lastTriesOf(answers).some(isUnexplainedRedirect)) return 'unclear';
   if (lastingRefusals(answers).length === 0) return undefined;
   if (!answers.some(isChange)) return 'none';
   if (lastWrite !== undefined && !isChange(lastWrite) && lastWrite.record.isExpected !== true) return 'partial';
@@ -37,6 +39,9 @@ export function hasSurprise(answers: readonly Answer[], isUsual: (course: string
 
 /** The writes that were or may have been refused, and did not succeed at another try. */
 function lastingRefusals(answers: readonly Answer[]): readonly RecordedRequest[] {
-  const lastTries = new Map(answers.filter(({ isReadOnly }) => !isReadOnly).map((one) => [one.purpose, one.record]));
-  return [...lastTries.values()].filter((record) => isRefusal(record) || record.mayBeRefusal === true);
+  return lastTriesOf(answers).filter((record) => isRefusal(record) || record.mayBeRefusal === true);
+}
+
+function lastTriesOf(answers: readonly Answer[]): readonly RecordedRequest[] {
+  return [...new Map(answers.filter(({ isReadOnly }) => !isReadOnly).map((one) => [one.purpose, one.record])).values()];
 }

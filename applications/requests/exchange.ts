@@ -1,7 +1,7 @@
 /** Sends the requests of one call, repeats them if the test says so, and keeps a record. */
 import { defined, formatDuration } from '../../runner/index.js';
 import { isUsageError, messageOf } from '../../src/errors.js';
-import { isRefusal, type RecordedRequest } from '../../src/history/requests.js';
+import { isRefusal, isSuccess, type RecordedRequest } from '../../src/history/requests.js';
 import type { AppOutcome, AppResponse } from '../../src/plugin/app-tests.js';
 import { neverConnected } from '../../src/plugin/client-errors.js';
 import type { Clock } from '../../src/time/clock.js';
@@ -37,6 +37,8 @@ export interface CallSetting {
   readonly outcome: AppOutcome | undefined;
   /** Whether the trial has seen this in a call of the same function. */
   readonly isUsual: (event: string) => boolean;
+  /** Tells where the successful response to a write differs from those in the trial. */
+  readonly noveltyOf?: ((request: Request, response: AppResponse) => RecordedRequest['novelty']) | undefined;
   /** Set if the session is known to be good, so that a denial is an answer. */
   readonly trustsSession?: boolean | undefined;
   /** Is called whenever a request begins or ends. Its repeats do not count. */
@@ -221,7 +223,12 @@ export class Exchange {
     const hasSession = mayBeLoggedOut && (identity.hasSession || hasOwnCredentials);
     // Released test files rely on a cookie without a Path going everywhere. A user is as strict as a browser.
     identity.keepCookiesOf(response, user === undefined ? '/' : request.message.path, clock.wallMs());
-    return { ...meaningOf(request, response, { outcome, hasSession, isUsual }), response };
+    const meaning = meaningOf(request, response, { outcome, hasSession, isUsual });
+    const { fate, marks } = meaning;
+    const isPlainSuccess = fate === 'answered' && marks?.outcome === undefined && isSuccess({ ...response, ...marks });
+    const isWrite = !request.isReadOnly && !route.isOutside;
+    const novelty = isPlainSuccess && isWrite ? this.setting.noveltyOf?.(request, response) : undefined;
+    return { ...meaning, marks: { ...marks, ...defined({ novelty }) }, response };
   }
 }
 

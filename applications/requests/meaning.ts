@@ -25,7 +25,7 @@ export interface Meaning {
   /** Set if the application no longer seems to know the sender. */
   readonly isLoggedOut?: boolean;
   /** What the history must know beside the status. */
-  readonly marks?: Pick<RecordedRequest, 'outcome' | 'isExpected' | 'hasErrors' | 'mayBeRefusal'>;
+  readonly marks?: Pick<RecordedRequest, 'outcome' | 'isExpected' | 'hasErrors' | 'mayBeRefusal' | 'novelty'>;
 }
 
 export interface Circumstances {
@@ -46,8 +46,8 @@ export function meaningOf(request: Request, response: AppResponse, circumstances
   const isExpected = names(answeredBy, status);
   const outcome = isExpected ? undefined : decided(circumstances.outcome, request, response);
   // A form redirects on success, but also to the login page if its session is gone.
-  const looksDone = isExpected ? !request.isReadOnly : outcome === 'ok';
-  if (looksDone && isSentToLogin(response, circumstances))
+  const mayBeDone = outcome === undefined ? !request.isReadOnly : outcome === 'ok';
+  if (mayBeDone && isSentToLogin(response, circumstances))
     return { fate: 'unknown', isLoggedOut: true, marks: { outcome: 'unknown' } };
   if (isExpected) return { fate: 'answered', marks: { isExpected } };
   if (outcome !== undefined) return { fate: outcome === 'unknown' ? 'unknown' : 'answered', marks: { outcome } };

@@ -1,6 +1,6 @@
 /** The mistakes in a test that its trial can show, with their remedies. */
 import type { Operation } from '../../src/history/op.js';
-import { isRefusal, isSuccess, type RecordedRequest } from '../../src/history/requests.js';
+import { isRefusal, isSuccess, isUnexplainedRedirect, type RecordedRequest } from '../../src/history/requests.js';
 import { mistake } from '../../targets/client-file/mistake.js';
 import type { Failure } from '../judge/failure.js';
 import { hasRules, isCompared, READ, SETUP, type Test } from '../file.js';
@@ -77,7 +77,9 @@ function faultyRequestOf(call: Operation): RecordedRequest | undefined {
   const requests = requestsOf(call);
   const last = requests.at(-1);
   if (last?.status === undefined || !isSuccess(last)) return last;
-  return requests.findLast((request) => isRefusal(request) || isDoubtful(request)) ?? last;
+  return (
+    requests.findLast((request) => isRefusal(request) || isDoubtful(request) || isUnexplainedRedirect(request)) ?? last
+  );
 }
 
 function isDoubtful({ mayBeRefusal, hasErrors }: RecordedRequest): boolean {
@@ -94,7 +96,8 @@ export function refuseUnsuccessful(test: Test, f: string, rounds: Rounds): void 
   if (last === undefined || (f === READ && test.eventually !== undefined && isAnswered(last))) return;
   const { status = 0, outcome } = faultyRequestOf(last) ?? {};
   const othersWork = rounds.flat().some((call) => isAction(call) && hasWorked(call));
-  const isConflict = outcome === 'refused' || isUnclear(last) || CONFLICTS.includes(status);
+  const isRedirect = status >= 300 && status < 400;
+  const isConflict = outcome === 'refused' || (isUnclear(last) && !isRedirect) || CONFLICTS.includes(status);
   if (isAction(last) && othersWork && isConflict) return;
   const shown = round.filter((call) => call === last || call.invoke.f === SETUP);
   const hint = [hintFor(last), status >= 400 && outcome === undefined ? ifCorrect(status) : ''].join(' ').trim();

@@ -16,7 +16,7 @@ export function wasDeclined(call: Operation): boolean {
   return last.effect === undefined ? !isSuccess(last) : last.effect === 'none';
 }
 
-/** Whether the last write of an action got the status of a success, but the body of a refusal. */
+/** Whether the answer to an action may be a success as well as a refusal. */
 export function isUnclear({ completion }: Operation): boolean {
   return completion?.requests?.at(-1)?.effect === 'unclear';
 }

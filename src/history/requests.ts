@@ -30,15 +30,26 @@ export interface RecordedRequest {
   /** Set if a write got a 2xx whose body reports an error, or a page although its test expects a redirect. */
   readonly mayBeRefusal?: true;
   /**
+   * Set if a write of an action counts as a success, but its response differs in what was constant during the trial.
+   * Each pair has the hashes of a field's place and of its value.
+   */
+  readonly novelty?: readonly (readonly [place: number, value: number])[];
+  /**
    * On the last request of an action: what the action has done as a whole, if this request's status does not tell.
-   * It is `unclear` if the last write may be a refusal.
+   * It is `unclear` if the last write may be a refusal, or got a redirect that the test does not explain.
    */
   readonly effect?: 'none' | 'partial' | 'unclear';
 }
 
 /** Whether an answered request got a 2xx, or a redirect that its test expects. Another may lead to a login. */
-export function isSuccess({ status = 0, isExpected, outcome }: RecordedRequest): boolean {
+export function isSuccess(request: Pick<RecordedRequest, 'status' | 'isExpected' | 'outcome'>): boolean {
+  const { status = 0, isExpected, outcome } = request;
   return outcome === undefined ? status < (isExpected ? 400 : 300) : outcome === 'ok';
+}
+
+/** Whether a request got a redirect that its test does not explain. One may follow a success as well as a refusal. */
+export function isUnexplainedRedirect({ status = 0, isExpected, outcome }: RecordedRequest): boolean {
+  return status >= 300 && status < 400 && outcome === undefined && isExpected !== true;
 }
 
 /** Whether an answered request has certainly changed nothing. */
