@@ -572,6 +572,24 @@ describe('an answer with the status of a success', () => {
     ['another word', [[200, { status: 'bought' }]], [200, { status: 'busy' }], true],
     ['another code', [[200, { result: { code: 0 } }]], [200, { result: { code: 17 } }], true],
     ['another text', [[200, 'OK']], [200, 'BUSY'], true],
+    [
+      'a word instead of a count',
+      [
+        [200, '1'],
+        [200, '2'],
+      ],
+      [200, '"busy"'],
+      true,
+    ],
+    [
+      'a third word',
+      [
+        [200, 'BOUGHT'],
+        [200, 'RESERVED'],
+      ],
+      [200, 'BUSY'],
+      true,
+    ],
     ['another status', [201], 200, true],
     ['a further field', [[200, { id: 'a1' }]], [200, { id: 'a2', rejected: true }], true],
     [

@@ -30,7 +30,7 @@ export interface RecordedRequest {
   /** Set if a write got a 2xx whose body reports an error, or a page although its test expects a redirect. */
   readonly mayBeRefusal?: true;
   /**
-   * Set if a write of an action counts as a success, but its response differs in what was constant during the trial.
+   * Set if a write of an action counts as a success, but its response is unlike all that the trial has seen.
    * Each pair has the hashes of a field's place and of its value.
    */
   readonly novelty?: readonly (readonly [place: number, value: number])[];
