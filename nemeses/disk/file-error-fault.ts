@@ -8,6 +8,8 @@ const RUN_ON_MS = 800;
 const START_MS = 3000;
 /** How long the fault waits for an operation that it can fail. */
 const PATIENCE_MS = 1000;
+/** How long it waits for a file that grows to need a new page. */
+const PAGE_PATIENCE_MS = 8000;
 const POLL_MS = 20;
 
 export interface FileErrorStart extends DowningStart {
@@ -57,7 +59,9 @@ export class FileErrorFault extends Downing<FileErrorStart> {
       return again === undefined ? undefined : point;
     }
     const except = FAILED.get(node) ?? [];
-    let failed = await this.#failNext(node, { except }, signal);
+    // A round of points waits for that page by itself, in a burst.
+    const patienceMs = this.start.isWatched !== true && owesPage(except) ? PAGE_PATIENCE_MS : PATIENCE_MS;
+    let failed = await this.#failNext(node, { except }, signal, patienceMs);
     failed ??= await this.#failNext(node, {}, signal);
     if (failed === undefined) return undefined;
     const startsOver = except.some((earlier) => keyOfPoint(earlier) === keyOfPoint(failed));
@@ -65,9 +69,14 @@ export class FileErrorFault extends Downing<FileErrorStart> {
     return { ...failed, phase: 'serving', stopsBy };
   }
 
-  async #failNext(node: Node, choice: Choice, signal: AbortSignal): Promise<FilePoint | undefined> {
+  async #failNext(
+    node: Node,
+    choice: Choice,
+    signal: AbortSignal,
+    timeoutMs = PATIENCE_MS,
+  ): Promise<FilePoint | undefined> {
     const { cache } = node.disk;
-    const wait = { clock: this.run.clock, timeoutMs: PATIENCE_MS, intervalMs: POLL_MS, signal };
+    const wait = { clock: this.run.clock, timeoutMs, intervalMs: POLL_MS, signal };
     const heldPoint = async (): Promise<FilePoint | undefined> => (await cache?.checkTrap?.())?.held;
     try {
       await cache?.setTrap?.({ except: [], ...choice, hasSyncs: true, takesEmpty: true, fails: true });
@@ -84,6 +93,12 @@ export class FileErrorFault extends Downing<FileErrorStart> {
     const wait = { clock: run.clock, timeoutMs: RUN_ON_MS, intervalMs: POLL_MS, signal };
     await waitUntil(`the end of ${node.name}`, () => node.lastEnd(), wait).catch(() => undefined);
   }
+}
+
+/** Whether a short append to some file has failed, but none at the end of a page, which can tear a record. */
+export function owesPage(failed: readonly FilePoint[]): boolean {
+  const appends = failed.filter(({ step, error, isLong }) => step === 'write' && error === 'ENOSPC' && isLong !== true);
+  return appends.some(({ path }) => !appends.some((other) => other.path === path && other.addsPage === true));
 }
 
 /** Fails the operation at which the program is held, if there is one. Only from then on may the program exit. */
