@@ -1,7 +1,7 @@
 // A store of registers in memory. The first node orders all operations, and copies each write to the others before it
 // answers. A node that starts fetches the data from a peer. With the bug `forgets`, the first node starts empty.
 // With `limps`, a node that has rejoined serves its clients, but never says that it is ready.
-// With `hasty`, a node says so long before it has the data. If its peer is lost meanwhile, both start empty.
+// With `hasty`, the second node serves and says that it is ready at once, and fetches the older data much later.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,7 +10,8 @@ const [bug, host, port, index, ...addresses] = process.argv.slice(2);
 const isFirst = index === '0';
 const others = addresses.filter((_, i) => i !== Number(index));
 /** The slow copy gives a kill the time to hit a node that is still rejoining. */
-const COPY_MS = bug === 'hasty' ? 2000 : 200;
+const COPY_MS = 200;
+const LATE_COPY_MS = 6000;
 const RETRY_MS = 20;
 
 let values;
@@ -45,13 +46,8 @@ function inTurn(request) {
   return turn;
 }
 
-async function wasUsed() {
-  return Object.keys((await ask(others[0], { f: 'dump' })) ?? {}).length > 0;
-}
-
-async function answer(request) {
+function answer(request) {
   if (request.f === 'dump') return values ?? null;
-  if (request.f === 'ready' && bug === 'hasty' && (await wasUsed())) return true;
   if (values === undefined) throw new Error('it is still rejoining');
   if (request.f === 'ready') return bug !== 'limps' || !hasRejoined;
   if (request.f === 'own') return values[request.key] ?? null;
@@ -67,7 +63,9 @@ createServer(async (request, response) => {
   }
 }).listen(Number(port), host);
 
-await sleep(COPY_MS);
+const isHasty = bug === 'hasty' && !isFirst;
+if (isHasty) values = {};
+await sleep(isHasty ? LATE_COPY_MS : COPY_MS);
 const copy = await insist(others[0], { f: 'dump' });
 hasRejoined = Object.keys(copy ?? {}).length > 0;
-values = isFirst && bug === 'forgets' ? {} : (copy ?? {});
+values = isFirst && bug === 'forgets' ? {} : { ...copy, ...values };
