@@ -140,7 +140,8 @@ describe.skipIf(obstacle !== undefined)(
       ).toBe(true);
       const { id } = read<{ readonly id: string }>('run.json');
       const { stdout } = await faultline('clean', '--dry-run');
-      expect(stdout).not.toContain(id);
+      // A run that is not VALID keeps its nodes' files on purpose.
+      expect(stdout.replace(/.*the nodes' files.*/g, '')).not.toContain(id);
     });
 
     it('answers more requests at once than sshd lets log in', async () => {
