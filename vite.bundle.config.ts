@@ -67,6 +67,8 @@ const ENTRIES = {
   tunnel: 'dist/clusters/shared/tunnel/tunnel-program.js',
   'pod-processes': 'dist/clusters/kube/helper/process-program.js',
   guard: 'dist/clusters/docker/attach/guard-program.js',
+  'fence-deputy': 'dist/src/fence/deputy-program.js',
+  'fence-thread': 'dist/src/fence/thread-program.js',
   'host-guard': 'dist/clusters/host/guard-program.js',
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/commands/search/run-worker.js',

@@ -163,11 +163,13 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   startMs: { example: '120_000', meaning: 'How long the command of `--start` may take to answer.' },
   mayReach: {
     example: "['localhost:4317', 'cache.sqlite']",
-    meaning: 'The addresses and files that the command of `--start` may use despite the fence around it.',
+    meaning:
+      'The servers and files [outside the run](../guide/data-and-secrets.md#what-clients-may-reach) that the ' +
+      'tests and the command of `--start` may use.',
   },
   needsPrivileges: {
     example: 'true',
-    meaning: 'Turns off the fence in the kernel, so that `sudo` works. The command may then reach your own data.',
+    meaning: 'Turns off the fence of `--start`, as `sudo` and macOS need. The command can then change your own data.',
   },
   ignoredLogPatterns: {
     example: "['memory limit reached', 'exit code 0']",

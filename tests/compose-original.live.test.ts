@@ -1,9 +1,11 @@
 // @module-tag waiting
 /** The original of a project runs beside its copy, whose server sends the clients to the original's address. */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findCompose } from '../clusters/docker/compose/read/resolve.js';
 import { connectEngine } from '../clusters/docker/engine/connect.js';
 import { addressesOf } from '../clusters/docker/inspect.js';
@@ -15,7 +17,7 @@ import { BIN, scratchFolder } from './command.js';
 
 const obstacle = await composeObstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
-const hasKernelFence = (await KernelFence.obstacle()) === undefined;
+const hasKernelFence = KernelFence.obstacle() === undefined;
 const { folder: cwd, file } = scratchFolder();
 const PORT = await freePort();
 const PUBLISHED = `127.0.0.1:${PORT}`;
@@ -29,13 +31,21 @@ file(
     image: \${NODE_IMAGE}
     entrypoint: [node, /server.mjs]
     environment: { ADVERTISED: '\${ADVERTISED:-}' }
-    volumes: ['./server.mjs:/server.mjs:ro']
+    volumes: ['./server.mjs:/server.mjs:ro', './peer.json:/peer.json:ro']
     ports: ['${PUBLISHED}:8080', '127.0.0.1::8080']
 `,
 );
+file('peer.json', '{}');
 file(
   'server.mjs',
   `import { createServer } from 'node:http';
+import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+const peer = JSON.parse(readFileSync('/peer.json', 'utf8'));
+if (peer.host) {
+  console.log('calling the peer');
+  connect(peer).on('error', () => {});
+}
 const values = new Map();
 let requests = 0;
 createServer(async (request, response) => {
@@ -58,7 +68,7 @@ process.stdout.write(await (await fetch(url, body ? { method: 'PUT', body } : {}
 
 /** A client that asks its node where to go. `send` makes the requests there, and `where` may choose another place. */
 function client(name: string, send: string, where = 'advertised'): string {
-  const source = `import { execFile, execFileSync } from 'node:child_process';
+  const source = `import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 const text = async (url, body) => (await fetch(url, body ? { method: 'PUT', body } : {})).text();
 let calls = 0;
@@ -77,7 +87,6 @@ const FETCHES = client('fetches.mjs', 'text(url, body)');
 const TURNS_LATE = client('late.mjs', 'text(url, body)', "calls++ < 150 ? host + ':' + port : advertised");
 const STAYS = client('stays.mjs', 'text(url, body)', "host + ':' + port");
 const SPAWNS = client('spawns.mjs', "(await promisify(execFile)(process.execPath, ['send.mjs', url, body])).stdout");
-const BLOCKS = client('blocks.mjs', "String(execFileSync(process.execPath, ['send.mjs', url, body]))");
 
 file(
   'program.mjs',
@@ -131,8 +140,9 @@ describe.skipIf(obstacle !== undefined)(`a copy beside its running original${ski
 
   async function expectStopped(run: ReturnType<typeof faultline>, address = PUBLISHED): Promise<void> {
     const { exitCode, output } = await run;
-    expect(output).toContain(`a client tried to connect to ${address}, which is your own service store`);
-    expect(output).toContain('ADVERTISED of the service store');
+    expect(output.replaceAll('localhost:', '127.0.0.1:')).toContain(
+      `connect to ${address}, which is no part of the run`,
+    );
     expect(exitCode).toBe(254);
   }
 
@@ -142,16 +152,19 @@ describe.skipIf(obstacle !== undefined)(`a copy beside its running original${ski
 
   it.skipIf(!hasKernelFence)('stops a program that is the client', () => expectStopped(test(SERVES)));
 
-  it('refuses a program that it cannot stop', async () => {
-    const { exitCode, output } = await test(BLOCKS);
-    expect(output).toContain(`ADVERTISED of the service store names ${PUBLISHED}`);
-    expect(exitCode).toBe(254);
-  });
-
-  it('lets a client run that stays with the copy', async () => {
-    const { output } = await test(STAYS);
-    expect(output).toContain('✓ VALID');
-    expect(output).toContain('in a copy of compose.yaml');
+  it('lets a client stay with the copy, whose service cannot reach this machine by an address in a file', async () => {
+    const seen = { connections: 0 };
+    const mine = createServer((socket) => socket.destroy()).on('connection', () => seen.connections++);
+    const id = (await compose('ps', '--quiet')).trim();
+    const { NetworkSettings } = await (await connectEngine()).docker.getContainer(id).inspect();
+    const host = Object.values(NetworkSettings.Networks)[0]?.Gateway;
+    await once(mine.listen(0, host), 'listening');
+    onTestFinished(() => void mine.close());
+    file('peer.json', JSON.stringify({ host, port: (mine.address() as AddressInfo).port }));
+    onTestFinished(() => void file('peer.json', '{}'));
+    expect((await test(STAYS)).output).toContain('✓ VALID');
+    expect(readFileSync(join(cwd, 'results/latest/nodes/n1/log/store.log'), 'utf8')).toContain('calling the peer');
+    expect(seen.connections).toBe(0);
   });
 
   it('stops a client in the middle of the load', LONG, () => expectStopped(test(`${TURNS_LATE} --time 60s`)));

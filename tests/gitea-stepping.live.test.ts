@@ -1,5 +1,6 @@
 // @module-tag long
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
@@ -37,10 +38,13 @@ for (const database of ['PostgreSQL', 'MariaDB'] as const) {
       const start = `sed -i "s/^HOST = .*/HOST = $DB_HOST:$DB_PORT/" ${settings} && ${program.join(' ')} web`;
       const cwd = newFolder();
       const env = { DB_HOST: HOST, DB_PORT: `${databasePort}` };
+      const app = join(cwd, 'gitea.faultline.mjs');
+      const mayReach = JSON.stringify([`${HOST}:${databasePort}`, tmpdir()]);
+      writeFileSync(app, `export * from ${JSON.stringify(TESTS)};\nexport const mayReach = ${mayReach};\n`);
       const faultline = execa({ cwd, env, reject: false, all: true });
 
       const run =
-        await faultline`${process.execPath} ${BIN} test --at ${at} --start ${start} --app ${TESTS} --tests assignees`;
+        await faultline`${process.execPath} ${BIN} test --at ${at} --start ${start} --app ${app} --tests assignees`;
       expect(run.exitCode, run.all).toBe(EXIT.invalid);
       const trace = traceIn(join(cwd, 'results'));
       expectBothInserts(trace, run.all);

@@ -61,7 +61,7 @@ export const IMPORT_RULES: readonly ImportRule[] = [
   { from: 'src/random/', to: ['src/errors.ts'] },
   { from: 'src/secrets/', to: ['src/history/'] },
   { from: 'src/time/', to: ['src/errors.ts'] },
-  { from: 'src/fence/', to: DATA },
+  { from: 'src/fence/', to: [...DATA, 'src/control/'] },
   { from: 'src/generator/', to: ['src/history/', 'src/random/', 'src/errors.ts'] },
   { from: 'src/explore/', to: ['src/errors.ts'], pure: [] },
   { from: 'src/control/', to: DATA },

@@ -4,7 +4,7 @@
  * each of them in several ways. After every attempt, all of them must be as they were.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import pg from 'pg';
@@ -18,7 +18,7 @@ import { EXIT } from '../src/index.js';
 import { BIN, scratchFolder } from './command.js';
 
 const missing = ['docker', 'psql', 'redis-server'].find((name) => spawnSync(name, ['--version']).status !== 0);
-const obstacle = (await composeObstacle()) ?? (await KernelFence.obstacle()) ?? (missing && `missing: ${missing}`);
+const obstacle = (await composeObstacle()) ?? KernelFence.obstacle() ?? (missing && `missing: ${missing}`);
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const { folder: cwd, file } = scratchFolder();
 const WAIT = { timeout: 120_000, interval: 200 };
@@ -138,32 +138,21 @@ describe.skipIf(obstacle !== undefined)(`a user's data${skipped}`, { tags: 'esse
 
   describe('in a file and behind a socket', () => {
     it('survives, while the application works on the copy', async () => {
-      const attempts = [
-        'python3 sql.py "DELETE FROM mine"',
-        'rm -f db.sqlite3',
-        'echo empty > new && mv new db.sqlite3',
+      const changes = ['python3 sql.py "DELETE FROM mine"', 'echo empty > new && mv new db.sqlite3', 'rm -r archive'];
+      const calls = [
         `redis-cli -s ${SOCKET} flushall`,
         `node -e 'require("net").connect("link.sock").end("FLUSHALL\\r\\n")'`,
-        'rm -r archive',
-        'mv archive old',
       ];
-      const { exitCode, output } = await besideCopy({ prepare: attempts.map((line) => `! { ${line}; }`) });
-      expect(output).toContain('has kept app from db.sqlite3, cache.sock, archive/segment and 1 more');
+      const { exitCode, output } = await besideCopy({ prepare: [...changes, ...calls.map((line) => `! ${line}`)] });
+      expect(output).toContain('has kept app from cache.sock');
       expect(exitCode, output).toBe(EXIT.valid);
     });
 
     it('is named when a command fails for want of it', () =>
       expectRefusal(
-        besideCopy({ prepare: 'python3 sql.py "DELETE FROM mine"' }),
-        'See REPORTS_DATABASE_URL in .env',
-        "{ REPORTS_DATABASE_URL: 'postgresql://postgres:***@127.0.0.1:{db}/postgres' }",
-        "export const mayReach = ['db.sqlite3'];",
+        besideCopy({ prepare: `redis-cli -s ${SOCKET} flushall` }),
+        "export const mayReach = ['cache.sock'];",
       ));
-
-    it('stops the run before it starts, if the kernel does not guard it', async () => {
-      await expectRefusal(besideCopy({ needsPrivileges: true, prepare: 'touch prepared' }), 'REPORTS_DATABASE_URL');
-      expect(existsSync(join(cwd, 'prepared'))).toBe(false);
-    });
   });
 
   describe('behind a published port', () => {

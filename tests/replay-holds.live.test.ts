@@ -21,7 +21,8 @@ const APP = file(
       read: (api, id) => api.get('/' + id),
       always: (count, calls) => count >= calls.filter((call) => call.ok).length,
     },
-  };`,
+  };
+  export const mayReach = process.env.DATABASE_URL;`,
 );
 
 async function faultline(argv: readonly string[], env: Record<string, string>) {

@@ -63,11 +63,17 @@ describe('the statements of a started application', { timeout: 180_000 }, () => 
     const isDirect = `echo "$DATABASE_URL" | grep -q :${port}/`;
     const at = async (): Promise<string[]> => [`127.0.0.1:${await freePort()}`];
     const prepare = [{ line: isDirect }];
-    await expectStatementsOf(await provision({ at: await at(), start: COUNTER, startEnv, prepare }), 'PostgreSQL');
+    const mayReach = [`localhost:${port}`];
+    await expectStatementsOf(
+      await provision({ at: await at(), start: COUNTER, startEnv, prepare, mayReach }),
+      'PostgreSQL',
+    );
 
-    const picky = await provision({ at: await at(), start: `${isDirect} && ${COUNTER}`, startEnv });
+    const picky = await provision({ at: await at(), start: `${isDirect} && ${COUNTER}`, startEnv, mayReach });
     expect(await vote(picky)).toEqual({ status: 200, seen: [] });
     expect(await picky.statements?.obstacles()).toEqual(['app started only without the proxy']);
+
+    await expect(provision({ at: await at(), start: COUNTER, startEnv })).rejects.toThrow('no part of the run');
   });
 
   it.skipIf(obstacle !== undefined)(`are seen with --compose${withoutCompose}`, async () => {

@@ -21,7 +21,9 @@ const TESTS = `export const tests = {
     read: (api, id) => api.get('/' + id),
     always: (count, calls) => count >= calls.filter((call) => call.ok).length,
   },
-};\n`;
+};
+// The tests read the files that the application writes there.
+export const mayReach = ['.'];\n`;
 const PASSWORD = 'vK7-mushroom-41';
 const LONG = { tags: 'long' };
 let projects = 0;
@@ -167,12 +169,9 @@ describe.skipIf(obstacle !== undefined)(`--start with --compose${skipped}`, { ti
 
   const UNENFORCED = `${TESTS}export const needsPrivileges = true;`;
 
-  it.each([
-    ['by the kernel', TESTS],
-    ['inside Node.js', UNENFORCED],
-  ])("stops a migration that has the address of the user's server in its code, %s", async (_, tests) => {
+  it("stops a migration that has the address of the user's server in its code", async () => {
     const own = await ownServer();
-    const { exitCode, all } = await test(own.port, tests, { fixed: { url: urlAt(own.port) }, env: { MIGRATES: '1' } });
+    const { exitCode, all } = await test(own.port, TESTS, { fixed: { url: urlAt(own.port) }, env: { MIGRATES: '1' } });
     expect(exitCode, all).toBe(EXIT.usage);
     expect(all).toContain(`has tried to connect to localhost:${own.port}`);
     expect(own.connections).toBe(0);

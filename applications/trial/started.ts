@@ -21,10 +21,10 @@ export async function aroundTrial(session: Session, trial: () => Promise<void>, 
   const { copyCheck } = cluster;
   const [node] = clientNodes(cluster) as [Node];
   const checkedTrial = async (): Promise<void> => {
-    await copyCheck?.beforeWrites(await readOnce(session, node, signal));
+    await copyCheck?.beforeWrites?.(await readOnce(session, node, signal));
     // An application that has turned to another database is killed, which also fails the trial.
     await trial().finally(() => copyCheck?.refuseBreach());
-    await copyCheck?.afterWrites();
+    await copyCheck?.afterWrites?.();
   };
   await (copyCheck?.guard?.(checkedTrial) ?? checkedTrial());
   const mayLoseData = node.spare !== undefined && node.instance?.isStateless !== true;

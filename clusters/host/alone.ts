@@ -1,13 +1,13 @@
-/** `--start` without a copy. The application is the only node, and uses whatever databases it is set up for. */
+/** `--start` without a copy. The application is the only node, and uses the databases that `mayReach` lists. */
 import type { ClusterContext, ClusterParts, Deployment, Layout, ProvisionRequest } from '../../src/index.js';
 import { capabilitiesOf } from './capabilities.js';
 import { placeholdersIn } from './environment.js';
-import { Fence } from './fence/fence.js';
+import { Fence, isEnforced, permissionsOf } from './fence/fence.js';
 import { describeFence } from './fence/messages.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, HostNode } from './node.js';
-import { describeStart, instanceOfApp, launchOf, portVariable, wishOf } from './plan.js';
-import { chooseSettings, describeChoice } from './taps/choose.js';
+import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
+import { chooseSettings, describeChoice, wordsOf, type Choice } from './taps/choose.js';
 import { startBehindProxy } from './taps/start.js';
 
 export async function layoutAlone(deployment: Deployment): Promise<Layout> {
@@ -15,12 +15,26 @@ export async function layoutAlone(deployment: Deployment): Promise<Layout> {
   const instance = instanceOfApp(deployment);
   const lines = [
     ...describeStart(wish, { ...portVariable(wish), ...deployment.startEnv }),
-    ...describeFence(deployment),
-    ...(deployment.tapsStatements === true ? describeChoice(chooseSettings(wish, deployment.startEnv)) : []),
+    ...describeFence(deployment, isEnforced(deployment)),
+    ...(deployment.tapsStatements === true ? describeChoice(choiceOf(wish, deployment)) : []),
     ...(instance.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...warningsAboutCopy(deployment),
   ];
   return { name: APP, instances: [instance], lines, startMs: wish.startMs };
+}
+
+/** The proxy belongs to the run, so it must not lead to a database that the application itself may not reach. */
+function choiceOf(wish: Wish, deployment: Deployment): Choice {
+  const choice = chooseSettings(wish, deployment.startEnv);
+  if (!isEnforced(deployment)) return choice;
+  const permissions = permissionsOf(deployment, wish.folder);
+  const { listed = [], unlisted = [] } = Object.groupBy(choice.candidates, ({ address }) =>
+    permissions.cover({ kind: 'tcp', ...address }) ? 'listed' : 'unlisted',
+  );
+  const reasons = unlisted.map(
+    ({ setting, address }) => `${setting.name} names ${wordsOf(address)}, which is not in mayReach`,
+  );
+  return { candidates: listed, obstacles: [...choice.obstacles, ...reasons] };
 }
 
 /** The test file may also serve `--compose`, so what needs a copy is no mistake. */
@@ -43,12 +57,20 @@ export async function provisionAlone(request: ProvisionRequest, context: Cluster
   const fence = await Fence.open({ node, deployment, project: { ...wish, doors: [] } }, context);
   const launch = await launchOf(wish, { ...portVariable(wish), ...deployment.startEnv }, fence);
   await fence.guard(() => runPreparations(node, launch, request));
-  const parts = { nodes: [node], capabilities: capabilitiesOf([instance]), warnings: () => node.warnings() };
+  const parts = {
+    nodes: [node],
+    capabilities: capabilitiesOf([instance]),
+    copyCheck: {
+      guard: (trial: () => Promise<void>) => fence.guard(trial),
+      refuseBreach: async () => fence.refuseBreach(),
+    },
+    warnings: () => [...node.warnings(), ...fence.warnings()],
+  };
   if (request.tapsStatements !== true) {
     await fence.guard(() => startApplication(node, launch, request));
     return { ...parts, isFresh: true };
   }
-  const choice = chooseSettings(wish, deployment.startEnv);
+  const choice = choiceOf(wish, deployment);
   const statements = await fence.guard(() => startBehindProxy(node, launch, choice, request, context));
   return { ...parts, isFresh: true, statements };
 }

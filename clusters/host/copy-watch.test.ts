@@ -11,14 +11,13 @@ function door(service: string, port: number): Door {
 
 interface Variant extends Partial<WatchedCopy> {
   readonly isEnforced?: boolean;
-  readonly outsiders?: readonly string[];
 }
 
-function watchOf(used: readonly string[], { isEnforced = true, outsiders = [], ...rest }: Variant = {}): CopyWatch {
+function watchOf(used: readonly string[], { isEnforced = true, ...rest }: Variant = {}): CopyWatch {
   const links = ['db', 'cache'].map((to) => ({ from: 'n1', to, deliveredBytes: used.includes(to) ? 1 : 0 }));
   return new CopyWatch({
     net: { counters: () => links } as unknown as WatchedCopy['net'],
-    fence: { guard: (step) => step(), refuseBreach: () => undefined, outsiders: new Set(outsiders), isEnforced },
+    fence: { guard: (step) => step(), refuseBreach: () => undefined, isEnforced },
     doors: [door('db', 5432), door('cache', 6379)],
     taken: [],
     startEnv: {},
@@ -49,11 +48,5 @@ describe('before the first write', () => {
   it("the user's running server raises a doubt only without the kernel", async () => {
     await expect(watchOf(['db'], { taken: [6379] }).beforeWrites()).resolves.toBeUndefined();
     await expect(watchOf(['db'], { taken: [6379], isEnforced: false }).beforeWrites()).rejects.toThrow('port 6379');
-  });
-
-  it('an outside server may be what replaces an unused database', async () => {
-    const outsiders = ['localhost:9200'];
-    await expect(watchOf(['db'], { outsiders }).beforeWrites()).rejects.toThrow('has connected to localhost:9200');
-    await expect(watchOf(['db', 'cache'], { outsiders }).beforeWrites()).resolves.toBeUndefined();
   });
 });

@@ -4,14 +4,13 @@ import { andList } from '../../src/internal.js';
 import type { LocalNet } from '../local/relay/net.js';
 import { howToRedirect, type Door } from './doors.js';
 import type { Fence } from './fence/fence.js';
-import { howToAllow } from './fence/messages.js';
 import { APP, APP_NODE } from './node.js';
 import { refusal } from './refusal.js';
 import type { Variables } from './variables.js';
 
 export interface WatchedCopy {
   readonly net: Pick<LocalNet, 'counters'>;
-  readonly fence: Pick<Fence, 'guard' | 'refuseBreach' | 'outsiders' | 'isEnforced'>;
+  readonly fence: Pick<Fence, 'guard' | 'refuseBreach' | 'isEnforced'>;
   readonly doors: readonly Door[];
   /** The published ports at which another server was running before the start. */
   readonly taken: readonly number[];
@@ -21,13 +20,11 @@ export interface WatchedCopy {
 export class CopyWatch implements CopyCheck {
   /** The bytes that the commands of `prepare` have sent to each node. They say nothing about the application. */
   #preparedBytes = new Map<string, number>();
-  #preparedOutsiders: readonly string[] = [];
 
   constructor(private readonly copy: WatchedCopy) {}
 
   notePrepared(): void {
     this.#preparedBytes = this.#sentBytes();
-    this.#preparedOutsiders = [...this.copy.fence.outsiders];
   }
 
   guard(trial: () => Promise<void>): Promise<void> {
@@ -74,12 +71,6 @@ export class CopyWatch implements CopyCheck {
         `${describeUnused(door)}, and your own server is running on port ${port}`,
         `No test has written anything. Stop that server, as with docker compose stop ${door.service}, and the port ` +
           `will lead to the copy.\n  ${howToRedirect(door)}`,
-      );
-    const outsiders = [...fence.outsiders].filter((name) => !this.#preparedOutsiders.includes(name));
-    if (outsiders.length > 0)
-      throw refusal(
-        `${describeUnused(door)}, but has connected to ${andList(outsiders)}`,
-        `${adviceAboutUnused(door)}\n  ${howToAllow(outsiders, 'If the tests may change what is there')}`,
       );
   }
 

@@ -51,10 +51,3 @@ export function withPorts(text: string, ports: ReadonlyMap<Door, number>): strin
 export function howToRedirect({ placeholder }: Door): string {
   return `Let it read the address from a variable, as with: export const startEnv = { DB_PORT: '${placeholder}' };`;
 }
-
-/** The folders of this machine in which the original's databases keep their data. */
-export function dataFoldersOf({ project }: Pick<Source, 'project'>, doors: readonly Door[]): readonly string[] {
-  const databases = doors.filter(({ isDatabase }) => isDatabase);
-  const mounts = databases.flatMap(({ service }) => project.file.services[service]?.volumes ?? []);
-  return mounts.flatMap(({ type, source, read_only }) => (type === 'bind' && read_only !== true && source) || []);
-}

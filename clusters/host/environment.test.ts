@@ -33,7 +33,7 @@ describe('the variables of an application', () => {
     ['http://localhost:3000', undefined],
     ['smtp://mail.example.com:1025', undefined],
   ])('lead from %s to %s', (value, expected) => {
-    expect(redirect(inFile({ STORE: value }), DOORS).variables['STORE']).toBe(expected);
+    expect(redirect(inFile({ STORE: value }), DOORS)['STORE']).toBe(expected);
   });
 
   it.each<[Variables, Variables]>([
@@ -45,7 +45,7 @@ describe('the variables of an application', () => {
     [{ SMTP_PORT: '1025' }, { SMTP_PORT: '{mail}' }],
     [{ SMTP_HOST: 'mail.example.com', SMTP_PORT: '1025', HOST: 'localhost', PORT: '1025' }, {}],
   ])('pair hosts with ports in %j', (variables, expected) => {
-    expect(redirect(inFile(variables), DOORS).variables).toEqual(expected);
+    expect(redirect(inFile(variables), DOORS)).toEqual(expected);
   });
 
   it.each<Variables>([
@@ -62,13 +62,13 @@ describe('the variables of an application', () => {
   it('may overrule the address of another database, whose port is then closed', () => {
     const explicit = { DATABASE_URL: 'postgres://127.0.0.1:{db}/shop' };
     const settings = inFile({ DATABASE_URL: 'postgres://db.example.com:6543/shop' });
-    expect(redirect(settings, DOORS, explicit)).toEqual({ variables: explicit, strangePorts: [6543] });
+    expect(redirect(settings, DOORS, explicit)).toEqual(explicit);
     expect(() => redirect([], DOORS, { DB_PORT: '{dbb}' })).toThrow('no port of the copy');
   });
 
   it('of startEnv lead to the copy too', () => {
     const explicit = { STORE: 'postgres://localhost:5433/shop', DB_PORT: '5433' };
-    expect(redirect(inFile({ DB_HOST: 'localhost', DB_PORT: '1' }), DOORS, explicit).variables).toEqual({
+    expect(redirect(inFile({ DB_HOST: 'localhost', DB_PORT: '1' }), DOORS, explicit)).toEqual({
       STORE: 'postgres://127.0.0.1:{db}/shop',
       DB_HOST: '127.0.0.1',
       DB_PORT: '{db}',
@@ -85,7 +85,7 @@ describe('the variables of an application', () => {
   it('keep a host whose port is a placeholder, and may be emptied', () => {
     const explicit = { DB_PORT: '{db}', MONGO_HOST: '' };
     const settings = inFile({ DB_HOST: 'localhost', DB_PORT: '6543', MONGO_HOST: 'localhost' });
-    expect(redirect(settings, DOORS, explicit)).toEqual({ variables: explicit, strangePorts: [6543, 27_017] });
+    expect(redirect(settings, DOORS, explicit)).toEqual(explicit);
   });
 
   it.each([
@@ -128,7 +128,7 @@ describe('the variables of an application', () => {
 
   it('may have braces that are no ports', () => {
     const explicit = { FORMAT: '{name} {level}', REPORT: '{id}', LINK: 'http://localhost:3000/{id}' };
-    expect(redirect([], DOORS, explicit).variables).toEqual(explicit);
+    expect(redirect([], DOORS, explicit)).toEqual(explicit);
     expect(() => redirect([], DOORS, { STORE: 'redis://127.0.0.1:{cach}' })).toThrow('no port of the copy');
   });
 
@@ -137,7 +137,7 @@ describe('the variables of an application', () => {
       door('db', 5432, [], { DATABASE_URL: 'first', PGPORT: '{db}', PGUSER: 'postgres' }),
       door('legacy', 3306, [], { DATABASE_URL: 'second' }),
     ];
-    expect(redirect(inFile({ PGUSER: 'shop' }), doors).variables).toEqual({ PGPORT: '{db}' });
+    expect(redirect(inFile({ PGUSER: 'shop' }), doors)).toEqual({ PGPORT: '{db}' });
   });
 
   it('are also rewritten in a command', () => {

@@ -10,25 +10,13 @@ import { byName, explicitSettings, isUsersOwn, type Setting, type Variables } fr
 const PLACEHOLDER = /(?<=(?:localhost|127\.0\.0\.1|:\/\/[^\s/]+):|\bport=)\{[\w.-]+(:\d+)?\}|^\{[\w.-]+:\d{4,5}\}$/gi;
 const PORT_VARIABLE = /(^|_|PG)PORT$/;
 
-export interface Redirection {
-  /** The variables to set, with the placeholders of doors. */
-  readonly variables: Variables;
-  /** The ports of the databases that overruled settings name. The application may still read those settings. */
-  readonly strangePorts: readonly number[];
-}
-
 /**
- * `settings` are in the order of `settingsFor`, and `explicit` is the export `startEnv`. Throws a usage error if the
- * application would get the address of a database that is not in the copy.
+ * Returns the variables to set, with the placeholders of doors. `all` are in the order of `settingsFor`, and `explicit`
+ * is the export `startEnv`. Throws a usage error if the application would get the address of another database.
  */
-export function redirect(all: readonly Setting[], doors: readonly Door[], explicit: Variables = {}): Redirection {
+export function redirect(all: readonly Setting[], doors: readonly Door[], explicit: Variables = {}): Variables {
   refuseUnknownPlaceholders(explicit, doors);
   const usersOwn = all.filter(isUsersOwn);
-  const withoutExplicit = new Rewriter(doors, byName(usersOwn));
-  const strangePorts = usersOwn.flatMap((setting) =>
-    withoutExplicit.rewrite(setting).strangers.map(({ port }) => port),
-  );
-
   const effective = byName([...usersOwn, ...explicitSettings(explicit)]);
   const filled = [...effective.values()].filter(({ value }) => value !== '');
   const rewriter = new Rewriter(doors, byName(filled));
@@ -39,7 +27,7 @@ export function redirect(all: readonly Setting[], doors: readonly Door[], explic
     Object.assign(rewritten, changes);
   }
   const usual = Object.entries(usualVariables(doors)).filter(([name]) => !effective.has(name));
-  return { variables: { ...Object.fromEntries(usual), ...explicit, ...rewritten }, strangePorts };
+  return { ...Object.fromEntries(usual), ...explicit, ...rewritten };
 }
 
 /**

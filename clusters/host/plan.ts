@@ -2,13 +2,13 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { whyUnreachable, type Deployment, type Endpoint, type Instance } from '../../src/index.js';
-import { hide, knownSecrets, learnSecretsOfCommands, type Argv } from '../../src/internal.js';
+import { hide, isLocalHost, knownSecrets, learnSecretsOfCommands, type Argv } from '../../src/internal.js';
 import { endpointOf } from '../at/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import type { Fence } from './fence/fence.js';
 import { APP, type HostCommand } from './node.js';
 import { refusal } from './refusal.js';
-import { freePort, isFree, isLocalHost } from './sockets.js';
+import { freePort, isFree } from './sockets.js';
 import { ownVariables, settingsFor, type Setting, type Variables } from './variables.js';
 
 /** The time for a start, unless the test file exports `startMs`. A development server may have to compile first. */

@@ -1,10 +1,10 @@
 /** Finds the addresses in a setting, and replaces them. */
+import { isLocalHost } from '../../src/internal.js';
 import type { Endpoint } from '../../src/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import { DATABASE_KEYWORD } from './database-settings.js';
 import type { Door } from './doors.js';
 import { PRODUCTS, type Product } from './products.js';
-import { isLocalHost } from './sockets.js';
 import type { Setting, Variables } from './variables.js';
 
 const HOST = String.raw`(\[[\da-f:]+\]|[\w.-]+)`;

@@ -16,12 +16,6 @@ export const showsSockets = process.platform === 'linux';
 
 /** ::1 as the kernel's table writes it. */
 const IPV6_LOOPBACK = '00000000000000000000000001000000';
-const LOCAL_HOST = /^(localhost|.*\.localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?)$/i;
-
-/** Whether a host name or an address can only mean this machine. */
-export function isLocalHost(host: string): boolean {
-  return LOCAL_HOST.test(host);
-}
 
 export async function socketsHeldBy(pids: () => readonly number[]): Promise<readonly Connection[]> {
   const tables = await Promise.all(TABLES.map(readTable));

@@ -15,19 +15,14 @@ import {
 import { andList, knownSecrets } from '../../src/internal.js';
 import { loadProject } from '../docker/compose/choose/source.js';
 import { composeProvider } from '../docker/compose/index.js';
-import { declaredPorts } from '../docker/compose/original/places.js';
 import { provisionCopy } from '../docker/compose/start/provision.js';
 import { LocalNet } from '../local/relay/net.js';
 import { capabilitiesOf } from './capabilities.js';
 import { CopyWatch } from './copy-watch.js';
-import { dataFoldersOf, doorsOf, withPorts, type Door } from './doors.js';
-import { settleDoubts, type Doubts } from './doubtful-settings.js';
+import { doorsOf, withPorts, type Door } from './doors.js';
 import { redirect, redirectCommand } from './environment.js';
-import { Fence, whyNotEnforced } from './fence/fence.js';
+import { Fence, isEnforced } from './fence/fence.js';
 import { describeFence } from './fence/messages.js';
-import { pathsIn } from './fence/permissions.js';
-import { isWithin, realPathOf } from './fence/places.js';
-import type { Bounds } from './fence/rules.js';
 import { runPreparations, startApplication } from './launch.js';
 import { APP, APP_NODE, HostNode } from './node.js';
 import { describeStart, instanceOfApp, launchOf, portVariable, wishOf, type Wish } from './plan.js';
@@ -35,17 +30,13 @@ import { refusal } from './refusal.js';
 import { isFree } from './sockets.js';
 import { tapDoors } from './taps/copy.js';
 import { placedSettings } from './taps/mentions.js';
-import { byName, explicitSettings, isUsersOwn, type Setting, type Variables } from './variables.js';
+import { explicitSettings, type Variables } from './variables.js';
 
 /** How the application is led to the copy. The commands and the variables have the placeholders of the doors. */
 interface Wiring {
   readonly wish: Wish;
   readonly doors: readonly Door[];
   readonly variables: Variables;
-  readonly strangePorts: readonly number[];
-  readonly doubts: Doubts;
-  readonly published: readonly number[];
-  readonly dataFolders: readonly string[];
 }
 
 export async function layoutWithCopy(
@@ -57,12 +48,12 @@ export async function layoutWithCopy(
   const { wish, doors, variables } = await wiringOf(deployment, signal);
   const app = instanceBesideCopy(deployment);
   const placeholders = doors.map(({ placeholder }) => placeholder);
-  const obstacle = await whyNotEnforced(deployment);
-  if (obstacle !== undefined) await refuseUnfencedPreparation(doors, wish, obstacle);
+  const isFenced = isEnforced(deployment);
+  if (!isFenced) await refuseUnfencedPreparation(doors, wish);
   const lines = [
     ...describeStart(wish, variables, placeholders),
     `Ports that will lead to the copy: ${placeholders.join(', ')}`,
-    ...describeFence(deployment, obstacle),
+    ...describeFence(deployment, isFenced),
     ...(app.whyNotStopped === undefined ? [] : [`Never killed: ${APP} (it is in neverKill)`]),
     ...copy.lines,
   ];
@@ -86,7 +77,7 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
   const { ports, taken } = await openDoors(net, tapped?.endpoints ?? endpoints);
   const node = await HostNode.create(instanceBesideCopy(deployment), request, context);
   const project = { ...wiring.wish, doors };
-  const fence = await Fence.open({ node, deployment, project, bounds: boundsOf(wiring, ports) }, context);
+  const fence = await Fence.open({ node, deployment, project }, context);
   const watch = new CopyWatch({ net, fence, doors, taken, startEnv: deployment.startEnv ?? {} });
 
   const filled = (text: string): string => withPorts(text, ports);
@@ -111,14 +102,14 @@ export async function provisionWithCopy(request: ProvisionRequest, context: Clus
 }
 
 /** A migration may ignore the variables, and only the kernel could stop it in every language. */
-async function refuseUnfencedPreparation(doors: readonly Door[], { prepare }: Wish, obstacle: string): Promise<void> {
+async function refuseUnfencedPreparation(doors: readonly Door[], { prepare }: Wish): Promise<void> {
   const ports = doors.flatMap(({ isDatabase, published }) => (isDatabase ? published : []));
   const areFree = await Promise.all(ports.map(isFree));
   const taken = ports.filter((_, i) => !areFree[i]).map((port) => `localhost:${port}`);
   if (taken.length === 0 || prepare.length === 0) return;
   throw refusal(
     `--start: a server of yours is running at ${andList(taken)}, and faultline cannot keep prepare from writing ` +
-      `there, because ${obstacle}`,
+      'there, because the test file exports needsPrivileges',
     'Nothing has been started. Stop that server, as with docker compose stop, and its port will lead to the copy.',
   );
 }
@@ -145,29 +136,12 @@ async function wiringOf(deployment: Deployment, signal: AbortSignal): Promise<Wi
   const wish = await wishOf(deployment);
   const source = await loadProject(forCopy(deployment), signal);
   const doors = doorsOf(source);
-  const { variables, strangePorts } = redirect(wish.settings, doors, deployment.startEnv);
+  const variables = redirect(wish.settings, doors, deployment.startEnv);
   knownSecrets().addPrograms([{ env: variables, commands: [] }]);
   const inherited = [...wish.settings, ...explicitSettings(deployment.startEnv)];
   const line = redirectCommand(wish.line, '--start', doors, inherited);
   const prepare = wish.prepare.map((command) => redirectCommand(command, 'prepare', doors, inherited));
-  const isEnforced = (await whyNotEnforced(deployment)) === undefined;
-  return {
-    wish: { ...wish, line, prepare },
-    doors,
-    variables: { ...portVariable(wish), ...variables },
-    strangePorts,
-    doubts: settleDoubts(settingsAfter(variables, inherited, [...prepare, line]), doors, isEnforced),
-    published: [...declaredPorts(source.project).keys()],
-    dataFolders: dataFoldersOf(source, doors),
-  };
-}
-
-/** The settings as the application will see them, once they have been redirected. */
-function settingsAfter(changes: Variables, inherited: readonly Setting[], lines: readonly string[]): Setting[] {
-  const effective = [...byName(inherited.filter(isUsersOwn)).values()];
-  const changed = effective.map((setting) => ({ ...setting, value: changes[setting.name] ?? setting.value }));
-  const added = explicitSettings(changes).filter(({ name }) => !effective.some((setting) => setting.name === name));
-  return [...changed, ...added, ...lines.flatMap((line) => placedSettings(line, []))];
+  return { wish: { ...wish, line, prepare }, doors, variables: { ...portVariable(wish), ...variables } };
 }
 
 async function endpointsOf(doors: readonly Door[], nodes: ClusterParts['nodes']): Promise<Map<Door, Endpoint>> {
@@ -192,17 +166,4 @@ async function openDoors(net: LocalNet, endpoints: ReadonlyMap<Door, Endpoint>) 
     ports.set(door, net.way(APP_NODE, node, placeholder).port);
   }
   return { ports, taken };
-}
-
-/** Closes the ports at which the user's own servers may be. */
-function boundsOf(wiring: Wiring, ports: ReadonlyMap<Door, number>): Bounds {
-  const { doors, strangePorts, doubts, published, dataFolders, wish } = wiring;
-  const remote = [...strangePorts, ...doors.flatMap(({ product }) => product?.port ?? [])];
-  const relays = [...ports.values()];
-  const usersOwn = [...remote, ...doubts.ports, ...doors.flatMap((door) => door.published)];
-  const local = usersOwn.filter((port) => !relays.includes(port));
-  const named = doubts.paths.flatMap((value) => pathsIn(value, wish.folder));
-  // The folder of the application itself is more than a database's.
-  const paths = [...named, ...dataFolders].map(realPathOf).filter((path) => !isWithin(realPathOf(wish.folder), path));
-  return { closed: { local, remote }, relays, published, paths };
 }

@@ -14,7 +14,7 @@ import { examinationOf } from './examine-system.js';
 import { failure, isFailure, ok, type DoctorFinding } from './finding.js';
 import { checkLeader, hasLeader } from './leaders.js';
 import { DoctorTrial } from './trial.js';
-import { unlessBreached } from '../../runner/shared/breach.js';
+import { admitClients, unlessBreached } from '../../runner/shared/breach.js';
 
 interface Listeners {
   readonly waiting: (what: string) => void;
@@ -37,11 +37,14 @@ export async function* examineDeployment(
   if (ownershipIn(first).data === 'users') announce(footprintText(target, first, runId, plans.length));
   const shared = await provision(first, partsOf(target, first), { runId, runDir, waiting }, signal);
   await using _cluster = shared.cluster;
+  using clients = admitClients(shared.cluster, shared.system.ports, target.provider);
   for (const [index, plan] of plans.entries()) {
     const parts = partsOf(target, plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });
     const findings = await unlessBreached(run.cluster, signal, (limit) =>
-      plan.app === undefined ? examineRun(target, run, parts.workload, limit) : tryApplication(run, limit),
+      clients.run(() =>
+        plan.app === undefined ? examineRun(target, run, parts.workload, limit) : tryApplication(run, limit),
+      ),
     );
     signal.throwIfAborted();
     yield* findings.map((finding) => ({ workload: plan.workload, ...finding }));

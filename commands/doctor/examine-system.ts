@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, hintOf } from '../../src/errors.js';
+import type { Run } from '../../src/plugin/system.js';
 import type { Workload } from '../../src/plugin/workload.js';
 import { realClock } from '../../src/time/clock.js';
 import type { ControllerTask } from '../../runner/run/controller/protocol.js';
@@ -10,6 +11,7 @@ import { provision } from '../../runner/run/record/provision.js';
 import { setUp, startNodes } from '../../runner/run/record/run-nodes.js';
 import type { Target } from '../../runner/run/target.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
+import { admitClients, unlessBreached, type Admission } from '../../runner/shared/breach.js';
 import { tearDownClient } from '../../runner/shared/client-hooks.js';
 import {
   checkAnswers,
@@ -140,10 +142,13 @@ async function* findings(
   const parts = partsOf(target, plan);
   const { workload } = parts;
   const run = await provision(plan, parts, place, signal);
+  using clients = admitClients(run.cluster, run.system.ports, target.provider);
+  const fenced = (step: (run: Run, limit: AbortSignal) => Promise<unknown>): Promise<unknown> =>
+    unlessBreached(run.cluster, signal, (limit) => clients.run(() => step(run, limit)));
   let disposed = false;
   try {
-    await startNodes(run, signal);
-    await setUp(run, signal);
+    await fenced(startNodes);
+    await fenced(setUp);
     yield ok(
       'starts',
       run.cluster.nodes.length === 1 ? 'the node answers' : `all ${run.cluster.nodes.length} nodes answer`,
@@ -151,21 +156,26 @@ async function* findings(
     const trial = new DoctorTrial(run, workload, target.traits.remedies, signal);
     const links = await watchLinks(run);
     try {
-      yield* afterStart(trial, workload, extrasOf(target, plan), signal);
+      yield* eachWithin(clients, afterStart(trial, workload, extrasOf(target, plan), signal));
       if (links !== undefined) yield await checkLinks(trial, links, signal);
     } finally {
       if (typeof links === 'object') await links[Symbol.asyncDispose]();
       await trial.close();
     }
     disposed = true;
-    await tearDownClient(run.system.client, run).finally(() => run.cluster[Symbol.asyncDispose]());
+    await clients.run(() => tearDownClient(run.system.client, run)).finally(() => run.cluster[Symbol.asyncDispose]());
     yield ok('removal', 'all programs were stopped');
   } finally {
     if (!disposed) {
-      await tearDownClient(run.system.client, run).catch(() => undefined);
+      await clients.run(() => tearDownClient(run.system.client, run)).catch(() => undefined);
       await run.cluster[Symbol.asyncDispose]();
     }
   }
+}
+
+/** A generator resumes in the scope of whoever asks for its next value. */
+function eachWithin<T>(clients: Admission, steps: AsyncGenerator<T>): AsyncIterable<T> {
+  return { [Symbol.asyncIterator]: () => ({ next: () => clients.run(() => steps.next()) }) };
 }
 
 async function* afterStart(

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { FaultlineError, messageOf } from '../../src/errors.js';
+import { importFenced, type Role } from '../../src/fence/client-code.js';
 import { importModule } from './import-module.js';
 import { kindOf, type PluginKind, type PluginKinds } from '../../src/plugin/kinds.js';
 import { notePluginFile } from '../shared/plugin-files.js';
-import { importFollowed } from '../shared/client-code.js';
 
 /** A part that a plug-in provides. */
 export type Brought = { readonly [K in PluginKind]: { readonly kind: K; readonly thing: PluginKinds[K] } }[PluginKind];
@@ -37,17 +37,16 @@ function startsNodes(module: Readonly<Record<string, unknown>>): boolean {
   return typeof module['start'] === 'function' && Object.values(module).flatMap(partsIn).length === 0;
 }
 
-/** The clients of a plug-in's database run against copies. */
-function hasDatabase(module: Readonly<Record<string, unknown>>): boolean {
-  const parts = Object.values(module).flatMap(partsIn);
-  return parts.some((part) => kindOf(part) === 'database');
+function roleOf(module: Readonly<Record<string, unknown>>): Role {
+  const kinds = Object.values(module).flatMap(partsIn).map(kindOf);
+  if (kinds.includes('cluster')) return 'provider';
+  return kinds.includes('database') || kinds.includes('system') || startsNodes(module) ? 'client' : undefined;
 }
 
 async function imported(name: string): Promise<Readonly<Record<string, unknown>>> {
-  const isClient = (module: Readonly<Record<string, unknown>>): boolean => hasDatabase(module) || startsNodes(module);
   const path = pathOf(name);
   try {
-    const module = await importFollowed(path, () => importModule(path), isClient);
+    const module = await importFenced(path, () => importModule(path), roleOf);
     notePluginFile(name, path);
     return module;
   } catch (error) {

@@ -1,10 +1,39 @@
 import type { Cluster } from '../../src/control/cluster.js';
-import { FaultlineError } from '../../src/errors.js';
-import { REACHES_ORIGINAL } from '../../src/fence/client-fence.js';
+import { hasDisposableData, isAddressedByUser, ownershipOf } from '../../src/control/ownership.js';
+import type { ClusterProvider } from '../../src/control/provider.js';
+import { hasClientFiles } from '../../src/fence/callers.js';
+import { withinFence } from '../../src/fence/client-code.js';
+import { clientFence, isBreach } from '../../src/fence/client-fence.js';
+
+type Kind = Pick<ClusterProvider, 'hosts' | 'pods' | 'virtual'>;
+
+/** While it lives, clients may reach the nodes of a cluster. */
+export interface Admission extends Disposable {
+  /** Holds `work` to the fence's rule. */
+  run<T>(work: () => T): T;
+}
+
+/** Opens the fence to the nodes. From now on, a client that turns elsewhere aborts the cluster's `lost`. */
+export function admitClients(cluster: Cluster, ports: readonly string[], { hosts, pods, virtual }: Kind): Admission {
+  // faultline's own drivers go astray only in a copy, whose servers may advertise the addresses of the original.
+  const isCopy = hasDisposableData(cluster) && cluster.nodes.some(({ instance }) => instance !== undefined);
+  if (virtual !== undefined || !(isCopy || hasClientFiles()))
+    return { run: (work) => work(), [Symbol.dispose]: () => undefined };
+  const breached = new AbortController();
+  const lost = AbortSignal.any([breached.signal, ...(cluster.lost ? [cluster.lost] : [])]);
+  // It is changed in place, because it may be a class instance.
+  Object.defineProperty(cluster, 'lost', { value: lost, enumerable: true, configurable: true });
+  // The address of a pod may belong to another host in this machine's network.
+  const hasWholeHosts = hosts !== true && pods !== true && !isAddressedByUser(ownershipOf(cluster));
+  const parts = new DisposableStack();
+  parts.use(clientFence.admit({ cluster, ports, hasWholeHosts }));
+  parts.use(clientFence.onBreach((breach) => breached.abort(breach)));
+  return { run: withinFence, [Symbol.dispose]: () => parts.dispose() };
+}
 
 /**
- * Runs work with the clients of a cluster. If one of them turns to the original of a copy, the signal aborts and that
- * becomes the error. A driver may hide the refused connection, or try it again until its time is up.
+ * Runs work with the clients of a cluster. If the fence refuses a connection, the signal aborts and that becomes the
+ * error. A driver may hide the refused connection, or try it again until its time is up.
  */
 export async function unlessBreached<T>(
   { lost }: Pick<Cluster, 'lost'>,
@@ -14,8 +43,7 @@ export async function unlessBreached<T>(
   if (lost === undefined) return work(signal);
   const breached = new AbortController();
   const look = (): void => {
-    const reason: unknown = lost.reason;
-    if (reason instanceof FaultlineError && reason.code === REACHES_ORIGINAL) breached.abort(reason);
+    if (isBreach(lost.reason)) breached.abort(lost.reason);
   };
   lost.addEventListener('abort', look);
   look();

@@ -236,15 +236,15 @@ export interface Jobs {
   readonly hint?: string | undefined;
 }
 
-/** Checks that an application on this machine uses the copy of its databases. The methods throw usage errors. */
+/** Checks that a started application stays in the run, and uses any copy. The methods throw usage errors. */
 export interface CopyCheck {
-  /** Throws if the application has turned to a database outside the copy. It has then been killed. */
+  /** Throws if the application has turned to a server outside the run. It has then been killed. */
   refuseBreach(): Promise<void>;
   /** Runs the trial. If that fails, the error says what the application was kept from. */
   guard?(trial: () => Promise<void>): Promise<void>;
-  /** Call it after some reads. `wasAnswered` is false if the application has turned them all away. */
-  beforeWrites(wasAnswered?: boolean): Promise<void>;
-  afterWrites(): Promise<void>;
+  /** Absent without a copy. Call it after some reads. `wasAnswered` is false if the application has turned them all away. */
+  beforeWrites?(wasAnswered?: boolean): Promise<void>;
+  afterWrites?(): Promise<void>;
 }
 
 /** The nodes of a run. Disposing of the cluster removes everything that was created for them, and is idempotent. */

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { KernelFence, type Attempt, type Permit } from './kernel-fence.js';
+import { KernelFence, supervisorOf, type Attempt, type Permit } from './kernel-fence.js';
 
-const obstacle = await KernelFence.obstacle();
+const obstacle = KernelFence.obstacle();
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 
 function scratch(): string {
@@ -19,11 +19,11 @@ function scratch(): string {
 
 async function fenced(line: string, permit: Permit, cwd = scratch()) {
   const attempts: Attempt[] = [];
-  using fence = await KernelFence.open('files', (attempt) => {
+  using fence = new KernelFence((attempt) => {
     attempts.push(attempt);
     return permit(attempt);
   });
-  const [file, ...args] = fence!.around(['sh', '-c', line]);
+  const [file, ...args] = [...supervisorOf(fence, { watchesFiles: true }), 'sh', '-c', line];
   return { attempts, ...(await execa(file, args, { cwd, reject: false, all: true })) };
 }
 
@@ -46,7 +46,7 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
     const server = await listen({ host: '127.0.0.1', port: 0 });
     const line = python(`print(create_connection(("127.0.0.1", ${server.port})).recv(5))`);
     const { all, attempts } = await fenced(line, async ({ kind }) => kind !== 'tcp' || isAllowed);
-    expect(attempts).toContainEqual({ kind: 'tcp', host: '127.0.0.1', port: server.port });
+    expect(attempts).toContainEqual(expect.objectContaining({ kind: 'tcp', host: '127.0.0.1', port: server.port }));
     expect(all).toContain(isAllowed ? 'hello' : 'Connection refused');
     expect(server.connections).toBe(isAllowed ? 1 : 0);
   });
@@ -120,12 +120,22 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
     expect(await fenced('kill -SEGV $$', () => true)).toMatchObject({ signal: 'SIGSEGV' });
   });
 
+  it('passes a signal on to a program that it stands in for', async () => {
+    using fence = new KernelFence(() => true);
+    const [file, ...args] = supervisorOf(fence, { standsIn: true });
+    const script = 'trap "exit 7" TERM; echo up; while :; do sleep 0.05; done';
+    const running = execa(file, [...args, 'sh', '-c', script], { reject: false });
+    await once(running.stdout, 'data');
+    process.kill(running.pid as number, 'SIGTERM');
+    expect(await running).toMatchObject({ exitCode: 7 });
+  });
+
   it("leaves the program's environment and signals as they are", async () => {
-    using fence = await KernelFence.open('connections', () => true);
+    using fence = new KernelFence(() => true);
     const argv = ['/bin/sh', '-c', 'env; grep SigIgn /proc/self/status'] as const;
     const outputOf = async ([file, ...args]: readonly [string, ...string[]]) =>
       (await execa(file, args, { env: { A: 'é=1' }, extendEnv: false })).stdout;
-    expect(await outputOf(fence!.around(argv))).toBe(await outputOf(argv));
+    expect(await outputOf([...supervisorOf(fence), ...argv])).toBe(await outputOf(argv));
   });
 });
 

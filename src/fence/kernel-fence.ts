@@ -3,86 +3,76 @@
  * program and of its descendants, whatever their language, and `fence-supervisor/` asks about it.
  * This needs no privileges. It guards against mistakes, and not against a program that wants to escape.
  */
-import { execFile } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import type { Place } from './places.js';
 
 const SUPERVISOR = fileURLToPath(new URL('./fence-supervisor', import.meta.url));
 /** With these, Python ignores the user's settings and packages, and writes no caches. */
 const ISOLATED = ['-I', '-S', '-B'];
+const PYTHONS = ['python3', '/usr/bin/python3'];
 const TRIAL_MS = 60_000;
-/** The path of a socket may have about 100 bytes. */
-const MAX_FOLDER_BYTES = 60;
 
-/** Hosts are IP addresses. Paths are absolute and free of links, and an abstract socket begins with `@`. */
 export type Attempt =
-  | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
-  | { readonly kind: 'socket'; readonly path: string }
-  /** The program would write, truncate, rename, replace or delete an existing file, or rename a folder. */
-  | { readonly kind: 'file'; readonly path: string }
+  | Place
+  /** The program opens a server. The inode identifies its socket in the kernel's tables. */
+  | { readonly kind: 'listen'; readonly inode: string }
   /** It could be any of these, because the supervisor may not look into the process, such as one of another user. */
   | { readonly kind: 'unreadable' };
-
-/** What needs permission. `files` includes the connections. */
-export type Scope = 'connections' | 'files';
 
 /** A program may repeat an allowed attempt without asking. Any other fails with ECONNREFUSED or EACCES. */
 export type Permit = (attempt: Attempt) => boolean | Promise<boolean>;
 
+/** Folders whose changes only the program sees, if the machine allows that. They then need no permission. */
+export interface View {
+  /** The folder that gets the changes. Programs that use it one after another see each other's. */
+  readonly store: string;
+  /** Outer ones come first. */
+  readonly folders: readonly string[];
+  /** The folders that stay the real ones. */
+  readonly shared: readonly string[];
+}
+
+export interface Settings {
+  /** Whether a change of an existing file needs permission too. */
+  readonly watchesFiles?: boolean;
+  readonly view?: View;
+  /**
+   * Whether the supervisor passes on signals, and lets daemons outlive the program. Otherwise, send signals other than
+   * SIGKILL to the process group.
+   */
+  readonly standsIn?: boolean;
+}
+
 export type Argv = readonly [string, ...string[]];
 type Support = { readonly python: string; readonly obstacle?: undefined } | { readonly obstacle: string };
 
-let support: Promise<Support> | undefined;
+let support: Support | undefined;
 
 export class KernelFence implements Disposable {
-  readonly #folder = folderForSockets();
-  readonly #path = join(this.#folder, 'fence');
   readonly #supervisors = new Set<Socket>();
   readonly #server: Server;
-  readonly #python: string;
-  readonly #scope: Scope;
 
-  private constructor(python: string, scope: Scope, permit: Permit) {
-    this.#python = python;
-    this.#scope = scope;
+  /** Check `obstacle` first. The programs are killed when the fence is disposed of. */
+  constructor(
+    permit: Permit,
+    readonly channel = newChannel(),
+  ) {
     this.#server = createServer((socket) => this.#serve(socket, permit));
+    this.#server.listen({ path: `\0${this.channel}`, exclusive: true }).unref();
   }
 
   /** Why this machine has no fence, as a clause. Returns undefined if a trial has shown that it works. */
-  static async obstacle(): Promise<string | undefined> {
-    support ??= KernelFence.#tryOut();
-    return (await support).obstacle;
-  }
-
-  /** Returns undefined if there is an obstacle. */
-  static async open(scope: Scope, permit: Permit): Promise<KernelFence | undefined> {
-    support ??= KernelFence.#tryOut();
-    const found = await support;
-    return found.obstacle === undefined ? KernelFence.#listen(found.python, scope, permit) : undefined;
-  }
-
-  /**
-   * The command that runs `argv` inside the fence, and ends as it does. It passes on no signal but SIGKILL, so send
-   * others to the process group. The program is killed when the fence is disposed of.
-   */
-  around(argv: Argv): Argv {
-    return [this.#python, ...ISOLATED, SUPERVISOR, this.#path, this.#scope, ...argv];
-  }
-
-  /** Whether `around` has made this command. Linux lets a program be inside only one such fence. */
-  isAround(argv: Argv): boolean {
-    return argv.includes(this.#path);
+  static obstacle(): string | undefined {
+    return (support ??= tryOut()).obstacle;
   }
 
   [Symbol.dispose](): void {
     this.#server.close();
     for (const socket of this.#supervisors) socket.destroy();
-    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   #serve(socket: Socket, permit: Permit): void {
@@ -97,47 +87,42 @@ export class KernelFence implements Disposable {
       .on('line', (question) => void answer(question))
       .on('error', () => undefined);
   }
-
-  static async #listen(python: string, scope: Scope, permit: Permit): Promise<KernelFence> {
-    const fence = new KernelFence(python, scope, permit);
-    await once(fence.#server.listen(fence.#path).unref(), 'listening');
-    return fence;
-  }
-
-  static async #tryOut(): Promise<Support> {
-    if (process.platform !== 'linux') return { obstacle: 'this is not Linux' };
-    // A version manager's `python3` is a script that changes the environment, so find the real program.
-    const found = await run(['python3', ...ISOLATED, '-c', 'import sys; print(sys.executable)']);
-    if (!found.isOk) return { obstacle: 'python3 is not installed' };
-    const python = found.output;
-    let wasAsked = false;
-    using fence = await KernelFence.#listen(python, 'files', ({ kind }) => {
-      wasAsked ||= kind === 'file';
-      return true;
-    });
-    // The first write makes the file, and the second needs permission.
-    const trial = await run(fence.around(['/bin/sh', '-c', ': > "$0" && : > "$0"', join(fence.#folder, 'trial')]));
-    if (trial.isOk && wasAsked) return { python };
-    return { obstacle: `the filter for system calls does not work here (${trial.output || 'no message'})` };
-  }
 }
 
-/** Makes a folder that only this user can enter, with a path that is short enough for sockets. */
-export function folderForSockets(): string {
-  const parent = Buffer.byteLength(tmpdir()) > MAX_FOLDER_BYTES ? '/tmp' : tmpdir();
-  return mkdtempSync(join(parent, 'faultline-'));
+/** A name for an abstract socket, which leaves no file behind if this process is killed. */
+export function newChannel(): string {
+  return `faultline-${randomUUID()}`;
+}
+
+/** The words before a command that run it inside the fence with this channel. The result ends as the command does. */
+export function supervisorOf({ channel }: Pick<KernelFence, 'channel'>, settings: Settings = {}): Argv {
+  return supervisorCommand('run', JSON.stringify({ channel, ...settings }));
+}
+
+/** Throws if there is an obstacle. */
+export function supervisorCommand(...args: readonly string[]): Argv {
+  support ??= tryOut();
+  if (support.obstacle !== undefined) throw new Error(`there is no fence, because ${support.obstacle}`);
+  return [support.python, ...ISOLATED, SUPERVISOR, ...args];
 }
 
 async function rule(permit: Permit, question: string): Promise<boolean> {
   return permit(JSON.parse(question) as Attempt);
 }
 
-/** The output is the last line. */
-function run([file, ...args]: Argv): Promise<{ readonly isOk: boolean; readonly output: string }> {
-  return new Promise((resolve) => {
-    execFile(file, args, { timeout: TRIAL_MS, killSignal: 'SIGKILL' }, (error, stdout, stderr) => {
-      const lines = (error === null ? stdout : stderr).trim().split('\n');
-      resolve({ isOk: error === null, output: lines.at(-1) ?? '' });
-    });
-  });
+/** A version manager's `python3` is a script that changes the environment, so the trial names the real program. */
+function tryOut(): Support {
+  if (process.platform !== 'linux') return { obstacle: 'this is not Linux' };
+  const options = { encoding: 'utf8', timeout: TRIAL_MS, killSignal: 'SIGKILL' } as const;
+  for (const python of PYTHONS) {
+    const { status, stdout, stderr, pid } = spawnSync(python, [...ISOLATED, SUPERVISOR, 'try'], options);
+    if (status === 0) return { python: stdout.trim() };
+    if (!pid) continue;
+    const [complaint] = stderr
+      .trim()
+      .split('\n')
+      .filter((line) => !/^(\s|Traceback)/.test(line));
+    return { obstacle: `the filter for system calls does not work here (${complaint || 'no message'})` };
+  }
+  return { obstacle: 'python3 is not installed' };
 }

@@ -1,95 +1,76 @@
-/** Asks before this process opens a TCP connection. All of Node's clients, such as `fetch` and TLS, use `Socket`. */
-import dns, { type LookupAddress } from 'node:dns';
-import { isIP, Socket, SocketAddress, type LookupFunction, type TcpNetConnectOpts } from 'node:net';
+/** Asks before this thread opens a connection. All of Node's clients, such as `fetch` and TLS, use `Socket`. */
+import dns from 'node:dns';
+import { isIP, Socket, type LookupFunction, type TcpNetConnectOpts } from 'node:net';
+import { resolve } from 'node:path';
+import type { Hook } from './callers.js';
+import { plainAddress, realPathOf, type Connection } from './places.js';
 
-/** The other end of a connection. Its host is an IP address in the shortest form. */
-export interface Peer {
-  readonly host: string;
-  readonly port: number;
-}
+/** Gets the places to which a connection may lead, and returns those that it may use. Throws if there are none. */
+export type Choose = (candidates: readonly Connection[]) => readonly Connection[];
 
-export interface SocketGate {
-  /** If this is false, the connection is made without delay. */
-  mustAsk(peer: Peer): boolean;
-  /** Rejects to fail the connection. `name` is the host as the client has spelled it. */
-  ask(peer: Peer, name: string): Promise<void>;
-}
+/** Is called from the code that connects. Returns undefined to leave the socket alone. */
+export type SocketGate = (socket: Socket, hook: Hook, isUnix: boolean) => Choose | undefined;
 
+type Options = TcpNetConnectOpts & { readonly path?: string | null };
 type Connect = (this: Socket, ...args: unknown[]) => Socket;
 
-/** Node.js calls no lookup for an IP address, so a connection that must wait for an answer gets this name instead. */
-const STAND_IN_NAME = 'address.invalid';
-const MAPPED_IPV4 = /^::ffff:(?=\d+\.)/;
-const ZONE = /%.*/;
-
-const gates = new Set<SocketGate>();
-let isInstalled = false;
-
-/** Puts every new connection of this process to the gate, until the result is disposed. */
+/** Puts every new connection of this thread to the gate, until the result is disposed. */
 export function gateSockets(gate: SocketGate): Disposable {
-  if (!isInstalled) install();
-  isInstalled = true;
-  gates.add(gate);
-  return { [Symbol.dispose]: () => void gates.delete(gate) };
-}
-
-/** The one spelling of an IP address that a `Peer` has. */
-export function plainAddress(ip: string): string {
-  if (isIP(ip) !== 6) return ip;
-  return new SocketAddress({ address: ip.replace(ZONE, ''), family: 'ipv6' }).address.replace(MAPPED_IPV4, '');
-}
-
-function install(): void {
   const prototype = Socket.prototype as unknown as { connect: Connect };
   const { connect } = prototype;
-  prototype.connect = function (...args) {
+  prototype.connect = function hook(...args) {
     const given = Array.isArray(args[0]) ? (args[0] as unknown[]) : args;
-    const options = gates.size === 0 ? undefined : tcpOptionsIn(given);
-    if (options === undefined) return connect.apply(this, args);
-    const listeners = given.filter((arg) => typeof arg === 'function');
-    return connect.call(this, gated(options), ...listeners);
+    const choose = gate(this, hook, Boolean(optionsIn(given).path));
+    if (choose === undefined) return connect.apply(this, args);
+    let options: Options;
+    try {
+      options = gated(optionsIn(given), choose);
+    } catch (refusal) {
+      // A lookup that fails ends a connection in the way that every user of sockets expects.
+      options = { host: 'refused.invalid', port: 1, lookup: (_, __, done) => setImmediate(done, refusal as Error, []) };
+    }
+    return connect.call(this, options, ...given.filter((arg) => typeof arg === 'function'));
   };
+  return { [Symbol.dispose]: () => void (prototype.connect = connect) };
 }
 
-/** Returns undefined for a Unix socket. */
-function tcpOptionsIn([first, second]: readonly unknown[]): TcpNetConnectOpts | undefined {
-  if (typeof first === 'object' && first !== null) {
-    const options = first as TcpNetConnectOpts & { readonly path?: string | null };
-    return options.path ? undefined : options;
-  }
+/** The error of a connection to a place where nothing listens. */
+export function connectionRefused(place: Connection): Error {
+  const [code, where] = place.kind === 'tcp' ? ['ECONNREFUSED', `${place.host}:${place.port}`] : ['ENOENT', place.path];
+  const address = place.kind === 'tcp' ? { address: place.host, port: place.port } : { address: place.path };
+  return Object.assign(new Error(`connect ${code} ${where}`), { code, syscall: 'connect', ...address });
+}
+
+function optionsIn([first, second]: readonly unknown[]): Options {
+  if (typeof first === 'object' && first !== null) return first as Options;
   const port = Number(first);
-  if (Number.isNaN(port)) return undefined;
+  if (Number.isNaN(port)) return { path: String(first), port: 0 };
   return typeof second === 'string' ? { port, host: second } : { port };
 }
 
-function gated(options: TcpNetConnectOpts): TcpNetConnectOpts {
-  const name = options.host || 'localhost';
-  const port = Number(options.port);
-  const family = isIP(name);
-  if (family === 0) return { ...options, lookup: asking(options.lookup ?? dns.lookup, name, port) };
-  if (gatesFor({ host: plainAddress(name), port }).length === 0) return options;
-  const literal: LookupFunction = (_, { all }, done) => done(null, all ? [{ address: name, family }] : name, family);
-  return { ...options, host: STAND_IN_NAME, lookup: asking(literal, name, port) };
+/** A name is judged once its addresses are known, and anything else at once. */
+function gated(options: Options, choose: Choose): Options {
+  const { path, host, port, lookup = dns.lookup } = options;
+  const name = host || 'localhost';
+  const at = (ip: string): Connection => ({ kind: 'tcp', host: plainAddress(ip), port: Number(port), name });
+  if (path) choose([{ kind: 'socket', path: path.startsWith('\0') ? `@${path.slice(1)}` : realPathOf(resolve(path)) }]);
+  else if (isIP(name) !== 0) choose([at(name)]);
+  else return { ...options, lookup: choosing(lookup, at, choose) };
+  return options;
 }
 
-/** A lookup that answers only when the gates have allowed all the addresses that it found. */
-function asking(lookup: LookupFunction, name: string, port: number): LookupFunction {
+function choosing(lookup: LookupFunction, at: (ip: string) => Connection, choose: Choose): LookupFunction {
   return (hostname, options, done) =>
     lookup(hostname, options, (error, found, family) => {
       if (error) return done(error, found, family);
-      const peers = addressesIn(found).map((address) => ({ host: plainAddress(address), port }));
-      const answers = peers.flatMap((peer) => gatesFor(peer).map((gate) => gate.ask(peer, name)));
-      Promise.all(answers).then(
-        () => process.nextTick(done, null, found, family),
-        (refusal: unknown) => process.nextTick(done, refusal),
-      );
+      const candidates = (typeof found === 'string' ? [found] : found.map(({ address }) => address)).map(at);
+      let chosen: readonly Connection[];
+      try {
+        chosen = choose(candidates);
+      } catch (refusal) {
+        return done(refusal as Error, found, family);
+      }
+      const isChosen = (_: unknown, index: number): boolean => chosen.includes(candidates[index] as Connection);
+      done(null, typeof found === 'string' ? found : found.filter(isChosen), family);
     });
-}
-
-function addressesIn(found: string | readonly LookupAddress[]): readonly string[] {
-  return typeof found === 'string' ? [found] : found.map(({ address }) => address);
-}
-
-function gatesFor(peer: Peer): readonly SocketGate[] {
-  return [...gates].filter((gate) => gate.mustAsk(peer));
 }

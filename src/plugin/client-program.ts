@@ -2,7 +2,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import type { Node } from '../control/cluster.js';
 import { FaultlineError, messageOf } from '../errors.js';
-import { clientFence } from '../fence/client-fence.js';
+import { fencedCommand } from '../fence/client-code.js';
 import { changesData, stepsOf } from '../history/changes.js';
 import { withExactIntegers, withoutBigints } from '../history/data.js';
 import { jsonOf, parseJson } from '../history/json.js';
@@ -51,7 +51,7 @@ export class ClientProgram implements Client {
   constructor([program, ...args]: CommandLine, run: Run) {
     this.#run = run;
     this.name = `the client of ${run.system.name} (${[program, ...args].join(' ')})`;
-    const [file, ...words] = clientFence()?.around([program, ...args]) ?? [program, ...args];
+    const [file, ...words] = fencedCommand([program, ...args]);
     // Use a separate process group, so that its children can be killed with it.
     this.#process = spawn(file, words, { detached: HAS_PROCESS_GROUPS });
     this.#process.on('error', (error) =>

@@ -1,6 +1,8 @@
 import { statSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import { messageOf } from '../../src/errors.js';
+import { expectApplication, importFenced } from '../../src/fence/client-code.js';
+import { isBreach } from '../../src/fence/client-fence.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import { stretched } from '../../src/time/timeout-factor.js';
 import { heeding } from '../../src/time/within.js';
@@ -8,7 +10,6 @@ import { importScript } from '../../runner/registry/import-module.js';
 import { packageManagerOf } from '../../runner/shared/package-manager.js';
 import type { Exports } from './members.js';
 import { mistake } from './mistake.js';
-import { importFollowed } from '../../runner/shared/client-code.js';
 
 const LOAD_MS = 60_000;
 /** The words of Node.js or of Yarn's Plug'n'Play. Its group is the package, and never a drive letter of Windows. */
@@ -49,14 +50,16 @@ export async function importUserFile(path: string, kind: keyof typeof HINTS, ins
     throw mistake('there is no such file', hints.missing);
   if (!/^\.[mc]?[jt]s$/.test(extname(path)))
     throw mistake(`a ${kind} must be JavaScript or TypeScript`, hints.language);
+  if (kind === 'test file') expectApplication();
   // Top-level code may wait for a server that never answers.
   const limit = new AbortController();
   const limitMs = stretched(LOAD_MS);
   using _timer = setTimeout(() => limit.abort(new Error(`it is still waiting after ${limitMs / 1000} s`)), limitMs);
   try {
     const load = (): Promise<Exports> => heeding(limit.signal, importScript(resolve(path), instance));
-    return await importFollowed(path, load, () => kind === 'client file' || kind === 'test file');
+    return await (kind === 'client file' || kind === 'test file' ? importFenced(path, load, () => 'client') : load());
   } catch (error) {
+    if (isBreach(error)) throw error;
     const message = messageOf(error);
     const missing = MISSING_PACKAGE.exec(message)?.[1];
     if (missing !== undefined) {

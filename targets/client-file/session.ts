@@ -373,7 +373,7 @@ export class ClientFileSession {
 
   /**
    * A client with a fixed address would test some other server, which no fault reaches. To have read the node's address
-   * is no proof, so in a copy its first connections must lead to a node too. The copy itself fences off its original.
+   * is no proof, so in a copy its first connections must lead to a node too.
    */
   #requireAddress(f: string, peers: readonly Endpoint[]): void {
     if (!this.#usesAddress && f !== 'setup') throw mistake(`${f} ignores the address of the node`, USE_ADDRESS);

@@ -6,7 +6,7 @@ import type { ClusterProvider } from '../../src/control/provider.js';
 import { WrongGuess } from '../../src/control/wrong-guess.js';
 import type { KnownDatabase } from '../../src/plugin/known-database.js';
 import { realClock } from '../../src/time/clock.js';
-import { ownershipOn } from '../../runner/registry/cluster-facts.js';
+import { ownershipOn, traitsOfCluster } from '../../runner/registry/cluster-facts.js';
 import { notice, type CliContext } from '../../runner/shared/context.js';
 import { blameJob, mentioningJobs } from '../../runner/shared/jobs.js';
 import { logWaits, showWaits } from '../../runner/shared/waiting.js';
@@ -18,8 +18,9 @@ import { DISK_NEEDS, expectedNeeds, possibleNeeds, type FaultOptions, type Usual
 import type { FirstCopy } from './first-copy.js';
 import { confirmFront } from './fronts.js';
 import { fileAttempt, type FileOnTrial } from './try-file.js';
+import { PORTS } from '../system.js';
 import { resolveHosts } from '../resolve-hosts.js';
-import { unlessBreached } from '../../runner/shared/breach.js';
+import { admitClients, unlessBreached } from '../../runner/shared/breach.js';
 
 export interface Candidate {
   readonly provider: ClusterProvider;
@@ -158,10 +159,13 @@ async function askStarted<T>(
   signal: AbortSignal,
 ): Promise<T> {
   using _hosts = resolveHosts(cluster);
+  using clients = admitClients(cluster, PORTS.ports, traitsOfCluster(cluster.provider));
   const limitMs = firstAnswerMs(cluster.provider, startMs);
   const waiting = mentioningJobs(cluster, realClock(), showWait);
   try {
-    return await unlessBreached(cluster, signal, (limit) => ask({ cluster, waiting, guess, signal: limit, limitMs }));
+    return await unlessBreached(cluster, signal, (limit) =>
+      clients.run(() => ask({ cluster, waiting, guess, signal: limit, limitMs })),
+    );
   } catch (error) {
     throw signal.aborted || error instanceof WrongGuess ? error : await blameJob(cluster, error);
   }

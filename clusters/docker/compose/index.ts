@@ -5,8 +5,7 @@
  * 2. choose/ describes each service (facts.ts), has clusters/shared/choose/ pick the nodes, and decides what else must
  *    start (needs.ts). source.ts runs both steps.
  * 3. copy/ rewrites the project, so that the copy shares nothing writable with the original.
- * 4. start/ starts the copy, waits for its setup, and turns its containers into nodes. names/ filters their DNS,
- *    and original/ keeps their clients from the user's own project.
+ * 4. start/ starts the copy, waits for its setup, and turns its containers into nodes. names/ filters their DNS.
  *
  * `layout` starts nothing: targets/resolve.ts plans a run from it. `provision` goes through all four steps.
  */

@@ -1,40 +1,51 @@
-/** Keeps what `--start` runs from the user's engine and, beside a copy, from the user's databases. */
+/** Holds the commands of `--start` to the rule of `src/fence/`. See docs/guide/data-and-secrets.md. */
+import { join, resolve } from 'node:path';
 import type { ClusterContext, Deployment, FaultlineError } from '../../../src/index.js';
-import { KernelFence, type Argv, type Attempt } from '../../../src/internal.js';
+import {
+  ENGINE_ENTRY,
+  isThisMachine,
+  KernelFence,
+  nameOfPlace,
+  Permissions,
+  ruleOnAttempt,
+  supervisorOf,
+  type Argv,
+  type Attempt,
+} from '../../../src/internal.js';
 import type { HostNode } from '../node.js';
 import type { Variables } from '../variables.js';
-import { openDecoy, UsersEngine } from './engine.js';
-import { engineRefusal, explained, originalRefusal, warningsAbout, type Project } from './messages.js';
-import { NodeFence } from './node-fence.js';
-import { Permissions } from './permissions.js';
-import { nameOf } from './places.js';
-import { Rules, type Bounds } from './rules.js';
+import { engineEntries, openDecoy } from './engine.js';
+import { engineRefusal, explained, noFenceRefusal, serverRefusal, warningsAbout, type Project } from './messages.js';
+import { removeFolder, viewOf } from './view.js';
 
 const MAX_NOTED = 100;
-/** The time between two looks at what the fence inside Node.js has refused. */
-const LOOK_MS = 50;
 
 export interface FenceRequest {
   readonly node: HostNode;
   readonly deployment: Deployment;
   readonly project: Project;
-  /** Set beside a copy. */
-  readonly bounds?: Bounds;
 }
 
 type Context = Pick<ClusterContext, 'defer' | 'onLost'>;
 
-/** Why the kernel will not enforce the fence, as a clause. Returns undefined if it will. */
-export async function whyNotEnforced({ needsPrivileges }: Deployment): Promise<string | undefined> {
-  return needsPrivileges === true ? 'the test file exports needsPrivileges' : KernelFence.obstacle();
+/** Whether the kernel will enforce the fence. Throws a usage error if it cannot, unless the test file does without. */
+export function isEnforced({ needsPrivileges }: Deployment): boolean {
+  if (needsPrivileges === true) return false;
+  const obstacle = KernelFence.obstacle();
+  if (obstacle !== undefined) throw noFenceRefusal(obstacle);
+  return true;
+}
+
+/** What the test file lets the commands in this folder reach. */
+export function permissionsOf({ mayReach = [] }: Deployment, folder: string): Permissions {
+  return new Permissions([...mayReach, ...(mayReach.includes(ENGINE_ENTRY) ? engineEntries() : [])], folder);
 }
 
 export class Fence {
-  /** The servers outside the run that the application has been allowed to call, other than at the ports of the web. */
-  readonly outsiders = new Set<string>();
+  /** What was refused without ending the run. */
   readonly #withheld = new Set<string>();
-  #kernel: KernelFence | undefined;
-  #inNode: NodeFence | undefined;
+  readonly #engine = new Permissions([ENGINE_ENTRY, ...engineEntries()]);
+  #supervisor: Argv | undefined;
   /** Whether a process was refused because the fence could not tell what it wanted. */
   #wasUnreadable = false;
   #decoy: Variables = {};
@@ -47,31 +58,36 @@ export class Fence {
 
   static async open(request: FenceRequest, context: Context): Promise<Fence> {
     const fence = new Fence(request, context);
-    const { deployment, project, bounds } = request;
-    const permissions = new Permissions(deployment, project.folder);
-    if (!permissions.includeEngine) fence.#decoy = await openDecoy(() => fence.#end(engineRefusal()), context);
-    else if (bounds === undefined) return fence;
-    if ((await whyNotEnforced(deployment)) === undefined) await fence.#openInKernel(permissions);
-    else if (bounds !== undefined) fence.#openInNode(bounds);
+    const { node, deployment, project } = request;
+    const permissions = permissionsOf(deployment, project.folder);
+    const folder = resolve(node.dataDir, 'fence');
+    context.defer('collect', () => removeFolder(folder));
+    if (!permissions.entries.has(ENGINE_ENTRY))
+      fence.#decoy = await openDecoy(join(folder, 'docker'), () => fence.#end(engineRefusal()), context);
+    if (!isEnforced(deployment)) return fence;
+    const kernel = new KernelFence((attempt) => fence.#permit(attempt, permissions));
+    context.defer('collect', () => kernel[Symbol.dispose]());
+    const view = viewOf(project.folder, permissions.paths, join(folder, 'view'));
+    fence.#supervisor = supervisorOf(kernel, { watchesFiles: true, view });
     return fence;
   }
 
   get isEnforced(): boolean {
-    return this.#kernel !== undefined;
+    return this.#supervisor !== undefined;
   }
 
   /** Adds the fence's own variables to those of the application. */
   variablesWith(variables: Variables): Variables {
-    return { ...(this.#inNode?.around(variables) ?? variables), ...this.#decoy };
+    // npm would ask its registry for a newer version of itself.
+    return { npm_config_update_notifier: 'false', ...variables, ...this.#decoy };
   }
 
   around(argv: Argv): Argv {
-    return this.#kernel?.around(argv) ?? argv;
+    return this.#supervisor === undefined ? argv : [...this.#supervisor, ...argv];
   }
 
-  /** Throws a usage error if the application has turned to the engine or to the original. It has then been killed. */
+  /** Throws a usage error if the application has turned to a server of the user's. It has then been killed. */
   refuseBreach(): void {
-    this.#lookInNode();
     if (this.#breach !== undefined) throw this.#breach;
   }
 
@@ -87,46 +103,26 @@ export class Fence {
   }
 
   warnings(): readonly string[] {
-    return warningsAbout([...this.#withheld], [...this.outsiders]);
+    return warningsAbout([...this.#withheld]);
   }
 
-  async #openInKernel(permissions: Permissions): Promise<void> {
-    const { node, bounds } = this.request;
-    const ours = (): readonly number[] => [process.pid, ...node.processIds()];
-    const rules = new Rules({ engine: await UsersEngine.find(), permissions, ours, bounds });
-    const scope = bounds === undefined ? 'connections' : 'files';
-    const kernel = await KernelFence.open(scope, (attempt) => this.#permit(attempt, rules));
-    this.context.defer('collect', () => kernel?.[Symbol.dispose]());
-    this.#kernel = kernel;
-  }
-
-  async #permit(attempt: Attempt, rules: Rules): Promise<boolean> {
-    const { project, bounds } = this.request;
+  /**
+   * A server on this machine ends the run. The application may well do without anything else, such as the telemetry of
+   * its framework, or the socket of a desktop.
+   */
+  async #permit(attempt: Attempt, permissions: Permissions): Promise<boolean> {
     if (attempt.kind === 'unreadable') {
-      this.#wasUnreadable = bounds !== undefined;
-      return bounds === undefined;
+      this.#wasUnreadable = true;
+      return false;
     }
-    const ruling = await rules.rule(attempt);
-    if (ruling === 'allowed') return true;
-    const name = nameOf(attempt, project.folder);
-    if (ruling === 'engine') this.#end(engineRefusal());
-    if (ruling === 'original') this.#end(originalRefusal(name, project));
-    if (ruling === 'withheld') note(name, this.#withheld);
-    if (ruling === 'outside') note(name, this.outsiders);
-    return ruling === 'outside';
-  }
-
-  #openInNode(bounds: Bounds): void {
-    const inNode = new NodeFence(this.request.node.dataDir, bounds);
-    const timer = setInterval(() => this.#lookInNode(), LOOK_MS).unref();
-    this.context.defer('stop', () => clearInterval(timer));
-    this.context.defer('collect', () => inNode[Symbol.dispose]());
-    this.#inNode = inNode;
-  }
-
-  #lookInNode(): void {
-    const attempt = this.#inNode?.firstAttempt();
-    if (attempt !== undefined) this.#end(originalRefusal(attempt, this.request.project, { mayAllow: false }));
+    const ruling = await ruleOnAttempt(attempt, permissions);
+    if (ruling !== 'foreign' || attempt.kind === 'listen') return ruling === 'allowed';
+    const { project } = this.request;
+    const name = nameOfPlace(attempt, project.folder);
+    if (attempt.kind !== 'file' && this.#engine.cover(attempt)) this.#end(engineRefusal());
+    else if (attempt.kind === 'tcp' && isThisMachine(attempt.host)) this.#end(serverRefusal(name, project));
+    else if (this.#withheld.size < MAX_NOTED) this.#withheld.add(name);
+    return false;
   }
 
   #end(breach: FaultlineError): void {
@@ -136,8 +132,4 @@ export class Fence {
     // The teardown tries again, and reports a failure.
     this.request.node[Symbol.asyncDispose]().catch(() => undefined);
   }
-}
-
-function note(name: string, names: Set<string>): void {
-  if (names.size < MAX_NOTED) names.add(name);
 }

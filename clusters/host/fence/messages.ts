@@ -1,12 +1,11 @@
 /** What the console says about the fence. */
 import { basename } from 'node:path';
 import { FaultlineError, isUsageError, type Deployment } from '../../../src/index.js';
-import { andList } from '../../../src/internal.js';
+import { andList, ENGINE_ENTRY, howToAllow } from '../../../src/internal.js';
 import { howToRedirect, type Door } from '../doors.js';
 import { APP } from '../node.js';
 import { refusal } from '../refusal.js';
 import type { Setting } from '../variables.js';
-import { ENGINE } from './permissions.js';
 
 const MAX_LISTED = 3;
 /** How sudo and snap complain if the kernel denies them their privileges. */
@@ -23,20 +22,21 @@ export interface Denials {
   readonly wasUnreadable: boolean;
 }
 
-/** Says before a run what will be enforced. `obstacle` is why the kernel will not do that. */
-export function describeFence({ compose, mayReach = [] }: Deployment, obstacle?: string): readonly string[] {
-  const exceptions = mayReach.length === 0 ? [] : [`It may reach: ${mayReach.join(', ')} (mayReach)`];
-  if (compose === undefined) return exceptions;
-  if (obstacle === undefined)
-    return [
-      "It is kept from Docker, from your project's ports, from older sockets and from your SQLite files.",
-      'It can still change other files, and call other servers that speak HTTP or SMTP.',
-      ...exceptions,
-    ];
-  return [
-    `warning: the kernel cannot keep ${APP} from your own databases, because ${obstacle}. A program that ignores ` +
-      'these variables could write to them.',
-  ];
+/** Says before a run what will be enforced. */
+export function describeFence({ mayReach = [] }: Deployment, isEnforced: boolean): readonly string[] {
+  if (!isEnforced)
+    return [`warning: needsPrivileges turns the fence off, so ${APP} can change your servers and files.`];
+  const exceptions = mayReach.length === 0 ? '' : `, except for ${mayReach.join(', ')} (mayReach)`;
+  return [`It is kept from your files and from all servers outside the run${exceptions}.`];
+}
+
+export function noFenceRefusal(obstacle: string): FaultlineError {
+  return refusal(
+    `--start: faultline cannot keep ${APP} from your own servers and files, because ${obstacle}`,
+    'Nothing was started. The fence needs Linux and python3. You can also run the application in the copy, with ' +
+      '--compose and without --start.\n  To run it without a fence, add to the test file: ' +
+      'export const needsPrivileges = true;',
+  );
 }
 
 export function engineRefusal(): FaultlineError {
@@ -44,22 +44,29 @@ export function engineRefusal(): FaultlineError {
     '--start: the application or a command of prepare has called Docker or Podman',
     'faultline did not let the call through, because it could change your own containers and volumes. Remove it ' +
       'from the command or its script. With --compose, faultline starts an empty copy of the services itself.\n  ' +
-      howToAllow([ENGINE], 'If the call is harmless'),
+      howToAllow([ENGINE_ENTRY], 'If the call is harmless'),
   );
 }
 
-export function originalRefusal(address: string, { doors }: Project, { mayAllow = true } = {}): FaultlineError {
+export function serverRefusal(address: string, { doors, settings }: Project): FaultlineError {
   const port = Number(/\d+$/.exec(address)?.[0]);
   const published = doors.find((door) => door.published.includes(port));
   const door = published ?? doors.find(({ product }) => product?.port === port);
+  const setting = settingNaming([address], settings);
+  const origin =
+    door === undefined && setting !== undefined
+      ? `See ${setting.name} in ${setting.source}.`
+      : 'The address may be in the code, or in a file that overrides the environment.';
   const advice = [
-    'faultline did not let that connection through. The address may be in the code, or in a file that overrides the ' +
-      'environment.',
+    `faultline did not let that connection through. ${origin}`,
     ...(door === undefined ? [] : [howToRedirect(door)]),
     ...(published === undefined ? [] : [`Or stop your own server, and port ${port} will lead to the copy.`]),
-    ...(door === undefined && mayAllow ? [howToAllow([address], 'If the tests may change what is there')] : []),
+    howToAllow([address], 'If the tests may change what is there'),
   ];
-  return refusal(`--start: ${APP} has tried to connect to ${address}, which is not the copy`, advice.join('\n  '));
+  return refusal(
+    `--start: ${APP} has tried to connect to ${address}, which is no part of the run`,
+    advice.join('\n  '),
+  );
 }
 
 /** Adds to the error of a step what the kernel has denied the application. */
@@ -83,10 +90,8 @@ export function explained(error: unknown, { withheld, wasUnreadable }: Denials, 
   ]);
 }
 
-export function warningsAbout(withheld: readonly string[], outsiders: readonly string[]): readonly string[] {
-  const kept = `${describeWithheld(withheld)} ${howToAllow(withheld, `If ${APP} needs that`)}`;
-  const called = `${APP} has called ${listOf(outsiders)} outside the copy, where the tests may have left data`;
-  return [...(withheld.length === 0 ? [] : [kept]), ...(outsiders.length === 0 ? [] : [called])];
+export function warningsAbout(withheld: readonly string[]): readonly string[] {
+  return withheld.length === 0 ? [] : [`${describeWithheld(withheld)} ${howToAllow(withheld, `If ${APP} needs that`)}`];
 }
 
 function describeWithheld(names: readonly string[]): string {
@@ -110,9 +115,4 @@ function howToUseCopy(setting: Setting | undefined, doors: readonly Door[]): rea
   if (url === undefined || setting?.value.includes(':') !== true) return [howToRedirect(door)];
   const example = `${setting.name}: '${url.replace(/:[^:/]*@/, ':***@')}'`;
   return [`To use the copy of ${door.service}, add to the test file: export const startEnv = { ${example} };`];
-}
-
-export function howToAllow(names: readonly string[], condition: string): string {
-  const entries = names.slice(0, MAX_LISTED).map((name) => `'${name.replace(/['\\]/g, '\\$&')}'`);
-  return `${condition}, add to the test file: export const mayReach = [${entries.join(', ')}];`;
 }

@@ -1,9 +1,10 @@
 /** Opens the proxies in front of the user's own databases, and rewrites the settings that lead there. */
 import { whyUnreachable, type Endpoint, type Protocol } from '../../../src/index.js';
+import { isLocalHost } from '../../../src/internal.js';
 import { LOOPBACK } from '../../local/relay/net.js';
 import type { StatementProxy } from '../../shared/statements/proxy.js';
 import type { HostCommand } from '../node.js';
-import { isFree, isLocalHost } from '../sockets.js';
+import { isFree } from '../sockets.js';
 import { settingsOf, wordsOf, type Candidate, type Choice } from './choose.js';
 import { leadTo, type PlacedSetting } from './mentions.js';
 import { probe } from './probe.js';

@@ -1,9 +1,9 @@
 /** The reasons to leave a setting alone that show in the settings themselves. Each completes "because". */
+import { isLocalHost } from '../../../src/internal.js';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { textOf } from '../../docker/compose/read/env-file.js';
 import { SOCKET } from '../database-settings.js';
-import { isLocalHost } from '../sockets.js';
 import type { Mention } from './mentions.js';
 import { checksCertificate, demandsTls } from './tls.js';
 

@@ -49,3 +49,6 @@ export const tests = {
     always: (text, calls) => text === '' || !calls.some((call) => call.action === 'remove' && call.ok),
   },
 };
+
+// The database that the README creates.
+export const mayReach = ['localhost:5432', 'localhost:3306'];

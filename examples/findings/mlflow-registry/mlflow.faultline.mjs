@@ -33,3 +33,6 @@ export const tests = {
     read,
   },
 };
+
+// The database that the README creates.
+export const mayReach = ['localhost:5432'];

@@ -17,3 +17,6 @@ export const tests = {
     always: (names) => names.length <= 1,
   },
 };
+
+// The database that the README creates.
+export const mayReach = ['localhost:5432'];

@@ -28,7 +28,7 @@ import { Recording } from './recording.js';
 import { restartExitedDuring } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
 import { SpaceWatch } from './space-watch.js';
-import { unlessBreached } from '../../shared/breach.js';
+import { admitClients, unlessBreached } from '../../shared/breach.js';
 
 /** An overload excuses a recovery if it took half of it, and a recovery can be judged slightly before its bound. */
 const TELLING_OVERLOAD = 0.45;
@@ -71,11 +71,12 @@ export async function recordRun(
   const run = await provision(plan, { ...parts, system: claims?.system ?? parts.system }, sinks, signal).catch(
     failedStart(parts),
   );
+  using clients = admitClients(run.cluster, run.system.ports, parts.provider);
   let recording: Recording;
   let outcome: RunOutcome;
   try {
     recording = new Recording(plan, parts, sinks, run, signal);
-    outcome = collectOutcome(recording, await recordWithRoom(recording, claims));
+    outcome = collectOutcome(recording, await clients.run(() => recordWithRoom(recording, claims)));
     if (sinks.kept !== undefined && !signal.aborted) {
       // The report is written before the nodes are removed.
       await fetchLogs(run);
@@ -83,10 +84,10 @@ export async function recordRun(
       await idle(run, signal);
     }
   } catch (error) {
-    await tearDown(run);
+    await clients.run(() => tearDown(run));
     throw error;
   }
-  const leftovers = await tearDown(run);
+  const leftovers = await clients.run(() => tearDown(run));
   const wasBusyWithoutNodes = await isBusyWithoutNodes(recording, outcome);
   return {
     ...outcome,

@@ -1,53 +1,116 @@
 """
-Usage: fence-supervisor SOCKET connections|files PROGRAM [ARGUMENT...]
+Usage: fence-supervisor run SETTINGS PROGRAM [ARGUMENT...]
+  Runs a program, and lets it and its descendants connect or change an existing file only if faultline allows that. It
+  ends as the program does. SETTINGS is the JSON of `Settings` in kernel-fence.ts.
 
-Runs a program, and lets it and its descendants connect only if faultline allows that at the socket. With `files`, the
-same goes for changing an existing file. It ends as the program does. Node.js cannot make these system calls itself.
+fence-supervisor try
+  Tries the filter, and prints the path of this Python.
+
+fence-supervisor route connections|files
+fence-supervisor hold CHANNEL
+  These fence the parent itself. See process-fence.ts.
 """
 from __future__ import annotations
 
-import array
+import json
 import os
 import resource
 import select
 import signal
 import socket
 import sys
+from collections.abc import Callable
 from typing import NoReturn
 
 import seccomp
+from attempts import attempts_of
 from gate import Gate
+from router import Calls, Charge, Router, receive_listener, routed_calls, send_listener
+from view import View
 
 SET_PARENT_DEATH_SIGNAL = 1
 SET_CHILD_SUBREAPER = 36
-# The program gets these through its process group, and needs the supervisor while it shuts down.
+# The program needs the supervisor while it shuts down.
 SURVIVED = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT, signal.SIGUSR1, signal.SIGUSR2)
 CANNOT_START = 127
 
 
-def main(path: str, scope: str, *argv: str) -> None:
+def run(text: str, *argv: str) -> None:
+    settings = json.loads(text)
+    channel = connect(settings['channel'])
+    view = View()
+    if 'view' in settings:
+        view.enter(**settings['view'])
+    signal.pthread_sigmask(signal.SIG_BLOCK, SURVIVED)
+    program, calls = launch(argv, settings.get('watchesFiles', False))
+    supervise(Gate(calls, channel, view), program, settings.get('standsIn', False))
+
+
+def try_out() -> None:
+    """The shell makes one call that the filter suspends. It must be readable, and must then go on."""
+    if routed_calls(Charge(os.getpid(), True, False)) is None:
+        program, calls = launch(('/bin/sh', '-c', ': > /dev/null'), True)
+        call = calls.receive()
+        assert call is not None
+        attempts_of(call)
+        seccomp.answer(calls.listener, call, 0)
+        assert os.waitpid(program, 0)[1] == 0
+    print(sys.executable)
+
+
+def route(scope: str) -> None:
+    """Its input is a socket. It sends the filter there, and gets the listener back."""
+    parent = socket.socket(fileno=0)
+    router = Router(os.getppid(), scope == 'files')
+    code = b''.join(seccomp.instructions(router.watches_files))
+    parent.sendall(json.dumps({'seccomp': seccomp.NUMBERS['seccomp'], 'code': code.hex()}).encode())
+    router.serve(receive_listener(parent))
+
+
+def hold(name: str) -> None:
+    """Leaves a process behind that supervises the parent, and prints its ID. Prints nothing if there is no router."""
+    calls = routed_calls(Charge(os.getppid(), False, False))
+    if calls is None:
+        return
+    gate = Gate(calls, connect(name), View())
+    supervisor = os.fork()
+    if supervisor != 0:
+        print(supervisor)
+        return
+    release_streams()
+    while True:
+        for source in select.select([calls, gate.channel], [], [])[0]:
+            gate.take_call() if source is calls else gate.take_rulings()
+
+
+def connect(name: str) -> socket.socket:
     channel = socket.socket(socket.AF_UNIX)
-    channel.connect(path)
+    channel.connect(f'\0{name}')
+    return channel
+
+
+def launch(argv: tuple[str, ...], watches_files: bool) -> tuple[int, Calls]:
     # With Yama, only an ancestor may read the memory of a process, so orphans must stay below this one.
     seccomp.prctl(SET_CHILD_SUBREAPER, 1)
+    routed = routed_calls(Charge(os.getpid(), True, watches_files))
     ours, theirs = socket.socketpair()
     program = os.fork()
     if program == 0:
-        start(argv, scope == 'files', theirs)
+        start(argv, watches_files, theirs if routed is None else None)
     theirs.close()
-    try:
-        supervise(Gate(receive_listener(ours), channel), program)
-    except ConnectionError:
-        sys.exit(CANNOT_START)
+    with ours:
+        return program, routed or Calls(receive_listener(ours))
 
 
-def start(argv: tuple[str, ...], watches_files: bool, parent: socket.socket) -> NoReturn:
+def start(argv: tuple[str, ...], watches_files: bool, parent: socket.socket | None) -> NoReturn:
+    """Without a parent to send a listener to, the program keeps the filter that it has."""
     try:
         seccomp.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
         for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
             signal.signal(ignored_by_python, signal.SIG_DFL)
-        listener = array.array('i', [seccomp.install(watches_files)])
-        parent.sendmsg([b'.'], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, listener)])
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, SURVIVED)
+        if parent is not None:
+            send_listener(parent, seccomp.install(watches_files))
         os.execvpe(argv[0], list(argv), original_environment())
     except OSError as error:
         print(f'cannot start {argv[0]}: {error}', file=sys.stderr, flush=True)
@@ -61,43 +124,64 @@ def original_environment() -> dict[bytes, bytes]:
     return {name: value for name, _, value in entries if name}
 
 
-def receive_listener(child: socket.socket) -> int:
-    listener = array.array('i')
-    _, messages, _, _ = child.recvmsg(1, socket.CMSG_LEN(listener.itemsize))
-    if not messages:
-        raise ConnectionError()
-    listener.frombytes(messages[0][2])
-    return listener[0]
-
-
-def supervise(gate: Gate, program: int) -> NoReturn:
+def supervise(gate: Gate, program: int, stands_in: bool) -> NoReturn:
+    """If it stands in for the program, it passes on signals, and stays for the daemons that the program leaves."""
+    if stands_in:
+        release_streams()
     signals, wakeup = os.pipe()
     os.set_blocking(wakeup, False)
     signal.set_wakeup_fd(wakeup)
     for number in (signal.SIGCHLD, *SURVIVED):
         signal.signal(number, lambda *_: None)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, SURVIVED)
+    signal.raise_signal(signal.SIGCHLD)
     sources = select.poll()
-    for source in (signals, gate.listener, gate.channel.fileno()):
+    for source in (signals, gate.calls.fileno(), gate.channel.fileno()):
         sources.register(source, select.POLLIN)
-    reap(program)
     while True:
         for source, events in sources.poll():
             if source == signals:
-                os.read(signals, 4096)
-                reap(program)
-            elif source != gate.listener:
+                if not take_signals(os.read(signals, 4096), program, stands_in):
+                    sources.unregister(signals)
+            elif source != gate.calls.fileno():
                 gate.take_rulings()
             elif events & select.POLLIN:
                 gate.take_call()
+            elif not has_children():
+                os._exit(0)
 
 
-def reap(program: int) -> None:
+def release_streams() -> None:
+    """Whoever reads the program's output waits until nobody holds it open."""
+    nothing = os.open(os.devnull, os.O_RDWR)
+    for descriptor in map(int, os.listdir('/proc/self/fd')):
+        if os.path.exists(f'/proc/self/fd/{descriptor}') and os.get_inheritable(descriptor):
+            os.dup2(nothing, descriptor)
+
+
+def take_signals(numbers: bytes, program: int, stands_in: bool) -> bool:
+    """Ends this process once the program has ended. Returns false in the copy that then serves its daemons."""
+    for number in numbers:
+        if stands_in and number != signal.SIGCHLD:
+            os.kill(program, number)
     while True:
         child, status = os.waitpid(-1, os.WNOHANG)
         if child == 0:
-            return
-        if child == program:
-            end_with(status)
+            return True
+        if child != program:
+            continue
+        if stands_in and has_children() and os.fork() == 0:
+            signal.set_wakeup_fd(-1)
+            return False
+        end_with(status)
+
+
+def has_children() -> bool:
+    try:
+        os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+    except ChildProcessError:
+        return False
+    return True
 
 
 def end_with(status: int) -> NoReturn:
@@ -110,4 +194,8 @@ def end_with(status: int) -> NoReturn:
     os._exit(os.WEXITSTATUS(status))
 
 
-main(*sys.argv[1:])
+COMMANDS: dict[str, Callable[..., None]] = {'run': run, 'try': try_out, 'route': route, 'hold': hold}
+try:
+    COMMANDS[sys.argv[1]](*sys.argv[2:])
+except ConnectionError:
+    sys.exit(CANNOT_START)

@@ -32,6 +32,8 @@ def attempts_of(call: Call) -> list[dict[str, object]]:
     """A call that reaches nothing, such as one that makes a new file, has none. Raises OSError if it is unreadable."""
     if call.name == 'connect':
         return connection_of(call)
+    if call.name == 'listen':
+        return [{'kind': 'listen', 'inode': str(os.stat(f'/proc/{call.thread}/fd/{signed(call.arguments[0])}').st_ino)}]
     places = [place_of(call, folder, path) for folder, path in PATHS[call.name]]
     return [{'kind': 'file', 'path': os.path.realpath(place)} for place in places if is_changed(place, call)]
 
@@ -47,7 +49,9 @@ def connection_of(call: Call) -> list[dict[str, object]]:
     protocol = os.getxattr(f'/proc/{call.thread}/fd/{signed(descriptor)}', 'system.sockprotoname')
     if b'TCP' not in protocol:
         return []
-    return [{'kind': 'tcp', 'host': host_in(family, address), 'port': struct.unpack_from('!H', address, 2)[0]}]
+    port = struct.unpack_from('!H', address, 2)[0]
+    program = os.path.basename(os.readlink(f'/proc/{call.thread}/exe'))
+    return [{'kind': 'tcp', 'host': host_in(family, address), 'port': port, 'program': program}]
 
 
 def host_in(family: int, address: bytes) -> str:

@@ -7,22 +7,25 @@ import socket
 
 import seccomp
 from attempts import attempts_of
+from router import Calls
 from seccomp import Call
+from view import View
 
 MAX_REMEMBERED = 10_000
 
 
 class Gate:
-    def __init__(self, listener: int, channel: socket.socket) -> None:
-        self.listener = listener
+    def __init__(self, calls: Calls, channel: socket.socket, view: View) -> None:
+        self.calls = calls
         self.channel = channel
+        self.view = view
         self.unread = b''
         self.allowed: set[str] = set()
         # For each open question, the calls that wait for it, with the questions that they have left.
         self.waiting: dict[str, list[tuple[Call, list[str]]]] = {}
 
     def take_call(self) -> None:
-        call = seccomp.receive(self.listener)
+        call = self.calls.receive()
         if call is None:
             return
         try:
@@ -32,7 +35,7 @@ class Gate:
         except OSError:
             self.refuse(call)
             return
-        self.proceed(call, [json.dumps(attempt) for attempt in attempts])
+        self.proceed(call, [json.dumps(attempt) for attempt in attempts if not self.view.absorbs(attempt)])
 
     def take_rulings(self) -> None:
         """Each line is `allow` or `refuse`, and then the question. Raises ConnectionError once faultline is gone."""
@@ -53,7 +56,7 @@ class Gate:
     def proceed(self, call: Call, questions: list[str]) -> None:
         unanswered = [question for question in questions if question not in self.allowed]
         if not unanswered:
-            seccomp.answer(self.listener, call, 0)
+            seccomp.answer(self.calls.listener, call, 0)
             return
         first, *rest = unanswered
         if first not in self.waiting:
@@ -61,7 +64,8 @@ class Gate:
         self.waiting.setdefault(first, []).append((call, rest))
 
     def refuse(self, call: Call) -> None:
-        seccomp.answer(self.listener, call, errno.ECONNREFUSED if call.name == 'connect' else errno.EACCES)
+        error = errno.ECONNREFUSED if call.name == 'connect' else errno.EACCES
+        seccomp.answer(self.calls.listener, call, error)
 
     def remember(self, question: str) -> None:
         if len(self.allowed) >= MAX_REMEMBERED:

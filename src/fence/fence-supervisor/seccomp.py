@@ -11,16 +11,17 @@ from typing import NamedTuple
 # The audit code of each architecture, and the numbers of its system calls.
 ARCHITECTURES = {
     'x86_64': (0xC000003E, {
-        'seccomp': 317, 'connect': 42, 'open': 2, 'openat': 257, 'creat': 85, 'truncate': 76,
+        'seccomp': 317, 'connect': 42, 'listen': 50, 'open': 2, 'openat': 257, 'creat': 85, 'truncate': 76,
         'unlink': 87, 'unlinkat': 263, 'rename': 82, 'renameat': 264, 'renameat2': 316,
     }),
     'aarch64': (0xC00000B7, {
-        'seccomp': 277, 'connect': 203, 'openat': 56, 'truncate': 45,
+        'seccomp': 277, 'connect': 203, 'listen': 201, 'openat': 56, 'truncate': 45,
         'unlinkat': 35, 'renameat': 38, 'renameat2': 276,
     }),
 }
 AUDIT_CODE, NUMBERS = ARCHITECTURES[os.uname().machine]
 NAMES = {number: name for name, number in NUMBERS.items() if name != 'seccomp'}
+SOCKET_CALLS = ('connect', 'listen')
 # io_uring_setup and openat2 would bypass the filter. Programs do without them, as they must on older kernels.
 HIDDEN_CALLS = (425, 437)
 # Which argument has the flags. These calls matter only if they open a file for writing.
@@ -89,7 +90,7 @@ def instructions(watches_files: bool) -> list[bytes]:
         instruction(RETURN, ALLOW),
         instruction(LOAD, NUMBER_OFFSET),
     ]
-    rules = {number: rule_for(name) for number, name in NAMES.items() if watches_files or name == 'connect'}
+    rules = {number: rule_for(name) for number, name in NAMES.items() if watches_files or name in SOCKET_CALLS}
     rules.update({number: [instruction(RETURN, FAIL | errno.ENOSYS)] for number in HIDDEN_CALLS})
     for number, rule in rules.items():
         program += [instruction(JUMP_IF_EQUAL, number, skip_if_false=len(rule)), *rule]

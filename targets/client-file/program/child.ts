@@ -3,14 +3,14 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import type { RunningClient } from '../../../src/control/client-place.js';
 import { messageOf } from '../../../src/errors.js';
-import { clientFence } from '../../../src/fence/client-fence.js';
+import { fencedCommand } from '../../../src/fence/client-code.js';
 import type { CommandLine } from '../../../src/plugin/define-system.js';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 
 /** The program does not keep faultline alive, and is killed when faultline ends in any way. */
 export function startChild(command: CommandLine, folder: string): RunningClient {
-  const [file, ...args] = clientFence()?.around(command) ?? command;
+  const [file, ...args] = fencedCommand(command, folder);
   const child = spawn(file, args, { cwd: folder, detached: HAS_PROCESS_GROUPS });
   const { stdin, stdout, stderr } = child;
   let isGone = false;

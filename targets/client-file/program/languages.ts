@@ -11,14 +11,19 @@ export interface Language {
   readonly manifests: readonly string[];
   /** Builds the file if necessary, and runs it. The working directory is the project's folder. */
   command(file: string): CommandLine;
+  /** Only downloads and compiles. It is needed if the build tool would run the program in its own process. */
+  readonly build?: CommandLine;
 }
+
+const MAVEN = ['mvn', '--quiet', '--batch-mode', 'compile', 'exec:java'] as const;
 
 export const LANGUAGES: Readonly<Record<string, Language>> = {
   go: { client: 'client.go', manifests: ['go.mod', 'go.sum'], command: (file) => ['go', 'run', dirname(file)] },
   java: {
     client: 'Client.java',
     manifests: ['pom.xml'],
-    command: (file) => ['mvn', '--quiet', '--batch-mode', 'compile', 'exec:java', `-Dexec.mainClass=${classOf(file)}`],
+    command: (file) => [...MAVEN, `-Dexec.mainClass=${classOf(file)}`],
+    build: [...MAVEN, '-Dexec.mainClass=none', '-Dexec.skip'],
   },
   python: { client: 'client.py', manifests: [], command: (file) => ['python3', file] },
   rust: { client: 'client.rs', manifests: ['Cargo.toml', 'Cargo.lock'], command: cargoCommand },
@@ -32,6 +37,7 @@ export interface ProgramCommand {
   readonly folder: string;
   /** Whether the first start may have to download packages and compile. */
   readonly builds: boolean;
+  readonly build?: CommandLine | undefined;
 }
 
 /** Returns undefined unless the file is a program: an executable, a jar, or source code in a known language. */
@@ -42,7 +48,7 @@ export function commandFor(path: string): ProgramCommand | undefined {
   const language = languageOf(file);
   if (language !== undefined) {
     const builds = language.manifests.length > 0;
-    return { command: language.command(file), folder: projectOf(file, language), builds };
+    return { command: language.command(file), folder: projectOf(file, language), builds, build: language.build };
   }
   const folder = dirname(file);
   if (extname(file) === '.jar') return { command: ['java', '-jar', file], folder, builds: false };

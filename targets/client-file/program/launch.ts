@@ -1,3 +1,4 @@
+import { execa } from 'execa';
 import type { ClientPlace, RunningClient } from '../../../src/control/client-place.js';
 import { startClientContainer } from '../../../runner/registry/built-ins.js';
 import { imageNamedBy } from '../../known-database.js';
@@ -15,6 +16,8 @@ export interface Launch {
   readonly builds: boolean;
   /** Whether it runs in a container among the nodes, and not on this machine. */
   readonly isInside: boolean;
+  /** Downloads what it needs, outside the fence. A failure shows again at the start. */
+  fetch?(limitMs: number): Promise<unknown>;
   /** Starts it only to ask for its exports. */
   startAlone(): RunningClient;
   /** Throws a usage error if it needs a place, and there is none. */
@@ -27,9 +30,12 @@ export function launchOf(path: string): Launch | undefined {
   if (image !== undefined) return launchOfImage(path, image);
   const found = commandFor(path);
   if (found === undefined) return undefined;
-  const { command, folder, builds } = found;
+  const { command, folder, builds, build } = found;
   const start = (): RunningClient => startChild(command, folder);
-  return { path, shown: command.join(' '), builds, isInside: false, startAlone: start, start };
+  const launch = { path, shown: command.join(' '), builds, isInside: false, startAlone: start, start };
+  if (build === undefined) return launch;
+  const [tool, ...args] = build;
+  return { ...launch, fetch: (timeout) => execa(tool, args, { cwd: folder, stdio: 'ignore', reject: false, timeout }) };
 }
 
 function launchOfImage(path: string, image: string): Launch {

@@ -1,7 +1,6 @@
 import type { ClientPlace, RunningClient } from '../../../src/control/client-place.js';
 import type { Endpoint } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
-import { clientFence, type ClientFence } from '../../../src/fence/client-fence.js';
 import { mistake, show } from '../mistake.js';
 import type { Launch } from './launch.js';
 import { ProgramProcess, type Ending } from './process.js';
@@ -18,12 +17,10 @@ export interface ProgramUser {
 interface Start {
   readonly process: ProgramProcess;
   readonly description: Promise<Description>;
-  /** A process that is older than a copy is outside its fence. */
-  readonly fence: ClientFence | undefined;
 }
 
 const START_MS = 60_000;
-const BUILD_MS = 600_000;
+export const BUILD_MS = 600_000;
 /** A program that keeps breaking down would look like a system that does not recover. */
 const MAX_BREAKDOWNS = 3;
 const SEE_MANUAL = 'docs/guide/other-languages.md shows how a program serves its functions.';
@@ -66,10 +63,7 @@ export class Program {
   /** Resolves once a process takes calls. Throws a usage error if none can. */
   async running(): Promise<ProgramProcess> {
     if (this.#mistake !== undefined) throw this.#mistake;
-    if (this.#start?.process.hasEnded !== false || this.#start.fence !== clientFence()) {
-      void this.#start?.process.stop();
-      this.#start = this.#begin(this.launch.start(this.#place), START_MS);
-    }
+    if (this.#start?.process.hasEnded !== false) this.#start = this.#begin(this.launch.start(this.#place), START_MS);
     const { process, description } = this.#start;
     await description;
     return process;
@@ -95,7 +89,7 @@ export class Program {
       hasAnswered = true;
       return descriptionIn(answer) ?? refuseDescription(answer);
     });
-    return { process, description, fence: clientFence() };
+    return { process, description };
   }
 
   #errorAfter({ kind, how }: Ending, hasAnswered: boolean, output: readonly string[]): Error {

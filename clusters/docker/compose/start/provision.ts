@@ -20,9 +20,8 @@ import { mountOverlays } from '../copy/overlays.js';
 import { mountOwnFiles } from '../copy/own-files.js';
 import { mountLayers } from '../copy/power.js';
 import { handOverVolumes, seedVolumes } from '../copy/volumes.js';
-import { OriginalFence } from '../original/fence.js';
 import { adoptCopy, type Seat, type StartedCopy } from './adopt.js';
-import { namingClients, reachOf, type Reach } from './endpoints.js';
+import { namingClients, reachOf } from './endpoints.js';
 import { guardCopy } from './guard.js';
 import { ServiceLogs } from './service-logs.js';
 import { CopyStarter } from './start.js';
@@ -47,7 +46,6 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
     );
   requireMemory(engine, request.nodeCount);
   holdLifeline(engine, request.clock, context);
-  const fence = await OriginalFence.raise(source, context);
   request.waiting?.("faultline's helper image");
   const { tag: image } = await ensureImage({ engine, mode: 'auto', pull: request.deployment?.pull, log, signal });
   const copy = draftOf(source, { runId, needs, tapsStatements, image });
@@ -93,12 +91,7 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   request.waiting?.('the connections to the nodes');
   const seats = await allOf(copy.nodes.map((node) => seatOf(node, starter)));
   const targets = seats.map(({ target }) => target);
-  const endpointOf = await reachOf(docker, targets, { ...request, image }, context);
-  const reach: Reach = async (target) => {
-    const endpoint = await endpointOf(target);
-    fence.admit(endpoint);
-    return endpoint;
-  };
+  const reach = await reachOf(docker, targets, { ...request, image }, context);
   const endpoints = await allOf(targets.map(reach));
   return { engine, image, starter, logs, seats, reach, endpoints, agents, caches, tap };
 }

@@ -1,0 +1,73 @@
+/** Tells the work of clients from faultline's own, which shares their thread. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { realpathSync } from 'node:fs';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+/** A function that stands in for one of Node.js, and that is running now. */
+export type Hook = (...args: never[]) => unknown;
+
+const MAX_FRAMES = 60;
+/** The package's folder. This file is two levels below it as a source, and otherwise somewhere in `dist`. */
+const HOME = import.meta.url.replace(/(dist\/(src\/fence|bundle|quick)|src\/fence)\/[^/]+$/, '');
+const OWN_FOLDERS = /^(dist|src|runner|clusters|systems|nemeses|targets|applications|commands)\//;
+const LIBRARY = /\/node_modules\//;
+/** With these, faultline controls nodes and compiles TypeScript, also on behalf of a client. */
+const OWN_LIBRARY = /\/node_modules\/(docker-modem|ssh2|esbuild)\//;
+
+/** Holds a value in everything that an import or a run has started, however long that lives. */
+const scope = new AsyncLocalStorage<true>();
+const clientFiles = new Set<string>();
+/** The plug-ins with a cluster. They reach its machines as faultline does. */
+const providerFiles = new Set<string>();
+
+/** The path of a program in the package's bundle. */
+export function builtFile(name: string): string {
+  return fileURLToPath(`${HOME}dist/bundle/${name}`);
+}
+
+export function asClient<T>(work: () => T): T {
+  return scope.run(true, work);
+}
+
+export function noteUserFile(path: string, role: 'client' | 'provider'): void {
+  (role === 'client' ? clientFiles : providerFiles).add(pathToFileURL(realpathSync(path)).href);
+}
+
+/** Whether a user's client has been loaded. */
+export function hasClientFiles(): boolean {
+  return clientFiles.size > 0;
+}
+
+/** Whether the current call serves a client. It may still be faultline that makes it. */
+export function servesClient(hook: Hook): boolean {
+  return scope.getStore() === true || (hasClientFiles() && callersOf(hook).some((url) => clientFiles.has(url)));
+}
+
+/** Who has made the current call, apart from libraries. `own` is the rest of faultline, such as its drivers. */
+export function callerOf(hook: Hook): 'control' | 'own' | 'other' {
+  const urls = callersOf(hook);
+  const index = urls.findIndex((url) => isOwn(url) || providerFiles.has(url) || !LIBRARY.test(url));
+  const url = urls[index];
+  if (url !== undefined && !isOwn(url)) return providerFiles.has(url) ? 'control' : 'other';
+  if (urls.slice(0, index < 0 ? undefined : index).some((one) => OWN_LIBRARY.test(one))) return 'control';
+  return url === undefined || urls.slice(0, index).some((one) => clientFiles.has(one)) ? 'other' : 'own';
+}
+
+function callersOf(hook: Hook): readonly string[] {
+  const { stackTraceLimit, prepareStackTrace } = Error as { stackTraceLimit: number; prepareStackTrace: unknown };
+  const trace: { stack?: NodeJS.CallSite[] } = {};
+  Object.assign(Error, { stackTraceLimit: MAX_FRAMES, prepareStackTrace: (_: Error, sites: unknown) => sites });
+  Error.captureStackTrace(trace, hook);
+  const { stack = [] } = trace;
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  const names = stack.flatMap((site) => (site.isAsync() ? [] : (site.getFileName() ?? [])));
+  return names.filter((name) => !name.startsWith('node:')).map(urlOf);
+}
+
+function urlOf(name: string): string {
+  return name.startsWith('file:') ? name.replace(/\?.*/, '') : pathToFileURL(name).href;
+}
+
+function isOwn(url: string): boolean {
+  return url.startsWith(HOME) && OWN_FOLDERS.test(url.slice(HOME.length));
+}

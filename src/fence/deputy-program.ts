@@ -1,0 +1,39 @@
+/** The thread of `Deputy`. */
+import { workerData } from 'node:worker_threads';
+import type { Endpoint } from '../control/endpoint.js';
+import { isNamedByNodes } from './ask-members.js';
+import { waitingAt, type DeputyData, type DeputyNews, type DeputyReport } from './deputy.js';
+import { KernelFence, type Attempt } from './kernel-fence.js';
+import { fencedListeners } from './listeners.js';
+import { Permissions } from './permissions.js';
+import { addressText } from './places.js';
+import { ruleOnAttempt } from './rule.js';
+
+const { channel, port, ready } = workerData as DeputyData;
+let permissions = new Permissions();
+let seeds: readonly Endpoint[] = [];
+const vouched = new Permissions();
+
+function learn(news: DeputyNews): void {
+  if ('vouched' in news)
+    return vouched.add(news.vouched.map((one) => (one.kind === 'tcp' ? addressText(one.host, one.port) : one.path)));
+  permissions = new Permissions(news.entries);
+  seeds = news.seeds;
+  for (const inode of news.listeners) fencedListeners.add(inode);
+}
+
+async function permit(attempt: Attempt): Promise<boolean> {
+  if (attempt.kind === 'unreadable' || attempt.kind === 'file') return false;
+  for (const news of waitingAt<DeputyNews>(port)) learn(news);
+  if (attempt.kind !== 'listen' && vouched.cover(attempt)) return true;
+  const ruling = await ruleOnAttempt(attempt, permissions);
+  if (ruling === 'foreign' && attempt.kind === 'tcp' && (await isNamedByNodes(attempt, seeds))) return true;
+  if (ruling === 'foreign' || attempt.kind === 'listen') port.postMessage(attempt satisfies DeputyReport);
+  return ruling === 'allowed';
+}
+
+port.on('message', learn);
+using _fence = new KernelFence(permit, channel);
+Atomics.store(ready, 0, 1);
+Atomics.notify(ready, 0);
+await new Promise((resolve) => port.once('close', resolve));

@@ -1,0 +1,72 @@
+/** A thread that answers the kernel's fence while this one is blocked, as in `execSync` or a native module. */
+import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
+import type { Endpoint } from '../control/endpoint.js';
+import { stretched } from '../time/timeout-factor.js';
+import { builtFile } from './callers.js';
+import type { ClientFence } from './client-fence.js';
+import { newChannel } from './kernel-fence.js';
+import { fencedListeners } from './listeners.js';
+import type { Connection } from './places.js';
+
+/** What the thread starts with. */
+export interface DeputyData {
+  readonly channel: string;
+  readonly port: MessagePort;
+  /** Becomes 1 once it listens. */
+  readonly ready: Int32Array;
+}
+
+/** What is allowed from now on. */
+export interface Briefing {
+  readonly entries: readonly string[];
+  readonly listeners: readonly string[];
+  readonly seeds: readonly Endpoint[];
+}
+
+/** Either that, or connections that this thread has judged itself and is about to make. */
+export type DeputyNews = Briefing | { readonly vouched: readonly Connection[] };
+
+/** A connection that it has refused, or a server that a program has opened. */
+export type DeputyReport = Connection | { readonly kind: 'listen'; readonly inode: string };
+
+const START_MS = 60_000;
+
+export class Deputy {
+  readonly channel = newChannel();
+  readonly #port: MessagePort;
+
+  /** Blocks until the thread listens. */
+  constructor(private readonly fence: ClientFence) {
+    const { port1, port2 } = new MessageChannel();
+    const ready = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    const workerData: DeputyData = { channel: this.channel, port: port2, ready };
+    new Worker(builtFile('fence-deputy.js'), { workerData, transferList: [port2], execArgv: [] }).unref();
+    this.#port = port1.on('message', (report: DeputyReport) => this.#take(report));
+    this.#port.unref();
+    if (Atomics.wait(ready, 0, 0, stretched(START_MS)) === 'timed-out') throw new Error('the fence did not start');
+  }
+
+  brief(): void {
+    const { entries, seeds } = this.fence;
+    this.#port.postMessage({ entries, seeds, listeners: [...fencedListeners] } satisfies Briefing);
+  }
+
+  vouchFor(vouched: readonly Connection[]): void {
+    this.#port.postMessage({ vouched } satisfies DeputyNews);
+  }
+
+  /** Takes its reports without waiting for the event loop. */
+  debrief(): void {
+    for (const report of waitingAt<DeputyReport>(this.#port)) this.#take(report);
+  }
+
+  #take(report: DeputyReport): void {
+    if (report.kind === 'listen') fencedListeners.add(report.inode);
+    else if (!this.fence.covers(report)) this.fence.refuse(report);
+  }
+}
+
+export function* waitingAt<T>(port: MessagePort): Generator<T> {
+  for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port))
+    yield next.message as T;
+}

@@ -1,0 +1,47 @@
+/**
+ * The one rule for clients and for the commands of `--start`: they reach what belongs to the run, and what their
+ * permissions cover. Nothing here knows what a server speaks, or whose original it is.
+ */
+import type { Attempt } from './kernel-fence.js';
+import { fencedListeners, ownerOf } from './listeners.js';
+import type { Permissions } from './permissions.js';
+import { isNew, isThisMachine, realPathOf, type Place } from './places.js';
+
+/** Nothing listens at an `absent` place, so the attempt fails as it would without a fence. */
+export type Ruling = 'allowed' | 'absent' | 'foreign';
+
+const DNS_PORT = 53;
+/** The C library looks up hosts and users there, and writes to the system's log. */
+const SYSTEM_SOCKET = /^(\/var)?\/(run\/(nscd|systemd|avahi-daemon|dbus)\/|lib\/sss\/)|^\/dev\/log$/;
+/** These download packages, and run the user's code only in other processes. */
+const PACKAGE_MANAGERS = ['go', 'cargo', 'rustup', 'uv'];
+/** The settings of a process, and the hidden caches of tools. */
+const DISPOSABLE_FILE = /^\/proc\/|\/\.[^/]*cache(\/|$)/;
+const RULING_BY_OWNER = { run: 'allowed', nobody: 'absent', user: 'foreign' } as const;
+
+export function ruleOn(place: Place, permissions: Permissions): Ruling {
+  if (permissions.cover(place)) return 'allowed';
+  if (place.kind === 'file') return isNew(place.path) || DISPOSABLE_FILE.test(place.path) ? 'allowed' : 'foreign';
+  if (place.kind === 'socket') return isOfSystem(place.path) ? 'allowed' : RULING_BY_OWNER[ownerOf(place)];
+  if (place.port === DNS_PORT || PACKAGE_MANAGERS.includes(place.program ?? '')) return 'allowed';
+  return isThisMachine(place.host) ? RULING_BY_OWNER[ownerOf(place)] : 'foreign';
+}
+
+/** The same for what the kernel reports, which has IP addresses in place of names. */
+export async function ruleOnAttempt(
+  attempt: Exclude<Attempt, { kind: 'unreadable' }>,
+  permissions: Permissions,
+): Promise<Ruling> {
+  if (attempt.kind === 'listen') {
+    fencedListeners.add(attempt.inode);
+    return 'allowed';
+  }
+  const ruling = ruleOn(attempt, permissions);
+  if (ruling === 'allowed' || attempt.kind !== 'tcp') return ruling;
+  await permissions.resolveNames();
+  return permissions.cover(attempt) ? 'allowed' : ruling;
+}
+
+function isOfSystem(path: string): boolean {
+  return SYSTEM_SOCKET.test(path) || path === realPathOf(process.env['SSH_AUTH_SOCK'] ?? '/');
+}

@@ -1,0 +1,210 @@
+// @module-tag waiting
+/** A server of the user's runs beside the one under test. Clients and started commands reach for it in many ways. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo, ListenOptions } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { execa } from 'execa';
+import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { freePort } from '../clusters/host/sockets.js';
+import { KernelFence } from '../src/fence/kernel-fence.js';
+import { EXIT } from '../src/index.js';
+import { BIN, scratchFolder } from './command.js';
+
+const obstacle = KernelFence.obstacle() ?? (spawnSync('cc', ['--version']).status === 0 ? undefined : 'missing: cc');
+const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
+const { folder: cwd, file } = scratchFolder();
+const LONG = { tags: 'long' };
+
+/** Stores values by their paths. All such servers share them, like the members of a cluster. */
+const values = new Map<string, string>();
+async function serve(options: ListenOptions = { host: '127.0.0.1', port: 0 }) {
+  const server = createServer((request, response) => {
+    const { method, url = '' } = request;
+    void text(request).then((body) => response.end((method === 'PUT' ? values.set(url, body) : values).get(url)));
+  });
+  await once(server.listen(options), 'listening');
+  afterAll(() => server.close().closeAllConnections());
+  const { port } = server.address() as AddressInfo;
+  const seen = { port, address: `127.0.0.1:${port}`, connections: 0 };
+  server.on('connection', () => seen.connections++);
+  return seen;
+}
+
+const [node, mine, behindSocket] = [await serve(), await serve(), await serve({ path: join(cwd, 'mine.sock') })];
+const env = { MINE: mine.address, NODE: node.address };
+
+file('send.mjs', "await fetch(`http://${process.argv[2] ?? process.env.TO}/orders`, { method: 'PUT', body: '[]' });");
+file(
+  'native.c',
+  `#include <arpa/inet.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+void *napi_register_module_v1(void *env, void *exports) {
+  struct sockaddr_in to = {AF_INET, htons(atoi(strchr(getenv("TO"), ':') + 1)), {htonl(INADDR_LOOPBACK)}};
+  int fd = socket(AF_INET, SOCK_STREAM, 0), failed = connect(fd, (struct sockaddr *)&to, sizeof to);
+  close(fd);
+  setenv("NATIVE", failed ? "refused" : "connected", 1);
+  return exports;
+}`,
+);
+const IMPORTS = `import { execFile, execSync } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { promisify } from 'node:util';
+import { Worker } from 'node:worker_threads';
+`;
+const OPERATIONS = `
+const send = async (to, key, options) => (await fetch('http://' + to + '/' + key, options)).text();
+const where = async ({ host, port }) => (await send(host + ':' + port, 'leader')) || host + ':' + port;
+export const read = async (db, key) => (await send(await where(db), key)) || null;
+export const write = async (db, key, value) => send(await where(db), key, { method: 'PUT', body: String(value) });
+`;
+/** Statements that connect to the address in the variable `to`. */
+const WAYS = {
+  fetch: "await fetch('http://' + to + '/orders')",
+  'a tool': "await promisify(execFile)(process.execPath, ['send.mjs', to])",
+  'a tool that blocks the thread': "execSync('node send.mjs ' + to, { stdio: 'ignore' })",
+  'a worker thread': "await once(new Worker('./send.mjs', { argv: [to] }), 'exit')",
+  'a native module': `process.env.TO = to;
+    process.dlopen({ exports: {} }, './native.node');
+    if (process.env.NATIVE !== 'connected') throw new Error('no connection')`,
+};
+const inSetup = (statements: string, to: string): string =>
+  `export async function setup(db) { const to = ${to}; ${statements}; }`;
+
+async function faultline(argv: readonly string[], variables = {}) {
+  const options = { cwd, env: { ...env, ...variables }, reject: false, all: true } as const;
+  const { exitCode, all } = await execa(BIN, ['test', ...argv, '--nemesis', 'none', '--time', '2s'], options);
+  return { exitCode, output: all.replace(/\s+/g, ' ') };
+}
+
+const client = (code: string, name = 'client.mjs') =>
+  faultline(['--at', node.address, '--client', file(name, name.endsWith('.mjs') ? IMPORTS + code + OPERATIONS : code)]);
+
+async function expectRefusal(run: ReturnType<typeof faultline>, name = `:${mine.port}`): Promise<void> {
+  const { exitCode, output } = await run;
+  expect(output).toContain(`${name}, which is no part of the run`);
+  expect(output).toContain(`${name}'];`);
+  expect({ exitCode, mine: mine.connections + behindSocket.connections }).toEqual({ exitCode: EXIT.usage, mine: 0 });
+}
+
+async function expectValid(run: ReturnType<typeof faultline>): Promise<void> {
+  const { exitCode, output } = await run;
+  expect(exitCode, output).toBe(EXIT.valid);
+}
+
+beforeEach(() => {
+  mine.connections = 0;
+  values.clear();
+  if (!existsSync(join(cwd, 'native.node')))
+    execFileSync('cc', ['-shared', '-fPIC', '-o', 'native.node', 'native.c'], { cwd });
+});
+
+describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential' }, () => {
+  it.each(Object.entries(WAYS))('cannot reach another server with %s, even if it hides the error', (_, way) =>
+    expectRefusal(client(inSetup(`try { ${way} } catch {}`, 'process.env.MINE'))),
+  );
+
+  it.for(Object.entries(WAYS))('cannot reach it with %s on import', LONG, ([, way]) =>
+    expectRefusal(client(`const to = process.env.MINE; try { ${way} } catch {}`)),
+  );
+
+  it('cannot reach a Unix socket on import', () =>
+    expectRefusal(client("await once(connect('mine.sock'), 'connect');"), 'mine.sock'));
+
+  it('cannot reach it at the first start of a program', () =>
+    expectRefusal(client(`import socket\nsocket.create_connection(("127.0.0.1", ${mine.port}))`, 'client.py')));
+
+  it('cannot reach it as an adapter', () => {
+    const start = `export const start = (node) => ['node', '-e',
+      'require("http").createServer((_, r) => r.end()).listen(process.argv[1])', node.listen('client').port];`;
+    const code = IMPORTS + start + inSetup(WAYS.fetch, 'process.env.MINE') + OPERATIONS;
+    return expectRefusal(faultline(['--client', file('adapter.mjs', code)]));
+  });
+
+  it('reaches its node in all these ways, and the servers that it starts', async () => {
+    const port = await freePort();
+    file('daemon.mjs', `(await import('node:http')).createServer((_, r) => r.end(process.exit)).listen(${port});`);
+    const daemon = `execSync('setsid node daemon.mjs > /dev/null 2>&1 &');
+      while (!(await fetch('http://127.0.0.1:${port}').catch(() => false)));`;
+    const ways = Object.values(WAYS).join(';\n');
+    await expectValid(client(daemon + inSetup(`${ways}; ${ways}`, "db.host + ':' + db.port")));
+  });
+
+  it('reaches what mayReach lists, from its import on', async () => {
+    await expectValid(
+      client(`export const mayReach = ['localhost:${mine.port}'];\nawait fetch('http://${mine.address}');`),
+    );
+    expect(mine.connections).toBe(1);
+  });
+
+  it('reaches a member that the cluster announces', async () => {
+    values.set('/leader', mine.address);
+    await expectValid(client(''));
+    expect(mine.connections).toBeGreaterThan(0);
+  });
+});
+
+describe.skipIf(obstacle !== undefined)(`a started command${skipped}`, { tags: 'essential' }, () => {
+  const TESTS = `export const tests = {
+  votes: {
+    actions: { vote: (api, id) => api.post('/' + id) },
+    read: (api, id) => api.get('/' + id),
+    always: (count, calls) => count >= calls.filter((call) => call.ok).length,
+  },
+};\n`;
+  const COUNTER = `STORE=memory node ${join(import.meta.dirname, 'started/counter.mjs')}`;
+  const argvFor = async (code: string) => {
+    return ['--at', `localhost:${await freePort()}`, '--app', file('app.mjs', TESTS + code), '--start', COUNTER];
+  };
+  const PREPARE = 'export const prepare = `node send.mjs ${process.env.MINE}`;';
+
+  it('cannot reach another server', async () => expectRefusal(faultline(await argvFor(PREPARE))));
+
+  it('cannot reach it after the test file has loaded a native module', async () => {
+    const native = "process.dlopen({ exports: {} }, './native.node');";
+    await expectRefusal(faultline(await argvFor(native + PREPARE), { TO: `127.0.0.1:${await freePort()}` }));
+  });
+
+  it('sees its own changes to existing files, which stay as they are unless mayReach lists them', async () => {
+    for (const name of ['dist', 'shared']) mkdirSync(join(cwd, name));
+    const paths = ['notes.txt', 'dist/main.js', 'shared/log'].map((name) => file(name, 'mine'));
+    const prepare = ['echo new > notes.txt; rm -r dist; printf new > shared/log', 'grep new notes.txt && ! ls dist'];
+    const exports = `export const prepare = ${JSON.stringify(prepare)}, mayReach = ['shared'];`;
+    await expectValid(faultline(await argvFor(exports)));
+    expect(paths.map((path) => readFileSync(path, 'utf8'))).toEqual(['mine', 'mine', 'new']);
+  });
+
+  it('cannot change a file outside its project', async () => {
+    const path = file('outside.txt', 'mine');
+    mkdirSync(join(cwd, 'project'));
+    const argv = await argvFor(`export const prepare = 'echo new > ${path}';`);
+    const { exitCode, output } = await faultline([...argv, '--start-in', 'project'], { HOME: join(cwd, 'project') });
+    expect(output).toContain(`export const mayReach = ['${path}'];`);
+    expect([exitCode, readFileSync(path, 'utf8')]).toEqual([EXIT.usage, 'mine']);
+  });
+
+  it('is not started without a fence', async () => {
+    mkdirSync(join(cwd, 'bin'));
+    await execa('install', ['-m755', file('broken', '#!/bin/sh\nexit 1\n'), join(cwd, 'bin/python3')]);
+    const { exitCode, output } = await faultline(await argvFor(PREPARE), { PATH: `${cwd}/bin:${process.env['PATH']}` });
+    expect(output).toContain('export const needsPrivileges = true;');
+    expect([exitCode, mine.connections]).toEqual([EXIT.usage, 0]);
+  });
+
+  it('leaves no socket in the temporary folder if faultline is killed', async () => {
+    const TMPDIR = join(cwd, 'tmp');
+    mkdirSync(TMPDIR);
+    const argv = await argvFor(`${PREPARE} export const mayReach = process.env.MINE;`);
+    const running = execa(BIN, ['test', ...argv], { cwd, env: { ...env, TMPDIR }, reject: false });
+    await expect.poll(() => mine.connections).toBe(1);
+    running.kill('SIGKILL');
+    await running;
+    expect(readdirSync(TMPDIR, { recursive: true, withFileTypes: true }).filter((one) => one.isSocket())).toEqual([]);
+  });
+});
