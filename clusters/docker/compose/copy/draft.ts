@@ -1,8 +1,7 @@
-import { networkInterfaces } from 'node:os';
 import type { ClusterCapability, ProvisionRequest, Support } from '../../../../src/index.js';
 import { ENDING, stoppable, whyNotStopped } from '../../../shared/choose/tmpfs.js';
 import { needsLinks } from '../../../shared/links/means.js';
-import type { Engine, EngineFacts } from '../../engine/connect.js';
+import type { EngineFacts } from '../../engine/connect.js';
 import { projectClocks } from '../../examine.js';
 import { holderCapabilities } from '../../holder.js';
 import { labelsOf } from '../../labels.js';
@@ -14,8 +13,6 @@ import { copyOf, literal, type Copy, type PlacedNode } from './copy.js';
 import { diskObstacle, mountDisks, shrinkDisks } from './disks.js';
 import { relayToNeighbors } from './neighbors.js';
 
-/** The host's address on the engine's default bridge, which is not listed while that bridge is unused. */
-const DEFAULT_GATEWAY = '172.17.0.1';
 const ON_DISKS: readonly ClusterCapability[] = ['disk-damage', 'full-disk', 'power-loss'];
 const USE_A_VOLUME = 'Put the data on a volume, for example in a second file (--compose FILE,OVERRIDE).';
 const ALLOW_KILLS = 'Remove a service from neverKill in the test file.';
@@ -44,7 +41,7 @@ export function draftOf(
     if (needs.get(name)?.reason === ONLY_PREPARES) service.deploy = { ...service.deploy, replicas: 0 };
   relayToNeighbors(copy, project, { image: purpose.image, labels: literal(labelsOf(purpose.runId, 'exec')) });
   // An internal network reaches the host, where the original publishes its ports, unless its bridge has no address.
-  if (deployment.internet !== true && namesHost(copy, engine))
+  if (deployment.internet !== true)
     for (const network of Object.values(copy.file.networks ?? {}))
       network['driver_opts'] = { 'com.docker.network.bridge.inhibit_ipv4': 'true' };
   mountDisks(copy);
@@ -52,17 +49,6 @@ export function draftOf(
   if (purpose.needs.includes('full-disk') && !purpose.needs.includes('power-loss'))
     shrinkDisks(copy, engine.facts.memoryBytes);
   return copy;
-}
-
-/** Whether the copy's settings contain an address of the engine's host. */
-function namesHost({ file }: Copy, { host }: Engine): boolean {
-  const words = new Set(JSON.stringify([file.services, file.configs]).split(/[^\w.-]+/));
-  const local = Object.values(networkInterfaces()).flatMap((addresses = []) =>
-    addresses.filter(({ internal }) => !internal),
-  );
-  return [DEFAULT_GATEWAY, ...(host === undefined ? local.map(({ address }) => address) : [host])].some((address) =>
-    words.has(address),
-  );
 }
 
 export const projectName = (runId: string): string => `faultline-${runId}`.toLowerCase();

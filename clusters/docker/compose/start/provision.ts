@@ -21,6 +21,7 @@ import { mountOwnFiles } from '../copy/own-files.js';
 import { mountLayers } from '../copy/power.js';
 import { handOverVolumes, seedVolumes } from '../copy/volumes.js';
 import { adoptCopy, type Seat, type StartedCopy } from './adopt.js';
+import { openBackDoors } from './back-door.js';
 import { namingClients, reachOf } from './endpoints.js';
 import { guardCopy } from './guard.js';
 import { ServiceLogs } from './service-logs.js';
@@ -89,6 +90,7 @@ async function startCopy(request: ProvisionRequest, context: ClusterContext): Pr
   await starter.start().finally(() => context.lost.throwIfAborted());
 
   request.waiting?.('the connections to the nodes');
+  await openBackDoors(docker, { runId, image, log });
   const seats = await allOf(copy.nodes.map((node) => seatOf(node, starter)));
   const targets = seats.map(({ target }) => target);
   const reach = await reachOf(docker, targets, { ...request, image }, context);
