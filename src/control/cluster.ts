@@ -242,7 +242,7 @@ export interface CopyCheck {
   refuseBreach(): Promise<void>;
   /** Runs the trial. If that fails, the error says what the application was kept from. */
   guard?(trial: () => Promise<void>): Promise<void>;
-  /** Absent without a copy. Call it after some reads. `wasAnswered` is false if the application has turned them all away. */
+  /** Call it after some reads. `wasAnswered` is false if the application has turned them all away. */
   beforeWrites?(wasAnswered?: boolean): Promise<void>;
   afterWrites?(): Promise<void>;
 }
