@@ -55,20 +55,24 @@ function processesWith(folder: string, file: 'cmdline' | 'mountinfo'): readonly 
 /** Starts a long run of the correct server, and waits until the power has been cut once. */
 async function inMidRun() {
   const { folder, child } = start('careful', 'power', '--time', '5m');
-  const history = (): string => {
+  const stored = (file: string): string => {
     const parent = join(folder, 'keeper-set');
-    const runs = existsSync(parent) ? readdirSync(parent) : [];
-    return runs.map((run) => textOf(join(parent, run, 'history.ndjson'))).join();
+    const [run = ''] = existsSync(parent) ? readdirSync(parent) : [];
+    return textOf(join(parent, run, file));
   };
-  await until(() => history().includes('"unpowered"'));
-  expect(processesWith(folder, 'mountinfo')).not.toEqual([]);
-  const leftovers = () => [...processesWith(folder, 'cmdline'), ...processesWith(folder, 'mountinfo')];
-  return { folder, child, leftovers };
+  await until(() => stored('history.ndjson').includes('"unpowered"'));
+  const { privateDir } = JSON.parse(stored('run.json')) as { readonly privateDir: string };
+  expect(processesWith(privateDir, 'mountinfo')).not.toEqual([]);
+  const leftovers = () =>
+    [folder, privateDir].flatMap((path) => [...processesWith(path, 'cmdline'), ...processesWith(path, 'mountinfo')]);
+  return { privateDir, child, leftovers };
 }
 
 async function loseLayer(signal: NodeJS.Signals): Promise<void> {
-  const { folder, child, leftovers } = await inMidRun();
-  const layers = processesWith(folder, 'cmdline').filter((pid) => /power-layer/.test(textOf(`/proc/${pid}/cmdline`)));
+  const { privateDir, child, leftovers } = await inMidRun();
+  const layers = processesWith(privateDir, 'cmdline').filter((pid) =>
+    /power-layer/.test(textOf(`/proc/${pid}/cmdline`)),
+  );
   expect(layers).toHaveLength(1);
   for (const pid of layers) process.kill(pid, signal);
   const { exitCode, stderr } = await child;

@@ -171,8 +171,8 @@ for i in range(600): os.close(put(f'new-{i}', b'n'))`,
 ];
 
 describe.skipIf(pythonObstacle)(titled('the layer', pythonObstacle), () => {
-  async function mounted(folder = newFolder(), path = NO_PERL) {
-    const layer = await mountLayer(folder, ENCLOSED, path);
+  async function mounted(folder = newFolder(), path = NO_PERL, enclosure: readonly string[] = ENCLOSED) {
+    const layer = await mountLayer(folder, enclosure, path);
     const enter = ['--target', String(layer.child.pid), '--user', '--mount', '--preserve-credentials'];
     const python = (program: string, cwd = folder) =>
       execa('nsenter', [...enter, 'python3', '-ISc', PRELUDE + program, cwd], { env: ENV, reject: false });
@@ -286,6 +286,17 @@ except OSError as error: print(error.strerror, pages())`;
     const only = [{ side: 'before', step: 'write', path: 'f', addsPage: true }] as const;
     const output = await failing(layer, `os.execv('${process.execPath}', ['node', '-e', '''${script}'''])`, { only });
     expect(output).toBe(`b ENOSPC\n${'a'.repeat(60)}${'b'.repeat(36)}${'c'.repeat(60)}`);
+  });
+
+  it('has room for preallocated pages on a full disk', async () => {
+    const folder = newFolder();
+    const onSmallDisk = [...ENCLOSED, 'sh', '-ec', 'mount -t tmpfs -o size=1m tmpfs "$0"; exec "$@"', folder];
+    await using layer = await mounted(folder, ENV.PATH, onSmallDisk);
+    const { stdout, stderr } = await layer.python(`f = put('f', b''); os.posix_fallocate(f, 0, 8192); g = put('g', b'')
+try:
+  while True: os.write(g, b'n' * 4096)
+except OSError as error: print(error.strerror, os.write(f, b'n' * 8192))`);
+    expect(stdout + stderr).toBe('No space left on device 8192');
   });
 
   it('refuses a cut while a file is open for writing, and changes nothing', async () => {
