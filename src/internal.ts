@@ -48,6 +48,7 @@ export { aboutGroupOf, groupNoun, needsNoNoun, scopedWord, scopeIn, type ScopedF
 export { SpanIndex } from './history/spans.js';
 export * from './history/step-words.js';
 export * from './log-tail.js';
+export { forEachLine } from './plugin/lines.js';
 export { noteForwarder } from './control/forwarders.js';
 export { adminCallsOf } from './plugin/admin.js';
 export * from './plugin/bank.js';

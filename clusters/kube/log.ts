@@ -1,13 +1,15 @@
 import { appendFileSync } from 'node:fs';
-import { createInterface } from 'node:readline';
 import { realClock } from '../../src/index.js';
-import { hide, lastOutput } from '../../src/internal.js';
+import { forEachLine, hide, lastOutput } from '../../src/internal.js';
 import { endsWithin } from '../shared/async.js';
 import type { Kubectl } from './kubectl.js';
 
 /** How long to wait for the rest of the log after an exit. */
 const GRACE_MS = 2000;
 const KEPT_LINES = 500;
+/** A longer line is written in parts, and only the start of each is kept for a quote. */
+const LINE_LENGTH = 1 << 20;
+const KEPT_CHARS = 16_384;
 
 export interface LogSource {
   readonly pod: string;
@@ -25,12 +27,16 @@ export class ContainerLog {
   constructor(kubectl: Kubectl, { pod, container, since }: LogSource, path: string) {
     this.#child = kubectl.stream(['logs', '--follow', pod, '-c', container, `--since-time=${since}`]);
     this.#child.stderr.resume();
-    const reader = createInterface({ input: this.#child.stdout }).on('line', (raw) => {
+    const { stdout } = this.#child;
+    const copy = (raw: string): void => {
       const line = hide(raw);
       appendFileSync(path, `${line}\n`);
-      if (this.#lines.push(line) > 2 * KEPT_LINES) this.#lines = this.#lines.slice(-KEPT_LINES);
-    });
-    this.#copied = new Promise((resolve) => reader.on('close', resolve));
+      // A slice would keep the whole line in memory.
+      const start = line.length > KEPT_CHARS ? Buffer.from(line.slice(0, KEPT_CHARS)).toString() : line;
+      if (this.#lines.push(start) > 2 * KEPT_LINES) this.#lines = this.#lines.slice(-KEPT_LINES);
+    };
+    forEachLine(stdout, copy, LINE_LENGTH);
+    this.#copied = new Promise((resolve) => stdout.on('close', resolve));
   }
 
   /** Returns the last lines of a container that has ended. */
