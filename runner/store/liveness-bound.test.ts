@@ -17,7 +17,6 @@ it.each([
   ['no notes', [], 15_000],
   ['patience', [patience(120_000)], 120_000],
   ['a slow recovery', [patience(120_000), patience(900_000)], 900_000],
-  ['a node that is down for good', [patience(120_000), patience(0)], 15_000],
   ['stalls', [stall(20_000), note('nemesis/kill', 'stop', null), stall(3000)], 38_000],
   ['a stall before the latest fault', [stall(20_000), note('nemesis/kill', 'start', null)], 15_000],
 ])('follows from %s', (_, notes, ms) => {

@@ -9,10 +9,7 @@ export const PATIENCE = 'patience';
 /** The name of a `StallNote`. */
 export const STALL = 'stall';
 
-/**
- * Nobody has stated how soon the system recovers, so from now on it gets at least `ms` milliseconds. That is 0 once a
- * node is down for good.
- */
+/** Nobody has stated how soon the system recovers, so from now on it gets at least `ms` milliseconds. */
 export interface PatienceNote {
   readonly ms: number;
   /** The longest that it has taken so far to recover from a fault, if that was more than a few seconds. */

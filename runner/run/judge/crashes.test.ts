@@ -180,6 +180,11 @@ describe('an exit that may be deliberate', () => {
     expect((await check(...PARTITION, crash(15))).valid).toBe(false);
   });
 
+  it('has no verdict right after the whole run stood still', async () => {
+    const stall = note(6, 'runner', 'stall', { ms: 3000 });
+    expect([(await check(stall, exit(7))).valid, (await check(stall, exit(20))).valid]).toEqual(['unknown', false]);
+  });
+
   it('has no verdict on an overloaded machine only if it names a loss', async () => {
     const overload = note(6, 'monitor', 'overload', { ms: 2000, parallel: 2 });
     expect((await check(overload, blaming(5))).valid).toBe('unknown');

@@ -2,6 +2,7 @@
 import { isFaultEvent } from '../../../src/history/faults.js';
 import { isFileError } from '../../../src/history/file-errors.js';
 import { groupBy } from '../../../src/history/group-by.js';
+import type { History } from '../../../src/history/history.js';
 import { exitNote, overloadNote, phaseStart, type ExitNote } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import type { Anomaly, Checker, CheckResult } from '../../../src/plugin/checker.js';
@@ -14,6 +15,7 @@ import { withShortPanic } from '../../shared/panics.js';
 import { andList, clip, plural } from '../../shared/text.js';
 import { NodeNames } from '../../store/node-names.js';
 import type { Plan } from '../../store/schema.js';
+import { stallNote } from '../../store/wait-notes.js';
 import { BEFORE_FAULTS, faultBefore } from './fault-before.js';
 import { isKnownIn } from './known.js';
 import { EXCUSES, LogExcuses, type Excuse } from './log-excuses.js';
@@ -25,7 +27,7 @@ export const CRASH = 'crash';
 const RANK = 999;
 const MAX_FINDINGS = 20;
 const MAX_QUOTE = 160;
-/** A lease that an overload has cost ends within this time. */
+/** A node gives up within this time after an overload has cost it its lease. */
 const STARVED_NS = 5 * NS_PER_S;
 const NO_CRASH = { valid: true, summary: 'no node exited unexpectedly', anomalies: [] } as const;
 
@@ -49,12 +51,21 @@ export const CRASHES = {
 
 export function crashCheckers(plan: Plan): readonly Checker[] {
   if (plan.checksCrashes !== true) return [];
-  const check: Checker['check'] = (history) => {
-    const exits = history.notes.flatMap(exitIn);
-    if (!exits.some(({ isCrash }) => isCrash)) return Promise.resolve(NO_CRASH);
-    return Promise.resolve(checkCrashes({ plan, exits, history: new AnalyzedHistory(history, plan.nemesisTraits) }));
-  };
+  const check: Checker['check'] = async (history) => judgeExits(plan, history);
   return [{ ...CRASHES, check, stands: () => true, independentKeys: true }];
+}
+
+/** Whether a part of a history has an exit that is a new finding, in a run that waits for no particular one. */
+export function hasNewCrash(plan: Plan, history: History): boolean {
+  if (plan.finding !== undefined) return false;
+  const { valid, anomalies } = judgeExits(plan, history);
+  return valid === false && anomalies.some((finding) => !isKnownIn(plan, finding));
+}
+
+function judgeExits(plan: Plan, history: History): CheckResult {
+  const exits = history.notes.flatMap(exitIn);
+  if (!exits.some(({ isCrash }) => isCrash)) return NO_CRASH;
+  return checkCrashes({ plan, exits, history: new AnalyzedHistory(history, plan.nemesisTraits) });
 }
 
 function exitIn(op: Op): readonly Exit[] {
@@ -110,12 +121,13 @@ function excusesOf({ plan, history, exits }: Scene): ReadonlyMap<Exit, Excuse> {
   return excuses;
 }
 
-/** A node that says that it has lost the others may be right if they got no processor time. */
-function mayHaveStarved({ blamesSurroundings, time }: Exit, { plan, history }: Scene): boolean {
-  if (blamesSurroundings !== true || plan.nodes === 1) return false;
+/** A node may be right to stop if the whole run stood still, or to say that it has lost others that got no time. */
+function mayHaveStarved({ mayBeDeliberate, blamesSurroundings, time }: Exit, { plan, history }: Scene): boolean {
+  if (mayBeDeliberate !== true) return false;
+  const mayMissOthers = blamesSurroundings === true && plan.nodes > 1;
   return history.notes.some((op) => {
-    const overload = overloadNote(op);
-    return overload !== undefined && op.time - overload.ms * NS_PER_MS <= time && time <= op.time + STARVED_NS;
+    const lapse = stallNote(op) ?? (mayMissOthers ? overloadNote(op) : undefined);
+    return lapse !== undefined && op.time - lapse.ms * NS_PER_MS <= time && time <= op.time + STARVED_NS;
   });
 }
 

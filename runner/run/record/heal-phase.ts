@@ -12,7 +12,6 @@ import { stretched, unstretched } from '../../../src/time/timeout-factor.js';
 import { ownershipIn } from '../../store/schema.js';
 import { unhealthyLinks } from './links.js';
 import type { Recording } from './recording.js';
-import { awaitHealing } from './restart-exited.js';
 import { reviveNodes } from './run-nodes.js';
 
 /** Time limit for a nemesis to heal and verify a fault, in milliseconds. Extended if nodes start slowly. */
@@ -51,21 +50,12 @@ export async function healPhase(recording: Recording): Promise<boolean> {
     failures = await revive(unhealed().length > 0);
   }
   for (const failure of failures) recording.trouble(`not up after healing: ${failure}`);
-  if (patience !== undefined && failures.length > 0 && (await hasLostClientNode(run))) patience.giveUp();
+  if (failures.length > 0 && recording.parts.provesCrash?.(recording.log) === true) recording.endLoad();
   const bad = recording.checksLinks ? await unhealthyLinks(run, signal) : undefined;
   if (bad !== undefined && !signal.aborted) recording.trouble(`after healing: ${bad}`);
   const isHealed = recording.troubles.length === earlierTroubles;
   if (nemeses.size > 0 && failures.length === 0 && recording.goesOn) await awaitComplete(recording);
   return isHealed;
-}
-
-/** Whether some clients have only a node that has exited again, and that nothing will restart. */
-async function hasLostClientNode(run: Run): Promise<boolean> {
-  const { cluster, system } = run;
-  const mayBeRestarted = ownershipOf(cluster).processes !== 'ours' || system.countsOnRestarts === true;
-  if (mayBeRestarted || system.client.routes?.(run) === true) return false;
-  const states = await Promise.all(clientNodes(cluster).map((node) => node.state()));
-  return states.slice(0, run.concurrency).includes('stopped');
 }
 
 /** The members of a copy that has split may never be restored, and its verdict is known already. */
@@ -136,8 +126,8 @@ async function heal(recording: Recording, name: string, nemesis: RunningNemesis)
   };
   recordStop('invoke');
   try {
-    const healing = nemesis.heal(run.clock.within(isHurried(recording, name) ? HURRIED_MS : healLimitMs(recording)));
-    const ends = await (isOpen ? awaitHealing(healing, name, recording) : healing);
+    const limitMs = isHurried(recording, name) ? HURRIED_MS : healLimitMs(recording);
+    const ends = await nemesis.heal(run.clock.within(limitMs));
     recordStop('info', { value: ends.at(-1) ?? recording.lateEnds.get(name) ?? null });
   } catch (error) {
     recordStop('info', { error: { code: 'heal-failed', message: messageOf(error) } });

@@ -56,12 +56,6 @@ export class Patience {
     this.#isSettled = true;
   }
 
-  /** No wait brings back a node that has exited again after its restart. */
-  giveUp(): void {
-    this.settle();
-    this.#change({ ...this.#note, ms: 0 });
-  }
-
   #observeCall(op: Op): void {
     if (isLongReader(op)) return;
     const sort = `${op.node} ${changesData(op)}`;

@@ -55,6 +55,8 @@ export interface RunParts {
   readonly awaiting?: readonly Checker[];
   /** Set if the system may be one whose reads lag, although it is not judged as one. */
   readonly suspectedLag?: SuspectedLag;
+  /** Whether an exit so far is a finding that the run looks for. It then need not wait for that node. */
+  readonly provesCrash?: (log: EventLog) => boolean;
   /** Checks the history during the load: see `InterimCheck`. */
   readonly interim?: InterimJudge;
   /** Set for a run that is stored, and may be long. */

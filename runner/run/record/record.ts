@@ -25,7 +25,7 @@ import { canMeasureWithoutNodes, OverloadWatch, staysOverloaded } from './overlo
 import { GoneWatch } from './gone-servers.js';
 import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
-import { restartExitedDuring } from './restart-exited.js';
+import { supervised } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
 import { SpaceWatch } from './space-watch.js';
 import { admitClients, unlessBreached } from '../../shared/breach.js';
@@ -297,15 +297,12 @@ async function stepPhase(recording: Recording): Promise<void> {
 async function recover(recording: Recording, monitor: Monitor): Promise<void> {
   // A parallel run watches from its start. A run that is alone watches only its recovery, in case it gets stuck.
   using _overload = recording.plan.parallel === undefined ? watchOverload(recording) : undefined;
-  const isHealed = await healPhase(recording);
+  const isHealed = await supervised(healPhase(recording), recording);
   const earlierTroubles = recording.troubles.length;
   if (recording.goesOn && !recording.hasProof && hasCorePhase(recording.plan)) await corePhase(recording, monitor);
   if (!recording.goesOn) return;
-  // A worker that a fault has doomed may take until after the healing to exit.
-  const canRestart = ownershipIn(recording.plan).processes !== 'out-of-reach';
-  const mayExitLate = recording.run.system.countsOnRestarts === true && canRestart;
-  const final = finalPhase(recording, isHealed && recording.troubles.length === earlierTroubles);
-  await (mayExitLate ? restartExitedDuring(final, recording.run) : final);
+  // A node that a fault has doomed may take until after the healing to exit.
+  await supervised(finalPhase(recording, isHealed && recording.troubles.length === earlierTroubles), recording);
 }
 
 function collectOutcome(recording: Recording, monitor: Monitor | undefined): RunOutcome {

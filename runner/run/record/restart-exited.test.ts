@@ -7,7 +7,11 @@ import { restartExitedDuring } from './restart-exited.js';
 it('keeps restarting a node that exits at each start, with pauses that grow to a limit', async () => {
   const clock = testClock();
   const startsMs: number[] = [];
-  const node = { name: 'n1', restart: async () => void startsMs.push(clock.now() / NS_PER_MS) };
+  const node = {
+    name: 'n1',
+    state: async () => 'stopped',
+    restart: async () => void startsMs.push(clock.now() / NS_PER_MS),
+  };
   const unexpectedExits = () => Array.from({ length: 20 + startsMs.length }, () => ({ node: 'n1' }));
   await restartExitedDuring(clock.sleep(20_000), {
     clock,

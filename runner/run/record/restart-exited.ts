@@ -18,6 +18,11 @@ export async function restartExitedDuring<T>(work: Promise<T>, run: Run): Promis
   return result;
 }
 
+/** Does so in a run that judges exits. Any other run has no nodes to start, or must keep the history of its seed. */
+export function supervised<T>(work: Promise<T>, { plan, run }: Pick<Recording, 'plan' | 'run'>): Promise<T> {
+  return plan.checksCrashes === true ? restartExitedDuring(work, run) : work;
+}
+
 /** Waits for a nemesis to end its fault. Restoring the members needs a majority, so crashed nodes are restarted. */
 export function awaitHealing<T>(
   healing: Promise<T>,
@@ -48,7 +53,11 @@ async function supervise(node: Node, run: Run, signal: AbortSignal): Promise<voi
 async function restartUnlessHeld(node: Node, run: Run): Promise<boolean> {
   const holder = {};
   if (reserveNode(node, 'restart', holder) !== undefined) return false;
-  await node.restart().catch((error: unknown) => run.log(`${node.name} was not restarted: ${messageOf(error)}`));
+  try {
+    if ((await node.state()) === 'stopped') await node.restart();
+  } catch (error) {
+    run.log(`${node.name} was not restarted: ${messageOf(error)}`);
+  }
   releaseNode(node, holder);
   return true;
 }

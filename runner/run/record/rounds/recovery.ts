@@ -4,6 +4,7 @@ import { unstretched } from '../../../../src/time/timeout-factor.js';
 import type { Round } from '../../../store/rounds.js';
 import { isOpenEnded } from '../../../store/timing.js';
 import type { Recording } from '../recording.js';
+import { supervised } from '../restart-exited.js';
 import { reviveNodes } from '../run-nodes.js';
 import { RECOVERY } from './round-timer.js';
 import type { RoundContext } from './round.js';
@@ -48,7 +49,11 @@ export class Recovery {
   }
 
   /** Waits until the service is as good as before. Returns false if the round has left it stuck. */
-  async after({ patient }: Round): Promise<boolean> {
+  after(round: Round): Promise<boolean> {
+    return supervised(this.#awaitService(round), this.context.recording);
+  }
+
+  async #awaitService({ patient }: Round): Promise<boolean> {
     const { serving, reading, successes } = this.#usual;
     const { timer, progress, recording } = this.context;
     const { cluster, clock } = recording.run;
@@ -139,12 +144,12 @@ export class Recovery {
     await timer.until(() => progress.writes >= goal, BETWEEN_CUTS.mostMs, BETWEEN_CUTS.pollMs);
   }
 
-  /** A node that has crashed would miss all further rounds. One that keeps crashing stays down until the healing. */
+  /** A node that has crashed would miss all further rounds. Unless it is supervised, it gets few restarts. */
   async #reviveCrashed(): Promise<void> {
     const { timer, recording } = this.context;
     const { run, plan, activity } = recording;
     const crashes = run.cluster.unexpectedExits().length;
-    const isHopeless = run.system.countsOnRestarts !== true && crashes > MAX_CRASHES_PER_NODE * plan.nodes;
+    const isHopeless = plan.checksCrashes !== true && crashes > MAX_CRASHES_PER_NODE * plan.nodes;
     if (crashes === this.#crashes || isHopeless) return;
     // A nemesis with its own pace may be keeping nodes down.
     if (plan.nemeses.some((name) => activity.hasFault(name))) return;
