@@ -23,7 +23,6 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     'finds that MongoDB loses writes at one cut with w=1, and none with w=majority',
     { tags: 'essential' },
     async () => {
-      // A linearizable read blocks its client at a cut-off primary. With few clients, all may block before one writes.
       const cut = '--nemesis partition/leader --fault-length 8s --time 14s --concurrency 36 --seed 1'.split(' ');
       const env = await imageVariables(mongo);
       const { exitCode, all } = await node({

@@ -40,13 +40,12 @@ export interface Concerns {
   readonly promise: string;
 }
 
-/** Writes default to the server's concern, and reads to the strongest one. `judged` is the run's promise. */
+/** The defaults are MongoDB's own, as far as they promise anything. `judged` is the run's promise. */
 export function concernsOf(settings: Settings, workload: string, options: unknown, judged?: string): Concerns {
   const chosen = OPTIONS.parse(options ?? {});
   const inTransactions = TRANSACTION_WORKLOADS.includes(workload);
-  const readPreference = chosen.readPreference ?? usualPreference(chosen, judged);
-  if (settings.compatible !== undefined) return compatibleConcerns(settings, chosen, readPreference);
-  const readConcern = chosen.readConcern ?? strongestConcern(inTransactions, readPreference);
+  if (settings.compatible !== undefined) return compatibleConcerns(settings, chosen, judged);
+  const { readPreference = 'primary', readConcern = usualConcern(workload, readPreference) } = chosen;
   refuseImpossible(settings, workload, chosen, { readConcern, readPreference });
   const isCausal = settings.isReplicaSet && workload === 'register' && readConcern === 'majority';
   return {
@@ -59,7 +58,8 @@ export function concernsOf(settings: Settings, workload: string, options: unknow
 }
 
 /** Another product may reject or ignore a concern, so no promise follows from one. Plain reads work on all of them. */
-function compatibleConcerns(settings: Settings, chosen: Options, readPreference: ReadPreference): Concerns {
+function compatibleConcerns(settings: Settings, chosen: Options, judged: string | undefined): Concerns {
+  const readPreference = chosen.readPreference ?? usualPreference(chosen, judged);
   const { w = settings.w, journal, readConcern = 'local' } = chosen;
   const write = { w, ...(journal !== undefined && { j: journal }) };
   const promise = readPreference === 'primary' ? 'linearizable' : EVENTUAL;
@@ -70,8 +70,10 @@ function usualPreference(chosen: Options, judged: string | undefined): ReadPrefe
   return judged === EVENTUAL && chosen.readConcern === undefined ? 'nearest' : 'primary';
 }
 
-function strongestConcern(inTransactions: boolean, readPreference: ReadPreference): ReadConcern {
-  if (inTransactions) return 'snapshot';
+/** With MongoDB's default, `local`, a register promises nothing, and a bank cannot be checked. */
+function usualConcern(workload: string, readPreference: ReadPreference): ReadConcern {
+  if (TRANSACTION_WORKLOADS.includes(workload)) return 'snapshot';
+  if (workload !== 'register') return 'local';
   return readPreference === 'primary' ? 'linearizable' : 'majority';
 }
 
@@ -148,7 +150,7 @@ function usualAdvice(settings: Settings, concerns: Concerns): Advice {
     'Secondaries and deposed primaries answer from old data. Only readPreference=primary with ' +
     'readConcern=linearizable rules that out.';
   const skew = 'MongoDB offers at most snapshot isolation. Let a transaction also write the documents that it reads.';
-  const plain = "MongoDB's own default is readConcern=local, which can be stale. To test it, add -o readConcern=local.";
+  const plain = "MongoDB's own default is readConcern=local, which can be stale. The workload set tests it.";
   return {
     ...forLosses(cure, readsMayLag),
     // A causal session waits for what it has seen, so it can miss only what was rolled back.

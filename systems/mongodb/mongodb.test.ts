@@ -28,15 +28,19 @@ const member = (name: string, more: Partial<Member> = {}): Member => ({
 
 describe('the concerns', () => {
   it.each([
-    ['set', {}, 'linearizable'],
-    ['set', { w: 1 }, 'linearizable'],
-    ['set', { readConcern: 'local' }, 'eventual'],
+    ['set', {}, 'eventual'],
+    ['set', { w: 1, readConcern: 'linearizable' }, 'linearizable'],
+    ['register', {}, 'linearizable'],
     ['set', { readPreference: 'secondary' }, 'eventual'],
     ['register', { readPreference: 'nearest' }, 'sequential'],
     ['bank', {}, 'snapshot-isolation'],
     ['list-append', { readConcern: 'local' }, 'read-committed'],
   ])('of %s with %j promise %s', (workload, options, promise) => {
     expect(concernsOf(SET, workload, options).promise).toBe(promise);
+  });
+
+  it("are MongoDB's own for plain reads", () => {
+    expect(concernsOf(SET, 'set', {}, 'eventual')).toMatchObject({ readConcern: 'local', readPreference: 'primary' });
   });
 
   it.each([
@@ -67,8 +71,8 @@ describe('the concerns', () => {
   });
 
   it.each([
-    ['stale-read', 'set', { w: 1 }, 'w=majority'],
-    ['stale-read', 'set', { w: 1, readConcern: 'local' }, 'readConcern=linearizable'],
+    ['stale-read', 'set', { w: 1, readConcern: 'linearizable' }, 'w=majority'],
+    ['stale-read', 'set', { w: 1 }, 'readConcern=linearizable'],
     ['read-your-writes', 'register', { w: 1, readConcern: 'majority' }, 'w=majority'],
     ['write-skew', 'list-append', {}, 'at most snapshot isolation'],
     ['dependency-cycle', 'list-append', {}, 'at most snapshot isolation'],

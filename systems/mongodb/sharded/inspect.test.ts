@@ -130,7 +130,7 @@ describe('a sharded cluster', () => {
   it('runs no transactions if a shard has an arbiter', async () => {
     const system = await systemOf({ hellos: { ...FULL, ...set('west', 3, { arbiters: ['west4'] }) } });
     expect(() => system.promise?.('list-append', {})).toThrow('the shard west has an arbiter');
-    expect(system.promise?.('set', {})).toBe('linearizable');
+    expect(system.promise?.('set', {})).toBe('eventual');
   });
 
   it('puts no keys on a shard that is being removed', async () => {
