@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { ResultSetHeader, RowDataPacket } from 'mysql2';
 import type { Dialect, Table } from '../sql/client.js';
+import { atLevel } from '../sql/level.js';
 import { codeOf, type Driver, type Result, type Sql } from '../sql/session.js';
 import { layoutOf, TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
 
@@ -29,6 +30,7 @@ export const mysqlDialect: Dialect = {
   refusals: new RegExp(`^(${REFUSALS.join('|')})$`),
   denials: /^ER_(DB|TABLE)ACCESS_DENIED_ERROR$/,
   isPrimary,
+  identity: `CONCAT(@@hostname, ':', @@port, ':', @@server_id)`,
   begin: (level) => [`SET TRANSACTION ISOLATION LEVEL ${level}`, 'BEGIN'],
 };
 
@@ -65,11 +67,10 @@ async function driver(): Promise<Driver> {
     // With either of these defaults, a correct server would show writes that it later rolls back.
     const { autocommit, [RETRIES]: retries = '0', ...levels } = await show(sql, 'VARIABLES', SESSION);
     if (autocommit === 'OFF') await sql('SET autocommit = 1');
-    if (Object.values(levels).includes('READ-UNCOMMITTED'))
-      await sql('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
     // Galera repeats a statement after a deadlock. A refusal of the repetition would say nothing about the first try.
     if (retries !== '0') await sql(`SET SESSION ${RETRIES} = 0`);
-    return sql;
+    if (!Object.values(levels).includes('READ-UNCOMMITTED')) return sql;
+    return atLevel(sql, mysqlDialect.begin('REPEATABLE READ'), (statement) => statement.startsWith('SELECT'));
   };
 }
 
@@ -79,8 +80,6 @@ const SESSION = ['autocommit', ...LEVEL, RETRIES];
 
 /** The level that a connection starts with, such as REPEATABLE-READ. */
 export async function defaultLevel(sql: Sql): Promise<string | undefined> {
-  // The driver has raised this level for its session.
-  if (Object.values(await show(sql, 'GLOBAL VARIABLES', LEVEL)).includes('READ-UNCOMMITTED')) return 'READ-UNCOMMITTED';
   return Object.values(await show(sql, 'VARIABLES', LEVEL))[0];
 }
 

@@ -1,6 +1,7 @@
 import { failed, isRecord } from '../../src/index.js';
 import { DELETE_KEY, READ_REPLICA } from '../../src/internal.js';
 import type { Dialect, Table } from '../sql/client.js';
+import { atLevel } from '../sql/level.js';
 import type { Driver, Sql } from '../sql/session.js';
 import { layoutOf, TRANSACTION_OPERATIONS, transactionTable, type TransactionSettings } from '../sql/transactions.js';
 
@@ -25,6 +26,7 @@ export const postgresDialect: Dialect = {
   refusals: /^(40001|40P01|25006|55P03|(22|23|42)...)$/,
   denials: /^(42501|3F000)$/,
   isPrimary: async (sql) => (await sql('SHOW transaction_read_only')).rows[0]?.['transaction_read_only'] === 'off',
+  identity: `pg_postmaster_start_time()::text || current_setting('transaction_read_only')`,
   begin: (level) => [`BEGIN ISOLATION LEVEL ${level}`],
 };
 
@@ -48,20 +50,28 @@ async function driver(): Promise<Driver> {
     client.on('notice', ({ routine, message }) => {
       if (routine === 'SyncRepWaitForLSN') unreplicated = Object.assign(new Error(message), { code: 'unreplicated' });
     });
-    return async (statement, ...values) => {
+    const sql: Sql = async (statement, ...values) => {
       unreplicated = undefined as Error | undefined;
-      const { rows, rowCount, command } = await client.query(statement, values).catch(async (error: unknown) => {
-        // A standby refuses to start any query if the default level is serializable.
-        if (!isRecord(error) || error['routine'] !== 'GetSerializableTransactionSnapshot') throw error;
-        await client.query("SET default_transaction_isolation = 'repeatable read'");
-        return client.query(statement, values);
-      });
+      const { rows, rowCount, command } = await client.query(statement, values);
       if (unreplicated !== undefined) throw unreplicated;
       // The COMMIT of an aborted transaction gets no error.
       if (statement === 'COMMIT' && command === 'ROLLBACK') throw failed('rolled-back');
       return { rows, matched: rowCount ?? 0 };
     };
+    return evenAtStandby(sql);
   };
+}
+
+/** A standby refuses to start any query if the default level is serializable. */
+function evenAtStandby(plain: Sql): Sql {
+  let wasRefused = false;
+  const sql = atLevel(plain, postgresDialect.begin('REPEATABLE READ'), () => wasRefused);
+  return (statement, ...values) =>
+    sql(statement, ...values).catch((error: unknown) => {
+      if (wasRefused || !isRecord(error) || error['routine'] !== 'GetSerializableTransactionSnapshot') throw error;
+      wasRefused = true;
+      return sql(statement, ...values);
+    });
 }
 
 /** The table for the workloads with transactions. */
@@ -108,14 +118,9 @@ export function postgresSequence(name: string): Table {
 }
 
 /** A table of JSON values. Each operation is one statement, except for a careless addition. */
-export function postgresTable(name: string, careless = false, flushesReads = false): Table {
-  // The commit of this write waits for the standby, which then has everything that was read.
-  const flush = flushesReads
-    ? `WITH flush AS (INSERT INTO ${name} VALUES ('flush ' || pg_backend_pid(), '0')
-        ON CONFLICT (name) DO UPDATE SET value = '0') `
-    : '';
-  const read = async (sql: Sql, key: string, preface = flush): Promise<unknown> =>
-    (await sql(`${preface}SELECT value FROM ${name} WHERE name = $1`, key)).rows[0]?.['value'] ?? null;
+export function postgresTable(name: string, careless = false): Table {
+  const read = async (sql: Sql, key: string): Promise<unknown> =>
+    (await sql(`SELECT value FROM ${name} WHERE name = $1`, key)).rows[0]?.['value'] ?? null;
   const put = async (sql: Sql, key: string, value: unknown, change = 'EXCLUDED.value'): Promise<undefined> =>
     void (await sql(
       `INSERT INTO ${name} AS t VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = ${change}`,
@@ -128,9 +133,8 @@ export function postgresTable(name: string, careless = false, flushesReads = fal
     drop: `DROP TABLE IF EXISTS ${name}`,
     perform: async (sql, { f, value, ...call }, transaction) => {
       const key = String(call.key);
-      if (f === 'read') return read(sql, key);
-      if (f === READ_REPLICA) return read(sql, key, '');
-      if (f === DELETE_KEY) return void (await sql(`${flush}DELETE FROM ${name} WHERE name = $1`, key));
+      if (f === 'read' || f === READ_REPLICA) return read(sql, key);
+      if (f === DELETE_KEY) return void (await sql(`DELETE FROM ${name} WHERE name = $1`, key));
       if (f === 'write') return put(sql, key, value);
       if (f === 'append') return put(sql, key, [value], 't.value || EXCLUDED.value');
       if (f === 'cas') {

@@ -175,7 +175,7 @@ async function describe(sql: Sql): Promise<PostgresServer> {
 
 function tableFor(name: string, workload: string, { isolation, flushesReads, asyncCommits }: TableOptions): Table {
   if (workload === 'unique-ids') return postgresSequence(name);
-  if (isolation === undefined) return postgresTable(name, false, flushesReads);
+  if (isolation === undefined) return postgresTable(name);
   return postgresTransactions(name, { workload, isolation, flushesReads, asyncCommits });
 }
 

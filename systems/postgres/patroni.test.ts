@@ -65,7 +65,13 @@ describe('a primary and a standby under Patroni', () => {
     });
     const nodes = [0, 1].map((port) => container({}, {}, ['/start.sh'], port));
     const facts = await database.inspect(nodes, signal);
-    return { ...facts, nodes, sent, primary, system: database.system(facts, (workload) => workload === 'register') };
+    return {
+      ...facts,
+      nodes,
+      sent,
+      primary,
+      system: database.system(facts, (workload, promise) => (workload === 'register') !== (promise === 'eventual')),
+    };
   }
 
   it.each([
@@ -103,15 +109,13 @@ describe('a primary and a standby under Patroni', () => {
     await expect(inspect({ synchronous_mode: true }, false)).rejects.toThrow('has not chosen a synchronous standby');
   });
 
-  it.each([
-    ['append', ['pause'], true],
-    ['append', [], false],
-    ['register', ['pause'], false],
-  ])('makes reads of %s with the faults %j wait for the standby: %s', async (workload, nemeses, waits) => {
+  it('gets plain reads at the primary, which promise only that nothing is lost', async () => {
     const { system, nodes, sent } = await inspect({ synchronous_mode: true }, true);
-    const run = { id: 'fl-1', system, workload, nemeses, clock: realClock(), cluster: { nodes } } as unknown as Run;
+    const promise = system.promise?.('append');
+    const parts = { id: 'fl-1', system, workload: 'append', promise, nemeses: ['pause'] };
+    const run = { ...parts, clock: realClock(), cluster: { nodes } } as unknown as Run;
     await using client = await system.client.open({ node: nodes[1] as Node, process: 0, thread: 0 }, run, signal);
-    await client.invoke({ f: 'read', key: 'k', value: null }, signal);
-    expect(sent.find((statement) => statement.includes('SELECT value'))?.includes('INSERT')).toBe(waits);
+    const { node } = await client.invoke({ f: 'read', key: 'k', value: null }, signal);
+    expect([promise, node, sent.at(-1)]).toEqual(['eventual', 'n0', expect.stringMatching(/^SELECT value FROM/)]);
   });
 });

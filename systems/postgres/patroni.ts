@@ -50,7 +50,7 @@ export function underPatroni(
   const cause = isSynchronous === true ? 'commits do not wait (synchronous_commit)' : 'synchronous_mode is off';
   const promise =
     waits && isSynchronous !== false
-      ? 'No acknowledged write may be lost. A deposed primary can serve old data, so under faults its reads wait too.'
+      ? 'No acknowledged write may be lost. A deposed primary can serve old data, so reads may be stale.'
       : `A failover can lose acknowledged writes, because ${cause}.`;
   return {
     summary: `Patroni fails over within ${seconds} s${basis}. ${promise}`,

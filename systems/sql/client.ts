@@ -15,6 +15,7 @@ import {
 import { EVENTUAL, READ_REPLICA, retry } from '../../src/internal.js';
 import { refusal, removeData, withClients } from '../deployed.js';
 import { pausingOnce } from './pause.js';
+import { refuseSplitReads } from './read-routes.js';
 import { codeOf, SqlSession, type Driver, type Login, type Sql, type Transaction } from './session.js';
 
 const SETUP_MS = 90_000;
@@ -45,6 +46,8 @@ export interface Dialect {
   /** The codes of errors that mean a missing privilege. */
   readonly denials: RegExp;
   isPrimary(sql: Sql): Promise<boolean>;
+  /** An expression that tells servers apart. */
+  readonly identity: string;
   /** The statements that start a transaction at a level, without changing the level of later ones. */
   begin(level: string): readonly string[];
 }
@@ -68,10 +71,14 @@ export interface Servers {
   readonly usesFirstNode?: boolean;
   /** Asks a primary for a number that grows with each failover. */
   readonly termOf?: ((sql: Sql) => Promise<number>) | undefined;
-  /** Whether each node answers reads from its own copy, which may lag behind. Under `eventual` it always does. */
+  /** Whether each node answers reads from its own copy, which may lag behind. Under `eventual` it usually does. */
   lags?(run: Run): boolean;
+  /** Set if even the reads at the primary are only eventually consistent. They then stay there under that promise. */
+  readonly primaryMayLag?: boolean;
   /** Whether each node answers reads, although only the primary accepts writes and no node lags. */
   readsEverywhere?(run: Run): boolean;
+  /** Whether the run's promise holds only if its node is really one server, and no proxy for several. */
+  needsOneServer?(run: Run): boolean;
 }
 
 export function tableName(runId: string): string {
@@ -142,7 +149,7 @@ class Router implements Disposable {
     this.table = servers.table(tableName(run.id), run);
     this.own = sessionAt(node);
     this.asked = node;
-    this.#lags = run.promise === EVENTUAL || servers.lags?.(run) === true;
+    this.#lags = (run.promise === EVENTUAL && servers.primaryMayLag !== true) || servers.lags?.(run) === true;
     this.#readsAtOwn = this.#lags || servers.readsEverywhere?.(run) === true;
     this.#candidates = nodesWithTable(servers, run).map((each) => ({ node: each, session: sessionAt(each) }));
   }
@@ -238,6 +245,12 @@ async function createTable(servers: Servers, run: Run, signal: AbortSignal, onSe
       const { rows } = await router.own.until(signal)(`SELECT 1 FROM ${name} LIMIT 1`);
       if (hasRows && rows.length === 0) throw new Error('it is still empty');
     });
+    if (servers.needsOneServer?.(run) !== true) continue;
+    const { driver, identity } = servers.dialect;
+    const connect = () => new SqlSession(driver, () => servers.loginAt(node, withClients(run.cluster.nodes)));
+    await persist(`cannot read the table ${name}`, servers, run, signal, () =>
+      refuseSplitReads({ label: labelOf(node), table: name, identity, connect }, signal),
+    );
   }
 }
 

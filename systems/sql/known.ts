@@ -225,7 +225,7 @@ function underOperator(topology: Topology, nodes: readonly Node[], servers: read
     .map(({ instance }) => instance?.operator)
     .find(Boolean);
   if (operator === undefined || !topology.hasPrimary || topology.failover !== undefined) return topology;
-  // As under Patroni, a deposed primary can serve old data unless its reads wait for a standby too.
+  // As under Patroni, a deposed primary can serve old data.
   const waitsForStandby = servers[0]?.product === 'PostgreSQL' && topology.lossCure === undefined;
   return {
     ...topology,
@@ -263,6 +263,8 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
     client: sqlClients({
       dialect: dialectOf(database, settings),
       lags: (run) => reads.mayLagInRun(run),
+      primaryMayLag: reads.primaryMayLag,
+      needsOneServer: (run) => isOneServer(settings) && run.promise === undefined,
       readsEverywhere: ({ workload }) => reads.areCurrentEverywhere(workload),
       usesFirstNode: settings.usesFirstNode === true,
       loginAt: (node, nodes) => logins.at(node, nodes),
@@ -273,6 +275,11 @@ function systemOf(database: SqlDatabase<Server>, settings: Settings, canPromise:
       onNoPrimary: failover ? (nodes, sinceNs) => primary.miss(nodes, sinceNs) : undefined,
     }),
   };
+}
+
+/** The nodes of a group or of another product may be expected to share their reads. */
+function isOneServer({ hasPrimary, needsBootstrap, compatible, extension }: Settings): boolean {
+  return !hasPrimary && needsBootstrap !== true && compatible === undefined && extension === undefined;
 }
 
 function checkpointsOf({ checkpoint, dialect }: SqlDatabase<Server>, logins: Logins): Partial<DeployedSystem> {
@@ -307,7 +314,12 @@ class Reads {
 
   /** If every node may lag, even the reads of the other workloads can be stale. */
   mayBeStaleIn(workload: string): boolean {
-    return this.settings.lagging === 'all' || this.mayLagIn(workload);
+    return this.settings.lagging === 'all' || this.primaryMayLag || this.mayLagIn(workload);
+  }
+
+  /** Whether a primary can go on answering reads after it has been replaced, although it can commit nothing. */
+  get primaryMayLag(): boolean {
+    return this.settings.hasPrimary && this.settings.showsEarly === true;
   }
 
   /** For transactions, this depends on the run's options. */
@@ -326,8 +338,7 @@ class Reads {
     const setup = setupOf(this.settings.transactions, workload, options);
     if (setup !== undefined) return promiseOf(setup);
     if (this.mayLagIn(workload)) return LAGGING;
-    // If every node may lag, there is no primary at which the other workloads could read.
-    if (this.settings.lagging === 'all' && this.canPromise(workload, EVENTUAL)) return EVENTUAL;
+    if (this.mayBeStaleIn(workload) && this.canPromise(workload, EVENTUAL)) return EVENTUAL;
     return undefined;
   }
 

@@ -18,8 +18,9 @@ async function inspect(nodes: readonly Node[], waits: boolean) {
   const connect = async (_: unknown, { port }: { readonly port: number }) => answerAt(port);
   const known = knownSqlDatabase({ ...POSTGRES, dialect: { ...POSTGRES.dialect, driver: async () => connect } });
   const facts = await known.inspect(nodes, new AbortController().signal);
-  const { failover, workloads } = known.system(facts, (workload) => workload === 'register');
-  return { failover, workload: workloads[0], showsEarly: facts.settings['showsEarly'] };
+  const system = known.system(facts, (workload, promise) => (workload === 'register') !== (promise === 'eventual'));
+  const [workload = ''] = system.workloads;
+  return { failover: system.failover, workload, promise: system.promise?.(workload) };
 }
 
 it("logs in to a pod without a command with its image's variables", async () => {
@@ -28,9 +29,9 @@ it("logs in to a pod without a command with its image's variables", async () => 
 });
 
 it.each([
-  [undefined, false, { failover: false, workload: 'register' }],
+  [undefined, false, { failover: false, workload: 'register', promise: 'monotonic-reads' }],
   ['Cluster/db', false, { failover: true, workload: 'append' }],
-  ['Cluster/db', true, { failover: true, workload: 'append', showsEarly: true }],
+  ['Cluster/db', true, { failover: true, workload: 'append', promise: 'eventual' }],
 ])('looks for lost writes only under an operator (%s, synchronous: %s)', async (operator, waits, expected) => {
   expect(await inspect(pods({ operator }), waits)).toEqual(expected);
 });
