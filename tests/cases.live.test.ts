@@ -23,7 +23,8 @@ describe.skipIf(obstacle !== undefined)(`the casebook${skipped}`, { timeout: 600
     'finds that MongoDB loses writes at one cut with w=1, and none with w=majority',
     { tags: 'essential' },
     async () => {
-      const cut = '--nemesis partition/leader --fault-length 8s --time 14s --concurrency 36 --seed 1'.split(' ');
+      const load = '--time 14s --concurrency 36 --liveness-bound 30s --seed 1';
+      const cut = `--nemesis partition/leader --fault-length 8s ${load}`.split(' ');
       const env = await imageVariables(mongo);
       const { exitCode, all } = await node({
         env,

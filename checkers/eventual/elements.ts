@@ -41,6 +41,7 @@ export class Elements implements Subject {
   readonly impossible: Finding[] = [];
   readonly lags: Lag[] = [];
   readonly #isList: boolean;
+  readonly #isDirty: boolean;
   readonly #reads: readonly Done[];
   readonly #elements: Element[] = [];
   /** The first occurrence of each value. Most values are small integers, which an array finds many times faster. */
@@ -50,7 +51,15 @@ export class Elements implements Subject {
   readonly #contents = new Map<Done, readonly Element[]>();
   #stamp = 0;
 
-  constructor(isList: boolean, writes: readonly Operation[], reads: readonly Done[], initial: unknown) {
+  /** If reads are dirty, they do not prove that a write in doubt has taken effect for good. */
+  constructor(
+    isList: boolean,
+    writes: readonly Operation[],
+    reads: readonly Done[],
+    initial: unknown,
+    isDirty: boolean,
+  ) {
+    this.#isDirty = isDirty;
     this.#isList = isList;
     this.#reads = reads;
     this.#byNumber = new Array<undefined>(4 * writes.length).fill(undefined);
@@ -230,7 +239,7 @@ export class Elements implements Subject {
         this.#report(read, value, element === this.#first(value) ? 'unexpected-element' : 'duplicate');
         continue;
       }
-      if (isFirstSighting) element.seen = read;
+      if (isFirstSighting && (!this.#isDirty || element.acknowledged !== undefined)) element.seen = read;
       content.push(element);
     }
     return content;

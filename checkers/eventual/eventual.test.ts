@@ -117,6 +117,20 @@ describe('a set', () => {
   });
 });
 
+describe('a system with dirty reads', () => {
+  const note: Op = { index: 0, time: 0, process: 'runner', type: 'info', f: 'dirty-reads', value: true };
+
+  it.each<[EventualModel, string, boolean]>([
+    ['set', '0 add 1; 2 add 2 info; 0 read [1,2]; 0 final [1]', true],
+    ['counter', '0 add 1; 2 add 2 info; 0 read 3; 0 final 1', true],
+    ['set', '0 add 1; 2 add 2; 0 read [1,2]; 0 final [1]', false],
+    ['counter', '0 add 1; 2 add 2; 0 read 3; 0 final 1', false],
+  ])('may take back only a write that it never acknowledged: %s with %s', async (model, text, valid) => {
+    const history = History.from([note, ...events(text)].map((op, index) => ({ ...op, index })));
+    expect((await eventual({ model }).check(history, CONTEXT)).valid).toBe(valid);
+  });
+});
+
 describe('a set without final reads', () => {
   const SPREAD = '0 add 1; 1 read [1]; 2 read [1]';
   const WITHOUT = '0 add 2; 1 read [2]; 2 read [2]; 1 read [2]; 2 read [2]';

@@ -1,5 +1,5 @@
 import { NS_PER_MS, type History, type Key } from '../../src/index.js';
-import { showMs } from '../../src/internal.js';
+import { DIRTY_READS, isRunnerNote, showMs } from '../../src/internal.js';
 import { listOf } from '../shared/words.js';
 import { Elements } from './elements.js';
 import { endingOf, endOf, isDone, readerOf, type Done, type Ending, type Setting } from './final-reads.js';
@@ -21,14 +21,15 @@ export interface Part {
 /** Builds each part when its turn comes, because those of a long run do not fit in memory together. */
 export function* partsOf(history: History, model: EventualModel, initial: unknown, setting: Setting): Iterable<Part> {
   const writeNames: readonly string[] = EVENTUAL_WRITES[model];
+  const isDirty = history.notes.some((note) => isRunnerNote(note, DIRTY_READS));
   for (const [key, operations] of history.clientsByKey) {
     const ofKey = [...operations];
     const writes = ofKey.filter(({ invoke }) => writeNames.includes(invoke.f));
     const reads = ofKey.filter(({ invoke }) => invoke.f === 'read');
     const done = reads.filter(isDone);
     const subject = isCounter(model)
-      ? new Totals(writes, done, initial)
-      : new Elements(model !== 'set', writes, done, initial);
+      ? new Totals(writes, done, initial, isDirty)
+      : new Elements(model !== 'set', writes, done, initial, isDirty);
     const acknowledged = writes.filter(isDone);
     const lastWriteAt = acknowledged.reduce((time, write) => Math.max(time, endOf(write)), -Infinity);
     const ending = endingOf(writes, reads, setting);

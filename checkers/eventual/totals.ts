@@ -35,10 +35,13 @@ export class Totals implements Subject {
   readonly #adds: readonly Operation[];
   readonly #reads: readonly Done[];
   readonly #isWhole: boolean;
+  readonly #isDirty: boolean;
   readonly #slack: bigint;
   readonly #initial: bigint;
 
-  constructor(writes: readonly Operation[], reads: readonly Done[], initial: unknown) {
+  /** If reads are dirty, they do not prove that an addition in doubt has taken effect for good. */
+  constructor(writes: readonly Operation[], reads: readonly Done[], initial: unknown, isDirty: boolean) {
+    this.#isDirty = isDirty;
     const adds = writes.filter(({ completion }) => completion?.type !== 'fail');
     this.#adds = adds;
     this.#reads = reads;
@@ -112,7 +115,7 @@ export class Totals implements Subject {
 
   /** An addition in doubt that a read has shown did take effect, so the last final read must still have it. */
   #undone(final: readonly Done[], others: readonly Done[], expected: Expectation, cutoff: number): Finding | undefined {
-    if (this.impossible.length > 0) return undefined;
+    if (this.#isDirty || this.impossible.length > 0) return undefined;
     const last = final.at(-1) as Done;
     const earlier = this.#reads.filter((read) => endOf(read) < cutoff && read.completion.index < last.invoke.index);
     const sighting = this.#beyond(earlier, last, expected, 1n) ?? this.#beyond(earlier, last, expected, -1n);

@@ -205,6 +205,9 @@ export const NOT_RECOVERED = 'not-recovered';
 /** The runner's note of a wrong answer in the trial of a trusted client. */
 export const WRONG_IN_TRIAL = 'wrong-in-trial';
 
+/** The runner's note that reads may show a write that is never acknowledged, and is later rolled back. */
+export const DIRTY_READS = 'dirty-reads';
+
 /** The runner's note that calls fail because of the client's own state. Its value is the evidence, in words. */
 export const STUCK_CLIENT = 'stuck-client';
 

@@ -362,6 +362,11 @@ export interface ClientAdapter<Options = unknown> {
    * system's `startMs`. Infinity is for a client that keeps its own limits.
    */
   readonly setupMs?: number;
+  /**
+   * Returns whether a read may show a write that is never acknowledged, and is later rolled back. Under the promise
+   * `eventual`, such a write may then be missing in the end.
+   */
+  hasDirtyReads?(run: Run<Options>): boolean;
   /** Describes a wrong answer that `setup` got, if any. The load runs anyway, but the run cannot be valid. */
   wrongAnswerInTrial?(run: Run<Options>): string | undefined;
   /**

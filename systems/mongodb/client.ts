@@ -10,6 +10,7 @@ import {
 import { ADMIN, retry } from '../../src/internal.js';
 import { namespaceOf, refusal, removeData, withClients } from '../deployed.js';
 import { Collection, SETUP_MS } from './collection.js';
+import { concernsOf } from './concerns.js';
 import { Connections, type Position } from './connections.js';
 import { isDenied, refusalByMember, refusalByRouter } from './errors.js';
 import { accountsOf } from './login.js';
@@ -30,6 +31,8 @@ export function clientsOf(settings: Settings) {
     // The outer limit must not hide the error of the last attempt.
     ...(limits && { setupMs: limits.setupMs + SETUP_MS }),
     operations: Object.keys(OPERATIONS),
+    hasDirtyReads: ({ workload, systemOptions }) =>
+      concernsOf(settings, workload, systemOptions).readConcern === 'local',
     // A move needs a lock on the collection, which every open transaction keeps from it.
     pauses: ({ nemeses }) => !(isSharded && nemeses.includes(ADMIN)),
     setup: async (run, outer) => {

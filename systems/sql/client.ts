@@ -95,6 +95,8 @@ export function sqlClients(servers: Servers): ClientAdapter {
     operations,
     // Without a primary, the nodes may be mere gateways to the same copy.
     withholds: (f) => f === READ_REPLICA && (servers.usesFirstNode === true || servers.onPrimary === undefined),
+    // A primary that restarts shows the commits that were still waiting for a standby.
+    hasDirtyReads: () => servers.primaryMayLag === true,
     pauses: (run) => servers.table(tableName(run.id), run).pauses === true,
     setup: (run, signal) => createTable(servers, run, run.clock.within(SETUP_MS, signal), () => started.add(run.id)),
     teardown: async (run) => {

@@ -2,7 +2,7 @@ import { widened, withBusy } from '../../../src/generator/context.js';
 import { any, clients, onNemesis, timeLimit, type Generator } from '../../../src/generator/index.js';
 import { staggerWithBurst, type BurstRate } from '../../../src/generator/pace.js';
 import type { ThreadId } from '../../../src/generator/types.js';
-import { VIOLATED } from '../../../src/history/notes.js';
+import { DIRTY_READS, VIOLATED } from '../../../src/history/notes.js';
 import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { RunningNemesis } from '../../../src/plugin/nemesis.js';
 import type { Run } from '../../../src/plugin/system.js';
@@ -36,6 +36,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
   const { plan, parts, run } = recording;
   await prepareFirstFaults(recording);
   recording.begin('load');
+  if (run.system.client.hasDirtyReads?.(run) === true) recording.recorder.note('runner', DIRTY_READS, true);
   if (plan.stepping?.isAll === true) return;
   if (!(await survivesFirstPass(recording))) return endForLackOfWork(recording);
   const startNs = run.clock.now();
