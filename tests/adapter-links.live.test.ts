@@ -32,7 +32,7 @@ export const queue = defineWorkload({ name: 'queue', description: 'Reads.', oper
   checkers: [{ checker: 'linearizable', options: { model: 'register' } }] });
 const ask = async ({ host, port }, request) => (await fetch('http://' + host + ':' + port, request)).json();
 export default ['rabbitmq', 'mariadb'].map((name) => defineSystem({
-  name, workloads: ['queue'], nodes: 1, durable: false,
+  name, workloads: ['queue'], nodes: 1,
   options: { loopback: false, ports: false, download: false, emits: false },
   install: async (node, { systemOptions: { ports, download, emits } }) => {
     if (ports) mkdirSync(node.dataDir + '/../../port-' + node.listen('client').port);
@@ -41,7 +41,7 @@ export default ['rabbitmq', 'mariadb'].map((name) => defineSystem({
   },
   start: (node, { systemOptions: { loopback } }) => [process.execPath,
     ${JSON.stringify(join(EXAMPLES, 'kv-server.mjs'))},
-    String(node.listen('client').port), loopback ? '127.0.0.1' : node.listen('client').host],
+    String(node.listen('client').port), loopback ? '127.0.0.1' : node.listen('client').host, node.dataDir],
   client: {
     connect: (_, { cluster }) => cluster.nodes[0].endpoint('client'),
     operations: {

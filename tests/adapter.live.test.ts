@@ -139,7 +139,7 @@ describe.concurrent("a user's adapter", () => {
       '--verbose',
     );
     expect(run.exitCode, run.stderr).toBe(0);
-    expect(run.stderr).toContain('mydb loses its data when its program exits');
+    expect(run.stderr).toMatch(/Planned faults: .*kill/);
   }, 110_000);
 
   it('is refused if the client lacks an operation of the workload', async () => {

@@ -33,15 +33,14 @@ describe('faultline init', () => {
     expect(existsSync(SUITE)).toBe(false);
     expect(await cli('init --system two')).toContain('It tests two (two/adapter.mjs) on the local cluster');
     expect(await cli(`test --suite ${SUITE} --time 3s --seed 1 --shard 1/10`)).toMatch(
-      /Testing two .*local node.*\sPlanned faults: pause/,
+      /Testing two .*local node.*\sPlanned faults: /,
     );
   });
 
   it('follows faultline.json, and leaves the faults and the time to each run', async () => {
     const adapter = textOf(join(import.meta.dirname, '../examples/adapter/kv.mjs'))
       .replace("name: 'kv'", "name: 'store'")
-      .replace('nodes: 1', "nodes: 3, ports: ['client', 'peer']")
-      .replace('durable: false', 'detectionMs: 20_000')
+      .replace('nodes: 1', "nodes: 3, ports: ['client', 'peer'], detectionMs: 20_000")
       .replace("['register']", "['append', 'register']");
     put('store/a #1.mjs', adapter);
     put('faultline.json', '{ "plugin": "store/a #1.mjs" }');

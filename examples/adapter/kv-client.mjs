@@ -7,10 +7,7 @@ const SERVER = fileURLToPath(new URL('kv-server.mjs', import.meta.url));
 const program = (node) => `${node.dataDir}/.server.mjs`;
 
 export const name = 'kv';
-// One node, which keeps everything in memory.
 export const nodes = 1;
-export const durable = false;
-// If several nodes copy each other's memory, export survivesOneLoss = true and ready(nodes) instead.
 // Each local node gets its own address where the machine allows it. It has no internet access there.
 export const links = 'packets';
 // The largest value that the system accepts. Values are then text of many sizes, which fills pages, buffers and files.
@@ -23,7 +20,7 @@ export const install = (node) => node.upload(SERVER, program(node));
 // Returns the command line of a program that stays in the foreground.
 export function start(node) {
   const { host, port } = node.listen('client');
-  return ['node', program(node), port, host];
+  return ['node', program(node), port, host, node.dataDir];
 }
 
 // Do not retry or catch errors: faultline needs to see them. It notices an HTTP error status by itself.
@@ -58,6 +55,9 @@ export async function status({ host, port }, signal) {
 
 // With a driver, open a connection here. The other functions then get it as `db`, instead of { host, port }.
 // export const connect = ({ host, port }) => driver.connect({ host, port });
+
+// If your system syncs each write before it answers, as this server does, let default runs also cut the power.
+// export const survivesPower = true;
 
 // Name the faults that your system is not designed to survive, each with the reason. No run gets them.
 // export const unbearable = { partition: 'both sides go on taking writes' };

@@ -23,12 +23,13 @@ export default defineSystem({
   workloads: ['register'],
   // Each local node gets its own address where the machine allows it. It has no internet access there.
   links: 'packets',
-  // One node, which keeps everything in memory.
   nodes: 1,
-  durable: false,
   // A container cannot see this machine's files, so each node gets a copy.
   install: (node) => node.upload(SERVER, program(node)),
-  start: (node) => ['node', program(node), String(node.listen('client').port), node.listen('client').host],
+  start(node) {
+    const { host, port } = node.listen('client');
+    return ['node', program(node), String(port), host, node.dataDir];
+  },
   ready: (node, run, signal) => ask(node.endpoint('client'), 'GET', 'ready', undefined, signal),
   client: {
     connect: ({ node }) => node.endpoint('client'),

@@ -11,8 +11,10 @@ export default defineSystem({
   workloads: ['register'],
   links: 'packets',
   nodes: 1,
-  durable: false,
   install: (node) => node.upload(file('../kv-server.mjs'), program(node)),
-  start: (node) => ['node', program(node), String(node.listen('client').port), node.listen('client').host],
+  start(node) {
+    const { host, port } = node.listen('client');
+    return ['node', program(node), String(port), host, node.dataDir];
+  },
   client: defineCommandClient({ command: ['python3', file('client.py')], operations: ['read', 'write', 'cas'] }),
 });
