@@ -8,6 +8,8 @@ export interface DiskFile {
   /** The path relative to the data folder, with forward slashes. */
   readonly path: string;
   readonly bytes: number;
+  /** When it was last written, by the clock of its file system. Absent in a simulation. */
+  readonly modifiedMs?: number | undefined;
 }
 
 /** The room on the file system that holds a node's data. */

@@ -19,6 +19,7 @@ import { missingAwait } from '../client-file/rules.js';
 import { isRight, scriptOf, untilLimit } from '../client-file/trial-script.js';
 import { isConverted, wasApplied } from '../client-file/values.js';
 import { Watch, type Observed } from '../client-file/watch.js';
+import { checkDurability } from '../durability.js';
 import { refuseHiddenErrors } from '../outage/hidden-errors.js';
 import { closedConnections, type Outage } from '../outage/outage.js';
 import { openRelays } from '../outage/relays.js';
@@ -109,6 +110,8 @@ class AdapterTrial {
       throw error;
     }
     await this.#refuseHiddenErrors();
+    const write = (): Promise<string> => this.#withClient((client) => this.#runScript(client));
+    await checkDurability({ run: session.run, signal, durable: system.durable, write });
   }
 
   #refuseHiddenErrors(): Promise<void> {
@@ -153,12 +156,14 @@ class AdapterTrial {
     throw mistake(`${read.f} returned ${show(outcome.value)} ${read.when}`, read.hint ?? '');
   }
 
-  async #runScript(client: Client): Promise<void> {
+  /** Returns the key that it used. */
+  async #runScript(client: Client): Promise<string> {
     const key = this.#newKey();
     for (const step of this.script) {
       const play = (player: Client): Promise<void> => this.#play(player, key, step);
       await (step.byRival === true ? this.#withClient(play) : play(client));
     }
+    return key;
   }
 
   async #play(client: Client, key: string, step: TrialStep): Promise<void> {

@@ -64,6 +64,8 @@ export interface ClientFile {
     | keyof ExcludedFaults
     | keyof LogPatterns
   >;
+  /** Whether the system keeps its data across restarts, if the file says so. */
+  readonly durable: boolean | undefined;
   /** Whether `txn` knows the step of long readers. */
   readonly pauses: boolean;
   /** What the file exports in vain. */
@@ -109,6 +111,7 @@ export function readExports(path: string, module: Exports): ClientFile {
     admin: adminExport(exports),
     controls,
     traits: traitsOf(settings),
+    durable: settings.durable,
     pauses: knowsPauseStep(exports),
     warnings: [...warnings, ...ignored, ...controlWarnings(ownExports, controls)],
     promise: (workload) => promises[workload],

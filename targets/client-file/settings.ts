@@ -132,7 +132,9 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   },
   durable: {
     example: 'false',
-    meaning: 'Says that a node loses its data when its program exits. Faults that stop programs are then skipped.',
+    meaning:
+      'Says whether a node keeps its data when its program exits. With `false`, faults that stop programs are ' +
+      'skipped. It is required if a write changes no file.',
   },
   survivesOneLoss: {
     example: 'true',

@@ -16,6 +16,7 @@ import { retry } from '../../src/time/retry.js';
 import { stretched, unstretched } from '../../src/time/timeout-factor.js';
 import { canPromise } from '../../runner/registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
+import { checkDurability } from '../durability.js';
 import { refuseHiddenErrors } from '../outage/hidden-errors.js';
 import { firstStartMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
@@ -62,6 +63,7 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
     await trial.retry((attempt) => trial.resetKeyless(attempt));
   }
   await trial.refuseHiddenErrors(relayed);
+  if (session.wrongAnswer === undefined) await trial.checkDurability();
   for (const key of fixedKeysOf(session)) await trial.retry(() => trial.create(key));
   session.isOnTrial = false;
 }
@@ -380,6 +382,15 @@ class ClientFileTrial {
       },
     });
     await reset();
+  }
+
+  async checkDurability(): Promise<void> {
+    const { session, signal } = this;
+    const { run, file, nodes } = session;
+    // The word of an adapter holds for any client.
+    if (file.durable === undefined && run.system.durable !== undefined) return;
+    const write = async (): Promise<string> => session.storedKey(await this.runScript(nodes[0] as Node, 0));
+    await checkDurability({ run, signal, durable: file.durable, write });
   }
 
   /** One node is enough, because the client's code is the same for all. It must take writes. */

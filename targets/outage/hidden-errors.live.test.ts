@@ -66,6 +66,7 @@ async function runOn(test: TestContext, system: object) {
     forms: registerWorkload.forms,
     concurrency: 2,
     nemeses: ['pause'],
+    needs: ['pause'],
     callTimeoutMs: 2000,
   } as unknown as Run;
   return { run, stores, lines };

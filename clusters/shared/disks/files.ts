@@ -21,7 +21,8 @@ export async function listFiles(folder: string): Promise<readonly DiskFile[]> {
   const files = entries.map(async ({ parentPath, name }) => {
     const path = join(parentPath, name);
     const found = await stat(path).catch(() => undefined);
-    return found === undefined ? [] : [{ path: relative(folder, path).split(sep).join('/'), bytes: found.size }];
+    if (found === undefined) return [];
+    return [{ path: relative(folder, path).split(sep).join('/'), bytes: found.size, modifiedMs: found.mtimeMs }];
   });
   return (await Promise.all(files)).flat().sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -10,7 +10,7 @@ const byteCount = z.int().min(0);
 
 /** Requests about a node's data folder, to the agent in a holder or the keeper on a host. Bytes travel as Base64. */
 export const FILE_REQUESTS = {
-  list: request({}, z.array(z.object({ path, bytes: z.number() })).readonly()),
+  list: request({}, z.array(z.object({ path, bytes: z.number(), modifiedMs: z.number().optional() })).readonly()),
   read: request({ path, at: byteCount.optional(), length: byteCount.optional() }, z.string()),
   patch: request({ path, at: byteCount, base64: z.string() }, DONE),
   truncate: request({ path, length: byteCount }, DONE),

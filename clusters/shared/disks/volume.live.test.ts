@@ -52,10 +52,10 @@ describe("a node's volume", () => {
     expect((await effect()).evidence).toContain('(/db); mount a volume where');
     await write('0/id', '1');
     await write('1/wal', 'data');
-    expect(await mounted.list()).toEqual([{ path: 'wal', bytes: 4 }]);
+    expect(await mounted.list()).toMatchObject([{ path: 'wal', bytes: 4 }]);
     expect(await effect()).toEqual({ observed: true, evidence: 'full' });
     await mounted.truncate('wal', 0);
-    expect(await mounted.list()).toEqual([{ path: 'wal', bytes: 0 }]);
+    expect(await mounted.list()).toMatchObject([{ path: 'wal', bytes: 0 }]);
   });
 
   test('wipes all mounted volumes, and keeps their folders', async () => {
@@ -66,7 +66,7 @@ describe("a node's volume", () => {
   });
 
   test('lists regular files by path', async () => {
-    expect(await volume.list()).toEqual([
+    expect(await volume.list()).toMatchObject([
       { path: 'log/1', bytes: 11 },
       { path: 'vote', bytes: 1 },
     ]);

@@ -55,7 +55,7 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
     "Implies `needs: ['addresses']`.",
   durable:
     'Set it to `false` if the system loses its data when its program exits. Faults that stop programs are then ' +
-    'skipped.',
+    'skipped. If a write changes no file, it must be `false` or `true`.',
   survivesOneLoss:
     'Set it to `true` beside `durable: false` if the system survives [the loss of one node at a time](../guide/your-' +
     'own-system.md#a-store-in-memory). `settled(run, signal)` must then reject until it could bear the next.',

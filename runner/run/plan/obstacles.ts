@@ -39,7 +39,13 @@ export function obstacleText(obstacle: Obstacle): string {
 }
 
 /** The capabilities of the faults that end a node's program. */
-const ENDING_PROGRAM: readonly Capability[] = ['kill', 'terminate', 'out-of-memory', 'power-loss', 'disk-damage'];
+export const ENDING_PROGRAM: readonly Capability[] = [
+  'kill',
+  'terminate',
+  'out-of-memory',
+  'power-loss',
+  'disk-damage',
+];
 
 /** Returns an obstacle for each of the needed capabilities that is unavailable. */
 export function obstaclesTo(needs: readonly Capability[], host: HostReport, system: System): readonly Obstacle[] {

@@ -97,7 +97,7 @@ describe.skipIf(obstacle !== undefined)(`a copy${obstacle === undefined ? '' : `
       expect(host).toBe('127.0.0.1');
       expect((await node.exec(['ls', '/sys/class/net'])).stdout.match(/eth\d/g)).toEqual(['eth0']);
       expect(await daysAhead()).toBeCloseTo(0);
-      expect(await node.disk.list()).toEqual([{ path: 'log', bytes: 8192 }]);
+      expect(await node.disk.list()).toMatchObject([{ path: 'log', bytes: 8192 }]);
 
       const full = await node.disk.fill();
       expect(await ask()).toBe('ENOSPC');
