@@ -39,6 +39,7 @@ export function withClientFile(system: System, code: UserCode): System {
     oneLeaderPerTerm: file.oneLeaderPerTerm,
     detectionMs: file.detectionMs,
     leaseMs: file.leaseMs,
+    restartDelayMs: file.restartDelayMs,
     compactsAfter: file.compactsAfter,
     survivesPower: file.survivesPower?.bind(file),
     durable: file.durable,

@@ -58,6 +58,15 @@ describe.skipIf(obstacle !== undefined)(`Kafka in a compose file${skipped}`, { t
     expect(exitCode, all).toBe(EXIT.valid);
   });
 
+  it('keeps a killed broker down until ZooKeeper has forgotten it', async () => {
+    const { exitCode, all } = await test(
+      'zookeeper.yaml',
+      '--nemesis kill/one:kafka --fault-length 2s --crash-points off --time 40s'.split(' '),
+    );
+    expect(exitCode, all).toBe(EXIT.valid);
+    expect(all).not.toContain('exited during the run');
+  });
+
   describe('the running original gets no topic, because', () => {
     const localhost = `confluent.yaml,${file('localhost.yaml', ONLY_LOCALHOST)}`;
     let original: RunningProject | undefined;

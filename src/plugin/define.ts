@@ -91,6 +91,7 @@ const SHAPES = {
       startMs: SPAN,
       detectionMs: SPAN,
       leaseMs: SPAN,
+      restartDelayMs: SPAN,
       failover: z.boolean().optional(),
       appointsLeaders: z.boolean().optional(),
       survivesOneLoss: z.boolean().optional(),

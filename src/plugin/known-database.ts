@@ -53,6 +53,7 @@ export interface DeployedSystem extends Pick<
   | 'appointsLeaders'
   | 'minKeys'
   | 'recoveryMs'
+  | 'restartDelayMs'
   | 'durable'
   | 'survivesOneLoss'
   | 'settled'

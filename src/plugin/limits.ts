@@ -3,7 +3,7 @@ import type { Node } from '../control/cluster.js';
 import { stretched, timeoutFactor } from '../time/timeout-factor.js';
 import type { Run, System } from './system.js';
 
-type Limits = Pick<System, 'recoveryMs' | 'startMs' | 'statusMs'>;
+type Limits = Pick<System, 'recoveryMs' | 'startMs' | 'statusMs' | 'restartDelayMs'>;
 
 /** The system of a run on real nodes, with what the runner knows about its limits. */
 export interface LimitedSystem extends Limits, Pick<System, 'name'> {
@@ -43,9 +43,12 @@ export function toRaiseLimit({ hasFixedLimits }: LimitedSystem, inAdapter: strin
   return `use a higher --timeout-factor than ${timeoutFactor()}`;
 }
 
-/** Returns how far `startMs` exceeds its default, in milliseconds. Steps that start nodes get this much more time. */
+/**
+ * Returns how far `startMs` exceeds its default, plus `restartDelayMs`, in milliseconds. Steps that start nodes get
+ * this much more time.
+ */
 export function slowStartMs(system: Limits): number {
-  return Math.max(0, startLimitMs(system) - START_MS);
+  return Math.max(0, startLimitMs(system) - START_MS) + (system.restartDelayMs ?? 0);
 }
 
 /**

@@ -166,6 +166,11 @@ export interface System<Options = unknown> extends LogPatterns {
   /** How long a node may take to become ready after a start or restart, in milliseconds. Defaults to 15 seconds. */
   readonly startMs?: number;
   /**
+   * How long a node must stay down unless it has shut down cleanly, in milliseconds, as until its old session has
+   * expired. By default, it may be started again at once.
+   */
+  readonly restartDelayMs?: number;
+  /**
    * How long the system takes to detect a lost member, in milliseconds. Faults are lengthened to outlast it, and a cut
    * of this length counts as a test even if no failover is seen, unless `failover` is true. If omitted, rounds of
    * faults measure it.

@@ -34,6 +34,8 @@ const ANSWER = 'flin\0\0';
 const NOTICE_MS = 1000;
 /** After a cut, a follower may wait 30 s for an answer that is lost before it connects again. */
 const RECOVERY_MS = 60_000;
+/** The default session of a broker, and the longest usual tick, to which ZooKeeper rounds its expiry up. */
+const ZOOKEEPER = { sessionMs: 18_000, tickMs: 3000 };
 const NO_RACES = 'the brokers report no candidates, so there is no election to steer';
 const PRODUCTS = {
   kraft: 'Kafka with KRaft',
@@ -105,7 +107,16 @@ function systemOf(settings: Settings): DeployedSystem {
     unbearable: DAMAGE,
     onlyIfNamed: { race: NO_RACES },
     ...(settings.controller !== 'other' && replicationOf(settings)),
+    ...(settings.controller === 'zookeeper' && registrationOf(settings)),
   };
+}
+
+/**
+ * A killed broker stays registered in ZooKeeper until its session expires, and exits if it starts before that. A
+ * restart of ZooKeeper renews all sessions, so the wait alone cannot rule that exit out.
+ */
+function registrationOf({ sessionMs = ZOOKEEPER.sessionMs }: Settings): Partial<DeployedSystem> {
+  return { restartDelayMs: sessionMs + ZOOKEEPER.tickMs, ignoredLogPatterns: ['NodeExistsException'] };
 }
 
 /** What follows from the way in which Kafka itself replicates. */

@@ -54,6 +54,7 @@ export interface ClientFile {
     System,
     | 'detectionMs'
     | 'leaseMs'
+    | 'restartDelayMs'
     | 'compactsAfter'
     | 'failover'
     | 'appointsLeaders'
@@ -125,6 +126,7 @@ function traitsOf(settings: Settings): ClientFile['traits'] {
     ignoredLogPatterns,
     detectionMs,
     leaseMs,
+    restartDelayMs: settings.restartDelayMs,
     compactsAfter: settings.compactsAfter,
     failover,
     appointsLeaders: settings.appointsLeaders,

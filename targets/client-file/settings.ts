@@ -31,6 +31,7 @@ const SETTINGS = z
     valueBytes: z.int().min(2500),
     detectionMs: milliseconds,
     leaseMs: milliseconds,
+    restartDelayMs: milliseconds,
     compactsAfter: z.int().positive(),
     // A function of this name is a helper of the file's own.
     failover: z.union([z.boolean(), callable.transform(() => undefined)]),
@@ -105,6 +106,10 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   leaseMs: {
     example: '10_000',
     meaning: 'How long a lock lasts if it is not released. The `lock` workload then lets grants expire.',
+  },
+  restartDelayMs: {
+    example: '20_000',
+    meaning: 'How long a node must stay down unless it has shut down cleanly, as until its old session has expired.',
   },
   compactsAfter: {
     example: '100',

@@ -66,6 +66,8 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   recoveryMs: 'The time after the last fault within which every client must succeed again.',
   startMs: 'The time within which a node must answer after it starts or restarts.',
   detectionMs: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
+  restartDelayMs:
+    'How long a node must stay down unless it has shut down cleanly, as until its old session has expired.',
   leaseMs: 'How long a lock lasts if it is not released. The `lock` workload then lets grants expire.',
   leaseFor: '`(options)` returns `leaseMs`, if the options decide it.',
   electionTimeoutMs:

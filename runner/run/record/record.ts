@@ -25,6 +25,7 @@ import { canMeasureWithoutNodes, OverloadWatch, staysOverloaded } from './overlo
 import { GoneWatch } from './gone-servers.js';
 import { provision, tearDown, type RunParts, type RunSinks } from './provision.js';
 import { Recording } from './recording.js';
+import { RestartDelay } from './restart-delay.js';
 import { supervised } from './restart-exited.js';
 import { setUp, startNodes } from './run-nodes.js';
 import { SpaceWatch } from './space-watch.js';
@@ -162,6 +163,8 @@ async function recordPhases(
   await using gone = ownershipIn(plan).processes === 'out-of-reach' ? new GoneWatch(recording) : undefined;
   const starting = gone === undefined ? signal : recording.halted;
   await unlessBreached(run.cluster, starting, (limit) => startNodes(run, limit).catch(failedStart(recording.parts)));
+  const { restartDelayMs } = run.system;
+  using _delay = restartDelayMs === undefined ? undefined : new RestartDelay(run, restartDelayMs, signal);
   using exits = plan.checksCrashes === true ? new ExitWatch(recording) : undefined;
   if (!(await unlessBreached(run.cluster, starting, (limit) => survivesSetUp(recording, exits, limit)))) {
     await fetchLogs(run);
