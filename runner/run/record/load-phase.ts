@@ -20,7 +20,7 @@ import { mayOweFaults, untilPaid } from './owed-faults.js';
 import type { RunParts } from './provision.js';
 import type { Recording } from './recording.js';
 import { regularRun } from './regular-clients.js';
-import { restartExitedDuring } from './restart-exited.js';
+import { supervised } from './restart-exited.js';
 import { Bursts } from './rounds/bursts.js';
 import { Conductor } from './rounds/conductor.js';
 import { timedFaults, timedOps } from './script.js';
@@ -68,7 +68,7 @@ export async function loadPhase(recording: Recording): Promise<void> {
   if (rounds === undefined) {
     load.start(limited);
     const finished = finish(intervals.betweenIndependentFaults(), recording, load);
-    await (plan.checksCrashes === true ? restartExitedDuring(finished, run) : finished);
+    await supervised(finished, recording);
   } else {
     const conductor = new Conductor(recording, intervals, bursts);
     load.start(conductor.steer(limited));
@@ -83,10 +83,10 @@ function watchThread({ plan, run, recorder }: Recording): ThreadWatch | undefine
 }
 
 async function survivesFirstPass(recording: Recording): Promise<boolean> {
-  const { plan, parts, run } = recording;
+  const { parts } = recording;
   if (parts.workload.firstPass === undefined) return true;
   const playing = playFirstPass(recording, parts.workload.firstPass);
-  return await (plan.checksCrashes === true ? restartExitedDuring(playing, run) : playing);
+  return await supervised(playing, recording);
 }
 
 function endForLackOfWork(recording: Recording): void {
