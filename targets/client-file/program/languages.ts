@@ -22,7 +22,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   java: {
     client: 'Client.java',
     manifests: ['pom.xml'],
-    command: (file) => [...MAVEN, `-Dexec.mainClass=${classOf(file)}`],
+    command: (file) => [...MAVEN, '--offline', `-Dexec.mainClass=${classOf(file)}`],
     build: [...MAVEN, '-Dexec.mainClass=none', '-Dexec.skip'],
   },
   python: { client: 'client.py', manifests: [], command: (file) => ['python3', file] },

@@ -2,10 +2,9 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { noteUserFile } from '../../../src/fence/callers.js';
 import { allowExport, loadFenced } from '../../../src/fence/client-code.js';
-import { stretched } from '../../../src/time/timeout-factor.js';
 import { readExports, type ClientFile } from '../exports.js';
 import type { Launch } from './launch.js';
-import { BUILD_MS, Program } from './program.js';
+import { Program } from './program.js';
 import type { Description } from './protocol.js';
 import { standInsFor } from './stand-ins.js';
 
@@ -29,7 +28,6 @@ async function describe(launch: Launch): Promise<Description> {
   using _slow = setTimeout(announce, PATIENCE_MS);
   const ask = (): Promise<Description> => new Program(launch).describe();
   if (launch.isInside) return await ask();
-  await launch.fetch?.(stretched(BUILD_MS));
   noteUserFile(launch.path, 'client');
   const file = readFileSync(launch.path);
   const isSource = !file.includes(0);

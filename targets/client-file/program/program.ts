@@ -1,6 +1,7 @@
 import type { ClientPlace, RunningClient } from '../../../src/control/client-place.js';
 import type { Endpoint } from '../../../src/control/cluster.js';
 import { FaultlineError } from '../../../src/errors.js';
+import { stretched } from '../../../src/time/timeout-factor.js';
 import { mistake, show } from '../mistake.js';
 import type { Launch } from './launch.js';
 import { ProgramProcess, type Ending } from './process.js';
@@ -20,7 +21,7 @@ interface Start {
 }
 
 const START_MS = 60_000;
-export const BUILD_MS = 600_000;
+const BUILD_MS = 600_000;
 /** A program that keeps breaking down would look like a system that does not recover. */
 const MAX_BREAKDOWNS = 3;
 const SEE_MANUAL = 'docs/guide/other-languages.md shows how a program serves its functions.';
@@ -42,6 +43,7 @@ export class Program {
 
   /** Builds the program if necessary, asks for its exports, and stops it. Throws a usage error. */
   async describe(): Promise<Description> {
+    await this.launch.fetch?.(stretched(BUILD_MS));
     const { process, description } = this.#begin(this.launch.startAlone(), this.launch.builds ? BUILD_MS : START_MS);
     return description.finally(() => process.stop());
   }
