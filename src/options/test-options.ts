@@ -297,7 +297,7 @@ export const TEST_OPTIONS = {
   pull: {
     flag: '--pull <when>',
     group: 'Nodes',
-    help: 'when to pull or build an image: missing (only if it is absent) or never (no registry is contacted)',
+    help: 'when to pull an image: missing (only if it is absent) or never (no registry is contacted)',
     defaultText: 'missing',
     ...choice('missing', 'never'),
     plan: planField('pull', z.enum(['missing', 'never']).exactOptional()),
