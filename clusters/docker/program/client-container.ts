@@ -35,7 +35,11 @@ export function startClientContainer(image: string, place = NOWHERE): RunningCli
     stdin.pipe(input);
     output.pipe(stdout);
     const exited = container.wait() as Promise<{ readonly StatusCode: number }>;
-    return Promise.race([exited.then(({ StatusCode }) => `ended with exit code ${StatusCode}`), killed]);
+    const end = exited.then(
+      ({ StatusCode }) => `ended with exit code ${StatusCode}`,
+      (error: unknown) => `lost its connection to the Docker engine: ${reasonOf(error)}`,
+    );
+    return Promise.race([end, killed]);
   }
 
   async function run(): Promise<string> {
