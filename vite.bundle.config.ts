@@ -73,6 +73,7 @@ const ENTRIES = {
   'ssh-host': 'dist/clusters/ssh/host/host-program.js',
   'run-worker': 'dist/commands/search/run-worker.js',
   'interim-worker': 'dist/commands/cli/interim-program.js',
+  'thread-watch': 'dist/commands/cli/thread-watch-program.js',
   searcher: 'dist/commands/batch/queue/searcher-program.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };

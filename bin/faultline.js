@@ -13,8 +13,8 @@ if (!existsSync(join(__dirname, '../dist/bundle/faultline.js'))) {
   process.stderr.write('faultline is not built yet: run `npm ci` (or `npm run build`) in its folder first.\n');
   process.exit(254);
 }
-// Every command ends with process.exit. One that waits for a promise that cannot settle must not look like a success.
-process.once('beforeExit', () => (process.exitCode = process.exitCode || 13));
+// Every command ends with process.exit. If its event loop runs empty where it cannot say so, it has still failed.
+process.once('beforeExit', () => (process.exitCode = process.exitCode || 255));
 
 const argv = process.argv.slice(2);
 const scripts = argv[0] === 'check' ? require('./quick-scripts.js') : undefined;

@@ -13,6 +13,7 @@ import { setInvocation } from '../../runner/shared/invocation.js';
 import { invocationOf } from './started-as.js';
 import { wallClock } from '../../src/time/clock.js';
 import { useTimeoutFactor } from '../../src/time/timeout-factor.js';
+import { unlessStalled } from '../../runner/shared/stalls/stalls.js';
 
 /** Runs a command line (without `node` and the script), prints any error, and returns the exit code. */
 export async function main(argv: readonly string[], context: CliContext): Promise<number> {
@@ -33,8 +34,10 @@ export async function main(argv: readonly string[], context: CliContext): Promis
       return EXIT.usage;
     }
     const plugins = called === undefined || called.withoutPlugins ? [] : pluginsNamed(argv, context);
-    if (plugins.length > 0) await (await import('../../runner/registry/registered.js')).usePlugins(plugins);
-    await program.parseAsync([...argv], { from: 'user' });
+    await unlessStalled(async () => {
+      if (plugins.length > 0) await (await import('../../runner/registry/registered.js')).usePlugins(plugins);
+      await program.parseAsync([...argv], { from: 'user' });
+    });
     return lacksDisk(context) && exitCode !== EXIT.usage ? EXIT.crash : exitCode;
   } catch (error) {
     // Commander has printed its own errors, and also throws after it has shown the help or the version.

@@ -13,6 +13,7 @@ import { COMMANDS } from './commands.js';
 import { main } from './main.js';
 import { StandardOutput } from './standard-output.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
+import { noticeStalls } from '../../runner/shared/stalls/thread-watch.js';
 
 const DEFAULT_COLUMNS = 100;
 /** A second signal within this time may be a duplicate of the first. */
@@ -32,6 +33,7 @@ const STACK_FRAME = /^\s+at .*:\d+:\d+\)?$/;
 export async function runProcess({ mayBlock = false } = {}): Promise<void> {
   outliveTerminal();
   allowListenersForAllNodes();
+  noticeStalls();
   // The command goes on without its output, so that a run keeps its verdict.
   let outputError: Error | undefined;
   const onLost = (error: Error): void => {

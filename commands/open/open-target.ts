@@ -8,12 +8,13 @@ import { targetOf } from '../../targets/target.js';
 import { loadClient, type NamedCode, type UserCode } from '../../targets/user-code.js';
 import type { Target } from '../../runner/run/target.js';
 import type { CliContext } from '../../runner/shared/context.js';
+import { unlessStalled } from '../../runner/shared/stalls/stalls.js';
 import type { StoredPlan } from '../../runner/store/schema.js';
 
 /** Returns a function that opens the target of some options. It finds out what a deployment is, and may start it. */
 export function targetResolver(context: CliContext, hooks: ResolverHooks = {}): TargetResolver['resolve'] {
   const resolver = new TargetResolver(context, loadUserCode, hooks);
-  return (options) => resolver.resolve(options);
+  return (options) => unlessStalled(() => resolver.resolve(options));
 }
 
 /** Opens a target about which nothing has to be found out, such as that of a plan. It contacts no node. */

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { knownSecrets } from '../../src/secrets/known.js';
 import { learnSecretsOfModule } from '../shared/code-secrets.js';
 import { moduleHooks } from './module-hooks.js';
+import { watchThread } from '../shared/stalls/thread-watch.js';
 
 /**
  * Imports a user's module by absolute path. TypeScript types are stripped without checking.
@@ -24,6 +25,7 @@ export async function importScript(path: string, instance = 0): Promise<Readonly
 }
 
 async function importFile(path: string, query: string): Promise<Readonly<Record<string, unknown>>> {
+  watchThread();
   readOthersModules();
   learnSecretsOfModule(path);
   try {

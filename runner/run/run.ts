@@ -20,6 +20,7 @@ import type { Progress } from '../report/console/progress.js';
 import { notice, type CliContext } from '../shared/context.js';
 import { defined } from '../shared/defined.js';
 import { diskError } from '../shared/full-disk.js';
+import { unlessStalled } from '../shared/stalls/stalls.js';
 import { version } from '../shared/version.js';
 import { logWaits } from '../shared/waiting.js';
 import { withSpentBudget } from '../store/budget.js';
@@ -163,7 +164,8 @@ export async function runAndStore(
     const durationMs = clock.now() / NS_PER_MS;
     const logs = files.originalLogs;
     const limits = limitsFor(statSync(folder.path(FILES.history)).size);
-    const judged = await judgeRun(target, plan, history, { ...recorded.outcome, runId, durationMs, ...logs }, limits);
+    const outcome = { ...recorded.outcome, runId, durationMs, ...logs };
+    const judged = await unlessStalled(() => judgeRun(target, plan, history, outcome, limits));
     const wereLogsMasked = await files.publishLogs(context);
     const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(files.withStoredPaths(judged)), ...(sawSecrets && { sawSecrets }) };

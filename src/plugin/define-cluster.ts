@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { isClusterGone } from '../control/cluster-gone.js';
 import { CLIENT_LINKS, CAPABILITIES, type ClusterCapability } from '../control/capability.js';
 import type { Cluster, Node, Takeover, UnexpectedExit } from '../control/cluster.js';
+import { openClusters, type OpenCluster } from '../control/open-clusters.js';
 import type { ClusterProvider, ProvisionRequest } from '../control/provider.js';
 import type { Support } from '../control/host-report.js';
 import type { Net } from '../control/links.js';
@@ -115,6 +116,11 @@ async function buildCluster(draft: ClusterDraft, request: ProvisionRequest): Pro
     onLost: (error) => lost.abort(error),
     lost: lost.signal,
   };
+  const open: OpenCluster = {
+    lose: context.onLost,
+    remove: () => teardown.run().finally(() => openClusters.delete(open)),
+  };
+  openClusters.add(open);
   const assemble = async (build: () => Promise<ClusterParts>, { needs }: Takeover): Promise<Cluster> => {
     try {
       const parts = await build();
@@ -129,11 +135,11 @@ async function buildCluster(draft: ClusterDraft, request: ProvisionRequest): Pro
         lost: lost.signal,
         supports: (capability) => capabilities.get(capability)?.ok === true,
         unexpectedExits: () => [...exits],
-        [Symbol.asyncDispose]: () => teardown.run(),
+        [Symbol.asyncDispose]: open.remove,
       };
     } catch (error) {
       const clean = draft.hosts === true ? `faultline clean --cluster ${draft.name}` : 'faultline clean';
-      await teardown.run().catch((failure: unknown) => {
+      await open.remove().catch((failure: unknown) => {
         if (isClusterGone(failure)) throw failure;
         request.log(`not everything could be removed: ${messageOf(failure)} (run ${clean} to try again)`);
       });

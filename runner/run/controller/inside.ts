@@ -4,6 +4,8 @@ import { stretched } from '../../../src/time/timeout-factor.js';
 import { usePlugins } from '../../registry/registered.js';
 import { filterWrites } from '../../shared/hidden-output.js';
 import { allowListenersForAllNodes } from '../../shared/listeners.js';
+import { unlessStalled } from '../../shared/stalls/stalls.js';
+import { noticeStalls } from '../../shared/stalls/thread-watch.js';
 import { handleStrayError } from '../../shared/stray-errors.js';
 import { outliveTerminal } from '../../shared/terminal.js';
 import { learnSecretsOfPlan } from '../../store/plan-secrets.js';
@@ -17,6 +19,7 @@ const BATCH_MS = 10;
 /** Runs the task that the command outside asks for, sends back its messages and its result, and exits. */
 export function serveTasks(tasks: readonly ControllerTask[], openTarget: (plan: StoredPlan) => Promise<Target>): void {
   allowListenersForAllNodes();
+  noticeStalls();
   for (const stream of [process.stdout, process.stderr]) filterWrites(stream);
   const abort = new AbortController();
   const batch: string[] = [];
@@ -25,17 +28,19 @@ export function serveTasks(tasks: readonly ControllerTask[], openTarget: (plan: 
   const send = (message: FromController): void => {
     if (batch.push(jsonOf(message)) === 1) setTimeout(flush, BATCH_MS);
   };
+  const perform = async ({ task: name, input, plugins }: Exclude<ToController, { abort: unknown }>) => {
+    learnSecretsOfPlan(input.plan);
+    await usePlugins(plugins);
+    const target = await openTarget(input.plan);
+    const task = tasks.find((each) => each.name === name);
+    if (task === undefined) throw new Error(`the controller has no task "${name}"`);
+    cleanUpMs = task.cleanUpMs;
+    return task.run(target, input, (value) => send({ type: 'message', value }), abort.signal);
+  };
   const obey = async (order: ToController): Promise<void> => {
     if ('abort' in order) return abort.abort(unpackError(order.abort));
     try {
-      learnSecretsOfPlan(order.input.plan);
-      await usePlugins(order.plugins);
-      const target = await openTarget(order.input.plan);
-      const task = tasks.find(({ name }) => name === order.task);
-      if (task === undefined) throw new Error(`the controller has no task "${order.task}"`);
-      cleanUpMs = task.cleanUpMs;
-      const result = await task.run(target, order.input, (value) => send({ type: 'message', value }), abort.signal);
-      send({ type: 'result', value: result });
+      send({ type: 'result', value: await unlessStalled(() => perform(order)) });
     } catch (error) {
       send({ type: 'error', value: packError(error) });
     }

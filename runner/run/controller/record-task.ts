@@ -1,6 +1,7 @@
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
+import { unlessStalled } from '../../shared/stalls/stalls.js';
 import type { StoredPlan } from '../../store/schema.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
@@ -72,7 +73,9 @@ async function recordHere(
   const suspectedLag = suspectedLagOf(target, plan, interim);
   const { storedIn } = sinks;
   const room = storedIn === undefined ? undefined : new RoomWatch(storedIn, target.test.keepsObjects(plan));
-  return await recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal);
+  return await unlessStalled(() =>
+    recordRun(plan, { ...parts, ...defined({ room, interim, suspectedLag }) }, sinks, signal),
+  );
 }
 
 /** A simulation keeps the history of its seed, and --fail-fast does not wait. */

@@ -1,0 +1,71 @@
+// @module-tag waiting
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, it, type TestContext } from 'vitest';
+import type { RunRow } from '../runner/store/run-row.js';
+import { EXIT } from '../src/index.js';
+import { BIN, scratchFolder } from './command.js';
+
+const { folder, file } = scratchFolder();
+
+/** A store in one process. In the first run of a command, its reads do this from the fiftieth on. */
+const adapter = (blocking: string): string => `
+import { execFileSync, execSync } from 'node:child_process';
+const SERVER = \`const values = {};
+  http.createServer(({ url }, response) => {
+    const [, key, value] = url.split('/');
+    if (value) values[key] = Number(value);
+    response.end(JSON.stringify(values[key] ?? null));
+  }).listen(process.argv[1], process.argv[2]);\`;
+const ask = async ({ host, port }, path) => (await fetch(\`http://\${host}:\${port}/\${path}\`)).json();
+const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+let runs = 0;
+let reads = 0;
+export const durable = false;
+export function start(node) {
+  runs++;
+  const { host, port } = node.listen('client');
+  return [process.execPath, '-e', SERVER, String(port), host];
+}
+export const write = (db, key, value) => ask(db, key + '/' + value);
+export function read(db, key) {
+  if (runs === 1 && ++reads >= 50) { ${blocking} }
+  return ask(db, key);
+}`;
+
+async function twoRuns({ task }: TestContext, blocking: string) {
+  const results = join(folder, task.id);
+  const client = file(`${task.id}.mjs`, adapter(blocking));
+  const argv = `--client ${client} --nodes 1 --nemesis none --time 4s --runs 2 --results ${results} --links relays`;
+  const { exitCode, all } = await execa({ reject: false, all: true })`node ${BIN} test ${argv.split(' ')}`;
+  const rows = readFileSync(join(results, 'index.ndjson'), 'utf8').trim().split('\n');
+  const verdicts = rows
+    .map((row) => JSON.parse(row) as Partial<RunRow>)
+    .flatMap(({ crashed, verdict = [] }) => (crashed ? 'crashed' : verdict));
+  return { exitCode, all: all.replaceAll(/\s+/g, ' '), verdicts };
+}
+
+describe.concurrent('a client that blocks its thread', { timeout: 300_000 }, () => {
+  const crashesOneRun = (blocking: string) => async (context: TestContext) => {
+    const { exitCode, all, verdicts } = await twoRuns(context, blocking);
+    context.expect(all).toMatch(/read \(\S+\.mjs:21\) has blocked faultline's thread for 60 s/);
+    context.expect([exitCode, verdicts], all).toEqual([EXIT.crash, ['crashed', 'valid']]);
+  };
+
+  it('on a program crashes only its run', crashesOneRun("execFileSync('sleep', ['200']);"));
+  it('in JavaScript crashes only its run', crashesOneRun('sleep(Infinity);'));
+  it('in a loop crashes only its run', { tags: 'long' }, crashesOneRun("for (;;) execSync('sleep 1 | cat');"));
+
+  it('for 12 s is harmless', { tags: 'long' }, async (context) => {
+    const { all, verdicts } = await twoRuns(context, 'if (reads === 50) sleep(12_000);');
+    context.expect(verdicts, all).toEqual(['valid', 'valid']);
+  });
+});
+
+it('a command that waits for nothing says so', async ({ expect }) => {
+  const plugin = file('never.mjs', 'await new Promise(() => undefined);');
+  const { exitCode, stderr } = await execa({ reject: false })`node ${BIN} test --plugin ${plugin}`;
+  expect(stderr).toContain('the command waits for something that can no longer happen');
+  expect(exitCode).toBe(EXIT.crash);
+});
