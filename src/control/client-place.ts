@@ -1,6 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 
-/** What a client meets if its node is unreachable: a connection that ends, no answer at all, or a refused connection. */
+/** What a client meets if its node is unreachable: a connection that ends, no answer, or a refusal. */
 export type OutageKind = 'hanging-up' | 'silent' | 'refusing';
 
 /** A client program that has been started. */

@@ -181,7 +181,8 @@ function replicationOf(servers: readonly Labeled<MysqlServer>[]): Topology {
   if (stranger !== undefined) throw unrelated(servers, `${stranger.label} replicates a server that is not among them`);
   if (servers.length > 1 || servers[0]?.hasBinlog === true) return layout;
   const caveat =
-    'Without a binary log, commits show before they are durable, so under faults a read counts only once a later commit has succeeded.';
+    'Without a binary log, commits show before they are durable, so under faults ' +
+    'a read counts only once a later commit has succeeded.';
   return { ...layout, showsEarly: true, summary: `${layout.summary} ${caveat}` };
 }
 

@@ -26,7 +26,14 @@ function runOf(exports: Exports, more: Partial<Run> = {}) {
     within: (ms: number, ...all: AbortSignal[]) => within(ms === 5000 ? 60_000 : ms, ...all),
   };
   const system = { ports: ['client'], recoveryMs: 20, client };
-  const parts = { id: 'run1', cluster: { nodes: NODES, provider: 'at' }, system, workload: names[0], clock, nemeses: [] };
+  const parts = {
+    id: 'run1',
+    cluster: { nodes: NODES, provider: 'at' },
+    system,
+    workload: names[0],
+    clock,
+    nemeses: [],
+  };
   const run = { ...parts, log: () => undefined, livenessBoundMs: 150, ...more } as unknown as Run;
   onTestFinished(() => client.teardown?.(run));
   const open = async () => {
