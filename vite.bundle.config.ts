@@ -74,6 +74,7 @@ const ENTRIES = {
   'run-worker': 'dist/commands/search/run-worker.js',
   'interim-worker': 'dist/commands/cli/interim-program.js',
   'thread-watch': 'dist/commands/cli/thread-watch-program.js',
+  'client-worker': 'dist/targets/second-opinion/thread-program.js',
   searcher: 'dist/commands/batch/queue/searcher-program.js',
   'search-worker': 'dist/checkers/linearizable/search-worker.js',
 };

@@ -142,7 +142,7 @@ serve(write=quiet, close=lambda db: None)`,
     const code = `serve(read=lambda db, key: ${trouble} if next(reads) > 60 else read(db, key))`;
     const { exitCode, output } = await testWith(code, '4s', '--liveness-bound', '3s');
     expect(output).toContain('The client got stuck');
-    expect(output).toMatch(/main\.py no longer completes read at \S+, but a new process of it does/);
+    expect(output).toMatch(/main\.py no longer completes read at \S+, but a fresh copy of it does/);
     expect(exitCode, output).toBe(EXIT.unknown);
   });
 

@@ -13,6 +13,7 @@ import { doubtAboutFailure, resultOf, type Answer } from '../client-file/rules.j
 import type { Operations } from '../client-file/trial-script.js';
 import { isConverted, outcomeOf } from '../client-file/values.js';
 import { mayBeHandled, throwIfInDoubt, Watch } from '../client-file/watch.js';
+import { UnservedCalls } from '../second-opinion/unserved.js';
 
 /**
  * An adapter during one run. It translates its calls for the rules of client files. An adapter has promised exact
@@ -24,6 +25,7 @@ export class AdapterSession implements Operations {
   /** An operation that has reported success in the trial without having had any, and the words for that. */
   unreliable: { readonly f: string; readonly why: string } | undefined;
   isOnTrial = false;
+  readonly unserved = new UnservedCalls();
   /** The operations that have returned something, so that `undefined` is not for lack of a return statement. */
   readonly #returning = new Set<string>();
   /** A plug-in's workload has its own idea of an adapter's results. */

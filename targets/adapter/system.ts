@@ -2,6 +2,8 @@ import { FaultlineError } from '../../src/errors.js';
 import { takesRules, withRules } from '../../src/plugin/call-rules.js';
 import type { ClientAdapter, Run, System } from '../../src/plugin/system.js';
 import { setUpClient, tearDownClient } from '../../runner/shared/client-hooks.js';
+import { openerOf, stuckClient, type Suspect } from '../second-opinion/stuck-client.js';
+import { succeedsInThread } from '../second-opinion/thread.js';
 import { AdapterSession } from './session.js';
 import { tryAdapter } from './trial.js';
 
@@ -21,9 +23,20 @@ function ruledClient({ name, client }: System): ClientAdapter {
     sessions.set(run.cluster, session);
     return session;
   };
-  return {
-    ...client,
+  const ruled: ClientAdapter = {
     open: (context, run, signal) => client.open(withRules(context, sessionOf(run).follow), run, signal),
+  };
+  const suspectOf = (run: Run): Suspect => ({
+    run,
+    name: `the client of ${name}`,
+    unserved: sessionOf(run).unserved,
+    open: openerOf(ruled, run),
+    succeedsAfresh: (calls, limitMs) => succeedsInThread(run, undefined, calls, limitMs),
+  });
+  return {
+    stuckClient: (run, callMs) => stuckClient(suspectOf(run), callMs),
+    ...client,
+    open: (context, run, signal) => sessionOf(run).unserved.track(context.node, () => ruled.open(context, run, signal)),
     // The adapter's own hooks keep their limits, and the trial has one for every call.
     setupMs: Infinity,
     async setup(run, signal) {

@@ -39,6 +39,12 @@ export class FileClient implements Client {
     private readonly home: Node,
   ) {}
 
+  static async opened(session: ClientFileSession, home: Node, signal: AbortSignal): Promise<FileClient> {
+    const client = new FileClient(session, home);
+    await client.open(signal);
+    return client;
+  }
+
   /** Connects ahead of the first call, unless all calls go to the primary. */
   async open(signal: AbortSignal): Promise<void> {
     if (this.#readsAtHome && !this.#connections.has(this.home)) await this.#connectTo(this.home, signal);
@@ -46,8 +52,6 @@ export class FileClient implements Client {
 
   /** Usually, the node is known and connected. That path has few promises, because a scope makes each of them dear. */
   invoke(call: Call, signal: AbortSignal): Promise<Outcome> {
-    const { session, home } = this;
-    if (session.file.program !== undefined) session.unserved.set(this.#needOf(call.f), { call, home });
     const node = this.#knownNodeFor(call);
     const connection = node && this.#connections.get(node);
     if (node === undefined || connection === undefined) return this.#connectAndSend(call, node, signal);
@@ -56,10 +60,6 @@ export class FileClient implements Client {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#connections.values()].map((connection) => connection[Symbol.asyncDispose]()));
-  }
-
-  #needOf(f: string): string {
-    return `${f} ${this.home.name}`;
   }
 
   /** Until a node is chosen and connected, the call cannot have had an effect. */
@@ -92,7 +92,6 @@ export class FileClient implements Client {
     const hasPrefixes = isLogTransaction(this.session.formOf(f), call);
     const outcome = hasPrefixes ? withoutPrefix(attempt.outcome, this.session.storedKey('')) : attempt.outcome;
     if (outcome.type === 'ok') this.#nodeOf.set(f, attempt.node ?? this.home);
-    if (outcome.type === 'ok' && this.session.unserved.size > 0) this.session.unserved.delete(this.#needOf(f));
     const redacted = outcome.type === 'ok' ? outcome : { ...outcome, error: this.session.redact(outcome.error) };
     const answerer = outcome.node ?? this.#answererOf(attempt);
     return answerer === undefined ? redacted : { ...redacted, node: answerer };

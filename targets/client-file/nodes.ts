@@ -56,7 +56,8 @@ export function fileNode(
   };
 }
 
-function addressOf(node: Node, portName: string): Endpoint | undefined {
+/** Returns undefined for a node without an address, such as a stopped container. */
+export function addressOf(node: Node, portName: string): Endpoint | undefined {
   try {
     const { host, port } = node.endpoint(portName);
     return { host, port };

@@ -28,7 +28,7 @@ export async function* outagesOf(real: ClientFileSession, node: Node, signal: Ab
     if (second !== undefined) yield second;
   }
   if (functions['connect'] !== undefined && programs === undefined)
-    yield closedConnections((limit) => openClient(real, node, limit));
+    yield closedConnections((limit) => FileClient.opened(real, node, limit));
 }
 
 /** Gives this copy of the client the addresses of relays. */
@@ -39,7 +39,7 @@ export async function behindRelays(file: ClientFile, real: ClientFileSession, no
   const opened = stack.move();
   return {
     ...relays,
-    open: (limit) => openClient(session, relays.moved(node), limit),
+    open: (limit) => FileClient.opened(session, relays.moved(node), limit),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   } satisfies RelayedOutage;
 }
@@ -53,7 +53,7 @@ async function behindFirewall(real: ClientFileSession, node: Node, signal: Abort
   const opened = stack.move();
   return {
     kinds: ['silent', 'refusing'],
-    open: (limit) => openClient(session, node, limit),
+    open: (limit) => FileClient.opened(session, node, limit),
     begin: async (kind) => process?.cutOff(kind),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
@@ -75,10 +75,4 @@ async function sideSession(
   });
   await session.begin(signal);
   return session;
-}
-
-async function openClient(session: ClientFileSession, node: Node, signal: AbortSignal): Promise<FileClient> {
-  const client = new FileClient(session, node);
-  await client.open(signal);
-  return client;
 }

@@ -18,6 +18,7 @@ import { workloads } from '../../runner/registry/built-ins.js';
 import { started } from '../../runner/run/record/deadlines.js';
 import { clip } from '../../runner/shared/text.js';
 import { resolveHosts } from '../resolve-hosts.js';
+import { UnservedCalls } from '../second-opinion/unserved.js';
 import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
 import type { ClientFile } from './exports.js';
 import { withPrefix } from './log-transactions.js';
@@ -48,12 +49,6 @@ export interface Connection extends AsyncDisposable {
   error?: unknown;
 }
 
-/** A call that has not succeeded, and the node of its client. */
-export interface UnservedCall {
-  readonly call: Call;
-  readonly home: Node;
-}
-
 /** A search for the primary. */
 interface Lookup {
   readonly node: Promise<Node>;
@@ -78,8 +73,7 @@ export class ClientFileSession {
   readonly keys = new Set<string>();
   /** The keys for which the file's `create` has returned, without their prefix. */
   readonly created = new Set<string>();
-  /** The latest call of a program for each operation and node, unless it has succeeded. */
-  readonly unserved = new Map<string, UnservedCall>();
+  readonly unserved = new UnservedCalls();
   /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
   isOnTrial = true;
   /** The wrong answer that has ended the trial, if the server is to blame for it. */

@@ -6,12 +6,13 @@ import { workloads } from '../../runner/registry/built-ins.js';
 import { LINEARIZABLE } from '../../runner/registry/promises.js';
 import { defined } from '../../runner/shared/defined.js';
 import { plural } from '../../runner/shared/text.js';
+import { stuckClient } from '../second-opinion/stuck-client.js';
 import { FileClient } from './client.js';
 import { preferredWorkloadOf, untestedIn } from './coverage.js';
 import type { ClientFile } from './exports.js';
-import { stuckProgram } from './program/second-opinion.js';
 import { ClientFileSession, type Connection } from './session.js';
 import { keepSetups, takeSetups } from './setups.js';
+import { suspectOf } from './suspect.js';
 import { prepare, probe, tryOut } from './trial.js';
 
 const REMOVE_MS = 2000;
@@ -58,18 +59,20 @@ export function systemOf(file: ClientFile): DeployedSystem {
       // Every call into the file has its own limit.
       setupMs: Infinity,
       wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
-      stuckClient: (run, callMs) => inSession(run, (session) => stuckProgram(session, callMs)),
+      // With `command`, each client is a new process anyway.
+      ...(file.command === undefined && {
+        stuckClient: (run, callMs) => inSession(run, (session) => stuckClient(suspectOf(session), callMs)),
+      }),
       startMs: (run) => sessionOf(run.cluster.nodes)?.programs?.startMs ?? 0,
       isProgram: file.command !== undefined,
       routes: (run) => sessionOf(run.cluster.nodes)?.routes ?? false,
       pauses: ({ forms }) => file.pauses && Object.keys(forms ?? {}).some(isTransaction),
       open: ({ node }, run, signal) =>
         inSession(run, async (session) => {
-          const client = new FileClient(session, node);
-          await client.open(signal);
+          const client = await session.unserved.track(node, () => FileClient.opened(session, node, signal));
           return {
             invoke: (call, deadline) => session.guarded(() => client.invoke(call, deadline)),
-            [Symbol.asyncDispose]: () => session.guarded(() => client[Symbol.asyncDispose]()),
+            [Symbol.asyncDispose]: () => session.guarded(async () => client[Symbol.asyncDispose]()),
           };
         }),
       teardown: (run) =>
