@@ -1,9 +1,12 @@
 /** Keeps secrets out of a run's folder, while its checkers still see them. */
+import { renameSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { jsonOf } from '../../src/history/json.js';
 import type { Op } from '../../src/history/op.js';
 import { hideInEvent, hideInRecord } from '../../src/secrets/hide.js';
+import { JournalWriter } from '../formats/journal.js';
 import { readLines, type Line } from '../formats/lines.js';
+import { historyBatches } from '../formats/read-history.js';
 import { PackedTexts } from '../shared/packed-texts.js';
 import { replaceFile } from '../store/replace-file.js';
 import { FILES, type RunFolder } from '../store/run-folder.js';
@@ -38,6 +41,31 @@ export class EventFilter {
     };
     for await (const lines of readLines(chunks, FILES.history)) yield Buffer.from(lines.map(restored).join(''));
   }
+}
+
+/**
+ * An answer may have a token that shows itself to be one only when a later call uses it. Filters the stored history
+ * again, and returns whether it had such a token.
+ */
+export async function hideLateTokens(folder: RunFolder): Promise<boolean> {
+  const path = folder.path(FILES.history);
+  if (!(await hasSecrets(path))) return false;
+  const temporary = `${path}.tmp`;
+  try {
+    {
+      using journal = new JournalWriter(temporary);
+      for await (const ops of historyBatches(path)) for (const op of ops) journal.append(hideInEvent(op));
+    }
+    renameSync(temporary, path);
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+  return true;
+}
+
+async function hasSecrets(history: string): Promise<boolean> {
+  for await (const ops of historyBatches(history)) if (ops.some((op) => hideInEvent(op) !== op)) return true;
+  return false;
 }
 
 /** The calls of a run may show that a recorded variable, or a string in the user's file, is a credential. */

@@ -51,7 +51,7 @@ import {
   summaryOptions,
   type FinishedRun,
 } from './report.js';
-import { EventFilter, hideLateSecrets } from './run-secrets.js';
+import { EventFilter, hideLateSecrets, hideLateTokens } from './run-secrets.js';
 import type { Target } from './target.js';
 
 /*
@@ -167,7 +167,8 @@ export async function runAndStore(
     const outcome = { ...recorded.outcome, runId, durationMs, ...logs };
     const judged = await unlessStalled(() => judgeRun(target, plan, history, outcome, limits));
     const wereLogsMasked = await files.publishLogs(context);
-    const sawSecrets = filter.hasHidden || (wereLogsMasked && plan.logPatterns !== undefined);
+    const hadLateTokens = revealsSecrets && (await hideLateTokens(folder));
+    const sawSecrets = filter.hasHidden || hadLateTokens || (wereLogsMasked && plan.logPatterns !== undefined);
     results = { ...hideInRecord(files.withStoredPaths(judged)), ...(sawSecrets && { sawSecrets }) };
     await disk.confirmResults(results, () => readLogs(folder));
     finish(results);
@@ -177,6 +178,8 @@ export async function runAndStore(
     await kept?.gone;
     await files.publishLogs(context);
     files.close({ keepsData: true }, context);
+    // The history may be missing, or the disk full. The original error says more.
+    if (revealsSecrets) await hideLateTokens(folder).catch(() => undefined);
     const error = files.withStoredPathsInError(blamed);
     warn(context, leftovers);
     const wasInterrupted = context.signal.aborted && diskError(error) === undefined;
@@ -187,7 +190,7 @@ export async function runAndStore(
 
   const keepsData = keepsDataOf(plan, results);
   if (kept === undefined) files.close({ keepsData }, context);
-  if (filter.hasHidden) ({ history } = await readRunHistory(folder.path(FILES.history), plan));
+  if (results.sawSecrets === true) ({ history } = await readRunHistory(folder.path(FILES.history), plan));
   await reportRun(folder, { plan, run, results, history, trace }, context);
   const finished = { folder, plan, results };
   // The summary mentions the leftovers itself.
