@@ -1,8 +1,10 @@
+import { History } from '../../../src/history/history.js';
 import type { Phase } from '../../../src/history/notes.js';
 import type { Op } from '../../../src/history/op.js';
 import { defined } from '../../shared/defined.js';
 import { unlessStalled } from '../../shared/stalls/stalls.js';
 import type { StoredPlan } from '../../store/schema.js';
+import { hasNewCrash } from '../judge/crashes.js';
 import { InterimThread } from '../judge/interim-thread.js';
 import { safetyCheckers, takesPartialHistories } from '../judge/interim.js';
 import { lagCheckers } from '../judge/lag-advice.js';
@@ -18,8 +20,8 @@ import type { Target } from '../target.js';
 import { runTask } from './outside.js';
 import type { ControllerTask, TaskInput } from './protocol.js';
 
-/** The most events that are searched for signs of lag before the nodes are removed. */
-const LAG_CHECK_EVENTS = 400_000;
+/** The most events that are checked before the nodes are removed. */
+const LATEST_EVENTS = 400_000;
 
 type Input = TaskInput & Pick<RecordSinks, 'runId' | 'runDir' | 'storedIn'> & { readonly keeps: boolean };
 type Message =
@@ -94,9 +96,14 @@ function suspectedLagOf(
 /** A store that lags does so all the time, so the latest keys of a long run will show it. */
 async function checkOnThread(plan: StoredPlan, log: EventLog): Promise<InterimViolation | undefined> {
   await using thread = new InterimThread(plan);
-  const [latest = []] = log.batches(log.keys.toReversed(), LAG_CHECK_EVENTS);
-  for (const event of log.excerpt(latest)) thread.observe(event);
+  for (const event of latestIn(log)) thread.observe(event);
   return await thread.check(true);
+}
+
+/** All notes, and the events of the latest keys. */
+function latestIn(log: EventLog): readonly Op[] {
+  const [latest = []] = log.batches(log.keys.toReversed(), LATEST_EVENTS);
+  return log.excerpt(latest);
 }
 
 /** The parts of a plan, with what its checkers do while it runs. */
@@ -111,6 +118,7 @@ export function checkedParts(target: Target, plan: StoredPlan): RunParts {
     ...parts,
     monitors: isMonitored ? checkers.flatMap((checker) => checker.monitor?.({ leaseMs: plan.leaseMs }) ?? []) : [],
     ...(awaiting.length > 0 && { awaiting }),
+    provesCrash: (log) => plan.checksCrashes === true && hasNewCrash(plan, History.from(latestIn(log))),
     hasPluginWorkload: !isBuiltInWorkload(plan.workload),
     mayAudit: parts.workload.audits === true && safety.every(takesPartialHistories),
     needsAudits: safety.some(({ needsFinal }) => needsFinal === true),
