@@ -81,8 +81,9 @@ function overriding<T extends object>(original: T, members: Partial<T>): T {
 /** The thread runs the source of this function, so it can use nothing else from this file. */
 async function serve(): Promise<void> {
   const net = process.getBuiltinModule('node:net');
-  const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
-  const { targets, silenceMs, connections } = workerData as Task;
+  const threads = process.getBuiltinModule('node:worker_threads');
+  const { parentPort } = threads;
+  const { targets, silenceMs, connections } = threads.workerData as Task;
   const sockets = new Set<Socket>();
   let outage: OutageKind | undefined;
 
