@@ -119,7 +119,9 @@ function exampleLines(results: StoredResults, width: number): readonly string[] 
 /** Problems that the verdict does not mention. The latest comes first, because faultline's own are added last. */
 function warningsOf(results: StoredResults): readonly string[] {
   const names = new NodeNames(results);
-  const isCrashReported = decisiveFindings(results).some(({ kind }) => kind === 'crash');
+  // The answer for an application tells only of its failed tests, if it has any.
+  const hasFailedTest = results.tests?.some(({ verdict }) => verdict === 'invalid') === true;
+  const isCrashReported = !hasFailedTest && decisiveFindings(results).some(({ kind }) => kind === 'crash');
   const crashed = results.nodes
     .filter(({ unexpectedExits }) => unexpectedExits.length > 0)
     .map(({ name }) => names.title(name));
