@@ -73,7 +73,11 @@ describe('the statements of a started application', { timeout: 180_000 }, () => 
     expect(await vote(picky)).toEqual({ status: 200, seen: [] });
     expect(await picky.statements?.obstacles()).toEqual(['app started only without the proxy']);
 
-    await expect(provision({ at: await at(), start: COUNTER, startEnv })).rejects.toThrow('no part of the run');
+    // The fence takes this server for part of the run, because the test has started it.
+    const unlisted = await provision({ at: await at(), start: COUNTER, startEnv });
+    expect(await unlisted.statements?.obstacles()).toContain(
+      `DATABASE_URL names localhost:${port}, which is not in mayReach`,
+    );
   });
 
   it.skipIf(obstacle !== undefined)(`are seen with --compose${withoutCompose}`, async () => {
