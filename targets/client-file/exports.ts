@@ -75,7 +75,7 @@ export interface ClientFile {
   promise(workload: string): string | undefined;
 }
 
-const SERVICE_SETTINGS = ['nodes', 'withoutClients', 'leaveOut', 'alsoStart', 'internet'];
+const SERVICE_SETTINGS = ['nodes', 'withoutClients', 'leaveOut', 'alsoStart', 'internet', 'mayReach'];
 
 /** Validates a module's exports. Throws a usage error that says what to change. */
 export function readExports(path: string, module: Exports): ClientFile {

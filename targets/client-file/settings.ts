@@ -21,6 +21,7 @@ const SETTINGS = z
     alsoStart: services,
     port: z.union([portNumber, z.record(name, portNumber)]),
     internet: z.boolean(),
+    mayReach: services,
     primary: z.union([name, callable]),
     ready: callable,
     promise: z.union([name, z.record(name, name)]),
@@ -99,6 +100,10 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   leaveOut: { example: "['web']", meaning: 'Services that the copy of a compose project omits.' },
   alsoStart: { example: "['vault']", meaning: 'Services that the copy starts even if no node seems to need them.' },
   internet: { example: 'true', meaning: 'Lets the copy reach the outside world.' },
+  mayReach: {
+    example: "['auth.example.com:443']",
+    meaning: 'The servers [outside the run](../guide/data-and-secrets.md#what-clients-may-reach) that it may use.',
+  },
   detectionMs: {
     example: '10_000',
     meaning: 'The longest time that the system needs to notice a lost member. Faults last longer than this.',
