@@ -27,7 +27,8 @@ const CLIENT = file(
     const { host, port } = node.listen('client');
     return ['node', '-e', ${JSON.stringify(SERVER)}, port, host, node.dataDir + '/log'];
   }
-  const ask = async ({ host, port }, path, method) => (await fetch(\`http://\${host}:\${port}/\${path}\`, { method })).json();
+  const ask = async ({ host, port }, path, method) =>
+    (await fetch(\`http://\${host}:\${port}/\${path}\`, { method })).json();
   export const read = (node, key) => ask(node, key, 'GET');
   export const write = async (node, key, value) => void (await ask(node, \`\${key}?value=\${value}\`, 'PUT'));`,
 );

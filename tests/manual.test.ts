@@ -8,7 +8,7 @@ import { PRODUCT_FOLDERS, sourceFiles } from './source-files.js';
 
 const FOR_CONTRIBUTORS = readdirSync(join(ROOT, 'contributing')).map((name) => `contributing/${name}`);
 const REFERENCE_PAGES = readdirSync(join(ROOT, 'docs/reference')).map((name) => basename(name, '.md'));
-const ALL_PAGES = ['README.md', 'CONTRIBUTING.md', ...FOR_CONTRIBUTORS, ...PAGES, ...CASE_PAGES];
+const ALL_PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...FOR_CONTRIBUTORS, ...PAGES, ...CASE_PAGES];
 
 const proseOf = (page: string): string => textOf(page).replace(/^```[^]*?^```/gm, '');
 
@@ -33,7 +33,7 @@ function anchorsOf(page: string): string[] {
 describe('the manual', () => {
   it.each(ALL_PAGES)('%s links only to files and headings that the package has', (page) => {
     const works = ({ file, anchor }: { file: string; anchor: string }): boolean =>
-      /^(docs|contributing|examples|README|CONTRIBUTING|LICENSE)/.test(file) &&
+      /^(docs|contributing|examples|README|CHANGELOG|CONTRIBUTING|LICENSE)/.test(file) &&
       existsSync(join(ROOT, file)) &&
       (anchor === '' || anchorsOf(file).includes(anchor));
     expect(linksOf(page).filter((link) => !works(link))).toEqual([]);
@@ -48,7 +48,7 @@ describe('the manual', () => {
 
   it('lists every page in its index', () => {
     const listed = linksOf('docs/index.md').map(({ file }) => file);
-    expect(['docs/index.md', ...listed].sort()).toEqual(['CONTRIBUTING.md', ...PAGES].sort());
+    expect(['docs/index.md', ...listed].sort()).toEqual(['CHANGELOG.md', 'CONTRIBUTING.md', ...PAGES].sort());
   });
 
   it.each(ALL_PAGES)('%s has its commands in sh blocks, and starts faultline with npx', (page) => {
