@@ -61,7 +61,14 @@ async function complaintOf(exports: Record<string, unknown>, statements?: readon
     const { client, workloads } = systemOf(readExports('range-results.test.ts', { connect, ...exports }));
     const nodes = [{ name: 'n1', endpoint: () => ({ host: 'n1', port: 1 }) } as unknown as Node];
     const parts = { cluster: { nodes }, system: { ports: ['client'], recoveryMs: 20 }, workload: workloads[0] };
-    const run = { id: 'run1', clock: realClock(), log: () => undefined, statements, ...parts } as unknown as Run;
+    const run = {
+      id: 'run1',
+      nemeses: [],
+      clock: realClock(),
+      log: () => undefined,
+      statements,
+      ...parts,
+    } as unknown as Run;
     onTestFinished(() => client.teardown?.(run));
     await client.setup?.(run, within(60_000));
     return 'no complaint';

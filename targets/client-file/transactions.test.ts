@@ -63,7 +63,7 @@ function runOf(exports: Exports, recoveryMs = 20) {
   const system = systemOf(readExports(FILE, { connect, ...exports }));
   const nodes = ['n1', 'n2'].map((name) => ({ name, endpoint: () => ({ host: name, port: 1 }) }) as unknown as Node);
   const parts = { cluster: { nodes }, system: { ports: ['client'], recoveryMs }, workload: system.workloads[0] };
-  const run = { id: 'run1', clock: realClock(), log: any, ...parts } as unknown as Run;
+  const run = { id: 'run1', nemeses: [], clock: realClock(), log: any, ...parts } as unknown as Run;
   onTestFinished(() => system.client.teardown?.(run));
   return { system, nodes, run };
 }
