@@ -60,7 +60,9 @@ function callersOf(hook: Hook): readonly string[] {
   Error.captureStackTrace(trace, hook);
   const { stack = [] } = trace;
   Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  const names = stack.flatMap((site) => (site.isAsync() ? [] : (site.getFileName() ?? [])));
+  // The trap of a proxy around the hook only passes the call on.
+  const calls = stack.filter((site) => !site.isAsync() && site.getFunctionName() !== 'apply');
+  const names = calls.flatMap((site) => site.getFileName() ?? []);
   return names.filter((name) => !name.startsWith('node:')).map(urlOf);
 }
 

@@ -51,7 +51,8 @@ export async function loadFenced<T>(source: string, load: () => Promise<T>): Pro
   clientFence.allow(declaredIn(source));
   const breach = Promise.withResolvers<never>();
   using _listener = clientFence.onBreach(breach.reject);
-  return await Promise.race([breach.promise, withinFence(load)]);
+  const loading = withinFence(load).finally(() => deputy?.debrief());
+  return await Promise.race([breach.promise, loading]);
 }
 
 /** Takes the value of the export `mayReach`. Whoever reads the other exports refuses one that is malformed. */
