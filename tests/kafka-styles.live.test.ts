@@ -18,8 +18,6 @@ const { folder, file } = scratchFolder();
 const STYLES = join(import.meta.dirname, 'kafka');
 const LIMIT_MS = 600_000;
 const DRIVER = ['--client', 'driver.mjs', '--workload', 'log', '--nemesis', 'none'];
-/** The driver's native module only computes checksums. If it is loaded first, it does not count as the client's. */
-const AS_PLAIN_JAVASCRIPT = { NODE_OPTIONS: '--require @node-rs/crc32' };
 const PORT = await freePort();
 const env: Record<string, string> = { FAULTLINE_RESULTS: folder, BROKER_PORT: String(PORT) };
 
@@ -31,9 +29,9 @@ const ONLY_LOCALHOST = `services:
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://localhost:${PORT}
 `;
 
-async function test(compose: string, flags: readonly string[], variables = {}) {
+async function test(compose: string, flags: readonly string[]) {
   const argv = [BIN, 'test', '--compose', compose, '--time', '10s', '--seed', '1', ...flags];
-  return execa('node', argv, { cwd: STYLES, env: { ...env, ...variables }, reject: false, all: true });
+  return execa('node', argv, { cwd: STYLES, env, reject: false, all: true });
 }
 
 describe.skipIf(obstacle !== undefined)(`Kafka in a compose file${skipped}`, { timeout: LIMIT_MS }, () => {
@@ -88,19 +86,15 @@ describe.skipIf(obstacle !== undefined)(`Kafka in a compose file${skipped}`, { t
       expect(exitCode, all).toBe(EXIT.valid);
     });
 
-    it('a driver is led to the copy by the inner listener', async () => {
-      const { exitCode, all } = await test('confluent.yaml', DRIVER, AS_PLAIN_JAVASCRIPT);
+    it('a driver with a native module is led to the copy by the inner listener', async () => {
+      const { exitCode, all } = await test('confluent.yaml', DRIVER);
       expect(exitCode, all).toBe(EXIT.valid);
     });
 
-    it.each([
-      ['is sent to localhost', localhost, AS_PLAIN_JAVASCRIPT, `a client tried to connect to localhost:${PORT}`],
-      ['has a native module', 'confluent.yaml', {}, 'cannot stop connections from the native module'],
-    ])('a driver that %s is refused, with the name of the setting', async (_, compose, variables, reason) => {
-      const { exitCode, all } = await test(compose, DRIVER, variables);
+    it('a driver that is sent to localhost is refused', async () => {
+      const { exitCode, all } = await test(localhost, DRIVER);
       expect(exitCode, all).toBe(EXIT.usage);
-      expect(all).toContain(reason);
-      expect(all).toContain('KAFKA_ADVERTISED_LISTENERS of the service broker');
+      expect(all).toContain(`a client tried to connect to localhost:${PORT}`);
     });
   });
 });
