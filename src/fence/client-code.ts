@@ -84,10 +84,7 @@ const socketGate: SocketGate = (socket, hook, isUnix) => {
   return choose;
 };
 
-const choose: Choose = (candidates) => {
-  deputy?.debrief();
-  return vouchFor(clientFence.choose(candidates));
-};
+const choose: Choose = (candidates) => vouchFor(clientFence.choose(candidates));
 const hear = (text: string): void => clientFence.hear(text);
 
 /** The kernel cannot tell the connections of Node.js from those of a native module. */
@@ -148,9 +145,6 @@ function mustFence(what: string): boolean {
 }
 
 function supervisor(): Argv {
-  kernel ??= new KernelFence((attempt) => {
-    deputy?.debrief();
-    return clientFence.permits(attempt);
-  });
+  kernel ??= new KernelFence((attempt) => clientFence.permits(attempt));
   return supervisorOf(kernel, { standsIn: true });
 }

@@ -5,7 +5,7 @@ import { stretched } from '../time/timeout-factor.js';
 import { builtFile } from './callers.js';
 import type { ClientFence } from './client-fence.js';
 import { newChannel } from './kernel-fence.js';
-import { fencedListeners } from './listeners.js';
+import { fencedListeners, listenerSources } from './listeners.js';
 import type { Connection } from './places.js';
 
 /** What the thread starts with. */
@@ -43,6 +43,7 @@ export class Deputy {
     new Worker(builtFile('fence-deputy.js'), { workerData, transferList: [port2], execArgv: [] }).unref();
     this.#port = port1.on('message', (report: DeputyReport) => this.#take(report));
     this.#port.unref();
+    listenerSources.add(() => this.debrief());
     if (Atomics.wait(ready, 0, 0, stretched(START_MS)) === 'timed-out') throw new Error('the fence did not start');
   }
 

@@ -13,6 +13,8 @@ const LISTENING_ROW = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
 
 /** The sockets that fenced programs have opened. A daemon among them is no descendant of this process. */
 export const fencedListeners = new Set<string>();
+/** Each adds those that another thread has learned of. */
+export const listenerSources = new Set<() => void>();
 /** The servers of this thread. Without the tables, they are all that is known. */
 const ownServers = new Set<Server>();
 
@@ -29,6 +31,8 @@ export function ownerOf(connection: Connection): Owner {
   if (process.platform !== 'linux') return connection.kind === 'tcp' && isOwnServer(connection) ? 'run' : 'user';
   const inodes = connection.kind === 'tcp' ? listenersAt(connection) : abstractSocketsAt(connection.path);
   if (inodes.length === 0) return 'nobody';
+  // A socket is reported before it listens, so one that is in the tables is known after this.
+  for (const update of listenerSources) update();
   if (inodes.some((inode) => fencedListeners.has(inode))) return 'run';
   const links = inodes.map((inode) => `socket:[${inode}]`);
   return family().some((pid) => openFilesOf(pid).some((file) => links.includes(file))) ? 'run' : 'user';
