@@ -47,7 +47,8 @@ describe('import rules', () => {
   });
 
   it('leave nothing in src/ that plug-ins cannot reach from its entries', () => {
-    const reached = new Set(ENTRIES);
+    // A program is started by its URL, and not imported.
+    const reached = new Set([...ENTRIES, ...sources().filter((file) => /^src\/.*-program\.ts$/.test(file))]);
     for (const file of reached) {
       for (const other of filesImportedBy(file, readFileSync(join(ROOT, file), 'utf8'))) reached.add(other);
     }

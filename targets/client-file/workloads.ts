@@ -200,7 +200,8 @@ function noOperations(exports: Exports): Error {
     'it exports the operations of no workload',
     `Export at least ${signaturesOf(requiredBy(first), first)}. To keep the client of a known database, ` +
       'export nothing but nodes, withoutClients, tiers, port, leaveOut, alsoStart, internet, detectionMs, failover, ' +
-      'leaseMs, restartDelayMs, survivesPower, unbearable, status, oneLeaderPerTerm, logPatterns or ignoredLogPatterns.',
+      'leaseMs, restartDelayMs, survivesPower, unbearable, status, oneLeaderPerTerm, logPatterns or ' +
+      'ignoredLogPatterns.',
   );
 }
 

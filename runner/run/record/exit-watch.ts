@@ -64,7 +64,8 @@ export class ExitWatch implements Disposable {
     const isDurable = survivesKills(node, system);
     if (isDurable && this.#phase === 'load') return;
     const when = `at second ${Math.round(clock.now() / NS_PER_S)}`;
-    const words = `${labelOf(node)} was killed from outside (${how}) ${when}${isDurable ? '' : ', and may have lost its data'}`;
+    const loss = isDurable ? '' : ', and may have lost its data';
+    const words = `${labelOf(node)} was killed from outside (${how}) ${when}${loss}`;
     recording.recorder.note('runner', GONE_NOTE, words);
     recording.run.log(`ending the run: ${words}`);
     recording.halt(new Error(words));
