@@ -111,7 +111,10 @@ const CHUNKS = [
   { name: 'base', test: /\/dist\/src\/(errors\.js|text\.js|history\/|time\/)/ },
   { name: 'control', test: /\/dist\/src\/control\/(ownership|tiers)\.js$/ },
   { name: 'secrets', test: /\/dist\/src\/secrets\// },
-  { name: 'cli', test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy)|commands\/cli\/options\.js)/ },
+  {
+    name: 'cli',
+    test: /\/node_modules\/commander\/|\/dist\/(runner\/shared\/(?!entropy|breach)|commands\/cli\/options\.js)/,
+  },
   {
     name: 'models',
     test: /\/checkers\/(check-history|stats\/evidence|linearizable\/mistyped|isolation\/words|\w+\/promises?)\.js$/,
