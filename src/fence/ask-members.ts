@@ -1,5 +1,5 @@
 /**
- * faultline cannot hear what a cluster tells a program or a native module. So before it refuses one of those, it asks
+ * faultline cannot hear what a cluster tells a program. So before it refuses a connection of one, it asks
  * the nodes itself, in the protocols whose drivers look for members. No question changes anything.
  */
 import { connect } from 'node:net';

@@ -121,6 +121,7 @@ function gateNativeModules(): void {
 
 function hold(what: string): void {
   const judge = (deputy ??= new Deputy(clientFence));
+  judge.isFenced = true;
   judge.brief();
   const obstacle = holdThisProcess(judge, mayStartApplication);
   if (obstacle !== undefined) throw clientFence.refuseUnfenced(what, obstacle);

@@ -33,6 +33,8 @@ const START_MS = 60_000;
 
 export class Deputy {
   readonly channel = newChannel();
+  /** Set if the thread is inside the kernel's fence itself. It would then wait for its own answer if it connected. */
+  isFenced = false;
   readonly #port: MessagePort;
 
   /** Blocks until the thread listens. */
@@ -48,7 +50,8 @@ export class Deputy {
   }
 
   brief(): void {
-    const { entries, seeds } = this.fence;
+    const { entries } = this.fence;
+    const seeds = this.isFenced ? [] : this.fence.seeds;
     this.#port.postMessage({ entries, seeds, listeners: [...fencedListeners] } satisfies Briefing);
   }
 
