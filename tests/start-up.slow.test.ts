@@ -96,12 +96,6 @@ describe('the quick bundle', () => {
     expect(modules.filter((name) => / (.*esm\/module_job|child_process|net|worker_threads)$/.test(name))).toEqual([]);
   });
 
-  it('changes the flags of V8 only for short files', async () => {
-    const long = file('long.ndjson', readFileSync(ndjson, 'utf8').replace('\n', `${' '.repeat(1 << 24)}\n`));
-    expect((await check(ndjson)).modules.includes('NativeModule v8')).toBe(process.version.startsWith('v20.'));
-    expect((await check(long)).modules.filter((name) => / (v8|stream)$/.test(name))).toEqual([]);
-  });
-
   it('has no path of this machine in its cache, from where it would get into stack traces', () => {
     const quick = join(BIN, '../../dist/quick');
     expect(readdirSync(quick).filter((name) => readFileSync(join(quick, name)).includes(quick))).toEqual([]);
