@@ -19,12 +19,12 @@ const plugin = file(
     name: 'careless',
     workloads: ['register'],
     nodes: 1,
-    durable: false,
     async install(node) {
       for (const folder of [node.dataDir, node.logDir])
         writeFileSync(folder + '/db:1.log', 'using ' + process.env.STORE_PASSWORD + '\\n');
     },
-    start: (node) => ['node', ${SERVER}, String(node.listen('client').port), node.listen('client').host],
+    start: (node) =>
+      ['node', ${SERVER}, String(node.listen('client').port), node.listen('client').host, node.dataDir],
     ready: (node) => ask(node.endpoint('client'), 'GET', 'ready'),
     client: {
       connect: ({ node }) => node.endpoint('client'),
