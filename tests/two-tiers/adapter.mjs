@@ -34,6 +34,7 @@ async function ask({ host, port }, method, path, signal) {
 
 export default defineSystem({
   name: 'two-tiers',
+  durable: true,
   workloads: ['register'],
   nodes: 3,
   peerPorts: ['client'],
