@@ -20,6 +20,7 @@ import signal
 import socket
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from typing import NoReturn
 
 import seccomp
@@ -184,6 +185,15 @@ def has_children() -> bool:
     return True
 
 
+def kill_descendants() -> None:
+    """Once faultline is gone, only this process still knows the orphans below it. Each becomes its child in turn."""
+    while has_children():
+        for name in filter(str.isdigit, os.listdir('/proc')):
+            with suppress(ChildProcessError):
+                if os.waitpid(int(name), os.WNOHANG)[0] == 0:
+                    os.kill(int(name), signal.SIGKILL)
+
+
 def end_with(status: int) -> NoReturn:
     if os.WIFSIGNALED(status):
         number = os.WTERMSIG(status)
@@ -198,4 +208,5 @@ COMMANDS: dict[str, Callable[..., None]] = {'run': run, 'try': try_out, 'route':
 try:
     COMMANDS[sys.argv[1]](*sys.argv[2:])
 except ConnectionError:
+    kill_descendants()
     sys.exit(CANNOT_START)
