@@ -66,7 +66,7 @@ export function hiderOf(
   const files = projects.map((json) => JSON.parse(json) as Partial<ComposeFile>);
   const programs = files.flatMap(({ services = {} }) =>
     Object.entries(services).flatMap(([name, { image = '', environment, build, ...service }]) =>
-      [environment, build?.args as typeof environment].map((variables): Program => ({
+      [environment, build?.args].map((variables): Program => ({
         env: Object.fromEntries(Object.entries(variables ?? {}).map(([key, value]) => [key, unescaped(value ?? '')])),
         commands: [service.entrypoint, service.command, service.healthcheck?.test].map((argv) =>
           (argv ?? []).map(unescaped),
