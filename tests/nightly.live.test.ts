@@ -14,8 +14,8 @@ const { folder } = scratchFolder();
 const template = join(folder, 'template');
 const SUITE = 'faultline.suite.yaml';
 const SERVER = 'store/server.mjs';
-const CORRECT = 'answer(200, values.get(key) ?? null)';
-const BROKEN = `answer(200, '${textFor(-4711, 20)}')`;
+const CORRECT = '[200, current]';
+const BROKEN = `[200, '${textFor(-4711, 20)}']`;
 
 const ENTRIES = '  - name: no faults\n  - name: one fault\n    seeds: 1\n';
 

@@ -48,7 +48,7 @@ describe.skipIf(chromiumPath === undefined)(`the page of a night${skipReason}`, 
     edit('.github/workflows/faultline.yml', /shard: \[.*?\]/, 'shard: [1, 2]');
     const cache = new Map<string, string>();
     first = await github({ repository, cache, number: 1, revision: 'aaaaaaa' });
-    edit('store/server.mjs', 'answer(200, values.get(key) ?? null)', `answer(200, '${textFor(-4711, 20)}')`);
+    edit('store/server.mjs', '[200, current]', `[200, '${textFor(-4711, 20)}']`);
     second = await github({ repository, cache, number: 2, revision: 'bbbbbbb' });
     expect(second.codes.at(-1), second.logs.join('\n')).toBe(1);
     renameSync(second.results, artifact);
