@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   Random,
   realClock,
@@ -36,6 +37,16 @@ http.createServer((_, response) => {
 }).listen(80);`;
 
 let runs = 0;
+
+/** Makes the engine look remote, for the current test. */
+function hideBridges(): void {
+  const interfaces = vi.spyOn(os, 'networkInterfaces').mockReturnValue({});
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    interfaces.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
 
 /** A project whose only node is the service `db`. */
 async function projectOf(services: Record<string, object>) {
@@ -76,6 +87,7 @@ async function projectOf(services: Record<string, object>) {
 
 describe.skipIf(obstacle !== undefined)(`a copy${obstacle === undefined ? '' : ` (${obstacle})`}`, () => {
   it('has faults in a read-only, non-root service that is reached through the tunnel', async () => {
+    hideBridges();
     const project = await projectOf({
       db: {
         command: ['sh', '-c', 'sleep 0.5; exec node -e "$$0"', SERVER],
@@ -84,8 +96,6 @@ describe.skipIf(obstacle !== undefined)(`a copy${obstacle === undefined ? '' : `
         restart: 'always',
         stop_signal: 'SIGUSR2',
         volumes: ['./data:/data'],
-        // Naming the host takes its address off the copy's network.
-        environment: { DB_PASSWORD: 'open-sesame', UNUSED: '172.17.0.1' },
       },
     });
     const cluster = await project.provision({ needs: ['clock', 'full-disk'] });
