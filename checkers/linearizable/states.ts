@@ -26,8 +26,6 @@ export class States {
   readonly #kinds: Kinds;
   readonly #states: unknown[] = [];
   readonly #ids = new Map<string, number>();
-  /** Whether each string state has been flattened by reading it. Until then, it shares memory with its parts. */
-  readonly #whole: boolean[] = [];
   /** The next state at index state * width + kind. Used while there are few states and kinds. */
   #dense = new Int32Array(0);
   #width = 0;
@@ -89,11 +87,6 @@ export class States {
         : (this.#model.leadsTo?.(this.#states[state], this.#kinds.ops[kind] as Kinds['ops'][number]) ?? true);
     if (this.#leads.size === MAX_EDGES) this.#leads.clear();
     this.#leads.set(edge, leads);
-    const value = this.#states[state];
-    if (typeof value === 'string' && this.#whole[state] !== true) {
-      this.#bytes += value.length;
-      this.#whole[state] = true;
-    }
     return leads;
   }
 
@@ -159,9 +152,8 @@ export class States {
   }
 }
 
-/** Estimates how many bytes a state adds. A model's objects share structure with their predecessors. */
+/** Estimates how many bytes a state adds. A model's objects share structure, but V8 copies a key to hash it. */
 function sizeOf(state: unknown, key: string): number {
-  if (typeof state === 'string') return STATE_BYTES;
   const elementBytes = Array.isArray(state) ? 8 * state.length : 0;
   return STATE_BYTES + key.length + elementBytes + (typeof state === 'object' ? OBJECT_BYTES : 0);
 }
