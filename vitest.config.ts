@@ -11,7 +11,7 @@ import { ROOT, testFiles, type Tier } from './tests/source-files.js';
 /** Tests with the tag `long` run only in `npm run test:long`, which sets this variable. */
 const isLongRun = process.env['LONG_RUNS'] === '1';
 const LONG_MARK = /@module-tag long|tags: 'long'|\['long'\]|longerRuns|BOTH_TIERS/;
-const OTHER_TAGS = ['essential', 'own-process', 'heavy', 'waiting'];
+const TAGS = ['long', 'essential', 'own-process', 'heavy', 'waiting'];
 
 const textOf = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
 const hasFileTag = (name: string, tag: string): boolean => textOf(name).includes(`// @module-tag ${tag}\n`);
@@ -26,7 +26,9 @@ const plugins = process.argv.includes('--mode=built') ? [builtModules] : [];
 
 const COMMON = {
   server: { deps: { external: [BUILT_MODULE] } },
-  tags: [{ name: 'long', skip: !isLongRun }, ...OTHER_TAGS.map((name) => ({ name }))],
+  tags: TAGS.map((name) => ({ name })),
+  // A tag's own `skip` would not do, because `it.skipIf(false)` overrides it.
+  tagsFilter: isLongRun ? [] : ['!long'],
   exclude: ['dist/**', 'node_modules/**', 'results/**'],
   setupFiles: ['tests/seed.ts', 'tests/hide-logins.ts', 'tests/listeners.ts'],
   // A larger young generation means fewer garbage collections.
