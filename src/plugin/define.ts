@@ -122,7 +122,12 @@ const SHAPES = {
       final: METHOD,
       audits: z.boolean().optional(),
       checkers: z.array(z.looseObject({ judges: JUDGES.optional() })).min(1),
-      readOnly: z.union([TEXTS, METHOD], 'expected a list of operations or a function').optional(),
+      readOnly: z
+        .custom(
+          (value) => z.union([TEXTS, METHOD]).safeParse(value).success,
+          'expected a list of operations or a function',
+        )
+        .optional(),
       concurrency: z.int().min(1).optional(),
       parts: TEXTS.optional(),
       statements: TEXTS.optional(),
