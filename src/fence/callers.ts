@@ -49,7 +49,9 @@ export function callerOf(hook: Hook): 'control' | 'own' | 'other' {
   const index = urls.findIndex((url) => isOwn(url) || providerFiles.has(url) || !LIBRARY.test(url));
   const url = urls[index];
   if (url !== undefined && !isOwn(url)) return providerFiles.has(url) ? 'control' : 'other';
-  if (urls.slice(0, index < 0 ? undefined : index).some((one) => OWN_LIBRARY.test(one))) return 'control';
+  // These libraries call back into faultline before they connect, as with the engine's agent.
+  const foreign = urls.findIndex((one) => !isOwn(one) && !LIBRARY.test(one));
+  if (urls.slice(0, foreign < 0 ? undefined : foreign).some((one) => OWN_LIBRARY.test(one))) return 'control';
   return url === undefined || urls.slice(0, index).some((one) => clientFiles.has(one)) ? 'other' : 'own';
 }
 
