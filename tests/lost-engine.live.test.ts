@@ -35,7 +35,7 @@ async function disturbed(flags: string, disturb: (proxy: EngineProxy) => unknown
     sweepRun((await connectEngine()).docker, (JSON.parse(read('run.json')) as { id: string }).id),
   );
   const loading = expect.poll(() => read('runner.log'), { timeout: 200_000, interval: 200 }).toContain('phase load');
-  await Promise.race([loading, running.then(({ all }) => expect(read('runner.log'), all).toContain('phase load'))]);
+  await Promise.race([loading, running.then(({ all }) => expect.unreachable(all))]);
   await disturb(proxy);
   const { exitCode, all } = await running;
   return { exitCode, all: all.replaceAll(/\s+/g, ' '), read };

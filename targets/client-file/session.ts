@@ -370,7 +370,8 @@ export class ClientFileSession {
    * is no proof, so in a copy its first connections must lead to a node too.
    */
   #requireAddress(f: string, peers: readonly Endpoint[]): void {
-    if (!this.#usesAddress && f !== 'setup') throw mistake(`${f} ignores the address of the node`, USE_ADDRESS);
+    if (this.isOnTrial && !this.#usesAddress && f !== 'setup')
+      throw mistake(`${f} ignores the address of the node`, USE_ADDRESS);
     const { nodes } = this.run.cluster;
     if (peers.some((peer) => nodes.some((node) => leadsTo(peer, node, this.#port)))) this.#mayMissCopy = false;
     const [peer] = peers;
