@@ -17,7 +17,6 @@ import { BIN, scratchFolder } from './command.js';
 const obstacle = KernelFence.obstacle() ?? (spawnSync('cc', ['--version']).status === 0 ? undefined : 'missing: cc');
 const skipped = obstacle === undefined ? '' : ` (skipped: ${obstacle})`;
 const { folder: cwd, file } = scratchFolder();
-const LONG = { tags: 'long' };
 
 /** Stores values by their paths. All such servers share them, like the members of a cluster. */
 const values = new Map<string, string>();
@@ -110,10 +109,6 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
     expectRefusal(client(inSetup(`try { ${way} } catch {}`, 'process.env.MINE'))),
   );
 
-  it.for(Object.entries(WAYS))('cannot reach it with %s on import', LONG, ([, way]) =>
-    expectRefusal(client(`const to = process.env.MINE; try { ${way} } catch {}`)),
-  );
-
   it('cannot reach a Unix socket on import', () =>
     expectRefusal(client("await once(connect('mine.sock'), 'connect');"), 'mine.sock'));
 
@@ -148,6 +143,12 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
     await expectValid(client(''));
     expect(mine.connections).toBeGreaterThan(0);
   });
+});
+
+describe.skipIf(obstacle !== undefined)(`a client that is being loaded${skipped}`, { tags: 'long' }, () => {
+  it.for(Object.entries(WAYS))('cannot reach another server with %s', ([, way]) =>
+    expectRefusal(client(`const to = process.env.MINE; try { ${way} } catch {}`)),
+  );
 });
 
 describe.skipIf(obstacle !== undefined)(`a started command${skipped}`, { tags: 'essential' }, () => {
