@@ -3,7 +3,7 @@ import { canonical, type History, type Key, type Operation } from '../../src/ind
 import { groupBy, writtenValue } from '../../src/internal.js';
 import { finalPhaseOf, type FinalPhase } from '../shared/final-phase.js';
 import type { LostElement } from './lost-element.js';
-import { isRegister } from './registers.js';
+import { registerEnds, type RegisterEnd } from './registers.js';
 
 /** The writes that no node shows in the end, at most one for each key. */
 export interface MissingWrites {
@@ -15,23 +15,15 @@ export interface MissingWrites {
 /** A write is lost if every node still returns a value that it has replaced, after `boundMs` of the final phase. */
 export function missingInRegisters(history: History, initial: unknown, boundMs = Infinity): MissingWrites {
   const final = finalPhaseOf(history);
-  const keys = final.hasBegun ? [...history.clientsByKey] : [];
-  const missing = keys.flatMap(([key, operations]) => missingOf(key, [...operations], initial, final) ?? []);
+  const missing = Array.from(registerEnds(history, final), (end) => missingOf(end, initial, final) ?? []).flat();
   const isOverdue = ({ read }: LostElement): boolean => final.beginsAfter(read, boundMs);
   return { lost: missing.filter(isOverdue), behind: missing.filter((one) => !isOverdue(one)).map(({ key }) => key) };
 }
 
-function missingOf(
-  key: Key | undefined,
-  operations: readonly Operation[],
-  initial: unknown,
-  final: FinalPhase,
-): LostElement | undefined {
-  if (!isRegister(operations)) return undefined;
-  const reads = operations.filter((one) => !isWrite(one) && one.completion?.type === 'ok');
-  const finalReads = reads.filter(final.includes);
+function missingOf(end: RegisterEnd, initial: unknown, final: FinalPhase): LostElement | undefined {
+  const { key, operations, reads, finalReads } = end;
   const read = finalReads.at(-1);
-  if (read === undefined || !final.isEveryNode(finalReads)) return undefined;
+  if (read === undefined) return undefined;
 
   const byValue = groupBy(operations, valueOf);
   const replacesShown = [...new Set(finalReads.map(valueOf))].map((value) =>

@@ -6,24 +6,41 @@ import { isLongAfter, type LostElement } from './lost-element.js';
 
 const OPERATIONS: readonly string[] = ['read', 'write', 'cas'];
 
+/** A register that every node has read in the final phase. */
+export interface RegisterEnd {
+  readonly key: Key | undefined;
+  readonly operations: readonly Operation[];
+  /** The successful reads, and those of them that the final phase made. */
+  readonly reads: readonly Operation[];
+  readonly finalReads: readonly Operation[];
+}
+
 /** Returns at most one write for each key, because the earlier ones were overwritten anyway. */
 export function lostInRegisters(history: History, initial: unknown): readonly LostElement[] {
   const final = finalPhaseOf(history);
-  return [...history.clientsByKey].flatMap(([key, operations]) => lostOf(key, [...operations], initial, final) ?? []);
+  return Array.from(registerEnds(history, final), (end) => lostOf(end, initial, final) ?? []).flat();
+}
+
+/** A key's operations are built only when its turn comes. */
+export function* registerEnds(history: History, final: FinalPhase): Generator<RegisterEnd> {
+  if (!final.hasBegun) return;
+  for (const [key, list] of history.clientsByKey) {
+    const operations = [...list];
+    if (!isRegister(operations)) continue;
+    const reads = operations.filter(({ invoke, completion }) => invoke.f === 'read' && completion?.type === 'ok');
+    const finalReads = reads.filter(final.includes);
+    if (final.isEveryNode(finalReads)) yield { key, operations, reads, finalReads };
+  }
 }
 
 function lostOf(
-  key: Key | undefined,
-  operations: readonly Operation[],
+  { key, operations, reads, finalReads }: RegisterEnd,
   initial: unknown,
   final: FinalPhase,
 ): LostElement | undefined {
-  if (!isRegister(operations)) return undefined;
-  const reads = operations.filter(({ invoke, completion }) => invoke.f === 'read' && completion?.type === 'ok');
-  const finalReads = reads.filter(final.includes);
   const [read] = finalReads;
   const write = operations.filter(mayHaveWritten).findLast(final.follows);
-  if (read === undefined || write === undefined || !final.isEveryNode(finalReads)) return undefined;
+  if (read === undefined || write === undefined) return undefined;
 
   const isOlder = olderValueTest(operations, initial);
   if (!finalReads.every((one) => isOlder(one, write))) return undefined;
