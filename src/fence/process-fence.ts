@@ -17,8 +17,13 @@ interface Filter {
   readonly code: string;
 }
 
-const [AF_UNIX, SOCK_SEQPACKET, SOCK_CLOEXEC, SOL_SOCKET, SCM_RIGHTS] = [1, 5, 0x80000, 1, 1];
-const [SET_NO_NEW_PRIVS, SET_PTRACER] = [38, 0x59616d61];
+const AF_UNIX = 1;
+const SOCK_SEQPACKET = 5;
+const SOCK_CLOEXEC = 0x80000;
+const SOL_SOCKET = 1;
+const SCM_RIGHTS = 1;
+const SET_NO_NEW_PRIVS = 38;
+const SET_PTRACER = 0x59616d61;
 const SET_MODE_FILTER = 1;
 /** TSYNC, SPEC_ALLOW, NEW_LISTENER and TSYNC_ESRCH of seccomp(2), which together need Linux 5.7. */
 const ALL_THREADS_WITH_LISTENER = 1 | 4 | 8 | 16;
@@ -53,7 +58,8 @@ function startSupervisor({ channel }: Pick<KernelFence, 'channel'>): number | un
 function installFilter(libc: Libc, watchesFiles: boolean): void {
   const ends = Buffer.alloc(8);
   libc.call('socketpair', AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends);
-  const [ours, theirs] = [ends.readInt32LE(0), ends.readInt32LE(4)];
+  const ours = ends.readInt32LE(0);
+  const theirs = ends.readInt32LE(4);
   using descriptors = new DisposableStack();
   descriptors.adopt(ours, closeSync);
   const [python, ...args] = supervisorCommand('route', watchesFiles ? 'files' : 'connections');

@@ -33,7 +33,7 @@ export interface DraftOptions extends Frame {
   readonly hide: Hide;
   readonly progress: (text: string) => void;
   readonly hazards: Hazards;
-  /** Whether a fresh server can be had if a request ruins this one. */
+  /** Whether the draft can start a new copy if a request stops the server. */
   readonly mayStartOver?: boolean;
   readonly bounds?: Bounds;
   readonly clock?: Clock;

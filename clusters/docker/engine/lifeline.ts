@@ -12,7 +12,7 @@ type Context = Pick<ClusterContext, 'defer' | 'onLost'>;
 
 const CLUSTER_GONE = 'cluster-gone';
 const PING_MS = 1000;
-/** After so many pings without an answer, the engine is gone. Time in which this thread did not run is not counted. */
+/** After this many unanswered pings, the engine is gone. Time in which this thread did not run is not counted. */
 const MISSED_PINGS = 15;
 /** An engine that refuses connections is not merely slow. It may be restarting, which ends its containers. */
 const REFUSED_PINGS = 3;

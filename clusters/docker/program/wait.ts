@@ -20,13 +20,20 @@ export async function exitStatusOf(
   const over = new AbortController();
   const limit = AbortSignal.any([signal, over.signal]);
   try {
-    return await heeding(signal, Promise.race([told(container, clock, limit), seen(container, clock, limit)]));
+    return await heeding(
+      signal,
+      Promise.race([reportedExit(container, clock, limit), polledExit(container, clock, limit)]),
+    );
   } finally {
     over.abort();
   }
 }
 
-async function told(container: Docker.Container, clock: Clock, signal: AbortSignal): Promise<number | undefined> {
+async function reportedExit(
+  container: Docker.Container,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<number | undefined> {
   const answers = (): Promise<boolean> =>
     inspect(container).then(
       () => true,
@@ -44,7 +51,7 @@ async function told(container: Docker.Container, clock: Clock, signal: AbortSign
   }
 }
 
-async function seen(container: Docker.Container, clock: Clock, signal: AbortSignal): Promise<number> {
+async function polledExit(container: Docker.Container, clock: Clock, signal: AbortSignal): Promise<number> {
   for (;;) {
     await clock.sleep(LOOK_MS, signal);
     const info = await inspect(container).catch(() => undefined);

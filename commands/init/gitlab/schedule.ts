@@ -36,7 +36,8 @@ const conditionOf = ({ variable, value }: Schedule, operator = '=='): string => 
 
 /** `root` is the top of the repository. Throws a usage error with the rules that the pipeline lacks. */
 export function placeInPipeline(root: string): Placement {
-  const [any, named] = [examine(root, ANY), examine(root, NAMED)];
+  const any = examine(root, ANY);
+  const named = examine(root, NAMED);
   const fit = [any, named].find(({ pipeline, intruders }) => pipeline.unread.length + intruders.length === 0);
   if (fit === undefined) throw sharedSchedule(hasOwnSchedules(any) ? named : any);
   const { schedule, pipeline } = fit;

@@ -120,7 +120,8 @@ export class PowerLosses {
     const { proof, wrong } = symptom.finding;
     const lost = writeMissedBy(finding, proof, wrong, symptom.calls.all);
     if (lost === undefined) return undefined;
-    const [since, until] = [Math.max(lost.invoke.time, symptom.lastSeen(lost)), acknowledgedAt(wrong)];
+    const since = Math.max(lost.invoke.time, symptom.lastSeen(lost));
+    const until = acknowledgedAt(wrong);
     const between = this.#history.faults.filter(({ harm, from, to }) => harm.losesData && from < until && to > since);
     const isRestart = (fault: RecordedFault): boolean => RESTARTS.includes(fault.nemesis);
     return between.every(isRestart) ? between[0] : undefined;

@@ -8,7 +8,7 @@ export const LARGE_NUMBER_SHAPE = '19' + '0'.repeat(8);
 /** It has the form of a round's id, so a run still compares a field that has such a value. */
 export const SHORT_ID_SHAPE = 'aa-aa-000000';
 const USUAL_LENGTH = 12;
-/** A shape needs so many values to give the rounds different names. */
+/** A shape needs at least this many values to give the rounds different names. */
 const LEAST_VALUES = 1e6;
 const VALUES_OF_CHARACTER: Readonly<Record<string, number>> = { a: 26, A: 26, 0: 10 };
 const MAX_LENGTH = 100;

@@ -118,7 +118,7 @@ export class ProjectImages {
     if (earlier !== undefined) await this.#removeIfUntagged(earlier);
   }
 
-  /** No builder can be told not to pull, so this throws unless it has no reason to. */
+  /** Throws if the build needs an image that the engine lacks, because no builder can be told not to pull it. */
   async #requireLocal(name: string, recipe: Recipe, builtFor: (image: string) => string | undefined): Promise<void> {
     const prebuilt = 'To test an image that you have built, put `build: !reset null` and its name in a second file.';
     if (recipe.isRemote)
