@@ -123,11 +123,14 @@ export class Ledger {
     this.slotRead = column();
     this.#values = new Float64Array(table.size + 1);
     this.#offsets = new Float64Array(table.size + 1);
-    const huge = [...steps.hugeOffsets]
-      .map((code) => ({ code, offset: BigInt(wholeNumber(steps.decode(code) as number) ?? 0) }))
-      .sort((a, b) => (a.offset < b.offset ? -1 : 1));
-    this.#huge = huge.map(({ offset }) => offset);
-    this.#standIns = new Map(huge.map(({ code }, rank) => [code, 2 ** 53 + 2 * rank]));
+    const codes = new Map(
+      [...steps.hugeOffsets].map((code) => [code, BigInt(wholeNumber(steps.decode(code) as number) ?? 0)]),
+    );
+    // A reader that asks for an offset is at the one before it.
+    const needed = new Set(codes.values().flatMap((offset) => (offset > 2 ** 53 ? [offset - 1n, offset] : [offset])));
+    this.#huge = [...needed].sort((a, b) => (a < b ? -1 : 1));
+    const standIns = new Map(this.#huge.map((offset, rank) => [offset, 2 ** 53 + 2 * rank]));
+    this.#standIns = new Map(codes.entries().map(([code, offset]) => [code, standIns.get(offset) as number]));
   }
 
   /** Makes room for this many more records and slots. The columns may be replaced. */

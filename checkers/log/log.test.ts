@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type CheckResult } from '../../src/index.js';
+import { History, parseJson, type CheckResult, type Op } from '../../src/index.js';
 import { CONTEXT, script } from '../testing/script.js';
 import { log } from './index.js';
 
@@ -97,6 +97,26 @@ describe('the checker log', () => {
       `poll-skip: A reader skipped record 1 at offset ${b} of partition p, although it is still there.`,
     );
   });
+
+  it.each([5n, 2n ** 53n, 2n ** 53n + 1n, 2n ** 60n])(
+    'sees a skip of the offset %s that a poll asks for',
+    async (a) => {
+      const keyed = (process: number, f: string, value: unknown, result: string): Op[] =>
+        (['invoke', 'ok'] as const).map((type) => {
+          const text = type === 'ok' ? result : String(value);
+          return { index: 0, time: 0, process, type, f, key: 'p', value: parseJson(text) };
+        });
+      const kindsIf = async (records: string) => {
+        const both = `[[${a},0],[${a + 1n},1]]`;
+        const sent = [...keyed(0, 'send', 0, `${a}`), ...keyed(0, 'send', 1, `${a + 1n}`)];
+        const events = [...sent, ...keyed(1, 'poll', a, records), ...keyed(2, 'poll', a, both)];
+        const history = History.from(events.map((event, index) => ({ ...event, index, time: index })));
+        return (await log({}).check(history, CONTEXT)).anomalies.map(({ kind }) => kind);
+      };
+      expect(await kindsIf(`[[${a},0],[${a + 1n},1]]`)).toEqual([]);
+      expect(await kindsIf(`[[${a + 1n},1]]`)).toEqual(['poll-skip']);
+    },
+  );
 
   it('judges records without offsets by the order in which a reader gets them', async () => {
     const read = (...values: number[]) => briefsOf(sends(3, false), fromStart(1), poll(1, ...bare(...values)));

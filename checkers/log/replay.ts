@@ -125,7 +125,7 @@ export class Replay {
     if (isGroup) {
       if (reader.group?.name !== asked) reader.group = this.#groupOf(String(asked), key[row]);
     } else if (asked !== null && !this.#readsOn(reader.positions.get(partition), asked)) {
-      reader.positions.set(partition, positionAt(Number.isSafeInteger(asked) ? (asked as number) : NaN, row));
+      reader.positions.set(partition, positionAt(ledger.offsetOf(ledger.steps.codeOf(asked)), row));
     }
     return reader;
   }
@@ -495,7 +495,9 @@ function reachEnds({ leads, positions }: Reader): void {
 
 function positionAt(next: number, since: number): Position {
   const start = next === 0 ? since : NONE;
-  return { at: next - 1, since, hasRead: false, start, sequence: undefined, ahead: undefined };
+  // Doubles above 2^53 are two apart.
+  const at = next > 2 ** 53 ? next - 2 : next - 1;
+  return { at, since, hasRead: false, start, sequence: undefined, ahead: undefined };
 }
 
 function extend(stretches: Spans, offset: number, row: number): void {
