@@ -188,7 +188,7 @@ function findingOf(conflict: Conflict): Anomaly {
       'same position in the same term, and the nodes cannot tell them apart.',
     advice: isReused
       ? 'Check that a node syncs its term before it asks for votes, and starts a later one after a restart.'
-      : 'Check that a node votes once per term and syncs its vote, and that status reads role and term together.',
+      : 'Check that a node votes once per term and syncs its vote before it answers.',
     rank: RANK,
   };
 }

@@ -8,6 +8,7 @@ import { Recorder } from './recorder.js';
 
 const LEADS = { role: 'leader', term: '3' };
 const claim = (more: object) => ({ claim: { node: 'n1', term: '3', ...more } });
+const SIMULATED = { exchange: () => undefined };
 const RESTART = { restart: { node: 'n1' } };
 
 /** Watches the node n1, which gives whatever answer the test passes to `ask`. */
@@ -15,16 +16,18 @@ function watched(traits: Partial<System> = {}) {
   const notes: unknown[] = [];
   let [next, state, starts] = [undefined as unknown, 'running' as ProgramState, 0];
   const node = { name: 'n1', state: async () => state, restart: async () => void starts++ } as unknown as Node;
-  const watch = new ClaimWatch({ ...traits, status: () => next } as unknown as System);
+  const status = (): unknown => (Array.isArray(next) ? next.shift() : next);
+  const watch = new ClaimWatch({ ...traits, status } as unknown as System);
   return {
     node,
     notes,
     watch,
     starts: () => starts,
     start: () => watch.start([node], new Recorder(realClock(), ({ f, value }) => notes.push({ [f]: value }))),
-    ask(answer: NodeStatus | Promise<NodeStatus>) {
-      next = Promise.resolve(answer);
-      return watch.system.status?.(node, {} as Run, new AbortController().signal);
+    /** A list has the answers to successive requests. */
+    ask(answer: NodeStatus | NodeStatus[] | Promise<NodeStatus>, cluster = {}) {
+      next = answer;
+      return watch.system.status?.(node, { cluster } as Run, new AbortController().signal);
     },
     restart(from: ProgramState = 'stopped') {
       state = from;
@@ -53,6 +56,31 @@ it.each<[NodeStatus, boolean]>([
   const n1 = started();
   expect(await n1.ask(status)).toBe(status);
   expect(n1.notes).toEqual(isClaim ? [claim({ restarts: 0 })] : []);
+});
+
+it.each<[string, NodeStatus[], string[]]>([
+  ['a new role with an old term', [LEADS, { ...LEADS, term: '4' }], ['4']],
+  ['an old role with a new term', [LEADS, { ...LEADS, role: 'follower' }], []],
+])('does not take %s for a claim', async (_, answers, terms) => {
+  const n1 = started();
+  const last = answers[1] as NodeStatus;
+  expect(await n1.ask(answers)).toBe(LEADS);
+  await n1.ask(last);
+  expect(n1.notes).toEqual(terms.map((term) => claim({ term, restarts: 0 })));
+});
+
+it('does not let two requests at once confirm each other', async () => {
+  const n1 = started();
+  const answers = [LEADS, LEADS, { role: 'follower' }];
+  await Promise.all([n1.ask(answers), n1.ask(answers)]);
+  expect([answers, n1.notes]).toEqual([[], []]);
+});
+
+it('asks a simulated node only once', async () => {
+  const n1 = started();
+  const answers = [LEADS, LEADS];
+  await n1.ask(answers, SIMULATED);
+  expect([answers, n1.notes]).toEqual([[LEADS], [claim({ restarts: 0 })]]);
 });
 
 it('notes a claim for each group that a node leads, and none for its own role beside them', async () => {
@@ -91,7 +119,7 @@ it('without a life, counts the restarts of a program that had stopped', async ()
 it('assigns no life to an answer that straddles a restart', async () => {
   const n1 = started();
   let answer = (_: NodeStatus): void => undefined;
-  const slow = n1.ask(new Promise((resolve) => (answer = resolve)));
+  const slow = n1.ask(new Promise((resolve) => (answer = resolve)), SIMULATED);
   await n1.restart();
   answer(LEADS);
   await slow;
