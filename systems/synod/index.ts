@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import {
   exchangerFor,
+  majoritySize,
   type Client,
   type Exchanger,
   type Node,
@@ -58,6 +59,7 @@ export const synodSystem: System = {
   bugs: SYNOD_BUGS,
   bugsMayCrash: true,
   failover: false,
+  quorum: (_, nodes) => majoritySize(nodes),
   workloads: ['consensus'],
   capabilities: ['power-loss'],
   simulate: synodSimulation,

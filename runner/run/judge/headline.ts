@@ -15,7 +15,6 @@ import { plural } from '../../shared/text.js';
 import { ownershipIn, type Plan, type StoredAnomaly } from '../../store/schema.js';
 import { isOpenEnded } from '../../store/timing.js';
 import { goneIn } from '../record/gone-servers.js';
-import { isUsersSystem } from '../target-traits.js';
 import { alsoStuck } from './also-stuck.js';
 import { violationDiagnosis } from './causes.js';
 import { diskErrorAdvice } from './disk-errors.js';
@@ -25,7 +24,7 @@ import { lastingOutage } from './point-cause.js';
 import { powerAdvice } from './power-advice.js';
 import { outageStory } from './power-outage.js';
 import type { Diagnosis, Evidence, Headline } from './evidence.js';
-import { mayHaveLostShard, stuckCause } from './stuck-cause.js';
+import { stuckCause } from './stuck-cause.js';
 import { unknownHeadline } from './unknown-headline.js';
 
 const GONE = {
@@ -44,9 +43,6 @@ const CUT_SHORT = {
   advice: 'Repeat the run with the promise that you want to check, or with --time to run the whole load.',
 };
 
-const DECLARE_SHARDS =
-  'If the system has shards, the faulty nodes may have been a majority of one shard, and this is no bug: ' +
-  'let status return groups, or set quorum in the adapter.';
 const NO_TIME_FOR_KILL =
   'The load ended before any node was killed. Leave --time out, or use --budget, which plays each kind of fault first.';
 const NO_SIMULATED_ADMIN = 'A simulation makes no administrative calls. To test them, use real nodes.';
@@ -153,8 +149,5 @@ async function stuckDiagnosis(
   if (usual === undefined) return undefined;
   const story = until(deadline, () => outageStory(plan, evidence, usual)) ?? usual;
   const atPoint = until(deadline, () => lastingOutage(evidence));
-  const diagnosis = atPoint === undefined ? story : { ...story, cause: `${atPoint} ${story.cause}` };
-  const isQuorumAssumed = isUsersSystem(plan, evidence.traits) && systems[plan.system]?.quorum === undefined;
-  if (!isQuorumAssumed || !mayHaveLostShard(evidence)) return diagnosis;
-  return { ...diagnosis, advice: `${diagnosis.advice} ${DECLARE_SHARDS}` };
+  return atPoint === undefined ? story : { ...story, cause: `${atPoint} ${story.cause}` };
 }

@@ -10,8 +10,7 @@ import type { StoredPlan } from '../../store/schema.js';
 vi.mock('../../registry/built-ins.js', async (original) => {
   const registry = await original<typeof Registry>();
   const { defineAdmin } = await import('../../../src/plugin/admin.js');
-  const { quorum: _, ...rest } = { ...registry.systems['paxos'], name: 'store' };
-  const store = { ...rest, admin: defineAdmin({ move: async () => 'moved' }) };
+  const store = { ...registry.systems['paxos'], name: 'store', admin: defineAdmin({ move: async () => 'moved' }) };
   return { ...registry, systems: { ...registry.systems, store } };
 });
 
@@ -37,33 +36,6 @@ function judged(events: readonly Event[], plan: Partial<StoredPlan> = {}) {
   const ops = events.map((event, index) => ({ ...event, index }));
   return judgeRun({ ...PLAN, ...plan }, History.from(ops), FACTS);
 }
-
-describe('a run that is stuck while only a quorum is healthy', () => {
-  const TWO = { n4: 'killed', n5: 'cut' };
-  const GROUPS = note(0, 'monitor', 'groups', { a: ['n1', 'n2', 'n3', 'n4', 'n5'] });
-
-  it.each<[string, object, Event[], Partial<StoredPlan>, boolean]>([
-    ['two faulty nodes', TWO, [], {}, true],
-    ['one faulty node', { n5: 'cut' }, [], {}, false],
-    ['known groups', TWO, [GROUPS], {}, false],
-    ['a declared quorum', TWO, [], { system: 'paxos' }, false],
-  ])('may have lost a shard, or not: %s', async (_, ailments, before, plan, mentionsShards) => {
-    const events = [
-      ...before,
-      ...call(1, 'write', 'ok'),
-      note(2, 'runner', 'phase', 'core'),
-      note(2, 'runner', 'core', { core: ['n1', 'n2', 'n3'], ailments }),
-      ...call(3, 'read', 'fail'),
-      ...call(14, 'read', 'fail'),
-      note(15, 'runner', 'phase', 'heal'),
-      note(16, 'runner', 'phase', 'final'),
-      ...call(17, 'read', 'ok'),
-    ];
-    const { headline, advice = '' } = await judged(events, plan);
-    expect(headline).toMatch(/^Stuck/);
-    expect(advice.includes('let status return groups, or set quorum')).toBe(mentionsShards);
-  });
-});
 
 it('says that a valid simulation has made none of the administrative calls', async () => {
   const { world } = planRun({ cluster: 'sim' }, 1, 0);

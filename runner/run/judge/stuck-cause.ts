@@ -107,12 +107,6 @@ function quorumStory({ history, results, ailments, from }: Standstill): readonly
   return [sentenceOf(kill), 'At first, the other nodes took writes by themselves.', ...later.map(sentenceOf)];
 }
 
-/** Whether the run was stuck in the core phase, with enough faulty nodes for the majority of an unreported shard. */
-export function mayHaveLostShard(evidence: Evidence): boolean {
-  const faulty = Object.keys(standstillOf(evidence).ailments);
-  return faulty.length > 1 && currentGroups(evidence).length === 0;
-}
-
 /** Names one of the nodes whose program exited unexpectedly, if there is one. */
 export function crashCause(nodes: StoredResults['nodes']): Diagnosis | undefined {
   const [node, ...others] = nodes.filter(({ unexpectedExits }) => unexpectedExits.length > 0);

@@ -29,7 +29,11 @@ function runOf(
   const nodes = Array.from({ length: count }, (_, i) => node(`n${i + 1}`));
   const cluster = { nodes, net, supports: () => slowDisks };
   return {
-    run: { cluster, system: quorum === undefined ? {} : { quorum: () => quorum }, systemOptions: {} } as unknown as Run,
+    run: {
+      cluster,
+      system: quorum === undefined ? { oneLeaderPerTerm: true } : { quorum: () => quorum },
+      systemOptions: {},
+    } as unknown as Run,
     done,
   };
 }
@@ -55,8 +59,15 @@ describe('the quorum of the core phase', () => {
     }
   });
 
+  it('is not drawn for a system that may have shards, until it reports them', () => {
+    const run = { ...runOf(5).run, system: {} } as Run;
+    expect(drawCore(run, Random.fromSeed(1), 'n1')).toBeUndefined();
+    rememberGroups(run, { a: ['n1', 'n2', 'n3', 'n4', 'n5'] });
+    expect(drawCore(run, Random.fromSeed(1), 'n1')?.core).toHaveLength(3);
+  });
+
   it('has no killed node beside it if the system keeps its data in memory', () => {
-    const run = { ...runOf(5).run, system: { durable: false } } as Run;
+    const run = { ...runOf(5).run, system: { durable: false, oneLeaderPerTerm: true } } as Run;
     const drawn = Array.from({ length: 50 }, (_, seed) => drawCore(run, Random.fromSeed(seed), 'n1')?.ailments ?? {});
     expect(drawn.flatMap(Object.values)).not.toContain('killed');
   });

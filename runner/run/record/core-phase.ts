@@ -7,6 +7,7 @@ import { isReplicated } from '../../../src/control/tiers.js';
 import { messageOf } from '../../../src/errors.js';
 import { onThreads, timeLimit, type ThreadId } from '../../../src/generator/index.js';
 import { bearable } from '../../../src/plugin/fault-limits.js';
+import { knownGroups } from '../../../src/plugin/known-groups.js';
 import type { Run } from '../../../src/plugin/system.js';
 import type { Random } from '../../../src/random/random.js';
 import type { Plan } from '../../store/schema.js';
@@ -82,9 +83,10 @@ async function membersSettled({ run, signal }: Recording): Promise<boolean> {
 
 /**
  * Draws a quorum of each tier and group, and a fault for each remaining node. The current leader is usually excluded,
- * to test that it is replaced in time. Returns undefined if a quorum needs every node.
+ * to test that it is replaced in time. Returns undefined if a quorum needs every node, or none is promised.
  */
 export function drawCore(run: Run, random: Random, leader: string | undefined): CorePlan | undefined {
+  if (!promisesQuorum(run)) return undefined;
   const { nodes } = run.cluster;
   const limit = (size: number): number => size - (run.system.quorum?.(run.systemOptions, size) ?? majoritySize(size));
   const names = random.shuffle(nodes.map(({ name }) => name));
@@ -104,6 +106,11 @@ export function drawCore(run: Run, random: Random, leader: string | undefined): 
     core: out.filter((name) => !outsiders.includes(name)).sort(),
     ailments: Object.fromEntries(outsiders.sort().map((name) => [name, random.pick(able)])),
   };
+}
+
+/** Any other system may have shards that it does not report, and the faulty nodes may be the majority of one. */
+function promisesQuorum(run: Run): boolean {
+  return run.system.quorum !== undefined || run.system.oneLeaderPerTerm === true || knownGroups(run).length > 0;
 }
 
 /** Injects and heals the faults of a core phase. */
