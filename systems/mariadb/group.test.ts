@@ -33,6 +33,7 @@ async function groupWith(views: readonly View[], settings: object = {}, replica:
     volatile: undefined,
     risks: [],
     hasBinlog: true,
+    hasReplicated: false,
     sources: [],
     syncWait: undefined,
   };

@@ -18,6 +18,8 @@ export interface MysqlServer extends Server {
   readonly hasBinlog: boolean;
   /** The IDs of the servers that it replicates. Undefined if not known. */
   readonly sources: readonly number[] | undefined;
+  /** Whether it has applied the transactions of another server, by their GTIDs. */
+  readonly hasReplicated: boolean;
   /** Identifies its Galera cluster or replication group. */
   readonly group: string | undefined;
   readonly membership: Membership | undefined;
@@ -135,6 +137,7 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     hasBinlog: settings.log_bin === 'ON',
     id: Number(settings.server_id),
     sources: sources?.map((row) => Number(row['Source_Server_Id'] ?? row['Master_Server_Id'])),
+    hasReplicated: await hasReplicated(sql),
     group,
     membership,
     syncWait: usesGalera ? Number(settings.wsrep_sync_wait) : undefined,
@@ -142,6 +145,13 @@ async function describe(sql: Sql): Promise<MysqlServer> {
     // The setting binds only members that are online, so it promises nothing if the account cannot tell.
     groupConsistency: membership?.state === 'ONLINE' ? settings.group_replication_consistency : undefined,
   };
+}
+
+/** Every account may read these variables. The first is MariaDB's, and the others are MySQL's. */
+async function hasReplicated(sql: Sql): Promise<boolean> {
+  const ids = await show(sql, 'GLOBAL VARIABLES', ['gtid_slave_pos', 'gtid_executed', 'server_uuid']);
+  const origins = ids.gtid_executed?.match(/[\da-f-]{36}/g) ?? [];
+  return Boolean(ids.gtid_slave_pos) || origins.some((origin) => origin !== ids.server_uuid);
 }
 
 function isRunning(source: Readonly<Record<string, unknown>>): boolean {
@@ -174,6 +184,14 @@ function replicationOf(servers: readonly Labeled<MysqlServer>[]): Topology {
     throw refusal(
       `cannot tell which of ${labelsOf(writable)} is the primary`,
       'Set read_only on the replicas, or use an account that may run SHOW REPLICA STATUS.',
+    );
+  }
+  // A write at a replica would give it a GTID that its primary lacks, which can stop replication or a failover.
+  const doubtful = writable.find(({ sources, hasReplicated }) => sources === undefined && hasReplicated);
+  if (doubtful !== undefined && servers.length === 1) {
+    throw refusal(
+      `cannot tell whether ${doubtful.label} is a replica: it accepts writes, but has replicated another server`,
+      'Name the primary, or use an account that may run SHOW REPLICA STATUS.',
     );
   }
   const layout = replicated(servers, 'replica');

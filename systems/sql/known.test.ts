@@ -44,7 +44,15 @@ describe('accounts', () => {
 const LEVEL = { product: 'PostgreSQL', isolation: 'read-committed' } as const;
 const SERVER = { ...LEVEL, version: 'SQL 1', isPrimary: true, follows: true, volatile: undefined, risks: [] };
 const POSTGRES = { ...SERVER, cluster: '1', waits: false, namesStandbys: false, commit: 'on', patroni: undefined };
-const MYSQL = { ...SERVER, hasBinlog: true, sources: [], group: undefined, membership: undefined, syncWait: undefined };
+const MYSQL = {
+  ...SERVER,
+  hasBinlog: true,
+  hasReplicated: false,
+  sources: [],
+  group: undefined,
+  membership: undefined,
+  syncWait: undefined,
+};
 const pg = (...servers: readonly Partial<postgres.PostgresServer>[]) =>
   postgres.topology(servers.map((server, i) => ({ ...POSTGRES, label: `db${i}`, ...server })));
 const my = (...servers: readonly Partial<mysql.MysqlServer>[]) =>
@@ -71,6 +79,10 @@ describe('topology', () => {
     expect(my(...values.map(galera)).summary).toContain(summary);
   });
 
+  it('is one server if that has replicated nothing, or is known to have stopped', () => {
+    expect([my({ sources: undefined }), my({ hasReplicated: true })]).toEqual([my({}), my({})]);
+  });
+
   it('of a server without a binary log shows commits early', () => {
     expect([my({ hasBinlog: false }).showsEarly, my({}).showsEarly]).toEqual([true, undefined]);
   });
@@ -83,6 +95,7 @@ describe('topology', () => {
     ['the same server_id', () => my({}, { id: 0 })],
     ['not in the same Galera cluster', () => my(galera(1), {})],
     ['db1 replicates a server that is not among them', () => my({}, { isPrimary: false, sources: [9] })],
+    ['cannot tell whether db0 is a replica', () => my({ sources: undefined, hasReplicated: true })],
     ['cannot tell which', () => my({ sources: undefined }, { sources: undefined })],
   ])('is refused: %s', (message, topology) => {
     expect(topology).toThrow(message);
