@@ -53,7 +53,7 @@ export class FileErrorFault extends Downing<FileErrorStart> {
   async #fail(node: Node, signal: AbortSignal): Promise<CrashPoint | undefined> {
     const { point, stopsBy = 'kill' } = this.start;
     if (point !== undefined) {
-      if (await failHeld(node)) return point;
+      if (await this.#failHeld(node)) return point;
       // A signal to the program may have ended the hold.
       const again = await this.#failNext(node, { only: [point] }, signal);
       return again === undefined ? undefined : point;
@@ -81,10 +81,19 @@ export class FileErrorFault extends Downing<FileErrorStart> {
     try {
       await cache?.setTrap?.({ except: [], ...choice, hasSyncs: true, takesEmpty: true, fails: true });
       const held = await waitUntil('a file operation', heldPoint, wait).catch(() => undefined);
-      return held !== undefined && (await failHeld(node)) ? held : undefined;
+      return held !== undefined && (await this.#failHeld(node)) ? held : undefined;
     } finally {
       await cache?.setTrap?.();
     }
+  }
+
+  /** Fails the operation at which the program is held, if there is one. Only from then on may the program exit. */
+  async #failHeld(node: Node): Promise<boolean> {
+    this.run.keepWrites?.();
+    node.expectEnd(true);
+    const hasFailed = (await node.disk.cache?.failHeld?.()) === true;
+    if (!hasFailed) node.expectEnd(false);
+    return hasFailed;
   }
 
   async #runOn(node: Node, { phase }: CrashPoint, signal: AbortSignal): Promise<void> {
@@ -99,12 +108,4 @@ export class FileErrorFault extends Downing<FileErrorStart> {
 export function owesPage(failed: readonly FilePoint[]): boolean {
   const appends = failed.filter(({ step, error, isLong }) => step === 'write' && error === 'ENOSPC' && isLong !== true);
   return appends.some(({ path }) => !appends.some((other) => other.path === path && other.addsPage === true));
-}
-
-/** Fails the operation at which the program is held, if there is one. Only from then on may the program exit. */
-async function failHeld(node: Node): Promise<boolean> {
-  node.expectEnd(true);
-  const hasFailed = (await node.disk.cache?.failHeld?.()) === true;
-  if (!hasFailed) node.expectEnd(false);
-  return hasFailed;
 }

@@ -147,7 +147,7 @@ export interface System<Options = unknown> extends LogPatterns {
   sqlBegin?(options: unknown, workload: string, nodes?: number): string | undefined;
   /**
    * Returns the quorum size for the given parsed options: any set of this many nodes can serve every operation.
-   * Defaults to a majority.
+   * With `oneLeaderPerTerm` or groups, it defaults to a majority. Otherwise no quorum is promised.
    */
   quorum?(options: unknown, nodes: number): number;
   /** The default number of nodes, such as 1 for a standalone database. Defaults to 5. */
@@ -516,6 +516,8 @@ export interface Run<Options = unknown> {
    * the workload should not overwrite the last writes before a disruption, because that would hide their loss.
    */
   readonly disruptions?: () => Disruptions;
+  /** For a nemesis that is about to fail the writes under way: asks the workload not to overwrite the keys in use. */
+  readonly keepWrites?: () => void;
   /** Tells the user what the start is waiting for. The text completes "waiting for", and must contain no password. */
   readonly waiting?: (what: string) => void;
 }
@@ -526,6 +528,8 @@ export interface Disruptions {
   readonly count: number;
   /** Whether one is being injected, and so may take effect at any moment. */
   readonly isStarting: boolean;
+  /** How often a nemesis has called `Run.keepWrites`. */
+  readonly keeps?: number;
   /** The key of the last write that was acknowledged before the latest one. */
   readonly lastWrittenKey?: Key | undefined;
 }

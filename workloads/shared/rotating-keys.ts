@@ -22,7 +22,8 @@ import { EVENTUAL, withThread } from '../../src/internal.js';
  * them once more, because a node that was paused or cut off may only then finish the write.
  *
  * With `disruptions`, the half of the keys that was written last before a crash or a failover is revisited too, and
- * never written again. The other half stays in use, so that a new leader changes what the old one has stored.
+ * never written again. The other half stays in use, so that a new leader changes what the old one has stored. Before
+ * a disk error, all keys are replaced, because the loss of the failed write shows only after a restart.
  */
 export interface RotatingKeys {
   /** The number of keys in use at a time. */
@@ -222,7 +223,8 @@ class RotatingKeysGenerator implements Generator {
     const disruptions = this.plan.disruptions?.();
     if (disruptions === state.disruptions) return this;
     const hasStruck = disruptions?.count !== state.disruptions?.count;
-    return this.#with({ ...(hasStruck ? keepingLastWrites(state) : state), disruptions });
+    const keptKeys = disruptions?.keeps === state.disruptions?.keeps ? [] : state.window.map(({ key }) => key);
+    return this.#with({ ...keptKeys.reduce(retired, hasStruck ? keepingLastWrites(state) : state), disruptions });
   }
 
   #next(context: GeneratorContext, mayChange: boolean, isWide: boolean): OpNext {

@@ -83,3 +83,20 @@ describe('the last write before a crash', () => {
     expect(new Set(ops.filter((op) => op.key === key).map(({ f }) => f))).toEqual(new Set(['read']));
   });
 });
+
+it('leaves the keys that were in use alone once a nemesis wants their writes kept', () => {
+  const watch = new DisruptionWatch([]);
+  const setup = { concurrency: THREADS, cluster: { nodes: [{}] }, system: { client: {} } };
+  const run = { ...setup, disruptions: () => watch.current } as unknown as Run;
+  let calls = 0;
+  const load = gen.onUpdate(gen.limit(100, lookUp('workload', 'register', workloads).generator(run)), (rest, event) => {
+    if (event.type === 'invoke' && ++calls === 50) watch.keepWrites();
+    return rest;
+  });
+  const invoked = gen
+    .simulate(gen.clients(load), { threads: THREADS, seed: 1 })
+    .ops.filter(({ type }) => type === 'invoke');
+  const keysOf = (ops: readonly Op[]) => new Set(ops.map(({ key }) => key));
+  expect(keysOf(invoked.slice(0, 50))).toEqual(new Set(['k0', 'k1', 'k2', 'k3']));
+  expect(keysOf(invoked.slice(50))).toEqual(new Set(['k4', 'k5', 'k6', 'k7']));
+});

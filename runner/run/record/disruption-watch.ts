@@ -18,6 +18,10 @@ export class DisruptionWatch {
     this.#processes = nemeses.filter(isDisruptive).map(({ name }) => `nemesis/${name}`);
   }
 
+  keepWrites(): void {
+    this.current = { ...this.current, keeps: (this.current.keeps ?? 0) + 1 };
+  }
+
   observe(op: Op): void {
     if (isClientOp(op)) {
       if (op.type === 'ok' && changesData(op) && !isDoomed(op.key)) this.#lastWrittenKey = op.key;
@@ -32,7 +36,7 @@ export class DisruptionWatch {
     }
     this.#starting.delete(process);
     const isStarting = this.#starting.size > 0;
-    this.current = { count: this.current.count + 1, isStarting, lastWrittenKey: this.#lastWrittenKey };
+    this.current = { ...this.current, count: this.current.count + 1, isStarting, lastWrittenKey: this.#lastWrittenKey };
   }
 }
 
