@@ -4,6 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Endpoint } from '../../../src/index.js';
 import { dial, ignore, reset, SOCKET_OPTIONS } from './sockets.js';
 
+/**
+ * The database's own keepalive probes end at the proxy, so it would keep the locks of a client that has vanished. These
+ * probes find such a client as soon as the network is back, and give up only after four minutes.
+ */
+const KEEPALIVE = [true, 2000, 2000, 127] as const;
+
 const POLL_MS = 20;
 
 export interface EntranceOptions {
@@ -49,7 +55,10 @@ export class Entrance implements Disposable {
 
   async #listen(): Promise<void> {
     const { host, port } = this.#address;
-    const server = createServer({ ...SOCKET_OPTIONS, pauseOnConnect: true }, (client) => void this.#admit(client));
+    const server = createServer(
+      { ...SOCKET_OPTIONS, pauseOnConnect: true },
+      (client) => void this.#admit(client.setKeepAlive(...KEEPALIVE)),
+    );
     await once(server.on('error', ignore).listen({ host, port }), 'listening');
     this.#address = { host, port: (server.address() as AddressInfo).port };
     if (this.#disposed.signal.aborted) server.close();
