@@ -9,6 +9,8 @@ type Limits = Pick<System, 'recoveryMs' | 'startMs' | 'statusMs' | 'restartDelay
 export interface LimitedSystem extends Limits, Pick<System, 'name'> {
   /** Set if nobody has stated how soon it recovers. */
   readonly needsPatience?: true;
+  /** Set if faultline does not set it up by itself, and so cannot know how long its start takes. */
+  readonly isForeign?: true;
   /** Set if its limits come with faultline, so that the user cannot edit them. */
   readonly hasFixedLimits?: true;
 }
@@ -35,6 +37,11 @@ export function startLimitMs({ startMs = START_MS }: Limits): number {
 export function startWaitMs(system: LimitedSystem, { instance }: Pick<Node, 'instance'>): number {
   const isStated = system.startMs !== undefined && instance === undefined;
   return Math.max(startLimitMs(system), system.needsPatience === true && !isStated ? PATIENCE_MS : 0);
+}
+
+/** The same for the first start, to which a stated time to recover does not apply. */
+export function firstStartWaitMs(system: LimitedSystem, node: Pick<Node, 'instance'>): number {
+  return startWaitMs(system.isForeign === true ? { ...system, needsPatience: true } : system, node);
 }
 
 /** Returns how the user can raise a limit. `inAdapter` is the answer for a system that the user has defined. */

@@ -99,7 +99,9 @@ export const SYSTEM_FIELDS: Readonly<Record<Exclude<keyof SystemDraft, (typeof R
   packages: "Debian packages to add to faultline's Docker image. On other clusters, install them yourself.",
   image: "A Docker image to use instead of faultline's.",
   description: 'A one-line description of the system. Defaults to the name.',
-  quorum: '`(options, nodes)` returns how many nodes suffice to serve every operation. Defaults to a majority.',
+  quorum:
+    '`(options, nodes)` returns how many nodes suffice to serve every operation, which a simulation then tests. ' +
+    'With `oneLeaderPerTerm` or groups, it defaults to a majority.',
   status:
     '`(node, run, signal)` returns [what a node reports about itself](#status). faultline uses the result to check ' +
     '`oneLeaderPerTerm` and to aim faults at the leader. To find the leader, it needs only one node that knows it.',

@@ -1,7 +1,7 @@
 import type { Cluster, Node } from '../../../src/control/cluster.js';
 import type { DatabaseHints } from '../../../src/control/deployment.js';
 import { TEST_OPTIONS } from '../../../src/options/test-options.js';
-import { leaderLimitMs, PATIENCE_MS, startLimitMs } from '../../../src/plugin/limits.js';
+import { leaderLimitMs, PATIENCE_MS } from '../../../src/plugin/limits.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { ADMIN_CALL_MS } from '../../../runner/registry/built-ins.js';
 import { DEFAULT_LIMITS } from '../../../runner/registry/models.js';
@@ -16,7 +16,7 @@ import { CLIENT_FIELDS, RARE_FIELDS, SYSTEM_FIELDS } from './plugin-fields.js';
 const TIME_LIMITS: readonly (readonly string[])[] = [
   [
     'A node starts or restarts',
-    `${formatDuration(PATIENCE_MS)}, or ${formatDuration(startLimitMs({}))} if the time to recover is stated`,
+    `${formatDuration(PATIENCE_MS)}. If the time to recover is stated, that decides about a restart.`,
     '`startMs`',
   ],
   ['A client connects, or performs an operation', TEST_OPTIONS.callTimeout.defaultText, '`--call-timeout`'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { startWaitMs, whySilent } from '../../../src/plugin/limits.js';
+import { firstStartWaitMs, PATIENCE_MS, startWaitMs, whySilent } from '../../../src/plugin/limits.js';
 import { partsOf, planRun } from '../../../tests/implied-target.js';
 
 const systemOn = (cluster: string) => partsOf(planRun({ cluster, nemesis: ['kill'] }, 1, 0)).system;
@@ -15,5 +15,11 @@ it('names a limit that users can raise if a node of the bundled service does not
 });
 
 it.each(['local', 'sim'])('holds the bundled service to its own limit on the cluster %s', (cluster) => {
-  expect(startWaitMs(systemOn(cluster), {})).toBe(15_000);
+  expect([firstStartWaitMs(systemOn(cluster), {}), startWaitMs(systemOn(cluster), {})]).toEqual([15_000, 15_000]);
+});
+
+it('does not let a stated time to recover shorten the first start', () => {
+  const system = { name: 'store', isForeign: true, recoveryMs: 60_000 } as const;
+  expect(firstStartWaitMs(system, {})).toBe(PATIENCE_MS);
+  expect(firstStartWaitMs({ ...system, startMs: 5000 }, {})).toBe(5000);
 });

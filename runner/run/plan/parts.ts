@@ -64,6 +64,7 @@ function withLimitsOf(target: Target, plan: Plan, system: System): System & Limi
   const isStated = plan.isBoundFixed === true || system.recoveryMs !== undefined || test.statesBound;
   return {
     ...system,
+    ...(!traits.isBundled && { isForeign: true }),
     ...(!isStated && !traits.isBundled && { needsPatience: true }),
     ...((traits.isBundled || deployment !== undefined) && { hasFixedLimits: true }),
   };

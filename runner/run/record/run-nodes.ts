@@ -1,6 +1,6 @@
 import { FaultlineError, isUsageError, messageOf } from '../../../src/errors.js';
 import { labelOf, type Node } from '../../../src/control/cluster.js';
-import { startLimitMs, startWaitMs, toRaiseLimit, whySilent } from '../../../src/plugin/limits.js';
+import { firstStartWaitMs, startLimitMs, startWaitMs, toRaiseLimit, whySilent } from '../../../src/plugin/limits.js';
 import { whyUnreachable } from '../../../src/plugin/reach.js';
 import type { Run } from '../../../src/plugin/system.js';
 import { callOff } from '../../../src/time/within.js';
@@ -63,7 +63,7 @@ async function startNode(node: Node, run: Run, signal: AbortSignal, onStep: (ste
   await system.start(node, run);
   onStep(node.instance === undefined ? 'be ready' : 'accept connections');
   const ready = new AbortController();
-  const stop = run.clock.within(startWaitMs(system, node), signal, ready.signal);
+  const stop = run.clock.within(firstStartWaitMs(system, node), signal, ready.signal);
   try {
     await Promise.race([system.ready(node, run, stop), deathOf(node, run, stop), seclusionOf(node, run, stop)]);
     onStep();
@@ -91,7 +91,7 @@ async function silence(node: Node, run: Run, cause: unknown): Promise<FaultlineE
   const endpoint = port === undefined ? undefined : node.endpoint(port);
   const why = endpoint === undefined || run.cluster.exchange !== undefined ? undefined : await whyUnreachable(endpoint);
   const where = endpoint === undefined ? '' : ` at ${endpoint.host}:${endpoint.port}`;
-  const limitMs = startWaitMs(run.system, node);
+  const limitMs = firstStartWaitMs(run.system, node);
   const limit = `within ${stretched(limitMs) / 1000} s of starting`;
   const more = `startMs: ${2 * limitMs} allows ${stretched(2 * limitMs) / 1000} s`;
   const remedy =
@@ -129,7 +129,7 @@ async function deathOf(node: Node, run: Run, signal: AbortSignal): Promise<never
 async function seclusionOf(node: Node, run: Run, signal: AbortSignal): Promise<never> {
   const [port] = run.system.ports;
   const usualMs = startLimitMs(run.system);
-  if (port !== undefined && startWaitMs(run.system, node) > usualMs) {
+  if (port !== undefined && firstStartWaitMs(run.system, node) > usualMs) {
     await run.clock.sleep(stretched(usualMs), signal);
     const endpoint = node.endpoint(port);
     const isUnreachable = (await whyUnreachable(endpoint)) !== undefined;
