@@ -23,6 +23,7 @@ import {
 import { standInAt } from './values.js';
 
 const MOST_STATEMENTS = 12;
+const MIXED = "A sent further statements meanwhile, which look like B's and stand in its column, so the cause is open.";
 
 /** The more a pattern demands of a trace, the earlier it comes. */
 const PATTERNS_OF_HOLDS: readonly Pattern[] = [
@@ -55,6 +56,10 @@ function hasErred(call: Operation): boolean {
 
 /** A pattern gives its cure only if it accounts for all that differs from the serial order. */
 function accountOf(timeline: Timeline): Account {
+  if (timeline.trace.isMixed === true) {
+    const { story, core } = plainAccount(timeline);
+    return { story: `${story} ${MIXED}`, core };
+  }
   const accounts = patternsFor(timeline.trace).flatMap((pattern) => pattern(timeline) ?? []);
   const whole = accounts.find((account) => covers(account, timeline));
   if (whole !== undefined) return whole;

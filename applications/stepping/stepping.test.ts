@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Hold } from '../../src/history/holds.js';
+import { explain } from '../statements/explain.js';
 import { isDisturbance, type HeldNote } from './notes.js';
 import { Lock, World } from './testing/simulated.js';
 
@@ -75,6 +76,19 @@ describe('a hold', () => {
     const { held } = await world.step({ actions: { add }, read, always: () => true }, { hasFaults: false });
     const lines = held.filter(({ trace }) => trace?.hold.second?.f === 'read').map(linesOf);
     expect(lines).toContainEqual(['first update held', 'second select', 'first delete']);
+  });
+
+  it('names no cause if a parallel statement of the held call cannot be told from those of the other', async () => {
+    const world = new World();
+    const add = async (counter: Counter) => {
+      const late = world.clock.sleep(20).then(() => world.sql('DELETE FROM counters'));
+      await Promise.all([readThenWrite(world)(counter), late]);
+    };
+    const { held } = await world.step({ actions: { add }, noErrors: true }, { hasFaults: false });
+    const mixed = held.flatMap(({ trace }) => (trace?.isMixed === true ? [explain(trace, [])] : []));
+    expect(mixed).not.toEqual([]);
+    for (const { story, cure } of mixed)
+      expect([story, cure]).toEqual([expect.stringMatching(/cause is open/), undefined]);
   });
 
   it('shows a statement under the other call if that has taken it over from the held one', async () => {

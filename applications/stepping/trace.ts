@@ -31,7 +31,7 @@ export interface Interrupted {
 export function traceOf(interrupted: Interrupted): Trace {
   const { hold, scene, round, orders } = interrupted;
   const own = withoutJobs(interrupted);
-  const parallel = sentInParallel(interrupted);
+  const { parallel, isMixed } = sentInParallel(interrupted);
   const senderOf = (one: Sent): Traced['by'] => {
     if (parallel.includes(one)) return 'first';
     return own.includes(one) ? (scene.senders.get(one) as Role) : 'background';
@@ -57,7 +57,11 @@ export function traceOf(interrupted: Interrupted): Trace {
     ...unsent.slice(0, MAX_STATEMENTS).map((one) => plain(one, 'first', shown, 'unsent')),
   ];
   const isRepeated = round.flatMap(requestsOf).some(({ isRepeat }) => isRepeat);
-  const facts = { ...(isRepeated && { isRepeated }), ...defined({ earlier: difference?.earlier }) };
+  const facts = {
+    ...(isRepeated && { isRepeated }),
+    ...(isMixed && { isMixed }),
+    ...defined({ earlier: difference?.earlier }),
+  };
   return { hold, statements, total: own.length, ...facts };
 }
 
@@ -103,20 +107,23 @@ function withoutJobs({ scene, memory: { ownership, idleShapes } }: Interrupted):
 /**
  * A call that sends several statements at once goes on while one of them is held, so the rest arrive in the turn of
  * the second call. They are those that have also arrived while it was held there alone, that it has otherwise failed to
- * send, and that the second does not usually send.
+ * send, and that the second does not usually send. If it does, and now has more of them, the two are mixed.
  */
-function sentInParallel({ hold, scene, profile, secondProfile, memory }: Interrupted): readonly Sent[] {
-  if (secondProfile === undefined) return [];
-  const usualOfSecond = new Set(secondProfile.steps.map(({ shape }) => shape));
-  const parallel = profile.steps.filter(({ shape }) => memory.ownership.parallelTo(hold).includes(shape));
-  const missing = parallel.filter((step) => isMissing(step, scene) && !usualOfSecond.has(step.shape));
-  const unclaimed = new Set(scene.sentBy('second').filter(({ opener }) => opener === undefined));
-  return missing.flatMap(({ shape }) => {
-    const sent = [...unclaimed].find(({ reading }) => reading.shape === shape);
-    if (sent === undefined) return [];
-    unclaimed.delete(sent);
-    return [sent];
-  });
+function sentInParallel({ hold, scene, profile, secondProfile, memory }: Interrupted) {
+  if (secondProfile === undefined) return { parallel: [] as Sent[], isMixed: false };
+  const missing = profile.steps.filter(
+    (step) => memory.ownership.parallelTo(hold).includes(step.shape) && isMissing(step, scene),
+  );
+  const outsideTransactions = scene.sentBy('second').filter(({ opener }) => opener === undefined);
+  const parallel: Sent[] = [];
+  let isMixed = false;
+  for (const [shape, { length }] of Map.groupBy(missing, (step) => step.shape)) {
+    const alike = outsideTransactions.filter(({ reading }) => reading.shape === shape);
+    const usual = secondProfile.steps.filter((step) => step.shape === shape).length;
+    if (usual === 0) parallel.push(...alike.slice(0, length));
+    else isMixed ||= alike.length > usual;
+  }
+  return { parallel, isMixed };
 }
 
 /** Whether the first call has not come to this one of its usual steps. */
