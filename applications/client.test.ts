@@ -591,6 +591,9 @@ describe('an answer with the status of a success', () => {
       true,
     ],
     ['another status', [201], 200, true],
+    ['another only item', [[200, { results: [{ state: 'done' }] }]], [200, { results: [{ state: 'busy' }] }], true],
+    ['a longer list', [[200, { names: ['a'] }]], [200, { names: ['a', 'b'] }], false],
+    ['a deep field', [[200, { a: { b: { c: { d: true } } } }]], [200, { a: { b: { c: { d: false } } } }], true],
     ['a further field', [[200, { id: 'a1' }]], [200, { id: 'a2', rejected: true }], true],
     [
       'no id',

@@ -13,6 +13,8 @@ export const SESSION_LOST = 'session-lost';
 export const LOGIN = 'login';
 
 const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+/** "Conflict" and "Locked". */
+const CONFLICTS = [409, 423];
 
 export interface PlannedCall {
   readonly f: string;
@@ -97,6 +99,28 @@ export function isPartlyDone(call: Operation): boolean {
 export function wasRefused(call: Operation): boolean {
   if (!isAnswered(call)) return call.completion?.type === 'fail';
   return !hasSucceeded(call) && !isPartlyDone(call) && !isUnclear(call);
+}
+
+/** Whether an action may have been refused only because another one was under way, or had left its lock behind. */
+export function mayHaveMetConflict(call: Operation, round: readonly Operation[]): boolean {
+  const { status = 0, outcome } = requestsOf(call).at(-1) ?? {};
+  if (!isAction(call) || !wasRefused(call) || (outcome !== 'refused' && !CONFLICTS.includes(status))) return false;
+  const isRival = (other: Operation): boolean => other.completion?.type === 'info' || endOf(other) > call.invoke.index;
+  const isRetried = requestsOf(call).some(({ isRepeat }) => isRepeat);
+  return isRetried || upTo(call, round).some((other) => other !== call && isAction(other) && isRival(other));
+}
+
+/** The same call, with an answer that may be a refusal as well as a success. */
+export function asDoubted(call: Operation): Operation & { readonly isDoubted?: true } {
+  const { invoke, completion } = call;
+  const last = requestsOf(call).at(-1);
+  if (completion === undefined || last === undefined) return call;
+  const requests = requestsOf(call).with(-1, { ...last, effect: 'unclear' });
+  return { invoke, completion: { ...completion, requests }, isDoubted: true };
+}
+
+export function isDoubted(call: Operation): boolean {
+  return 'isDoubted' in call;
 }
 
 export function hasLostSession({ completion }: Operation): boolean {

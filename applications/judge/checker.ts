@@ -151,7 +151,7 @@ function judgeBeyondDoubt(test: Test, rounds: Rounds, course: Course): Judged {
     judged = judgeTest(test, answers.doubtedIn(rounds, doubted), course);
   }
   const [round = []] = rounds.withKeys([...doubted]);
-  const question = answers.questionAbout(test, round);
+  const question = answers.questionAbout(round);
   const gap = {
     text: 'it fails only if an unfamiliar answer is a success',
     advice: 'Export outcome to say what it means.',

@@ -11,10 +11,22 @@ import { READ, SETUP, type Test } from '../file.js';
 import { parseKeepingIntegers } from '../requests/large-integers.js';
 import { withOriginals } from './originals.js';
 import { asJson } from '../requests/outcome.js';
-import { endOf, hasSucceeded, isAction, isAnswered, isPartlyDone, isUnclear, upTo } from '../round.js';
+import {
+  endOf,
+  hasSucceeded,
+  isAction,
+  isAnswered,
+  isDoubted,
+  isPartlyDone,
+  isUnclear,
+  mayHaveMetConflict,
+  upTo,
+} from '../round.js';
 
 const MEMORY_LIMIT_BYTES = 256 * 1024 ** 2;
 const MAX_EXPECTED = 20;
+/** A model is asked for its refusals by repeating a call this often, which uses up a small stock. */
+const REPEATS = 20;
 const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };
 
 /** The first answer of a round that fits no order of its calls, and the answers that would. */
@@ -39,6 +51,7 @@ export function misfitIn(
   const fits = (calls: readonly Operation[], onAnswer?: Listener) => fitsModel(test, calls, timeLimitMs, onAnswer);
   const calls = round
     .filter((call) => (isAction(call) ? call.completion?.type !== 'fail' : isAnsweredRead(call)))
+    .filter((call) => !mayHaveMetConflict(call, round) || knowsAnswer(test, call, round))
     .map((call) => (isOpen(test, call, round) ? { invoke: call.invoke } : call));
   const verdict = fits(calls);
   if (verdict !== false) return verdict === true ? undefined : 'undecided';
@@ -59,6 +72,17 @@ export function misfitIn(
 export function expectsAnswer(test: Test, call: Operation, round: readonly Operation[]): boolean {
   const others = upTo(call, round).filter((one) => one !== call && isAction(one) && hasSucceeded(one));
   return call.invoke.f !== SETUP && played(test, [...others, call]).answer !== undefined;
+}
+
+/** Whether the model ever gives the answer of this call. It takes one call at a time, so it knows no "busy". */
+function knowsAnswer(test: Test, call: Operation, round: readonly Operation[]): boolean {
+  const others = round.filter((one) => one !== call && isAction(one));
+  const repeats = Array.from({ length: REPEATS }, () => call);
+  const prefixes = [others, repeats].flatMap((calls) => calls.map((_, length) => calls.slice(0, length)));
+  return [...prefixes, others].some((prefix) => {
+    const { answer } = played(test, [...prefix, call]);
+    return answer !== undefined && hasAnswer(call, answer);
+  });
 }
 
 /** Whether a call may or may not count, despite its answer. A model that gives an answer knows what that means. */
@@ -87,9 +111,10 @@ function fitsModel(test: Test, calls: readonly Operation[], timeLimitMs: number,
     key: ({ key }) => key,
     step: (state, { argument }) => next(test, state, calls[argument as number] as Operation, onAnswer),
   };
-  const numbered = calls.map(({ invoke, completion }, value) => ({
-    invoke: { ...invoke, f: 'call', value },
-    ...(completion && { completion: { ...completion, f: 'call', value } }),
+  // A call without a completion need not count. If a doubted one does, `next` still holds it to its answer.
+  const numbered = calls.map((call, value) => ({
+    invoke: { ...call.invoke, f: 'call', value },
+    ...(call.completion && !isDoubted(call) && { completion: { ...call.completion, f: 'call', value } }),
   }));
   const limits = { timeLimitMs, memoryLimitBytes: MEMORY_LIMIT_BYTES };
   return checkOperations(numbered, model, { ...limits, explain: false, details: false }).valid;
@@ -101,11 +126,14 @@ function next(test: Test, state: State, call: Operation, onAnswer: Listener | un
   const after = isAction(call) ? { applied, key } : state;
   if (!isAnswered(call)) return after;
   // A method that says nothing about the answer describes a success.
-  if (answer === undefined) return hasSucceeded(call) ? after : state;
+  if (answer === undefined) return hasSucceeded(call) || isDoubted(call) ? after : state;
   onAnswer?.(call, answer);
+  return hasAnswer(call, answer) ? after : undefined;
+}
+
+function hasAnswer({ completion }: Operation, answer: unknown): boolean {
   const expected = parseKeepingIntegers(asJson(answer));
-  const fits = withOriginals({ value: call.completion?.value }, ({ value }) => matches(expected, value));
-  return fits ? after : undefined;
+  return withOriginals({ value: completion?.value }, ({ value }) => matches(expected, value));
 }
 
 /** Makes the calls on a new instance. Returns the last answer and the state afterward. */

@@ -6,7 +6,7 @@ import type { Key, Operation } from '../../src/history/op.js';
 import { mistake } from '../../targets/client-file/mistake.js';
 import { isCompared, type Test } from '../file.js';
 import { withCalls } from '../proof/steps.js';
-import { hasSucceeded, isAction, isSerialKey, requestsOf } from '../round.js';
+import { asDoubted, hasSucceeded, isAction, isSerialKey, isUnclear, requestsOf } from '../round.js';
 import { keyOfRound, type Rounds } from '../rounds.js';
 
 /** A field that takes more new values than this in one run is data, and no code for a refusal. */
@@ -20,7 +20,10 @@ export class NovelAnswers {
   /** Those that calls have got one at a time. A test without rules knows from its serial orders what they mean. */
   readonly #serial = new Set<string>();
 
-  constructor(test: Test, rounds: Rounds) {
+  constructor(
+    private readonly test: Test,
+    rounds: Rounds,
+  ) {
     for (const call of rounds.calls()) {
       for (const [field, value] of differencesIn(call)) {
         const values = this.#values.get(field) ?? new Set();
@@ -34,21 +37,23 @@ export class NovelAnswers {
   isNovel(call: Operation): boolean {
     const isCode = ([field, value]: readonly [string, number]): boolean =>
       (this.#values.get(field)?.size ?? 0) <= MAX_CODES && !this.#serial.has(`${field} ${value}`);
+    // Only a model holds a call to an answer that is unclear anyway.
+    if (isUnclear(call)) return this.test.model !== undefined && differencesIn(call).length > 0;
     return isAction(call) && hasSucceeded(call) && differencesIn(call).some(isCode);
   }
 
   /** The rounds, with the outcome of each novel answer unknown in those that have these keys. */
   doubtedIn(rounds: Rounds, keys: ReadonlySet<Key>): Rounds {
-    const doubted = (call: Operation): Operation => (this.isNovel(call) ? asUnclear(call) : call);
+    const doubted = (call: Operation): Operation => (this.isNovel(call) ? asDoubted(call) : call);
     return rounds.map((round) => (keys.has(keyOfRound(round)) ? round.map(doubted) : round));
   }
 
   /** The usage error for a round that has failed only because of such an answer. */
-  questionAbout({ name }: Test, round: Round): Error {
+  questionAbout(round: Round): Error {
     const novel = round.filter((call) => this.isNovel(call)).slice(0, 1);
     return mistake(
       withCalls(
-        `${name}: a call got an answer unlike any in the trial, and the test fails only if that is a success`,
+        `${this.test.name}: a call got an answer unlike any in the trial, and the test fails only if that is a success`,
         novel,
       ),
       "Export outcome, and return 'refused' for that answer if it is a refusal, or 'ok' if it is a success. " +
@@ -60,12 +65,4 @@ export class NovelAnswers {
 function differencesIn(call: Operation): readonly (readonly [field: string, value: number])[] {
   const pairs = requestsOf(call).flatMap(({ novelty = [] }) => novelty);
   return pairs.map(([place, value]) => [`${call.invoke.f} ${place}`, value]);
-}
-
-function asUnclear(call: Operation): Operation {
-  const { invoke, completion } = call;
-  const requests = requestsOf(call);
-  const last = requests.at(-1);
-  if (completion === undefined || last === undefined) return call;
-  return { invoke, completion: { ...completion, requests: requests.with(-1, { ...last, effect: 'unclear' }) } };
 }

@@ -8,12 +8,14 @@ import { hashString } from '../../src/random/random.js';
 import { isPage, titleOfPage } from '../proof/pages.js';
 import type { Request } from './request.js';
 
-const MAX_DEPTH = 3;
+const MAX_DEPTH = 8;
 const MAX_DIFFERENCES = 16;
 /** An id, a time or a token in a text. */
 const WORD_WITH_DIGIT = /[\w-]*\d[\w-]*/g;
 const MAX_TEXT_LENGTH = 500;
 const NUMBER = 'number';
+/** The place of a list's only item, such as the result of a batch with one request. */
+const ONLY_ITEM = '[0]';
 
 /** The outline of each field, by its place. A number has a second entry with its value. */
 type Fields = ReadonlyMap<string, string>;
@@ -34,8 +36,13 @@ export class UsualAnswers {
     const fields = fieldsOf(response);
     const isNew = (place: string): boolean => known.every((usual) => usual.get(place) !== fields.get(place));
     const isConstant = (place: string): boolean => known.every((usual) => usual.get(place) === first.get(place));
+    // A list that is longer at times holds data.
+    const isComparable = (place: string): boolean => {
+      const item = place.slice(0, place.lastIndexOf(ONLY_ITEM) + ONLY_ITEM.length);
+      return !place.includes(ONLY_ITEM) || [...known, fields].every((one) => one.has(item.replace(`${NUMBER} `, '')));
+    };
     const places = [...new Set([...first.keys(), ...fields.keys()])].filter(
-      (place) => isNew(place) && (!place.startsWith(NUMBER) || isConstant(place)),
+      (place) => isNew(place) && isComparable(place) && (!place.startsWith(NUMBER) || isConstant(place)),
     );
     if (places.length === 0) return undefined;
     // Hashes keep secrets out of the history.
@@ -57,6 +64,8 @@ function fieldsOf({ status, headers, body }: AppResponse): Fields {
   const add = (place: string, value: unknown, depth: number): void => {
     fields.set(place, outlineOf(value));
     if (isNumber(value)) fields.set(`${NUMBER} ${place}`, jsonOf(value));
+    else if (Array.isArray(value) && value.length === 1 && depth < MAX_DEPTH)
+      add(place + ONLY_ITEM, value[0], depth + 1);
     else if (isRecord(value) && depth < MAX_DEPTH)
       for (const [name, part] of Object.entries(value)) add(`${place}.${withoutIds(name)}`, part, depth + 1);
   };
