@@ -23,6 +23,7 @@ import {
   upTo,
 } from '../round.js';
 import { breachOf, type Breach, type RuleName } from './rules.js';
+import { withoutTornReads } from './torn-reads.js';
 import { showResult } from '../proof/steps.js';
 
 const VALUE_LENGTH = 200;
@@ -47,7 +48,8 @@ export interface Failure {
 }
 
 /** Applies `always` and the model. Throws a usage error for a mistake in either. */
-export function failureIn(test: Test, round: readonly Operation[], limitMs: number): Failure | 'undecided' | undefined {
+export function failureIn(test: Test, calls: readonly Operation[], limitMs: number): Failure | 'undecided' | undefined {
+  const round = withoutTornReads(calls);
   for (const read of readsOf(round)) {
     const breach = breachOf(test, 'always', read, round);
     if (breach !== undefined) return brokenRule(test, 'always', breach, read, round);
