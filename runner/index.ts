@@ -14,6 +14,7 @@ export {
 export { pluginsInUse } from './registry/registered.js';
 export type { Evidence, Headline } from './run/judge/evidence.js';
 export { faultClause, type Subject } from './run/judge/fault-phrase.js';
+export { isStarved, loadIn } from './run/judge/starvation.js';
 export { allowedFaults } from './run/plan/available.js';
 export { drawFamilies, type Extent, type FamilyRule } from './run/plan/family.js';
 export type { FaultTable } from './run/plan/fault-table.js';
@@ -72,3 +73,4 @@ export type { RunFolder } from './store/run-folder.js';
 export { ownershipIn, type Plan, type StoredPlan, type StoredResults } from './store/schema.js';
 export type { Explained, Stepped, Trace, Traced, Verb } from './store/stepping.js';
 export { tiersOf } from './store/tiers.js';
+export { patienceIn, stallNote } from './store/wait-notes.js';

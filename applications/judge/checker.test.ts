@@ -29,9 +29,8 @@ function eventsOf([f, value, from, to, outcome = null, round = 1]: Call, process
   const type = outcome === 'info' || outcome === 'fail' ? outcome : 'ok';
   const marks = outcome === 'unclear' && ({ mayBeRefusal: true, effect: 'unclear' } as const);
   const novelty = String(outcome).startsWith('busy') && { novelty: [[1, hashString(String(outcome))] as const] };
-  const requests = [
-    { method: 'POST', path: '/', node: 'n1', status: outcome === 409 ? 409 : 200, ...marks, ...novelty },
-  ];
+  const status = typeof outcome === 'number' && outcome >= 400 ? outcome : 200;
+  const requests = [{ method: 'POST', path: '/', node: 'n1', status, ...marks, ...novelty }];
   return [
     { ...call, type: 'invoke', value, time: from * NS_PER_S },
     { ...call, type, value: type === 'ok' ? outcome : value, time: to * NS_PER_S, requests },
@@ -98,6 +97,38 @@ describe('a model', () => {
     const result = await judged({ model }, calls);
     expect(result?.text).toBe('read returned {"total":0}, but the model expects {"total":1} or {"total":3}');
     expect(result?.steps).toHaveLength(3);
+  });
+});
+
+describe('a model that gives answers', () => {
+  /** It sells up to `stock` items, and refuses further calls with 409. */
+  const shopWith = (stock: number) =>
+    class {
+      sold = 0;
+      add = () => (this.sold < stock ? ++this.sold : 409);
+      read = () => this.sold;
+    };
+  const model = shopWith(Infinity);
+  const race = (answer: unknown, sold: number, fromS = 1): Call[] => [
+    ['add', 1, 0, 2, 1],
+    ['add', 2, fromS, 3, answer],
+    ['read', null, 4, 5, sold],
+  ];
+
+  it('asks for outcome if it fits once an unfamiliar answer is a refusal', async () => {
+    await expect(judged({ model }, race('busy', 1))).rejects.toThrow('200 "busy"');
+  });
+
+  it.each<[string, readonly Call[], string, number?]>([
+    ['an unfamiliar answer of a call that has counted', race('busy', 2), 'invalid'],
+    ['a wrong count', race(1, 1), 'invalid'],
+    ['a conflict with another call', race(409, 1), 'valid'],
+    ['a conflict that has counted', race(409, 2), 'invalid'],
+    ['a conflict without another call', race(409, 1, 2.5), 'invalid'],
+    ['another refusal', race(404, 1), 'invalid'],
+    ['its own refusal before its time', race(409, 1), 'invalid', 5],
+  ])('judges %s', async (_, calls, verdict, stock = Infinity) => {
+    expect((await judged({ model: shopWith(stock) }, calls))?.verdict).toBe(verdict);
   });
 });
 
@@ -198,6 +229,32 @@ describe('eventually', () => {
     ]);
     const result = await judged({ eventually }, calls);
     expect([result?.verdict, result?.standstill]).toEqual(['invalid', standstill]);
+  });
+});
+
+describe('an error under noErrors', () => {
+  const error = (fromS: number, toS: number): Omit<Op, 'index'>[] => {
+    const call = { process: 9, f: 'add', key: 'test-2', value: 1 };
+    const requests = [{ method: 'POST', path: '/', node: 'n1', status: 503 }];
+    return [
+      { ...call, type: 'invoke', time: fromS * NS_PER_S },
+      { ...call, type: 'info', time: toS * NS_PER_S, requests },
+    ];
+  };
+  const note = { type: 'info', time: 30 * NS_PER_S } as const;
+  const stall = { ...note, process: 'runner', f: 'stall', value: { ms: 10_000 } } as const;
+  const overload = { ...note, process: 'monitor', f: 'overload', value: { ms: 10_000, parallel: 1 } } as const;
+
+  it.each([
+    ['before a stall', [...error(18, 19), stall], 'breaks noErrors'],
+    ['across a stall', [...error(19, 31), stall], 'only while faultline itself was stalled'],
+    ['long after a stall', [...error(40, 41), stall], 'breaks noErrors'],
+    ['that was quick on an overloaded machine', [...error(22, 23), overload], 'breaks noErrors'],
+    ['that was slow on an overloaded machine', [...error(22, 27), overload], 'only while the machine was overloaded'],
+    ['that was slow on an idle machine', error(22, 27), 'breaks noErrors'],
+  ])('%s', async (_, events, words) => {
+    const result = await judged({ always: () => true, noErrors: true }, [...TOGETHER, ['read', null, 4, 5]], events);
+    expect(result?.text).toContain(words);
   });
 });
 

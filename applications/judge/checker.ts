@@ -6,7 +6,7 @@ import type { CheckContext, Checker, CheckResult } from '../../src/plugin/checke
 import { failureIn, unreadable, unsettledIn, type Failure } from './failure.js';
 import { isCompared, READ, type AppFile, type Test } from '../file.js';
 import { courseOfFirstPass, firstPassIn } from './first-pass.js';
-import { adviceAbout, gapIn, warningAboutUnclear, warningsAbout } from './gaps.js';
+import { adviceAbout, gapAboutMachine, gapIn, warningAboutUnclear, warningsAbout } from './gaps.js';
 import { NovelAnswers } from './novel-answers.js';
 import { SecretNeeded } from './originals.js';
 import { endOf, isHeldKey, isLost, isSerialKey, readsOf } from '../round.js';
@@ -204,7 +204,11 @@ function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
   }
   const races = rounds.where((key) => isRace(test, key));
   const doubts = { undecided, unsettled: unsettled.length, course };
-  const gap = gapInStepping(test, course) ?? gapIn(test, races, doubts) ?? serial?.gap;
+  const gap =
+    gapAboutMachine(review.excusedError, course) ??
+    gapInStepping(test, course) ??
+    gapIn(test, races, doubts) ??
+    serial?.gap;
   if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
   const answers = `${plural(review.answers, 'answer')} in ${plural(counts.rounds, 'round')}`;
   const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, counts.rounds);

@@ -62,6 +62,12 @@ describe('a job that is missing in the first pass', () => {
     expect((await judged(round('test-1', [1, 2, 25, 43], 43), CONTROL)).verdict).toBe('invalid');
   });
 
+  it('gets the time for which faultline has stalled, and no more', async () => {
+    const stall = [note('runner', 'stall', 24, { ms: 10_000 })];
+    expect((await judged(LOST, CONTROL, stall)).verdict).toBe('unknown');
+    expect((await judged(round('test-1', [1, 2, 35]), CONTROL, stall)).verdict).toBe('invalid');
+  });
+
   it.each([
     ['it has not had its time', [round('test-1', [1, 2, 19]), CONTROL]],
     ['all jobs are slow', [LOST, round('test-sc2', [12, 13, 25])]],

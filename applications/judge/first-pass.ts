@@ -3,6 +3,7 @@ import { isRunnerNote } from '../../src/history/notes.js';
 import type { Op } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { SteppingNotes } from '../stepping/notes.js';
+import { Surroundings } from './surroundings.js';
 import type { Course } from './unreadable.js';
 
 export const FIRST_PASS = 'first-pass';
@@ -35,6 +36,7 @@ export function courseOfFirstPass({ endNs, settleMs }: Omit<FirstPassNote, 'fail
     finalNs: endNs,
     settleNs: settleMs * NS_PER_MS,
     stepping: new SteppingNotes(notes),
+    surroundings: new Surroundings(notes),
     isFirstPass: true,
   };
 }

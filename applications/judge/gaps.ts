@@ -62,6 +62,15 @@ export function gapIn(test: Test, rounds: Rounds, doubts: Doubts): Gap | undefin
   return { text, advice: SETUP_ADVICE };
 }
 
+/** `error` would break `noErrors` on a machine that runs as it should. */
+export function gapAboutMachine(error: Failure | undefined, { surroundings }: Course): Gap | undefined {
+  if (error === undefined) return undefined;
+  return {
+    text: `${error.wrong.invoke.f} got an error, but only while ${surroundings.excuseFor(error.wrong)}`,
+    advice: 'Repeat the run while the machine has less to do. If the test itself overloads it, lower --rate.',
+  };
+}
+
 function gapInCalls(test: Test, rounds: Rounds, firstFault: number): Gap | undefined {
   const wasCalled = (f: string, how: (call: Operation) => boolean = () => true): boolean =>
     rounds.hasCall((call) => call.invoke.f === f && how(call));

@@ -10,7 +10,7 @@ import { changedNsOf, isAfterLoad } from '../serial/references.js';
 import { isDisturbance } from '../stepping/notes.js';
 import { unsettledIn, type Failure } from './failure.js';
 import { holds } from './rules.js';
-import { WAITED_SHARE, type Course } from './unreadable.js';
+import { dueNsAfter, WAITED_SHARE, type Course } from './unreadable.js';
 
 /** An application that has settled a round in this last share of the bound is still working off a backlog. */
 const BUSY_SHARE = 1 / 3;
@@ -21,8 +21,8 @@ type Round = readonly Operation[];
 export function overdue(unsettled: readonly Failure[], test: Test, rounds: Rounds, course: Course): Failure[] {
   if (unsettled.length === 0) return [];
   if (course.isFirstPass === true) return overdueInFirstPass(unsettled, test, rounds, course);
-  const { finalNs, settleNs } = course;
-  const dueNs = Math.max(finalNs + WAITED_SHARE * settleNs, idleNsOf(test, rounds, course));
+  const { finalNs } = course;
+  const dueNs = Math.max(dueNsAfter(course, finalNs), idleNsOf(test, rounds, course));
   const since = course.stepping.isAll ? 'later' : 'after the load';
   return unsettled.filter(({ wrong }) => wrong.invoke.time >= dueNs).map((one) => withWait(one, finalNs, since));
 }
@@ -39,7 +39,7 @@ function overdueInFirstPass(unsettled: readonly Failure[], test: Test, rounds: R
     const [round = []] = rounds.withKeys([keyOfRound(calls)]);
     const changedNs = changedNsOf(round);
     const settledNs = controlled.get(nameOfActions(round)) ?? Infinity;
-    const dueNs = Math.max(changedNs + WAITED_SHARE * course.settleNs, settledNs, idleNs);
+    const dueNs = Math.max(dueNsAfter(course, changedNs), settledNs, idleNs);
     return isUndisturbed(round, course) && wrong.invoke.time >= dueNs ? withWait(failure, changedNs, 'later') : [];
   });
 }
@@ -77,10 +77,10 @@ export function isUndisturbed(round: Round, course: Course): boolean {
 }
 
 /** From when on the application can no longer be busy with a backlog. */
-function idleNsOf(test: Test, rounds: Rounds, { settleNs }: Course): number {
+function idleNsOf(test: Test, rounds: Rounds, course: Course): number {
   let busyUntilNs = 0;
   for (const round of rounds) busyUntilNs = Math.max(busyUntilNs, lastSettlingNs(test, round));
-  return busyUntilNs + WAITED_SHARE * BUSY_SHARE * settleNs;
+  return dueNsAfter(course, busyUntilNs, WAITED_SHARE * BUSY_SHARE);
 }
 
 /** When a round that was unsettled was first seen to have settled. */

@@ -16,6 +16,8 @@ export class Review {
   readonly wrong: Failure[] = [];
   readonly serverErrors: Failure[] = [];
   readonly unsettled: Failure[] = [];
+  /** The first error that would break `noErrors`, if the machine could not have caused it. */
+  excusedError: Failure | undefined;
   /** The number of rounds that took too long to check. */
   undecided = 0;
   /** The number of answers in the races. */
@@ -54,8 +56,13 @@ export class Review {
     else if (outcome !== undefined) this.wrong.push(outcome);
     const unsettled = unsettledIn(test, round);
     if (unsettled !== undefined) this.unsettled.push(unsettled);
-    const serverError = serverErrorIn(test, round, (call) => isCalm(call, course));
-    if (serverError !== undefined) this.serverErrors.push(serverError);
+    const calmError = serverErrorIn(test, round, (call) => isCalm(call, course));
+    if (calmError === undefined) return;
+    const isBlamed = (call: Operation): boolean =>
+      isCalm(call, course) && course.surroundings.excuseFor(call) === undefined;
+    const serverError = serverErrorIn(test, round, isBlamed);
+    if (serverError === undefined) this.excusedError ??= calmError;
+    else this.serverErrors.push(serverError);
   }
 
   #count(round: Round): void {

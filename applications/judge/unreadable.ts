@@ -6,6 +6,7 @@ import { NS_PER_MS } from '../../src/time/clock.js';
 import { READ } from '../file.js';
 import { endOf, hasLostSession, isAnswered, isServerError, requestsOf } from '../round.js';
 import { SteppingNotes } from '../stepping/notes.js';
+import { Surroundings } from './surroundings.js';
 
 /** The runner's last read may come slightly before the bound is over. */
 export const WAITED_SHARE = 0.95;
@@ -23,6 +24,7 @@ export interface Course {
   readonly finalNs: number;
   readonly settleNs: number;
   readonly stepping: SteppingNotes;
+  readonly surroundings: Surroundings;
   /** Set if only the part before the first fault is being judged. Then `finalNs` is the end of its load. */
   readonly isFirstPass?: true;
 }
@@ -37,7 +39,17 @@ export function courseOf(notes: readonly Op[], settleMs: number): Course {
     finalNs: phaseStart(notes, 'final')?.time ?? Infinity,
     settleNs: settleMs * NS_PER_MS,
     stepping: new SteppingNotes(notes),
+    surroundings: new Surroundings(notes),
   };
+}
+
+/** When jobs have had this share of their time. At the end of a run, `settleNs` already makes up for its stalls. */
+export function dueNsAfter(
+  { settleNs, isFirstPass, surroundings }: Course,
+  fromNs: number,
+  share = WAITED_SHARE,
+): number {
+  return isFirstPass === true ? surroundings.after(fromNs, share * settleNs) : fromNs + share * settleNs;
 }
 
 export function beforeFaults(round: readonly Operation[], { firstFault }: Course): readonly Operation[] {

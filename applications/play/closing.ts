@@ -49,7 +49,10 @@ export class Closing {
     const wrong = comparisons.filter(({ findings }) => findings.some(({ isAtomic }) => isAtomic));
     const withJobs = steering.passing.filter(({ eventually }) => eventually !== undefined);
     const unsettled = await awaitSettling(withJobs, this.#stageOf(course), course, (test) => steering.suspect(test));
-    const failed = [...wrong.map(({ test }) => test), ...unsettled];
+    // Only the end of the run can tell whether other programs have overloaded the machine, or the application has.
+    const nowNs = caller.run.clock.now();
+    const isStarved = course.surroundings.hasStarvedWait(Math.max(0, nowNs - course.settleNs), nowNs);
+    const failed = isStarved ? [] : [...wrong.map(({ test }) => test), ...unsettled];
     for (const test of failed) steering.finish(test);
     steering.skip(caller.unprepared);
     caller.director.note(FIRST_PASS, { ...pass, failed: failed.map(({ name }) => name) } satisfies FirstPassNote);

@@ -3,7 +3,7 @@ import type { Key, Operation } from '../../src/history/op.js';
 import type { Test } from '../file.js';
 import { unsettledIn } from '../judge/failure.js';
 import { controlFor, isUndisturbed, nameOfActions, overdue, settledControlsIn } from '../judge/overdue.js';
-import type { Course } from '../judge/unreadable.js';
+import { dueNsAfter, type Course } from '../judge/unreadable.js';
 import { testNameOf } from '../round.js';
 import { keyOfRound, Rounds } from '../rounds.js';
 import { changedNsOf, isAfterLoad } from '../serial/references.js';
@@ -51,7 +51,7 @@ class Settling {
     const settled = settledControlsIn(test, this.#rounds, course);
     const isProven = open.some((round) => settled.has(nameOfActions(round)));
     if (isProven) this.suspect(test);
-    const limitNs = course.finalNs + (isProven ? LIMIT.proven : LIMIT.unproven) * course.settleNs;
+    const limitNs = dueNsAfter(course, course.finalNs, isProven ? LIMIT.proven : LIMIT.unproven);
     return !this.hasFailed && stage.caller.run.clock.now() < limitNs;
   }
 

@@ -4,7 +4,7 @@ import type { Trace } from '../../runner/index.js';
 import type { Key, Operation } from '../../src/history/op.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import type { Test } from '../file.js';
-import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
+import { dueNsAfter, WAITED_SHARE, type Course } from '../judge/unreadable.js';
 import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
 import { keyOfRound, type Rounds } from '../rounds.js';
 import { rankOfKind } from '../stepping/notes.js';
@@ -137,12 +137,12 @@ export class Comparison {
     const echo = this.echoOf(misfit);
     if (firstFault === Infinity) return changedNs;
     if (echo === undefined) return Math.max(finalNs, changedNs);
-    return firstFaultNs - changedNs >= this.#waitNsOf(misfit) ? changedNs : changedNsOf(echo.round);
+    return firstFaultNs >= this.#dueNsAfter(changedNs, misfit) ? changedNs : changedNsOf(echo.round);
   }
 
   /** The time from which a misfit can no longer be waiting for a job. */
   dueNsOf(misfit: Misfit): number {
-    return this.calmSinceNsOf(misfit) + this.#waitNsOf(misfit);
+    return this.#dueNsAfter(this.calmSinceNsOf(misfit), misfit);
   }
 
   #fitOf(round: Round): Fit | undefined {
@@ -162,10 +162,11 @@ export class Comparison {
     if (fit !== undefined) this.#kept.push(fit);
   }
 
-  #waitNsOf(misfit: Misfit): number {
-    const { settleNs, stepping } = this.course;
+  #dueNsAfter(fromNs: number, misfit: Misfit): number {
+    if (this.echoOf(misfit) === undefined) return dueNsAfter(this.course, fromNs);
+    const { settleNs, stepping, surroundings } = this.course;
     const withoutKillsNs = Math.min(settleNs, (stepping.summary?.settleMs ?? Infinity) * NS_PER_MS);
-    return WAITED_SHARE * (this.echoOf(misfit) === undefined ? settleNs : withoutKillsNs);
+    return surroundings.after(fromNs, WAITED_SHARE * withoutKillsNs);
   }
 
   /** A crash delays jobs as a kill does. */

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../src/history/group-by.js';
 import type { Operation } from '../../src/history/op.js';
-import { WAITED_SHARE, type Course } from '../judge/unreadable.js';
+import { dueNsAfter, type Course } from '../judge/unreadable.js';
 import { outlineOf } from './fields.js';
 import { changedNsOf, lateReadsOf, stateOf, type Reference } from './references.js';
 import { Variation } from './variation.js';
@@ -42,13 +42,13 @@ function driftIn(references: readonly Reference[]): Variation {
 function laggardsOfSequence(
   references: readonly Reference[],
   outlineAt: (read: Operation) => Outline,
-  { settleNs }: Course,
+  course: Course,
 ): readonly Reference[] {
   const moved = references.map(({ round }) => withoutRepeats(lateReadsOf(round))).filter(({ length }) => length > 1);
   const changes = withoutShared(moved.map((reads) => changesIn(reads.map(outlineAt))));
   if (changes.length === 0) return [];
   const hasHadTime = ({ round, read }: Reference): boolean =>
-    read.invoke.time - changedNsOf(round) >= WAITED_SHARE * settleNs;
+    read.invoke.time >= dueNsAfter(course, changedNsOf(round));
   const settled = references.filter(hasHadTime).map(({ read }) => outlineAt(read));
   const next = groupBy(changes, ({ from }) => from.join());
   // A value that comes back, or that has outlasted the time for jobs, is no mere stage.

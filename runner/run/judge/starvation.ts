@@ -155,7 +155,7 @@ function spanOf(name: string, first: Op | undefined, last: Op | undefined): Span
   return { name, from: first?.time ?? 0, to: last?.time ?? 0 };
 }
 
-function loadIn({ notes }: History, { from, to }: Span): Load {
+export function loadIn({ notes }: Pick<History, 'notes'>, { from, to }: Omit<Span, 'name'>): Load {
   let overloadedNs = 0;
   for (const op of notes) {
     const note = overloadNote(op);
