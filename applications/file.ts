@@ -152,7 +152,7 @@ export const SETTING_ROWS: Readonly<Record<string, SettingRow>> = {
   internet: { example: 'true', meaning: 'Lets the copy reach the outside world.' },
   onlyInCopy: {
     example: 'true',
-    meaning: 'Lets the file run only with `--compose`, because its requests could reach existing data.',
+    meaning: 'Makes the file need `--yes-harm-it` without `--compose`, because its requests could reach existing data.',
   },
   startEnv: {
     example: "{ DB_PORT: '{db}' }",

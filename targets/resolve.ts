@@ -40,7 +40,7 @@ import { refuseOptions } from './refuse-options.js';
 import { sparedFaults, sparedOwnFaults, unsparedFaults } from './spared.js';
 import { deployedParts, describedSystem } from './system.js';
 import { targetOf } from './target.js';
-import { requireCopyIfAsked, TO_TEST_APPLICATION, type CodeLoader, type UserCode } from './user-code.js';
+import { requireCopyOrConsent, TO_TEST_APPLICATION, type CodeLoader, type UserCode } from './user-code.js';
 import { warningsAbout } from './warnings.js';
 
 /** Options, with what `targetResolver` found out about their nodes. */
@@ -106,7 +106,7 @@ export class TargetResolver {
   ): Promise<Options & TargetOptions> {
     const deployment = deploymentOf(options, file);
     const ownership = ownershipOn(cluster, deployment);
-    requireCopyIfAsked(file, ownership);
+    requireCopyOrConsent(file, ownership, options.yesHarmIt === true || options.dryRun === true);
     if (file?.system !== undefined) refuseOptions(options, file.system, options.app ?? 'a client file');
     const { layout, database, ports } =
       file?.system === undefined
@@ -335,9 +335,10 @@ export async function confirmNodes(
   plan: StoredPlan,
   file: UserCode | undefined,
   context: CliContext,
+  yesHarmIt?: boolean,
 ): Promise<Layout | undefined> {
   if (plan.deployed === undefined) return undefined;
-  requireCopyIfAsked(file, ownershipOn(plan.cluster, plan.deployed.deployment));
+  requireCopyOrConsent(file, ownershipOn(plan.cluster, plan.deployed.deployment), yesHarmIt);
   const unstored = { ...file?.commands, ...(plan.stepping && { tapsStatements: true }) };
   const layout = await showLayout(plan.cluster, { ...planned(plan.deployed), ...unstored }, context);
   const before = labelsOf(plan.deployed);

@@ -64,12 +64,11 @@ export function systemIn({ path, system }: UserCode): DeployedSystem {
   throw usageError(`${path} exports no operations`, 'Export at least read(db, key) and write(db, key, value).');
 }
 
-/** Throws a usage error if the file must not run on such nodes. Call it before anything starts. */
-export function requireCopyIfAsked(code: UserCode | undefined, { data }: Ownership): void {
-  if (code?.onlyInCopy !== true || data === 'disposable') return;
+/** Throws a usage error if the file needs consent on such nodes, and lacks it. Call it before anything starts. */
+export function requireCopyOrConsent(code: UserCode | undefined, { data }: Ownership, yesHarmIt = false): void {
+  if (code?.onlyInCopy !== true || data === 'disposable' || yesHarmIt) return;
   throw usageError(
-    `${code.path} may run only in a private copy, because its requests could reach existing data`,
-    'Use --compose FILE, or draft the file again with --at. If the requests can do no harm on this server, remove ' +
-      'this line from the file: export const onlyInCopy = true;',
+    `${code.path} exports onlyInCopy, because its requests may replace or delete data, send mail or take payments`,
+    'Use a private copy instead: --compose compose.yaml. To go on, add --yes-harm-it to the command line.',
   );
 }

@@ -46,7 +46,7 @@ it.skipIf(obstacle !== undefined)(
     expect(readFileSync(join(cwd, 'app.faultline.mjs'), 'utf8')).not.toContain(token);
 
     const test = async (...argv: string[]): Promise<string> => {
-      const command = ['test', '--at', at, '--app', 'app.faultline.mjs', ...argv];
+      const command = ['test', '--at', at, '--app', 'app.faultline.mjs', '--yes-harm-it', ...argv];
       const { exitCode, all } = await faultline`${process.execPath} ${BIN} ${command}`;
       expect(exitCode, all).toBe(EXIT.invalid);
       return all;

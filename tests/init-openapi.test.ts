@@ -23,7 +23,7 @@ afterEach(() => {
 const init = (openapi: string, at: string, more: readonly string[] = [], environment: Record<string, string> = {}) =>
   run(['init', 'app', '--openapi', openapi, '--at', at, '--yes-harm-it', ...more], '', environment);
 /** A process loads each path only once. */
-const doctor = (at: string) => run(['doctor', '--at', at, '--app', resolve(DRAFT)]);
+const doctor = (at: string) => run(['doctor', '--at', at, '--app', resolve(DRAFT), '--yes-harm-it']);
 const draft = (): string => readFileSync(DRAFT, 'utf8');
 const writes = (requests: readonly Received[]) => requests.filter(({ method }) => method !== 'GET');
 
@@ -42,7 +42,7 @@ describe('the document', () => {
     const { code, err } = await init('/openapi.json', url);
     expect(code, err).toBe(0);
     expect(err).toContain(`Wrote ${DRAFT}.`);
-    expect(err).toContain(`faultline test --at ${url} --app ${DRAFT}`);
+    expect(err).toContain(`faultline test --at ${url} --app ${DRAFT} --yes-harm-it`);
     expect(await doctor(url)).toMatchObject({ code: 0 });
   });
 
@@ -197,14 +197,14 @@ describe('no request is sent', () => {
     expect((await run(words)).err).toMatch(/exports internet[^]*add --yes-harm-it/);
   });
 
-  it('by a file that was drafted in a copy, to any other server', async () => {
+  it('by a drafted file outside a private copy, without consent', async () => {
     const { url, requests } = await startNotes();
     const api = new FakeApi();
     addCollection(api, '/api/notes', object({ title: STRING }));
-    writeFileSync(DRAFT, (await api.draft({ onlyInCopy: true })).text);
+    writeFileSync(DRAFT, (await api.draft()).text);
     for (const words of [['test'], ['doctor'], ['test', '--start', 'false']]) {
       const { code, err } = await run([...words, '--at', url, '--app', resolve(DRAFT)]);
-      expect(err).toContain('may run only in a private copy');
+      expect(err).toMatch(/exports onlyInCopy[^]*add --yes-harm-it/);
       expect(code).toBe(254);
     }
     expect(requests).toEqual([]);

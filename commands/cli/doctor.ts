@@ -61,6 +61,7 @@ const OPTIONS = {
   client: TEST_OPTIONS.client,
   app: { ...TEST_OPTIONS.app, help: "try this file's tests with one client and no faults; needs --compose or --at" },
   tests: { ...TEST_OPTIONS.tests, help: 'the tests of --app to try, separated by commas' },
+  yesHarmIt: { ...TEST_OPTIONS.yesHarmIt, help: 'try a test file that exports onlyInCopy outside a private copy' },
   start: TEST_OPTIONS.start,
   startIn: { ...TEST_OPTIONS.startIn, defaultText: 'the working folder' },
   workload: {

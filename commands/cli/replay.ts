@@ -86,7 +86,7 @@ export function replayCommand(context: CliContext, done: (code: number) => void)
       await useStoredPlugins(whole, context);
       const replayed = { dir: folder.dir, results: earlier.results ?? {} };
       const plan = await withReplayedHolds(whole, replayed, options.whole === true);
-      const { target, layout } = await reopenTarget(plan, context);
+      const { target, layout } = await reopenTarget(plan, context, options.yesHarmIt);
       const { attach, kube } = plan.deployed?.deployment ?? {};
       const nemesis = [...plan.nemeses, ...adminNames(plan)];
       const time = isOpenEnded(plan) ? undefined : plan.timeMs;

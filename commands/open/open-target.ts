@@ -26,10 +26,11 @@ export async function openTarget(source: TargetSource): Promise<Target> {
 export async function reopenTarget(
   plan: StoredPlan,
   context: CliContext,
+  yesHarmIt?: boolean,
 ): Promise<{ readonly target: Target; readonly layout: Layout | undefined }> {
   useTimeoutFactor(plan.timeoutFactor);
   const code = await loadUserCode(plan);
-  const layout = await confirmNodes(plan, code, context);
+  const layout = await confirmNodes(plan, code, context, yesHarmIt);
   return { target: targetOf(plan, code), layout };
 }
 

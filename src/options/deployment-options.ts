@@ -119,7 +119,9 @@ export const DEPLOYMENT_OPTIONS = {
   yesHarmIt: {
     flag: '--yes-harm-it',
     group: 'What to test',
-    help: 'allow faults in the containers of --attach or the pods of --kube; accepted only on the command line',
+    help:
+      'allow faults in the containers of --attach or the pods of --kube, and a test file with onlyInCopy outside a ' +
+      'private copy; accepted only on the command line',
     parse: consent,
     repeatIn: 'none',
   },

@@ -30,6 +30,10 @@ describe('a drafted file', () => {
       // These tests need no rules: two actions at once must leave a state that one of their serial orders leaves. Every
       // request has worked on the server. Edit them as you like.
 
+      // On a server with data, these tests may delete it, send mail or take payments.
+      // So outside a private copy, each run needs --yes-harm-it.
+      export const onlyInCopy = true;
+
       /** @type {import('faultline').AppTests} */
       export const tests = {
         notes: {

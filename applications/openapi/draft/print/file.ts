@@ -9,6 +9,7 @@ const ABOUT =
   'Every request has worked on the server. Edit them as you like.';
 
 const ONLY_IN_COPY = `// On a server with data, these tests may delete it, send mail or take payments.
+// So outside a private copy, each run needs --yes-harm-it.
 export const onlyInCopy = true;`;
 
 export interface Frame {
@@ -18,12 +19,10 @@ export interface Frame {
   readonly preamble: string;
   /** The name under which the preamble imports the user's own login. It returns headers, or nothing. */
   readonly signIn?: string | undefined;
-  /** Whether the file refuses to run outside a private copy, because nobody has agreed to any harm. */
-  readonly onlyInCopy?: boolean;
 }
 
 export function fileText(tests: readonly Test[], frame: Frame, end: readonly string[]): string {
-  const { command, preamble, signIn, onlyInCopy } = frame;
+  const { command, preamble, signIn } = frame;
   const { imports, definitions } = helpersCode(tests);
   const head = [
     '// Tests for faultline, drafted from an OpenAPI document. Run them with:',
@@ -31,7 +30,7 @@ export function fileText(tests: readonly Test[], frame: Frame, end: readonly str
     ...comment(ABOUT),
     ...imports,
   ];
-  const settings = [preamble.trim(), onlyInCopy === true ? ONLY_IN_COPY : ''];
+  const settings = [preamble.trim(), ONLY_IN_COPY];
   const blocks = [head.join('\n'), ...settings, loginCode(tests, signIn), testsCode(tests), ...definitions];
   return `${[...blocks, end.join('\n')].filter((block) => block !== '').join('\n\n')}\n`;
 }
