@@ -29,7 +29,7 @@ interface Judged {
   readonly failures?: Failures;
   /** The rounds that have failed. */
   readonly failed?: ReadonlySet<Key>;
-  /** The usage error to throw, if the verdict depends on what an answer means. */
+  /** The usage error to throw, if the verdict depends on what an answer or a state means. */
   readonly question?: Error;
 }
 
@@ -209,7 +209,8 @@ function judgeTest(test: Test, rounds: Rounds, course: Course): Judged {
     gapInStepping(test, course) ??
     gapIn(test, races, doubts) ??
     serial?.gap;
-  if (gap !== undefined) return { result: { ...common, verdict: 'unknown', ...gap } };
+  if (gap !== undefined)
+    return { result: { ...common, verdict: 'unknown', ...gap }, ...defined({ question: serial?.question }) };
   const answers = `${plural(review.answers, 'answer')} in ${plural(counts.rounds, 'round')}`;
   const text = serial?.compared === undefined ? answers : wordsOfPass(serial.compared, counts.rounds);
   // The run's own advice counts the scenarios of all tests without rules.

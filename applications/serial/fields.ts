@@ -8,7 +8,7 @@ import { addTo, fieldOf, isInside, isList, isObject, pathTo, VARIES } from './va
 const CELL_LENGTH = 60;
 
 /** By path, all values that a state has there. They are several if the path leads through a list. */
-function columnsOf(state: unknown): ReadonlyMap<string, readonly unknown[]> {
+export function columnsOf(state: unknown): ReadonlyMap<string, readonly unknown[]> {
   const columns = new Map<string, unknown[]>();
   const visit = (value: unknown, path: string): void => {
     addTo(columns, path, value);

@@ -10,13 +10,21 @@ import { explain } from '../../statements/explain.js';
 import type { Gap } from '../gaps.js';
 import type { Course } from '../unreadable.js';
 import { blindnessOf, doubtAbout, outageIn, warningsAboutComparison } from './gaps.js';
+import { mayBeRecord, questionAboutRecords } from './records.js';
 import { adviceAboutStates, wrongStateOf, type WrongState } from './wrong-state.js';
 
 type Compared = NonNullable<TestResult['compared']>;
 
+const ABOUT_RECORDS: Gap = {
+  text: 'calls at once changed a field that no serial order changes, which may be intended',
+  advice: 'Name that field in ignore, or write a rule about it.',
+};
+
 export interface SerialVerdict {
   readonly failures: readonly WrongState[];
   readonly gap: Gap | undefined;
+  /** The usage error to throw, if the verdict depends on whether a state is intended. */
+  readonly question?: Error;
   readonly advice: string | undefined;
   readonly warnings: readonly string[];
   /** A replay of some holds has no scenarios to count. */
@@ -25,7 +33,9 @@ export interface SerialVerdict {
 
 export function serialVerdict(test: Test, rounds: Rounds, course: Course): SerialVerdict {
   const comparison = new Comparison(test, rounds, course);
-  const findings = comparison.findings.filter(({ isAtomic }) => isAtomic);
+  const { references } = comparison;
+  const atomic = comparison.findings.filter(({ isAtomic }) => isAtomic);
+  const findings = atomic.filter((finding) => !mayBeRecord(finding, references));
   const failures = findings.map((finding) => wrongStateOf(finding, comparison));
   const hasCure = ({ trace, calls }: WrongState): boolean =>
     trace !== undefined && explain(trace, calls).cure !== undefined;
@@ -35,6 +45,9 @@ export function serialVerdict(test: Test, rounds: Rounds, course: Course): Seria
     warnings: warningsAboutComparison(comparison),
     compared: course.stepping.isAll ? undefined : extentOf(comparison),
   };
+  const [record, ...records] = atomic;
+  if (record !== undefined && findings.length === 0)
+    return { ...verdict, gap: ABOUT_RECORDS, question: questionAboutRecords([record, ...records], references) };
   const outage = outageIn(comparison);
   if (outage !== undefined) return { ...verdict, gap: outage };
   const blindness = blindnessOf(comparison);
