@@ -55,7 +55,7 @@ export class Comparison {
     resolved: ReadonlyMap<string, number> = new Map(),
   ) {
     const serial = rounds.collect((round) => referenceIn(round, course));
-    const laggards = laggardsIn(serial, course);
+    const laggards = laggardsIn(serial, test, course);
     const settled = serial.filter((reference) => !laggards.has(reference));
     this.references = new References(test, settled);
     this.lagging = [...laggards].filter(({ isUntouched }) => isUntouched);

@@ -73,13 +73,18 @@ export function referenceIn(round: Round, course: Course): Reference | undefined
   return { round, calls, name: nameOf(sequenceOf(calls)), read, isUntouched };
 }
 
+/** It is the same for two references if the same calls had the same outcomes in both. */
+export function courseNameOf({ name, calls }: Reference): string {
+  return name + jsonOf(calls.map(hasSucceeded));
+}
+
 /** Pairs each reference with the earliest one in which the same calls had the same outcomes. */
 export function repeatsIn(references: readonly Reference[]): readonly (readonly [Reference, Reference])[] {
   const firsts = new Map<string, Reference>();
   // A call that ended with an error may be half done, which must not make a field look as if it varied.
   const whole = references.filter(({ calls }) => !calls.some(isInDoubt));
   return whole.flatMap((reference) => {
-    const course = reference.name + jsonOf(reference.calls.map(hasSucceeded));
+    const course = courseNameOf(reference);
     const first = firsts.get(course);
     if (first !== undefined) return [[first, reference] as const];
     firsts.set(course, reference);

@@ -8,13 +8,16 @@ import { endOf, isAction, isAnswered, racesIn, statusOf } from '../../round.js';
 import type { Rounds } from '../../rounds.js';
 import { disturbedIn, hasSeveralWrites, isAtomic, type Comparison, type Finding } from '../../serial/comparison.js';
 import type { Fit } from '../../serial/fit.js';
+import { backloggedPathsIn } from '../../serial/lag.js';
 import { idOf } from '../../serial/references.js';
 import { sequenceOf } from '../../serial/orders.js';
+import { labelOf } from '../../serial/variation.js';
 import type { Gap } from '../gaps.js';
 import { warningAboutAnswers } from './answers.js';
 import { warningAboutWavering } from './wavering.js';
 
 const MAX_ACTIONS = 6;
+const MAX_FIELDS = 3;
 const ABOUT_429 =
   'If status 429 enforces a quota of the data, add { answeredBy: 429 }. Otherwise turn the rate limit off.';
 
@@ -68,13 +71,15 @@ export function blindnessOf(comparison: Comparison): Gap | undefined {
 
 /** Why a test without a failure has not passed either. */
 export function doubtAbout(comparison: Comparison): Gap | undefined {
-  const { test, open, findings, suspects, course } = comparison;
+  const { test, open, findings, suspects, references, course } = comparison;
   const suspect = suspects.find(({ round }) => isAtomic(round));
   if (suspect !== undefined)
     return {
       text: `${wordsOfMisfit(suspect)}, but the run ended before it could confirm that`,
       advice: 'Start a new run, and let it finish. If the application is slow to work off its jobs, lower --rate.',
     };
+  const backlogged = backloggedPathsIn(references.all, test, course);
+  if (backlogged.length > 0) return gapAboutBacklog(backlogged);
   const isCalmRace = ({ round }: Fit): boolean => disturbedIn(round).some((call) => endOf(call) < course.firstFault);
   const unexplained = open.filter(isCalmRace);
   if (unexplained.length > 0)
@@ -91,6 +96,16 @@ export function doubtAbout(comparison: Comparison): Gap | undefined {
   return {
     text: 'its actions make several writes, so they need not fit a serial order, and did not',
     advice: 'Give each write an action of its own, or add a rule.',
+  };
+}
+
+function gapAboutBacklog(paths: readonly string[]): Gap {
+  const fields = andList(paths.map(labelOf), MAX_FIELDS);
+  return {
+    text: `a job that changes ${fields} was done in some serial rounds but not in others, so a lost job could not show`,
+    advice:
+      'If the application has a backlog, lower --rate or raise settleMs. If the job may be lost, write eventually. ' +
+      'If the data changes with time, name it in ignore.',
   };
 }
 
