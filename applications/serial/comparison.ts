@@ -8,6 +8,7 @@ import { dueNsAfter, WAITED_SHARE, type Course } from '../judge/unreadable.js';
 import { endOf, isPartlyDone, isWrite, overlapping, racesIn, requestsOf, sizeOf } from '../round.js';
 import { keyOfRound, type Rounds } from '../rounds.js';
 import { rankOfKind } from '../stepping/notes.js';
+import { Ages } from './ages.js';
 import { fitOf, type Fit, type Misfit } from './fit.js';
 import { laggardsIn } from './lag.js';
 import { isInDoubt, nameOf, orderedCallsOf, type Sequence } from './orders.js';
@@ -27,6 +28,7 @@ export interface Finding {
 
 export class Comparison {
   readonly references: References;
+  readonly ages: Ages;
   /** The references that wait for a job, and may be read again. */
   readonly lagging: readonly Reference[];
   /** The rounds that lack an order. */
@@ -66,6 +68,7 @@ export class Comparison {
     for (const round of rounds) this.#sort(round, ofSerial.get(keyOfRound(round)));
     this.open = this.#kept.filter(({ verdict }) => verdict === 'open');
     this.#repeats = new Repeats(this.#kept, this.resolved, this.references);
+    this.ages = new Ages(this.#kept, this.references);
     const misfits = this.#simplestFirst(this.#kept.filter((fit) => fit.verdict === 'misfit'));
     this.#lateMisfits = misfits.filter(({ round }) => isAfterLoad(round, course));
     this.findings = [true, false].flatMap((atomic) => {
@@ -195,6 +198,7 @@ export class Comparison {
   #isConfirmed(misfit: Misfit): boolean {
     const { read, candidates } = misfit;
     if (read.invoke.time < this.dueNsOf(misfit) || !this.isSteady(misfit)) return false;
+    if (this.ages.mayHaveExpired(misfit)) return false;
     // Data that the rounds share may have changed between the reads.
     const earliest = Math.min(read.invoke.index, this.echoOf(misfit)?.read.invoke.index ?? Infinity);
     if (candidates.some(({ reference }) => reference.read.invoke.index > earliest)) return false;
@@ -226,11 +230,20 @@ export class Comparison {
       const needsFault = Number(endOf(firstRead) > this.course.firstFault);
       const isLate = Number(!this.references.areAlike(firstRead, read));
       const kind = rankOfKind(this.course.stepping.of(round)?.trace);
-      return { misfit, needsFault, isLate, kind, fields: fields.length, size: sizeOf(overlapping(calls)) };
+      // The younger a misfit is, the sooner a serial round is as old.
+      const age = this.ages.mayHaveExpired(misfit)
+        ? Math.floor(this.ages.firstSeenNs(misfit) / this.course.settleNs)
+        : 0;
+      return { misfit, age, needsFault, isLate, kind, fields: fields.length, size: sizeOf(overlapping(calls)) };
     });
     measured.sort(
       (a, b) =>
-        a.isLate - b.isLate || a.needsFault - b.needsFault || a.kind - b.kind || a.fields - b.fields || a.size - b.size,
+        a.age - b.age ||
+        a.isLate - b.isLate ||
+        a.needsFault - b.needsFault ||
+        a.kind - b.kind ||
+        a.fields - b.fields ||
+        a.size - b.size,
     );
     return measured.map(({ misfit }) => misfit);
   }

@@ -71,8 +71,13 @@ export function blindnessOf(comparison: Comparison): Gap | undefined {
 
 /** Why a test without a failure has not passed either. */
 export function doubtAbout(comparison: Comparison): Gap | undefined {
-  const { test, open, findings, suspects, references, course } = comparison;
+  const { test, open, findings, suspects, references, ages, course } = comparison;
   const suspect = suspects.find(({ round }) => isAtomic(round));
+  if (suspect !== undefined && ages.mayHaveExpired(suspect))
+    return {
+      text: `${wordsOfMisfit(suspect)}, but no serial round was read as late, so its data may have expired`,
+      advice: 'If the data expires, name those fields in ignore, or let it last longer. Otherwise raise settleMs.',
+    };
   if (suspect !== undefined)
     return {
       text: `${wordsOfMisfit(suspect)}, but the run ended before it could confirm that`,
@@ -102,7 +107,7 @@ export function doubtAbout(comparison: Comparison): Gap | undefined {
 function gapAboutBacklog(paths: readonly string[]): Gap {
   const fields = andList(paths.map(labelOf), MAX_FIELDS);
   return {
-    text: `a job that changes ${fields} was done in some serial rounds but not in others, so a lost job could not show`,
+    text: `${fields} changed later on in some serial rounds but not in others, so a lost job would go unnoticed`,
     advice:
       'If the application has a backlog, lower --rate or raise settleMs. If the job may be lost, write eventually. ' +
       'If the data changes with time, name it in ignore.',

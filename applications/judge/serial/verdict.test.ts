@@ -258,6 +258,37 @@ describe('a difference', () => {
   });
 });
 
+describe('a field that no serial order changes', () => {
+  const judgedWith = (usual: unknown, odd: unknown, left = 2, setting: Setting = {}) =>
+    judged(
+      COUNTER.map((round) => ({ ...round, states: [{ ...(round.states[0] as object), extra: usual }] })),
+      Array.from({ length: 10 }, () => race('a1|a1', count(left, { extra: odd }))),
+      setting,
+    );
+
+  it.each([
+    [null, 'conflict'],
+    [0, 1],
+    [['created'], ['created', 'conflict']],
+  ])('leads to a question if calls at once turn %j into %j', async (usual, odd) => {
+    await expect(judgedWith(usual, odd)).rejects.toMatchObject({
+      message: expect.stringContaining('two calls of a at once changed extra') as string,
+      hint: expect.stringContaining('ignore: ["extra"]') as string,
+    });
+    expect((await judgedWith(usual, odd, 2, { ignore: ['extra'] })).verdict).toBe('valid');
+    expect((await judgedWith(usual, odd, 1)).verdict).toBe('invalid');
+  });
+
+  it.each([
+    [100, 90],
+    ['title', null],
+    [['bug'], []],
+    [['bug'], ['bug', 'bug']],
+  ])('fails if they turn %j into %j', async (usual, odd) => {
+    expect((await judgedWith(usual, odd)).verdict).toBe('invalid');
+  });
+});
+
 describe('values that vary', () => {
   /** The values of `length` items in the i-th round. No two rounds have the same i. */
   type Draw = (i: number, length: number) => readonly unknown[];
@@ -365,6 +396,24 @@ describe('under faults', () => {
     expect(result.text).toBe('a state differs from what the same calls leave without faults (count)');
   });
 
+  it('data that all old rounds have lost may have expired', async () => {
+    const expired = (round: Round): Round =>
+      round.atS === 1 ? { ...round, states: [...round.states, count(0)] } : round;
+    const result = await judged(COUNTER.map(expired), [expired({ ...calm, atS: 1 })], { hasFault: true });
+    expect([result.verdict, result.text]).toEqual(['unknown', expect.stringContaining('may have expired')]);
+  });
+
+  it('data that a recent round has lost too has not expired', async () => {
+    const lost = (round: Round): Round =>
+      round.atS! < FINAL_S ? { ...round, states: [...round.states, count(0)] } : round;
+    const result = await judged(
+      COUNTER.map(lost),
+      [lost({ ...calm, atS: 1 }), race('a1', count(0), { atS: FINAL_S - 5 })],
+      { hasFault: true },
+    );
+    expect(result.verdict).toBe('invalid');
+  });
+
   it('a serial round is no model', async () => {
     const result = await judged(COUNTER, [calm, race('a1', count(0), during)], { hasFault: true });
     expect(result.verdict).toBe('invalid');
@@ -429,6 +478,17 @@ describe('a test proves too little', () => {
       verdict: 'unknown',
       text: 'no action changed anything that could be compared',
     });
+  });
+
+  it('if a backlog has kept the jobs of some serial rounds from being done', async () => {
+    const [pending, done] = [count(2, { shipped: 0 }), count(2, { shipped: 2 })];
+    const repeats = [...serial('a1 a1', pending), ...serial('a1 a1', null, 4, { states: [pending, done] })];
+    const references = [...COUNTER.slice(0, 4), ...repeats];
+    expect(await judged(references, [race('a1|a1', pending)])).toMatchObject({
+      verdict: 'unknown',
+      text: expect.stringContaining('shipped changed later on in some serial rounds') as string,
+    });
+    expect((await judged(references, [race('a1|a1', pending)], { ignore: ['shipped'] })).verdict).toBe('valid');
   });
 
   it('if the orders of a race were not played', async () => {
