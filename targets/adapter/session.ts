@@ -22,8 +22,6 @@ import { UnservedCalls } from '../second-opinion/unserved.js';
 export class AdapterSession implements Operations {
   /** The HTTP error status with which the server answers a read of a missing key, if the trial has seen one. */
   missingStatus: number | undefined;
-  /** An operation that has reported success in the trial without having had any, and the words for that. */
-  unreliable: { readonly f: string; readonly why: string } | undefined;
   isOnTrial = false;
   readonly unserved = new UnservedCalls();
   /** The operations that have returned something, so that `undefined` is not for lack of a return statement. */
@@ -107,8 +105,6 @@ export class AdapterSession implements Operations {
     const { call } = exact;
     const form = this.formOf(call.f);
     if (form.refusal !== undefined && result === false) return outcomeOf(form, call, false);
-    if (call.f === this.unreliable?.f)
-      return { type: 'info', error: { code: 'unclear-result', message: this.unreliable.why } };
     // A number may be the new length of a list, or the new total of a counter.
     return exact.outcomeOfResult(typeof result === 'number' ? result : undefined);
   }

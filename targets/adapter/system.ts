@@ -45,7 +45,6 @@ function ruledClient({ name, client }: System): ClientAdapter {
         throw signal.aborted ? error : naming(name, error);
       });
     },
-    wrongAnswerInTrial: (run) => sessionOf(run).unreliable?.why ?? client.wrongAnswerInTrial?.(run),
     teardown: (run) => tearDownClient(client, run),
   };
 }

@@ -36,6 +36,8 @@ const POLL_MS = 25;
 const FAR_NUMBER = 2_000_000_000;
 /** How many missing keys must give the same answer, before that counts as the usual one. */
 const MISSING_KEYS = 5;
+/** How many refusals in a row must look like successes, before the adapter is blamed. */
+const REFUSALS = 5;
 
 /** What the function of the last call returned, and the HTTP status that it got. */
 interface Returned {
@@ -179,35 +181,43 @@ class AdapterTrial {
 
   /**
    * An operation that had to be refused has returned something like 0 or nothing. In an adapter, that means success. So
-   * either the server has wrongly accepted it, or the adapter has not reported the refusal.
+   * either the server has wrongly accepted it, or the adapter has not reported the refusal. Throws unless there is
+   * evidence against the server.
    */
   async #explainRefusal(refused: TrialStep, refusal: unknown): Promise<void> {
     const { session, script } = this;
     const { f, when } = refused;
-    const accepted = script.find((step) => step.f === f && step.expected?.[0] === true);
-    if (accepted === undefined) return;
-    const success = await this.#afterPreparing(accepted, async () => this.#last.result);
     const report = `${f} returned ${show(refusal)} ${when}`;
     const rule = `An adapter reports a refusal only with false, or by throwing failed(code).`;
-    if (saysYes(f, success) === true)
+    const accepted = script.find((step) => step.f === f && step.expected?.[0] === true);
+    const success = accepted && (await this.#afterPreparing(accepted, async () => this.#last.result));
+    if (accepted !== undefined && saysYes(f, success) === true)
       throw mistake(`${report}, and ${show(success)} ${accepted.when}`, `${rule} Compare, as in rowCount === 1.`);
     const read = script.slice(0, script.indexOf(refused)).findLast((step) => !session.isWrite(step));
-    if (read === undefined) return;
-    const value = await this.#afterPreparing(refused, (client, key) => this.#poll(client, key, read));
-    if (!isRight(session, read, value)) return;
-    const why = `${report}, and had no effect. Let it return true or false, so that its result can be checked.`;
-    session.unreliable = { f, why };
+    const isUnreported = async (client: Client, key: string, result: unknown): Promise<boolean> =>
+      result === true && (read === undefined || isRight(session, read, await this.#poll(client, key, read)));
+    // The adapter does the same every time, whereas a server may fail now and then, and a lease may run out.
+    for (let attempt = 0; attempt < REFUSALS; attempt++)
+      if (!(await this.#afterPreparing(refused, isUnreported))) return;
+    throw mistake(
+      `${report}, ${read === undefined ? 'which counts as a success' : 'and had no effect'}`,
+      `${rule} Let ${f} return true if it took effect, and false if not.`,
+    );
   }
 
   /** Makes a call on a new key, after the changes that precede it in the script, and then looks at the result. */
-  async #afterPreparing(step: TrialStep, look: (client: Client, key: string) => Promise<unknown>): Promise<unknown> {
+  async #afterPreparing<T>(
+    step: TrialStep,
+    look: (client: Client, key: string, result: unknown) => Promise<T>,
+  ): Promise<T> {
     const key = this.#newKey();
     const changes = this.script
       .slice(0, this.script.indexOf(step))
       .filter((earlier) => this.session.isWrite(earlier) && earlier.expected?.[0] !== false);
     return this.#withClient(async (client) => {
-      for (const change of [...changes, step]) await this.#perform(client, key, change);
-      return look(client, key);
+      for (const change of changes) await this.#perform(client, key, change);
+      const finish = async (player: Client): Promise<T> => look(player, key, await this.#perform(player, key, step));
+      return step.byRival === true ? this.#withClient(finish) : finish(client);
     });
   }
 

@@ -1,7 +1,7 @@
 /** The slips that a newcomer makes in a client, each as the bodies of its functions. */
 
-/** A verdict of VALID or UNKNOWN, or else the words with which the run names the mistake and ends. */
-export type Expected = 'valid' | 'unknown' | RegExp;
+/** The verdict VALID, or else the words with which the run names the mistake and ends. */
+export type Expected = 'valid' | RegExp;
 
 export interface Functions {
   readonly connect: string;
@@ -83,7 +83,7 @@ export const SLIPS: readonly Slip[] = [
     mood: 'counts',
     cas: `await sure(await ${POST});`,
     expected: /cas has no return statement/,
-    adapter: 'unknown',
+    adapter: /cas returned undefined when the value was not `from`, and had no effect/,
   },
   {
     name: "reads '' for a missing key",
