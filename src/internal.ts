@@ -58,7 +58,7 @@ export { Failed, opErrorOf } from './plugin/client-errors.js';
 export { bearable } from './plugin/fault-limits.js';
 export { groupsOf } from './plugin/groups.js';
 export { knownGroups, rememberGroups } from './plugin/known-groups.js';
-export { restoringMs, startWaitMs } from './plugin/limits.js';
+export { PATIENCE_MS, restoringMs, startWaitMs } from './plugin/limits.js';
 export { nodesInScope, nodesOutOfScope, scopedRun } from './plugin/scoped-run.js';
 export { onSocketWrite } from './plugin/socket-writes.js';
 export { isTrialKey } from './plugin/trial-key.js';

@@ -7,6 +7,7 @@ import type { Operation } from '../../src/history/op.js';
 import type { RecordedRequest } from '../../src/history/requests.js';
 import { messageWithPlace } from '../../src/plugin/client-errors.js';
 import type { Call, Client, Outcome } from '../../src/plugin/client.js';
+import { PATIENCE_MS } from '../../src/plugin/limits.js';
 import { NS_PER_MS } from '../../src/time/clock.js';
 import { stretched } from '../../src/time/timeout-factor.js';
 import { mistake } from '../../targets/client-file/mistake.js';
@@ -31,8 +32,6 @@ const PAUSE_MS = 200;
 const ERRORS_MS = 8000;
 /** An action may need others before it, so it gets this many rounds to succeed once. */
 const MAX_ROUNDS = 10;
-/** The first job of a worker waits for that worker's start. */
-const SETTLE_MS = 30_000;
 /** What a proxy answers until the application behind it is up. */
 const STARTING = [502, 503, 504];
 
@@ -227,7 +226,7 @@ class Trial {
     const failure = failureIn(test, played, CHECK_MS);
     if (typeof failure === 'object')
       throw mistake(withCalls(`${test.name}: ${failure.text}`, failure.calls), hint + hintAbout(test, failure));
-    const settleMs = file.settleMs ?? SETTLE_MS;
+    const settleMs = file.settleMs ?? PATIENCE_MS;
     const limit = run.clock.within(settleMs, this.signal);
     let unsettled = unsettledIn(test, played);
     while (unsettled !== undefined) {

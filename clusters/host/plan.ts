@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { whyUnreachable, type Deployment, type Endpoint, type Instance } from '../../src/index.js';
-import { hide, isLocalHost, knownSecrets, learnSecretsOfCommands, type Argv } from '../../src/internal.js';
+import { hide, isLocalHost, knownSecrets, learnSecretsOfCommands, PATIENCE_MS, type Argv } from '../../src/internal.js';
 import { endpointOf } from '../at/index.js';
 import { LOOPBACK } from '../local/relay/net.js';
 import type { Fence } from './fence/fence.js';
@@ -11,8 +11,8 @@ import { refusal } from './refusal.js';
 import { freePort, isFree } from './sockets.js';
 import { ownVariables, settingsFor, type Setting, type Variables } from './variables.js';
 
-/** The time for a start, unless the test file exports `startMs`. A development server may have to compile first. */
-export const START_MS = 60_000;
+/** What a start usually takes at most, unless the test file exports `startMs`. It may have to compile first. */
+const START_MS = 60_000;
 
 /** What the user has said about the start. */
 export interface Wish {
@@ -20,6 +20,8 @@ export interface Wish {
   readonly prepare: readonly string[];
   readonly folder: string;
   readonly startMs: number;
+  /** How long the first start may take before the command is refused. */
+  readonly firstStartMs: number;
   /** What the commands would see if the user ran them. */
   readonly settings: readonly Setting[];
   /** The address of `--at`, or that of the export `port`. */
@@ -53,7 +55,7 @@ export async function wishOf(deployment: Deployment): Promise<Wish> {
   learnSecretsOfCommands([...prepare, line]);
   const address = namedAddress(deployment);
   if (address !== undefined) await refuseTaken(address);
-  return { line, prepare, folder, startMs, settings, address };
+  return { line, prepare, folder, startMs, firstStartMs: deployment.startMs ?? PATIENCE_MS, settings, address };
 }
 
 function learnSecrets(settings: readonly Setting[], explicit: Variables): void {
@@ -90,7 +92,7 @@ export function portVariable({ address }: Wish): Variables {
 
 /** `variables` are set in addition to those of this process. */
 export async function launchOf(wish: Wish, variables: Variables, fence: Fence): Promise<Launch> {
-  const { line, prepare, folder, startMs } = wish;
+  const { line, prepare, folder, firstStartMs: startMs } = wish;
   const address = wish.address ?? { host: LOOPBACK, port: await likelyPort(wish, variables) };
   const isGuess = wish.address === undefined;
   const env = {

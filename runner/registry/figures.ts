@@ -10,7 +10,6 @@ export { ENOUGH_ATTEMPTS } from '../../checkers/stats/evidence.js';
 export { SILENT_MS as PREPARE_SILENT_MS, TOTAL_MS as PREPARE_MS } from '../../clusters/docker/compose/start/prepare.js';
 export { START_MS as PROJECT_START_MS } from '../../clusters/docker/compose/start/start.js';
 export { PROGRAM_BYTES, VOLUME_BYTES } from '../../clusters/docker/provision.js';
-export { START_MS as APP_START_MS } from '../../clusters/host/plan.js';
 export { TO_START as POD_ROOM_BYTES } from '../../clusters/kube/memory.js';
 export { MOST_KEPT_BYTES, WRITE_BACK_MS } from '../../clusters/shared/power/cached-folder.js';
 export { ROOM as REDIS_ROOM } from '../../systems/redis/known/eviction.js';

@@ -54,7 +54,7 @@ async function runOf(exports: Exports, { shared = true, provider = 'attach' } = 
   const nodes = [first, second].map(nodeAt);
   learnSecretsOfNodes(nodes);
   const parts = {
-    cluster: { nodes, provider },
+    cluster: { nodes, provider, unexpectedExits: () => [] },
     system: { ports: ['client'], recoveryMs: 20 },
     workload: system.workloads[0],
     nemeses: [],

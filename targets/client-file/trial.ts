@@ -7,7 +7,7 @@ import { isReadStep, stepsOf } from '../../src/history/changes.js';
 import { isQueryStep, rangeStepsOf } from '../../src/history/ranges.js';
 import { opErrorOf } from '../../src/plugin/client-errors.js';
 import type { Client } from '../../src/plugin/client.js';
-import { recoveryLimitMs } from '../../src/plugin/limits.js';
+import { recoveryLimitMs, type LimitedSystem } from '../../src/plugin/limits.js';
 import { ABORTED_ON_PURPOSE } from '../../src/plugin/log-transactions.js';
 import type { TrialCall, TrialStep } from '../../src/plugin/workload.js';
 import { formatDuration, plural } from '../../src/text.js';
@@ -95,10 +95,8 @@ export async function tryOut(session: ClientFileSession, signal: AbortSignal): P
 
 async function setUp(session: ClientFileSession, signal: AbortSignal): Promise<ClientFileTrial> {
   const trial = new ClientFileTrial(session, signal);
-  const { cluster, system } = session.run;
-  const startMs = isCopy(cluster) ? firstStartMs(system.startMs) : undefined;
   await session.begin(signal);
-  await trial.retry(() => trial.ready(), 'ready to return', startMs);
+  await trial.retry(() => trial.ready(), 'ready to return');
   if (session.functions['setup'] !== undefined)
     await session.setups.once(session, () => trial.retry((attempt) => trial.setup(attempt), 'setup'));
   await session.programs?.begin(signal);
@@ -120,6 +118,9 @@ function setback(message: string, hint = '', code = 'not-ready'): FaultlineError
   return new FaultlineError(code, message, { hint });
 }
 
+/** A setback at a node that has not accepted a change yet, and so may still be starting. */
+class NotServing extends FaultlineError {}
+
 /** The usage error for a setback that has not passed. */
 function lasting({ code, message, hint = '' }: FaultlineError): FaultlineError {
   return new FaultlineError(code, message, { kind: 'usage', hint });
@@ -135,6 +136,8 @@ class ClientFileTrial {
   /** The first node at which a change succeeded. */
   #writer: Node | undefined;
   #hasSucceeded = false;
+  /** The nodes whose clients have made a change. */
+  readonly #serving = new Set<Node>();
   /** The pause before each change. A transaction may work on an old snapshot, and unlike a read cannot be repeated. */
   #settleMs = 0;
 
@@ -156,7 +159,7 @@ class ClientFileTrial {
     const onError = async (error: unknown): Promise<void> => {
       if (this.signal.aborted || !(error instanceof FaultlineError)) throw error;
       const waitedMs = (clock.now() - startNs) / NS_PER_MS;
-      if (waitedMs >= stretched(limitMs) && !(await this.#mayBeForming(waitedMs))) throw lasting(error);
+      if (waitedMs >= stretched(limitMs) && !(await this.#mayBeStarting(error, waitedMs))) throw lasting(error);
       showError(error);
     };
     const options = { clock, signal: this.signal, pauseMs: Math.min(RETRY_MS, this.#limitMs), onError };
@@ -165,13 +168,15 @@ class ClientFileTrial {
     });
   }
 
-  /** A new copy of a cluster serves nothing until a job has joined its nodes and they have held an election. */
-  async #mayBeForming(waitedMs: number): Promise<boolean> {
-    const { file, run } = this.session;
-    const isNewCluster = isCopy(run.cluster) && run.cluster.nodes.length > 1;
-    if (!isNewCluster || file.ready !== undefined || this.#hasSucceeded) return false;
-    const jobs = await run.cluster.jobs?.().catch(() => undefined);
-    return jobs?.failure === undefined && waitedMs < stretched(firstStartMs(run.system.startMs));
+  /** Nodes that faultline has just started may have to create their data, join each other and hold an election. */
+  async #mayBeStarting(error: FaultlineError, waitedMs: number): Promise<boolean> {
+    const { cluster, system } = this.session.run;
+    const { needsPatience = false }: LimitedSystem = system;
+    const isPatient = isCopy(cluster) || (needsPatience && hasDisposableData(cluster));
+    if (!(error instanceof NotServing) || !isPatient || waitedMs >= stretched(firstStartMs(system.startMs)))
+      return false;
+    const jobs = await cluster.jobs?.().catch(() => undefined);
+    return jobs?.failure === undefined && cluster.unexpectedExits().length === 0;
   }
 
   async ready(): Promise<void> {
@@ -514,13 +519,17 @@ class ClientFileTrial {
     const node = this.session.nodes.find(({ name }) => name === outcome.node) ?? home;
     if (outcome.type === 'ok') {
       this.#hasSucceeded = true;
-      if (this.session.isWrite(call)) this.#writer ??= node;
+      if (this.session.isWrite(call)) {
+        this.#writer ??= node;
+        this.#serving.add(home);
+      }
       return mayRefuse || outcome.value;
     }
     const { code, message = code } = outcome.error;
     if (code === ABORTED_ON_PURPOSE) return outcome.partial;
     if (outcome.type === 'fail' && mayRefuse && !(code in HINTS)) return false;
-    throw setback(
+    throw this.#setbackAt(
+      [home],
       `${f} failed at ${labelOf(node)}: ${message}`,
       HINTS[code] ?? adviceOn(this.session, call, node, outcome.error, this.#writer),
     );
@@ -528,8 +537,15 @@ class ClientFileTrial {
 
   #failure(what: string, hint?: string): (error: unknown) => never {
     return (error) => {
-      throw isUsageError(error) ? error : setback(`${what}: ${this.session.describe(error)}`, hint);
+      const { session } = this;
+      throw isUsageError(error) ? error : this.#setbackAt(session.nodes, `${what}: ${session.describe(error)}`, hint);
     };
+  }
+
+  /** The setback for a request that has failed, and that needs these nodes. */
+  #setbackAt(nodes: readonly Node[], message: string, hint = ''): FaultlineError {
+    const areServing = nodes.every((node) => this.#serving.has(node));
+    return areServing ? setback(message, hint) : new NotServing('not-ready', message, { hint });
   }
 
   #within(ms: number): AbortSignal {

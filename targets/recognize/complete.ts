@@ -6,7 +6,7 @@ import { Schedule } from '../../src/generator/schedule.js';
 import { changesData } from '../../src/history/changes.js';
 import { usageError } from '../../src/options/option-spec.js';
 import type { DeployedSystem } from '../../src/plugin/known-database.js';
-import { recoveryLimitMs } from '../../src/plugin/limits.js';
+import { PATIENCE_MS, recoveryLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/system.js';
 import { trialKey } from '../../src/plugin/trial-key.js';
 import type { TrialStep } from '../../src/plugin/workload.js';
@@ -24,8 +24,6 @@ import { formatDuration } from '../../runner/shared/text.js';
 const ATTEMPT_MS = 20_000;
 const PAUSE_MS = 250;
 const CALL_MS = 5000;
-/** A new copy may have to create its database first, which takes much longer than a restart. */
-const FIRST_START_MS = 60_000;
 /** A system that cannot say whether it is complete counts as complete after working for this long. */
 const STEADY_MS = 10_000;
 /** How long the servers of a new copy may take to join each other once its jobs are done. */
@@ -36,9 +34,9 @@ export function firstAnswerMs(provider: string, startMs?: number): number {
   return ownershipOn(provider).data === 'disposable' ? firstStartMs(startMs) : ATTEMPT_MS;
 }
 
-/** The same for nodes that faultline has just started. */
+/** The same for nodes that faultline has just started. They may have to create their database first. */
 export function firstStartMs(startMs = 0): number {
-  return Math.max(FIRST_START_MS, startMs);
+  return Math.max(PATIENCE_MS, startMs);
 }
 
 /** Says what the start waits for. Returns a function that adds the error of the last attempt. */

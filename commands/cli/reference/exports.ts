@@ -1,7 +1,6 @@
 import { PATIENCE_MS } from '../../../src/plugin/limits.js';
 import type { Workload } from '../../../src/plugin/workload.js';
 import { workloads } from '../../../runner/registry/built-ins.js';
-import { APP_START_MS } from '../../../runner/registry/figures.js';
 import { COMPACT_MS } from '../../../runner/run/record/rounds/compaction.js';
 import { andList, formatDuration } from '../../../runner/shared/text.js';
 import { TRANSFER_MS } from '../../../targets/client-file/controls.js';
@@ -111,7 +110,7 @@ function testFileBlocks(): Blocks {
     settingsTable(app.SETTING_ROWS),
     `\`settleMs\` defaults to at least ${formatDuration(PATIENCE_MS)}, like the [time to recover]` +
       `(thresholds.md#the-time-to-recover). \`leaseMs\` defaults to ${formatDuration(app.COMMON_LEASE_MS)}, ` +
-      `and \`startMs\` to ${formatDuration(APP_START_MS)}.`,
+      `and \`startMs\` to ${formatDuration(PATIENCE_MS)}.`,
     'Two more exports hold shell commands. An object gives them for each service.',
     definitions('export', {
       prepare: 'A command or a list of commands that migrate and seed the database, once before the start.',

@@ -11,6 +11,7 @@ import {
   quoteOfServer,
   stretched,
   unstretched,
+  PATIENCE_MS,
 } from '../../../../src/internal.js';
 import { mentionedIn } from '../../../shared/choose/hosts.js';
 import { withDeadline } from '../../deadline.js';
@@ -37,7 +38,7 @@ import { Progress } from './progress.js';
 import { StoreWatcher } from './stores.js';
 
 /** The time for a start, in addition to what the health checks allow. */
-export const START_MS = 90_000;
+export const START_MS = PATIENCE_MS;
 const POLL_MS = 250;
 const SHOWN_LINES = 8;
 /** Enough lines to reach past a stack trace. */
