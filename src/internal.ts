@@ -123,5 +123,5 @@ export {
   type FilePoint,
 } from './history/crash-points.js';
 export { errorOf, FILE_ERROR_KIND } from './history/file-errors.js';
-export type { ClientPlace, RunningClient } from './control/client-place.js';
+export type { ClientNetwork, ClientPlace, OutageKind, RunningClient } from './control/client-place.js';
 export { CLIENT_LINKS } from './control/capability.js';

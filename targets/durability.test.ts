@@ -26,9 +26,9 @@ async function judge(store: Store, durable: boolean | undefined, more: Partial<R
     needs: ['kill'],
     ...more,
   } as unknown as Run;
-  const write = async (): Promise<string> => {
+  const write = async (): Promise<readonly string[]> => {
     store(files, 'key7');
-    return 'key7';
+    return ['key7'];
   };
   return checkDurability({ run, signal: within(60_000), durable, write }).then(() => 'accepted', messageOf);
 }

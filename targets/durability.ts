@@ -15,8 +15,8 @@ export interface DurabilityTrial {
   readonly signal: AbortSignal;
   /** What the user has said. */
   readonly durable: boolean | undefined;
-  /** Makes some acknowledged writes, and returns their key as the system knows it. */
-  write(): Promise<string>;
+  /** Makes some acknowledged writes, and returns texts that a file has all of only if it stores them. */
+  write(): Promise<readonly string[]>;
 }
 
 interface NodeFile extends DiskFile {
@@ -65,11 +65,13 @@ async function whyUnfounded(trial: DurabilityTrial): Promise<Error | undefined> 
   );
 }
 
-/** A cache may write other files, so only one that has the key counts. */
+/** A cache may write other files, so only one that has the written data counts. */
 async function whyUntrue(trial: DurabilityTrial): Promise<Error | undefined> {
-  const { before, key } = await writeOnce(trial);
+  const { before, marks } = await writeOnce(trial);
+  if (marks.length === 0) return undefined;
   for (const { node, path, from } of await changesSince(before, trial.run)) {
-    if (!(await node.disk.read(path, from, MAX_SEARCHED_BYTES)).includes(key)) continue;
+    const data = await node.disk.read(path, from, MAX_SEARCHED_BYTES);
+    if (!marks.every((mark) => mentions(data, mark))) continue;
     return mistake(
       `durable is false, but ${node.name} stores its writes in the file ${path}`,
       'Remove durable, so that the run tests whether the data survives a restart. If the system need not keep it, ' +
@@ -79,10 +81,16 @@ async function whyUntrue(trial: DurabilityTrial): Promise<Error | undefined> {
   return undefined;
 }
 
+/** A number must not be part of a longer one. */
+function mentions(data: Buffer, mark: string): boolean {
+  if (!/^\d+$/.test(mark)) return data.includes(mark);
+  return new RegExp(`(?<!\\d)${mark}(?!\\d)`).test(data.toString('latin1'));
+}
+
 async function writeOnce(trial: DurabilityTrial) {
   const before = await dataFilesOf(trial.run);
   await trial.run.clock.sleep(TICK_MS, trial.signal);
-  return { before, key: await trial.write() };
+  return { before, marks: await trial.write() };
 }
 
 async function changesSince(before: readonly NodeFile[], run: Run): Promise<readonly Change[]> {

@@ -12,8 +12,16 @@ export interface RunningClient {
   readonly ended: Promise<string>;
   /** Kills it with all that it has started. */
   kill(): void;
-  /** Keeps it from reaching anything from now on. Absent unless it has a network of its own. */
-  cutOff?(kind: OutageKind): Promise<void>;
+  /** Absent unless it has a network of its own. */
+  readonly network?: ClientNetwork;
+}
+
+/** The private network of a client in a container. */
+export interface ClientNetwork {
+  /** Keeps the client from reaching anything outside from now on. */
+  cutOff(kind: OutageKind): Promise<void>;
+  /** Runs a script for Node.js there, which the client reaches on its loopback interface. */
+  run(source: string): RunningClient;
 }
 
 /** A place among the nodes for a client in a container. It can resolve their names there. */

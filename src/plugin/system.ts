@@ -380,6 +380,11 @@ export interface ClientAdapter<Options = unknown> {
    */
   stuckClient?(run: Run<Options>, callMs: number): Promise<string | undefined>;
   /**
+   * Called after the history's last call, so that its own calls may change data. Throws a usage error if it finds a
+   * mistake in the client. The run then gets no verdict.
+   */
+  examine?(run: Run<Options>, signal: AbortSignal): Promise<void>;
+  /**
    * For a client that applies the call timeout to each request of a call, and whose `setup` makes every kind of call:
    * returns the limits that follow from how long those took. Called after `setup`.
    */

@@ -13,6 +13,7 @@ import { doubtAboutFailure, resultOf, type Answer } from '../client-file/rules.j
 import type { Operations } from '../client-file/trial-script.js';
 import { isConverted, outcomeOf } from '../client-file/values.js';
 import { mayBeHandled, throwIfInDoubt, Watch } from '../client-file/watch.js';
+import { LoadTrial } from '../load-trial.js';
 import { UnservedCalls } from '../second-opinion/unserved.js';
 
 /**
@@ -23,7 +24,8 @@ export class AdapterSession implements Operations {
   /** The HTTP error status with which the server answers a read of a missing key, if the trial has seen one. */
   missingStatus: number | undefined;
   isOnTrial = false;
-  readonly unserved = new UnservedCalls();
+  readonly loadTrial: LoadTrial = new LoadTrial(this);
+  readonly unserved = new UnservedCalls((call, home) => this.loadTrial.note(call, home));
   /** The operations that have returned something, so that `undefined` is not for lack of a return statement. */
   readonly #returning = new Set<string>();
   /** A plug-in's workload has its own idea of an adapter's results. */
@@ -52,8 +54,7 @@ export class AdapterSession implements Operations {
   }
 
   /** Makes a call of the load. */
-  readonly follow = async (exact: ExactCall): Promise<Outcome> => {
-    const watch = new Watch(undefined);
+  readonly follow = async (exact: ExactCall, watch = new Watch(undefined)): Promise<Outcome> => {
     let result: unknown;
     try {
       result = await watch.run(exact.perform);

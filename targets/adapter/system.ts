@@ -5,7 +5,7 @@ import { setUpClient, tearDownClient } from '../../runner/shared/client-hooks.js
 import { openerOf, stuckClient, type Suspect } from '../second-opinion/stuck-client.js';
 import { succeedsInThread } from '../second-opinion/thread.js';
 import { AdapterSession } from './session.js';
-import { tryAdapter } from './trial.js';
+import { examineAdapter, tryAdapter } from './trial.js';
 
 /**
  * Makes the client of a user's adapter obey the rules of client files, and adds a trial to its `setup`. This is for
@@ -45,6 +45,10 @@ function ruledClient({ name, client }: System): ClientAdapter {
         throw signal.aborted ? error : naming(name, error);
       });
     },
+    examine: (run, signal) =>
+      examineAdapter(sessionOf(run), client, signal).catch((error: unknown) => {
+        throw naming(name, error);
+      }),
     teardown: (run) => tearDownClient(client, run),
   };
 }

@@ -6,34 +6,29 @@ import { isDeepStrictEqual } from 'node:util';
 import { clientNodes, type Node } from '../../src/control/cluster.js';
 import { isUsageError, messageOf } from '../../src/errors.js';
 import { hasSteps } from '../../src/history/changes.js';
-import { withRules, type ExactCall } from '../../src/plugin/call-rules.js';
+import type { ExactCall } from '../../src/plugin/call-rules.js';
 import type { Client, Outcome } from '../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
 import type { ClientAdapter } from '../../src/plugin/system.js';
 import type { TrialStep, Workload } from '../../src/plugin/workload.js';
 import { retry } from '../../src/time/retry.js';
-import { heeding } from '../../src/time/within.js';
 import { isBuiltInWorkload, workloads } from '../../runner/registry/built-ins.js';
 import { mistake, show } from '../client-file/mistake.js';
 import { missingAwait } from '../client-file/rules.js';
 import { isRight, scriptOf, untilLimit } from '../client-file/trial-script.js';
 import { isConverted, wasApplied } from '../client-file/values.js';
-import { Watch, type Observed } from '../client-file/watch.js';
+import type { Observed } from '../client-file/watch.js';
 import { checkDurability } from '../durability.js';
 import { refuseHiddenErrors } from '../outage/hidden-errors.js';
-import { closedConnections, type Outage } from '../outage/outage.js';
-import { openRelays } from '../outage/relays.js';
 import { waitFor } from '../recognize/complete.js';
 import type { AdapterSession } from './session.js';
+import { FAR_NUMBER, TrialClients, watchFor } from './trial-clients.js';
 
 const CALL_MS = 5000;
-const CLOSE_MS = 500;
 const RETRY_MS = 100;
 /** How long a read may lag behind. */
 const LAG_MS = 500;
 const POLL_MS = 25;
-/** The keys look like those of the load, which an adapter may parse, but no load counts this far. */
-const FAR_NUMBER = 2_000_000_000;
 /** How many missing keys must give the same answer, before that counts as the usual one. */
 const MISSING_KEYS = 5;
 /** How many refusals in a row must look like successes, before the adapter is blamed. */
@@ -50,20 +45,29 @@ class WrongAnswer extends Error {}
 
 /** Throws a usage error that names the adapter's mistake. */
 export async function tryAdapter(session: AdapterSession, adapter: ClientAdapter, signal: AbortSignal): Promise<void> {
-  const workload = workloads[session.run.workload];
-  if (workload === undefined || !hasPlainKeys(workload, session)) return;
+  const { run, loadTrial } = session;
+  const workload = workloads[run.workload];
   // Deadlines do not keep the process alive, so it would exit silently on a promise that never settles.
   using _alive = setInterval(() => undefined, 60_000);
   session.isOnTrial = true;
   try {
-    await new AdapterTrial(session, adapter, scriptOf(workload, session), signal).run();
+    if (workload !== undefined && hasPlainKeys(workload, session))
+      return await new AdapterTrial(session, adapter, scriptOf(workload, session), signal).run();
   } catch (error) {
     signal.throwIfAborted();
     if (isUsageError(error)) throw error;
-    session.run.log(`the trial of the adapter ended early: ${messageOf(error)}`);
+    run.log(`the trial of the adapter ended early: ${messageOf(error)}`);
   } finally {
     session.isOnTrial = false;
   }
+  await loadTrial.watchFiles(run.system.durable, signal);
+}
+
+/** Makes the checks for which the trial had no script. Throws a usage error that names the adapter's mistake. */
+export async function examineAdapter(session: AdapterSession, adapter: ClientAdapter, signal: AbortSignal) {
+  using _alive = setInterval(() => undefined, 60_000);
+  const clients = new TrialClients(session, adapter, (exact) => session.follow(exact, watchFor(session)));
+  await session.loadTrial.finish((home) => clients.outagesAt(home), signal);
 }
 
 /** An adapter need only know the keys of the load. So it is tried only where the load makes up ever new ones. */
@@ -76,15 +80,16 @@ class AdapterTrial {
   readonly #nodes: readonly Node[];
   #node: Node;
   #keyCount = 0;
-  #clientCount = 0;
+  readonly #clients: TrialClients;
   #last: Returned = {};
 
   constructor(
     private readonly session: AdapterSession,
-    private readonly adapter: ClientAdapter,
+    adapter: ClientAdapter,
     private readonly script: readonly TrialStep[],
     private readonly signal: AbortSignal,
   ) {
+    this.#clients = new TrialClients(session, adapter, this.#follow);
     this.#nodes = clientNodes(session.run.cluster);
     this.#node = this.#nodes[0] as Node;
   }
@@ -112,7 +117,7 @@ class AdapterTrial {
       throw error;
     }
     await this.#refuseHiddenErrors();
-    const write = (): Promise<string> => this.#withClient((client) => this.#runScript(client));
+    const write = async (): Promise<string[]> => [await this.#withClient((client) => this.#runScript(client))];
     await checkDurability({ run: session.run, signal, durable: system.durable, write });
   }
 
@@ -123,17 +128,12 @@ class AdapterTrial {
       signal,
       operations: session,
       script,
-      outages: () => this.#outages(),
+      tried: session.loadTrial.tried,
+      outages: () => this.#clients.outagesAt(this.#node),
       newKey: async () => this.#newKey(),
       withClient: (work) => this.#withClient(work),
       perform: (client, key, step) => this.#perform(client, key, step),
     });
-  }
-
-  async *#outages(): AsyncGenerator<Outage> {
-    await using relays = await openRelays(this.session.run);
-    yield { ...relays, open: (signal) => this.#open(signal, relays.moved(this.#node), relays.run) };
-    yield closedConnections((signal) => this.#open(signal));
   }
 
   /** Finds out how a missing key looks. A write comes first, because a server that is not ready looks different. */
@@ -258,7 +258,7 @@ class AdapterTrial {
   readonly #follow = async (exact: ExactCall): Promise<Outcome> => {
     const { session } = this;
     const { f } = exact.call;
-    const watch = this.#watch();
+    const watch = watchFor(session);
     let observed: Observed;
     try {
       observed = await watch.runStrictly(undefined, exact.perform, this.#within(CALL_MS));
@@ -273,27 +273,8 @@ class AdapterTrial {
   };
 
   async #withClient<T>(work: (client: Client) => Promise<T>): Promise<T> {
-    await using client = await untilLimit(this.#within(CALL_MS), (signal) => this.#open(signal));
+    await using client = await untilLimit(this.#within(CALL_MS), (signal) => this.#clients.open(this.#node, signal));
     return await work(client);
-  }
-
-  async #open(signal: AbortSignal, node = this.#node, run = this.session.run): Promise<Client> {
-    // An adapter may derive the identity of a session from the process, so the load must never have this one.
-    const process = FAR_NUMBER + this.#clientCount++;
-    const thread = this.#nodes.indexOf(this.#node) % this.session.run.concurrency;
-    const context = withRules({ process, thread, node }, this.#follow);
-    const client = (await this.#watch().run(() => this.adapter.open(context, run, signal))) as Client;
-    if (signal.aborted) await this.#close(client);
-    return { invoke: (call, limit) => client.invoke(call, limit), [Symbol.asyncDispose]: () => this.#close(client) };
-  }
-
-  async #close(client: Client): Promise<void> {
-    const closing = this.#watch().run(() => client[Symbol.asyncDispose]());
-    await heeding(this.session.run.clock.within(CLOSE_MS), closing).catch(() => undefined);
-  }
-
-  #watch(): Watch {
-    return new Watch((error) => this.session.run.log(`unhandled error in the trial: ${messageOf(error)}`));
   }
 
   #newKey(): string {

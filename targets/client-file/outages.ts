@@ -1,40 +1,49 @@
 /** The ways to make the nodes unreachable for a client file or a program. */
 import type { Node } from '../../src/control/cluster.js';
 import type { Run } from '../../src/plugin/system.js';
-import { closedConnections, type Outage } from '../outage/outage.js';
-import { openRelays, type Relays } from '../outage/relays.js';
+import { closedConnections, OUTAGE_KINDS, type Outage } from '../outage/outage.js';
+import { openRelays, type RelayedOutage, type RelayPlace } from '../outage/relays.js';
 import { FileClient } from './client.js';
 import type { ClientFile } from './exports.js';
 import { freshCopyOf } from './fresh-copy.js';
+import type { Program } from './program/program.js';
 import { ClientFileSession } from './session.js';
-
-export type RelayedOutage = Outage & Pick<Relays, 'wereUsed'>;
 
 /** The outages for clients at a node, best first. `relayed` is one that the caller has already opened. */
 export async function* outagesOf(real: ClientFileSession, node: Node, signal: AbortSignal, relayed?: RelayedOutage) {
   const { file, functions, programs } = real;
+  if (relayed !== undefined) yield relayed;
+  else yield* relaysFor(real, node, signal);
   if (file.program?.launch.isInside === true) {
     await using outage = await behindFirewall(real, node, signal);
     yield outage;
-    return;
-  }
-  if (relayed !== undefined) yield relayed;
-  else {
-    await using first = await behindRelays(file, real, node, signal);
-    yield first;
-    // The file may keep a pool for the first address that it has got.
-    const copy = first.wereUsed() ? undefined : await freshCopyOf(file).catch(() => undefined);
-    await using second = copy && (await behindRelays(copy, real, node, signal));
-    if (second !== undefined) yield second;
-  }
-  if (functions['connect'] !== undefined && programs === undefined)
+  } else if (functions['connect'] !== undefined && programs === undefined) {
     yield closedConnections((limit) => FileClient.opened(real, node, limit));
+  }
+}
+
+/** A program gets a new process, because it may keep its first address. Yields nothing if the relays do not start. */
+async function* relaysFor(real: ClientFileSession, node: Node, signal: AbortSignal) {
+  const { file } = real;
+  const open = async (isFresh: boolean) => behindRelays(isFresh ? await freshCopyOf(file) : file, real, node, signal);
+  const giveUp = (error: unknown): undefined => {
+    signal.throwIfAborted();
+    real.log(`the client could not be put behind relays: ${real.describe(error)}`);
+  };
+  await using first = await open(file.program !== undefined).catch(giveUp);
+  if (first === undefined) return;
+  yield first;
+  if (file.program !== undefined || (await first.report()).connections > 0) return;
+  // A module may keep a pool for the first address that it has got.
+  await using second = await open(true).catch(giveUp);
+  if (second !== undefined) yield second;
 }
 
 /** Gives this copy of the client the addresses of relays. */
 export async function behindRelays(file: ClientFile, real: ClientFileSession, node: Node, signal: AbortSignal) {
   await using stack = new AsyncDisposableStack();
-  const relays = stack.use(await openRelays(real.run));
+  const place = file.program?.launch.isInside === true ? await placeBeside(file.program, real, stack) : undefined;
+  const relays = stack.use(await openRelays(real.run, place));
   const session = await sideSession(file, real, relays.run, stack, signal);
   const opened = stack.move();
   return {
@@ -44,7 +53,14 @@ export async function behindRelays(file: ClientFile, real: ClientFileSession, no
   } satisfies RelayedOutage;
 }
 
-/** A container cannot reach a relay, but it has a network of its own to cut. */
+/** A container cannot reach this machine, so its relays run in its own network. */
+async function placeBeside(program: Program, { clientPlace }: ClientFileSession, stack: AsyncDisposableStack) {
+  stack.use(program.hold({ isOnTrial: false, clientPlace, log: () => undefined }));
+  const { network } = await program.running();
+  return { start: (source) => network.run(source), addressOf: (at) => program.addressOf(at) } satisfies RelayPlace;
+}
+
+/** Cuts a container's network. That also reaches a driver that finds the nodes' addresses by itself. */
 async function behindFirewall(real: ClientFileSession, node: Node, signal: AbortSignal): Promise<Outage> {
   await using stack = new AsyncDisposableStack();
   const file = await freshCopyOf(real.file);
@@ -52,9 +68,9 @@ async function behindFirewall(real: ClientFileSession, node: Node, signal: Abort
   const process = await file.program?.running();
   const opened = stack.move();
   return {
-    kinds: ['silent', 'refusing'],
+    kinds: OUTAGE_KINDS,
     open: (limit) => FileClient.opened(session, node, limit),
-    begin: async (kind) => process?.cutOff(kind),
+    begin: async (kind) => process?.network.cutOff(kind),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
 }

@@ -17,6 +17,7 @@ import { heeding } from '../../src/time/within.js';
 import { workloads } from '../../runner/registry/built-ins.js';
 import { started } from '../../runner/run/record/deadlines.js';
 import { clip } from '../../runner/shared/text.js';
+import { LoadTrial } from '../load-trial.js';
 import { resolveHosts } from '../resolve-hosts.js';
 import { UnservedCalls } from '../second-opinion/unserved.js';
 import { closerOf, isEmitter, membersOf, preventResending } from './drivers.js';
@@ -73,7 +74,8 @@ export class ClientFileSession {
   readonly keys = new Set<string>();
   /** The keys for which the file's `create` has returned, without their prefix. */
   readonly created = new Set<string>();
-  readonly unserved = new UnservedCalls();
+  readonly loadTrial: LoadTrial = new LoadTrial(this);
+  readonly unserved = new UnservedCalls((call, home) => this.loadTrial.note(call, home));
   /** Until the trial has passed, calls are observed closely, and an error that looks like a typo is taken for one. */
   isOnTrial = true;
   /** The wrong answer that has ended the trial, if the server is to blame for it. */

@@ -13,7 +13,7 @@ import type { ClientFile } from './exports.js';
 import { ClientFileSession, type Connection } from './session.js';
 import { keepSetups, takeSetups } from './setups.js';
 import { suspectOf } from './suspect.js';
-import { prepare, probe, tryOut } from './trial.js';
+import { examine, prepare, probe, tryOut } from './trial.js';
 
 const REMOVE_MS = 2000;
 
@@ -58,6 +58,7 @@ export function systemOf(file: ClientFile): DeployedSystem {
       setup: (run, signal) => inSession(run, (session) => prepare(session, signal)),
       // Every call into the file has its own limit.
       setupMs: Infinity,
+      examine: (run, signal) => inSession(run, (session) => examine(session, signal)),
       wrongAnswerInTrial: (run) => sessionOf(run.cluster.nodes)?.wrongAnswer,
       // With `command`, each client is a new process anyway.
       ...(file.command === undefined && {

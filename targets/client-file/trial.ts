@@ -18,13 +18,14 @@ import { canPromise } from '../../runner/registry/built-ins.js';
 import { EVENTUAL, isLevel, STRICT } from '../../runner/registry/promises.js';
 import { checkDurability } from '../durability.js';
 import { refuseHiddenErrors } from '../outage/hidden-errors.js';
+import type { RelayedOutage } from '../outage/relays.js';
 import { firstStartMs, waitFor } from '../recognize/complete.js';
 import { adviceOn, HINTS, withStatusAdvice } from './advice.js';
 import { FileClient } from './client.js';
 import { freshCopyOf } from './fresh-copy.js';
 import { mistake, orTrustClient, show, USE_ADDRESS } from './mistake.js';
 import { isCopy } from './nodes.js';
-import { behindRelays, outagesOf, type RelayedOutage } from './outages.js';
+import { behindRelays, outagesOf } from './outages.js';
 import type { ClientFileSession, Hook } from './session.js';
 import { isEmpty, isRight, preparationOf, scriptOf } from './trial-script.js';
 import type { ValueSizes } from './value-sizes.js';
@@ -63,9 +64,16 @@ export async function prepare(session: ClientFileSession, signal: AbortSignal): 
     await trial.retry((attempt) => trial.resetKeyless(attempt));
   }
   await trial.refuseHiddenErrors(relayed);
-  if (session.wrongAnswer === undefined) await trial.checkDurability();
   for (const key of fixedKeysOf(session)) await trial.retry(() => trial.create(key));
+  await trial.checkDurability();
   session.isOnTrial = false;
+}
+
+/** Makes the checks for which the trial had no script. Throws a usage error that says what to change. */
+export async function examine(session: ClientFileSession, signal: AbortSignal): Promise<void> {
+  await session.loadTrial.finish(async function* (home) {
+    yield* outagesOf(session, await session.writerFor(home, signal).catch(() => home), signal);
+  }, signal);
 }
 
 /** The keys of the workload, and the partition of its followers if the run has any. */
@@ -171,8 +179,8 @@ class ClientFileTrial {
   /** Nodes that faultline has just started may have to create their data, join each other and hold an election. */
   async #mayBeStarting(error: FaultlineError, waitedMs: number): Promise<boolean> {
     const { cluster, system } = this.session.run;
-    const { needsPatience = false }: LimitedSystem = system;
-    const isPatient = isCopy(cluster) || (needsPatience && hasDisposableData(cluster));
+    const { needsPatience }: LimitedSystem = system;
+    const isPatient = isCopy(cluster) || (needsPatience === true && hasDisposableData(cluster));
     if (!(error instanceof NotServing) || !isPatient || waitedMs >= stretched(firstStartMs(system.startMs)))
       return false;
     const jobs = await cluster.jobs?.().catch(() => undefined);
@@ -364,7 +372,8 @@ class ClientFileTrial {
       this.signal.throwIfAborted();
       return session.log(`the program could not be tried through a relay: ${session.describe(error)}`);
     }
-    if (!relayed.wereUsed()) throw mistake(`${step.f} ignores the address of the node`, USE_ADDRESS);
+    if ((await relayed.report()).connections === 0)
+      throw mistake(`${step.f} ignores the address of the node`, USE_ADDRESS);
   }
 
   async refuseHiddenErrors(relayed: RelayedOutage | undefined): Promise<void> {
@@ -378,6 +387,7 @@ class ClientFileTrial {
       signal,
       operations: session,
       script: this.#script,
+      tried: session.loadTrial.tried,
       outages: () => outagesOf(session, node, signal, relayed),
       newKey: () => reset().then(() => `trial${keyCount++}`),
       withClient: (work) => this.#withClient(node, work),
@@ -394,7 +404,9 @@ class ClientFileTrial {
     const { run, file, nodes } = session;
     // The word of an adapter holds for any client.
     if (file.durable === undefined && run.system.durable !== undefined) return;
-    const write = async (): Promise<string> => session.storedKey(await this.runScript(nodes[0] as Node, 0));
+    const canWrite = session.wrongAnswer === undefined && this.#script.some((step) => session.isWrite(step));
+    if (!canWrite) return session.loadTrial.watchFiles(file.durable, signal);
+    const write = async (): Promise<string[]> => [session.storedKey(await this.runScript(nodes[0] as Node, 0))];
     await checkDurability({ run, signal, durable: file.durable, write });
   }
 

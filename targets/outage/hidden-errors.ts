@@ -6,15 +6,15 @@
 import type { OutageKind } from '../../src/control/client-place.js';
 import { isUsageError, messageOf, type FaultlineError } from '../../src/errors.js';
 import { isTransaction } from '../../src/history/changes.js';
-import type { Client, Outcome } from '../../src/plugin/client.js';
+import type { Call, Client, Outcome } from '../../src/plugin/client.js';
 import { recoveryLimitMs } from '../../src/plugin/limits.js';
 import type { Run } from '../../src/plugin/system.js';
 import type { TrialStep } from '../../src/plugin/workload.js';
-import { stretched, unstretched } from '../../src/time/timeout-factor.js';
+import { unstretched } from '../../src/time/timeout-factor.js';
 import { mistake } from '../client-file/mistake.js';
 import { isEmpty, isRight, untilLimit, type Operations } from '../client-file/trial-script.js';
 import { isConverted } from '../client-file/values.js';
-import type { Outage } from './outage.js';
+import { patienceMs, type Outage } from './outage.js';
 
 /** The trial of a client file or an adapter, at one node. */
 export interface OutageTrial {
@@ -22,6 +22,8 @@ export interface OutageTrial {
   readonly signal: AbortSignal;
   readonly operations: Operations;
   readonly script: readonly TrialStep[];
+  /** Receives the operations that have been seen to fail or wait during an outage, as `nameOf` names them. */
+  readonly tried: Set<string>;
   /** Each is used only for the operations that have got around the earlier ones. */
   outages(): AsyncIterable<Outage>;
   /** Returns a key on which the script can begin. */
@@ -48,7 +50,7 @@ interface Subject {
 /** With `unanswered`, the operation has failed or is still waiting. With `unclear`, another step has failed. */
 type Finding = 'right' | 'wrong' | 'unanswered' | 'unclear';
 
-const OPEN_MS = 5000;
+export const OPEN_MS = 5000;
 /** How long a read may lag behind in the first attempt, and in the others. */
 const LAG_MS = 3000;
 const REPEAT_LAG_MS = 100;
@@ -57,7 +59,6 @@ const POLL_MS = 25;
 const ATTEMPTS = 10;
 /** How often an experiment may fail for other reasons, such as a busy machine. */
 const MAX_MISHAPS = 3;
-const USUAL_CALL_MS = 1000;
 
 const SITUATIONS: Readonly<Record<OutageKind, string>> = {
   'hanging-up': 'its connection was closed without an answer',
@@ -65,18 +66,16 @@ const SITUATIONS: Readonly<Record<OutageKind, string>> = {
   refusing: 'its node was unreachable',
 };
 
-/** How long a call is given during an outage. The load would ignore a later result. */
-export function patienceMs({ callTimeoutMs = stretched(USUAL_CALL_MS) }: Run): number {
-  return callTimeoutMs;
-}
-
 /** Throws a usage error if an operation reports a result that it cannot have got. */
 export async function refuseHiddenErrors(trial: OutageTrial): Promise<void> {
   let open = experimentsOf(trial);
   if (open.length === 0) return;
   try {
     for await (const outage of trial.outages()) {
-      open = await tryUnder(outage, open, trial);
+      const undecided = await tryUnder(outage, open, trial);
+      for (const { step } of open.filter((each) => !undecided.includes(each)))
+        trial.tried.add(nameOf(step, trial.operations));
+      open = undecided;
       if (open.length === 0) return;
     }
   } catch (error) {
@@ -93,7 +92,7 @@ function experimentsOf({ script, operations }: OutageTrial): readonly Experiment
   const experiments = new Map<string, Experiment>();
   for (const [index, step] of script.entries()) {
     const isWrite = operations.isWrite(step);
-    const name = `${step.f} ${isWrite}`;
+    const name = nameOf(step, operations);
     const end = isWrite ? script.findIndex(({ expected }, i) => i > index && expected !== undefined) : index;
     const tellsNothing = isRefused(step) || (!isWrite && (step.expected?.some(isEmpty) ?? true));
     if (experiments.has(name) || end < 0 || tellsNothing || mayStayLocal(step, script, operations)) continue;
@@ -103,18 +102,31 @@ function experimentsOf({ script, operations }: OutageTrial): readonly Experiment
   return [...experiments.values()];
 }
 
+/** Transactions that only read count as an operation of their own. */
+export function nameOf(call: Call, operations: Operations): string {
+  return `${call.f} ${operations.isWrite(call)}`;
+}
+
+/** Whether a call removes the data that it returns, as that of a consumer does. */
+export function takes(call: Call, operations: Operations): boolean {
+  return call.value === null && isConverted(operations.formOf(call.f)) && operations.isWrite(call);
+}
+
+/** It takes time to wait for silence, which only a fault can cause. */
+export function kindsToTry({ kinds }: Outage, { nemeses }: Run): readonly OutageKind[] {
+  return kinds.filter((kind) => kind !== 'silent' || nemeses.length > 0);
+}
+
 /** A consumer may look only into its driver's buffer, and need not wait for its acknowledgments. */
 function mayStayLocal({ f, value }: TrialStep, script: readonly TrialStep[], operations: Operations): boolean {
   const form = operations.formOf(f);
-  const takes = value === null && isConverted(form) && operations.isWrite({ f, value });
   const prepares = form.refusal === undefined && script.some((other) => operations.formOf(other.f).follows === f);
-  return takes || prepares || form.follows !== undefined || Boolean(form.mayNotWait);
+  return takes({ f, value }, operations) || prepares || form.follows !== undefined || Boolean(form.mayNotWait);
 }
 
 /** Returns the experiments that this outage has not decided. */
 async function tryUnder(outage: Outage, experiments: readonly Experiment[], trial: OutageTrial) {
-  // It takes time to wait for silence, which only a fault can cause.
-  const kinds = outage.kinds.filter((kind) => kind !== 'silent' || trial.run.nemeses.length > 0);
+  const kinds = kindsToTry(outage, trial.run);
   await using clients = new AsyncDisposableStack();
   const open = async (): Promise<Client> => {
     const limit = trial.run.clock.within(OPEN_MS, trial.signal);
@@ -192,7 +204,7 @@ async function notices(experiment: Experiment, client: Client, kind: OutageKind,
   throw hidden(f, kind);
 }
 
-function isResult(outcome: Outcome, refusal: string | undefined): boolean {
+export function isResult(outcome: Outcome, refusal: string | undefined): boolean {
   return outcome.type === 'ok' || (outcome.type === 'fail' && outcome.error.code === refusal);
 }
 
@@ -233,7 +245,7 @@ function lagLimitMs({ run }: OutageTrial): number {
   return Math.min(LAG_MS, recoveryLimitMs(run.system));
 }
 
-function hidden(f: string, kind: OutageKind): FaultlineError {
+export function hidden(f: string, kind: OutageKind): FaultlineError {
   return mistake(
     `${f} hides errors: it reported a result although ${SITUATIONS[kind]}`,
     `Let ${f} wait for the server's answer, and throw if there is none. Look for a catch or a missing await.`,

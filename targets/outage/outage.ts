@@ -1,5 +1,7 @@
 import type { OutageKind } from '../../src/control/client-place.js';
 import type { Client } from '../../src/plugin/client.js';
+import type { Run } from '../../src/plugin/system.js';
+import { stretched } from '../../src/time/timeout-factor.js';
 
 /** A way to make the nodes unreachable for some clients. The nodes and all other clients notice nothing. */
 export interface Outage extends AsyncDisposable {
@@ -9,6 +11,14 @@ export interface Outage extends AsyncDisposable {
   open(signal: AbortSignal): Promise<Client>;
   /** There is no way back. */
   begin(kind: OutageKind): Promise<void>;
+}
+
+export const OUTAGE_KINDS: readonly OutageKind[] = ['hanging-up', 'silent', 'refusing'];
+const USUAL_CALL_MS = 1000;
+
+/** How long a call is given during an outage. The load would ignore a later result. */
+export function patienceMs({ callTimeoutMs = stretched(USUAL_CALL_MS) }: Run): number {
+  return callTimeoutMs;
 }
 
 /** Closes the clients' own connections. That also reaches a driver that finds the nodes' addresses by itself. */

@@ -1,42 +1,74 @@
-/** Relays in front of the nodes. They have a thread of their own, because a client may block the main one. */
-import { once } from 'node:events';
-import type { AddressInfo, Socket } from 'node:net';
+/** Relays in front of the nodes. They run apart from the main thread, because a client may block that. */
+import { createInterface } from 'node:readline';
 import { Worker } from 'node:worker_threads';
-import type { OutageKind } from '../../src/control/client-place.js';
+import type { OutageKind, RunningClient } from '../../src/control/client-place.js';
 import type { Endpoint, Node } from '../../src/control/cluster.js';
+import { messageOf } from '../../src/errors.js';
 import type { Run } from '../../src/plugin/system.js';
-import { patienceMs } from './hidden-errors.js';
-import type { Outage } from './outage.js';
+import { heeding } from '../../src/time/within.js';
+import { OUTAGE_KINDS, patienceMs, type Outage } from './outage.js';
+import { relaySource, type Order, type Report } from './relay-program.js';
 
-export interface Relays extends Omit<Outage, 'open'> {
+export interface RelayedOutage extends Outage {
+  /** The outage begins after this many more requests. */
+  begin(kind: OutageKind, after?: number): Promise<void>;
+  report(): Promise<Report>;
+}
+
+export interface Relays extends Omit<RelayedOutage, 'open'> {
   /** The run, with nodes whose addresses are those of their relays. */
   readonly run: Run;
   /** The node of that run which stands for a real one. */
   moved(node: Node): Node;
-  /** Whether anything has connected to a relay. */
-  wereUsed(): boolean;
 }
 
-interface Task {
-  readonly targets: readonly Endpoint[];
-  /** After this time, a silent relay hangs up, which frees a client that blocks its thread. */
-  readonly silenceMs: number;
-  readonly connections: Int32Array;
+/** Where relays run, which is where their clients are. */
+export interface RelayPlace {
+  /** Runs a script for Node.js. */
+  start(source: string): Pick<RunningClient, 'stdin' | 'stdout' | 'ended' | 'kill'>;
+  /** The address that an endpoint has there. */
+  addressOf(endpoint: Endpoint): Endpoint;
 }
 
 const HOST = '127.0.0.1';
+/** The first answer may have to wait for the start of a container. */
+const ANSWER_MS = 60_000;
+
+const IN_THREAD: RelayPlace = {
+  start(source) {
+    const thread = new Worker(source, { eval: true, stdin: true, stdout: true, execArgv: [] });
+    const ended = new Promise<string>((resolve) =>
+      thread.on('exit', () => resolve('ended')).on('error', (error) => resolve(`failed: ${messageOf(error)}`)),
+    );
+    const { stdin, stdout } = thread;
+    return { stdin: stdin as NonNullable<typeof stdin>, stdout, ended, kill: () => void thread.terminate() };
+  },
+  addressOf: (endpoint) => endpoint,
+};
+
+export function isRelayed(outage: Outage): outage is RelayedOutage {
+  return 'report' in outage;
+}
 
 /** Puts a relay in front of each port at which clients reach a node. */
-export async function openRelays(run: Run): Promise<Relays> {
-  const { cluster, system } = run;
+export async function openRelays(run: Run, place = IN_THREAD): Promise<Relays> {
+  const { cluster, system, clock } = run;
   const ports = cluster.nodes.flatMap((node) => system.ports.flatMap((name) => portOf(node, name) ?? []));
-  const task: Task = {
-    targets: ports.map(({ target }) => target),
-    silenceMs: 2 * patienceMs(run),
-    connections: new Int32Array(new SharedArrayBuffer(4)),
+  const targets = ports.map(({ target }) => place.addressOf(target));
+  await using stack = new AsyncDisposableStack();
+  const program = place.start(relaySource({ targets, silenceMs: 2 * patienceMs(run) }));
+  stack.defer(async () => {
+    program.kill();
+    await program.ended;
+  });
+  const lines = createInterface({ input: program.stdout })[Symbol.asyncIterator]();
+  const tell = async (order: Order): Promise<Report> => {
+    program.stdin.write(`${JSON.stringify(order)}\n`);
+    const line = await heeding(clock.within(ANSWER_MS), Promise.race([lines.next(), program.ended]));
+    if (typeof line === 'string' || line.done !== false) throw new Error(`the relay ${await program.ended}`);
+    return JSON.parse(line.value) as Report;
   };
-  const thread = new Worker(`(${serve.toString()})()`, { eval: true, workerData: task, execArgv: [] });
-  const [numbers] = (await once(thread, 'message')) as [readonly number[]];
+  const { ports: numbers } = await tell({});
   const nodes = cluster.nodes.map((node) => {
     const endpoint: Node['endpoint'] = (name) => {
       const port = numbers[ports.findIndex((each) => each.node === node && each.name === name)];
@@ -44,16 +76,14 @@ export async function openRelays(run: Run): Promise<Relays> {
     };
     return overriding(node, { endpoint });
   });
+  const opened = stack.move();
   return {
     run: { ...run, cluster: overriding(cluster, { nodes }) },
     moved: (node) => nodes[cluster.nodes.indexOf(node)] ?? node,
-    wereUsed: () => Atomics.load(task.connections, 0) > 0,
-    kinds: ['hanging-up', 'silent', 'refusing'],
-    async begin(kind) {
-      thread.postMessage(kind);
-      await once(thread, 'message');
-    },
-    [Symbol.asyncDispose]: async () => void (await thread.terminate()),
+    kinds: OUTAGE_KINDS,
+    begin: async (kind, after = 0) => void (await tell({ kind, after })),
+    report: () => tell({}),
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
 }
 
@@ -76,41 +106,4 @@ function overriding<T extends object>(original: T, members: Partial<T>): T {
       return typeof member === 'function' ? (member.bind(original) as unknown) : member;
     },
   });
-}
-
-/** The thread runs the source of this function, so it can use nothing else from this file. */
-async function serve(): Promise<void> {
-  const net = process.getBuiltinModule('node:net');
-  const threads = process.getBuiltinModule('node:worker_threads');
-  const { parentPort } = threads;
-  const { targets, silenceMs, connections } = threads.workerData as Task;
-  const sockets = new Set<Socket>();
-  let outage: OutageKind | undefined;
-
-  const relay = (near: Socket, target: Endpoint): void => {
-    Atomics.add(connections, 0, 1);
-    sockets.add(near);
-    const far = outage === undefined ? net.connect({ ...target, noDelay: true }) : undefined;
-    // A server may speak first, so a new connection does not wait for a request.
-    if (outage === 'hanging-up') near.end();
-    if (outage === 'silent') near.setTimeout(silenceMs);
-    near.on('data', (data) => {
-      if (outage === undefined) far?.write(data);
-      else if (outage === 'silent') near.setTimeout(silenceMs);
-      else near.destroy();
-    });
-    near.on('timeout', () => near.destroy());
-    near.on('error', () => undefined).on('close', () => far?.end());
-    far?.on('error', () => near.destroy()).pipe(near);
-  };
-
-  const servers = targets.map((target) => net.createServer({ noDelay: true }, (near) => relay(near, target)));
-  await Promise.all(servers.map((server) => new Promise<void>((done) => server.listen(0, '127.0.0.1', done))));
-  parentPort?.on('message', (kind: OutageKind) => {
-    outage = kind;
-    if (kind === 'refusing') for (const server of servers) server.close();
-    if (kind === 'refusing') for (const socket of sockets) socket.destroy();
-    parentPort.postMessage(kind);
-  });
-  parentPort?.postMessage(servers.map((server) => (server.address() as AddressInfo).port));
 }

@@ -29,6 +29,9 @@ export function isAnswer({ f }: Call, outcome: Outcome): boolean {
 export class UnservedCalls {
   readonly #accounts = new Map<Node, Account>();
 
+  /** `onSuccess` learns of each call that has succeeded. If it throws, so does the call. */
+  constructor(private readonly onSuccess?: (call: Call, home: Node) => void) {}
+
   get all(): readonly UnservedCall[] {
     return [...this.#accounts].flatMap(([home, { open }]) => [...open.values()].map((call) => ({ call, home })));
   }
@@ -44,6 +47,7 @@ export class UnservedCalls {
     const { latest } = account;
     const standsIn = latest !== undefined && !account.open.has(latest.f);
     if (standsIn) account.open.set(latest.f, latest);
+    const { onSuccess } = this;
     const client = await open();
     if (standsIn && account.open.get(latest.f) === latest) account.open.delete(latest.f);
     return {
@@ -54,6 +58,7 @@ export class UnservedCalls {
           const isServed = isAnswer(call, outcome);
           if (isServed) account.open.delete(call.f);
           account.failures = outcome.type === 'fail' && !isServed ? account.failures + 1 : 0;
+          if (outcome.type === 'ok') onSuccess?.(call, home);
           return outcome;
         });
       },

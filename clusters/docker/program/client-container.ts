@@ -1,7 +1,7 @@
 /** Runs the image of a client program, with its standard streams attached. */
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
-import type { RunningClient } from '../../../src/internal.js';
+import type { ClientNetwork, OutageKind, RunningClient } from '../../../src/internal.js';
 import { ENGINE_MS, reasonOf, removeContainer, statusOf, withDeadline } from '../deadline.js';
 import { connectEngine } from '../engine/connect.js';
 import { helperIdentity } from '../labels.js';
@@ -15,21 +15,45 @@ interface Place {
 }
 
 const NOWHERE: Place = { runId: 'client', networks: [], helperImage: '' };
+/** The rules of nft for each outage. With the first two, connections can be opened, but requests do not get out. */
+const FATES: Readonly<Record<OutageKind, string>> = {
+  'hanging-up': 'tcp flags psh reject with tcp reset',
+  silent: 'tcp flags psh drop',
+  refusing: 'reject with tcp reset',
+};
 
 /** Without a place, the container has no network. It never pulls the image. */
 export function startClientContainer(image: string, place = NOWHERE): RunningClient {
+  const { runId, networks, helperImage } = place;
+  const client = start(networks.slice(1), (docker) =>
+    create(docker, { ...helperIdentity(runId, 'client'), Image: image }, networks[0] ?? 'none'),
+  );
+  const network: ClientNetwork = {
+    async cutOff(kind) {
+      const { docker, container } = await client.created;
+      await filterPackets(docker, container.id, place, FATES[kind]);
+    },
+    run: (source) =>
+      start([], async (docker) => {
+        const command = { Image: helperImage, Entrypoint: [], Cmd: ['node', '-e', source] };
+        const { container } = await client.created;
+        return create(docker, { ...helperIdentity(runId, 'outage'), ...command }, `container:${container.id}`);
+      }).running,
+  };
+  return { ...client.running, network };
+}
+
+/** Starts the container that `make` creates, and removes it once it has ended. */
+function start(furtherNetworks: readonly string[], make: (docker: Docker) => Promise<Docker.Container>) {
   const stdin = new PassThrough();
   const stdout = new PassThrough();
   const stderr = new PassThrough();
-  const created = connectEngine().then(async ({ docker }) => ({
-    docker,
-    container: await create(docker, image, place),
-  }));
+  const created = connectEngine().then(async ({ docker }) => ({ docker, container: await make(docker) }));
   let kill = (): void => undefined;
   const killed = new Promise<string>((resolve) => (kill = () => resolve('was killed')));
 
   async function attachAndWait(docker: Docker, container: Docker.Container): Promise<string> {
-    for (const network of place.networks.slice(1))
+    for (const network of furtherNetworks)
       await withDeadline('connecting the client', docker.getNetwork(network).connect({ Container: container.id }));
     const { input, output } = await startAttached(docker, container, 'the client', (said) => stderr.write(`${said}\n`));
     stdin.pipe(input);
@@ -48,14 +72,10 @@ export function startClientContainer(image: string, place = NOWHERE): RunningCli
   }
 
   const ended = run().catch((error: unknown) => `cannot be run: ${reasonOf(error)}`);
-  const cutOff: RunningClient['cutOff'] = async (kind) => {
-    const { docker, container } = await created;
-    await filterPackets(docker, container.id, place, kind === 'silent' ? 'drop' : 'reject with tcp reset');
-  };
-  return { stdin, stdout, stderr, ended, kill, cutOff };
+  return { created, running: { stdin, stdout, stderr, ended, kill } satisfies RunningClient };
 }
 
-/** Decides the fate of all TCP packets that leave a container. The rule ends with the container. */
+/** Decides the fate of the TCP packets that leave a container. The rule ends with the container. */
 async function filterPackets(docker: Docker, id: string, { runId, helperImage }: Place, fate: string): Promise<void> {
   const commands = [
     'add table inet outage',
@@ -72,12 +92,12 @@ async function filterPackets(docker: Docker, id: string, { runId, helperImage }:
   if (exitCode !== 0) throw new Error(`nft ended with exit code ${exitCode}: ${stderr.trim()}`);
 }
 
-async function create(docker: Docker, image: string, { runId, networks }: Place): Promise<Docker.Container> {
+async function create(docker: Docker, options: Docker.ContainerCreateOptions, network: string) {
+  const { Image: image } = options;
   const creating = docker.createContainer({
-    ...helperIdentity(runId, 'client'),
+    ...options,
     ...ATTACHED,
-    Image: image,
-    HostConfig: { NetworkMode: networks[0] ?? 'none', LogConfig: { Type: 'none', Config: {} } },
+    HostConfig: { NetworkMode: network, LogConfig: { Type: 'none', Config: {} } },
   });
   return withDeadline('creating the client', creating).catch((error: unknown) => {
     if (statusOf(error) !== 404) throw error;

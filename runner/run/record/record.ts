@@ -192,6 +192,7 @@ async function recordPhases(
       if (!recording.hasFinalReads) await recover(recording, monitor);
     });
     await noteStuckClient(recording);
+    if (recording.goesOn) await run.system.client.examine?.(run, signal);
     if (links !== undefined && !signal.aborted) await noteLinks(recording, links);
     // Their lengths at this event show which lines were written only while the nodes were removed.
     if (plan.logPatterns !== undefined && !signal.aborted) await fetchLogs(run);

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import type { OutageKind, RunningClient } from '../../../src/control/client-place.js';
+import type { ClientNetwork, RunningClient } from '../../../src/control/client-place.js';
 import { forEachLine } from '../../../src/plugin/lines.js';
 import { formatDuration } from '../../../src/text.js';
 import { stretched } from '../../../src/time/timeout-factor.js';
@@ -63,10 +63,10 @@ export class ProgramProcess {
     return this.#lastLines;
   }
 
-  /** Rejects unless the process has a network of its own. */
-  async cutOff(kind: OutageKind): Promise<void> {
-    if (this.child.cutOff === undefined) throw new Error('the program cannot be cut off');
-    await this.child.cutOff(kind);
+  /** Throws unless the process has a network of its own. */
+  get network(): ClientNetwork {
+    if (this.child.network === undefined) throw new Error('the program has no network of its own');
+    return this.child.network;
   }
 
   /** The signal only tells the program to give up. The answer may still come, as with a function that ignores it. */
