@@ -1,6 +1,7 @@
 // @module-tag waiting
 /** A server of the user's runs beside the one under test. Clients and started commands reach for it in many ways. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -34,6 +35,10 @@ async function serve(options: ListenOptions = { host: '127.0.0.1', port: 0 }) {
 }
 
 const [node, mine, behindSocket] = [await serve(), await serve(), await serve({ path: join(cwd, 'mine.sock') })];
+const statsd = createSocket('udp4').bind(0, '127.0.0.1');
+await once(statsd.unref(), 'listening');
+statsd.on('message', () => mine.connections++);
+const UDP_PORT = statsd.address().port;
 const env = { MINE: mine.address, NODE: node.address };
 
 file('send.mjs', "await fetch(`http://${process.argv[2] ?? process.env.TO}/orders`, { method: 'PUT', body: '[]' });");
@@ -109,6 +114,11 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
     expectRefusal(client(inSetup(`try { ${way} } catch {}`, 'process.env.MINE'))),
   );
 
+  it('cannot send a datagram to another server', () => {
+    const way = `(await import('node:dgram')).createSocket('udp4').unref().send('flush_all', to, 'localhost')`;
+    return expectRefusal(client(inSetup(way, String(UDP_PORT))), `:${UDP_PORT}`);
+  });
+
   it('cannot reach a Unix socket on import', () =>
     expectRefusal(client("await once(connect('mine.sock'), 'connect');"), 'mine.sock'));
 
@@ -166,6 +176,13 @@ describe.skipIf(obstacle !== undefined)(`a started command${skipped}`, { tags: '
   const PREPARE = 'export const prepare = `node send.mjs ${process.env.MINE}`;';
 
   it('cannot reach another server', async () => expectRefusal(faultline(await argvFor(PREPARE))));
+
+  it('goes on without its datagrams, which are named', async () => {
+    const prepare = `export const prepare = "bash -c 'echo hits > /dev/udp/127.0.0.1/${UDP_PORT}'";`;
+    const { exitCode, output } = await faultline(await argvFor(prepare));
+    expect(output).toContain(`export const mayReach = ['localhost:${UDP_PORT}'];`);
+    expect([exitCode, mine.connections]).toEqual([EXIT.valid, 0]);
+  });
 
   it('cannot reach it after the test file has loaded a native module', async () => {
     const native = "process.dlopen({ exports: {} }, './native.node');";

@@ -5,6 +5,7 @@ import { isRecord } from '../history/is-record.js';
 import { asClient, builtFile, callerOf, noteUserFile, servesClient, type Hook } from './callers.js';
 import { canStart, gateChildren, type ChildGate } from './child-gate.js';
 import { clientFence, overhear } from './client-fence.js';
+import { gateDatagrams } from './datagram-gate.js';
 import { declaredIn } from './declared.js';
 import { Deputy } from './deputy.js';
 import { KernelFence, supervisorOf, type Argv } from './kernel-fence.js';
@@ -66,6 +67,9 @@ export function withinFence<T>(work: () => T): T {
     isInstalled = true;
     watchOwnServers();
     gateSockets(socketGate);
+    gateDatagrams((hook) =>
+      !clientFence.isOpen && servesClient(hook) && callerOf(hook) !== 'control' ? choose : undefined,
+    );
     gateChildren(childGate);
     gateNativeModules();
   }

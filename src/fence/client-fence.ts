@@ -7,7 +7,7 @@ import { Announcements } from './announcements.js';
 import { isNamedByNodes } from './ask-members.js';
 import type { Attempt } from './kernel-fence.js';
 import { ANY_ENTRY, ENGINE_ENTRY, howToAllow, isEngineAt, Permissions } from './permissions.js';
-import { addressText, isThisMachine, nameOfPlace, type Connection } from './places.js';
+import { addressText, isAddress, isProbe, isThisMachine, nameOfPlace, type Connection } from './places.js';
 import { ruleOn, ruleOnAttempt, type Ruling } from './rule.js';
 import { connectionRefused } from './socket-gate.js';
 
@@ -88,10 +88,14 @@ export class ClientFence {
   /** Answers the kernel's fence around a program. */
   async permits(attempt: Attempt): Promise<boolean> {
     if (attempt.kind === 'unreadable' || attempt.kind === 'file') return false;
+    if (attempt.kind === '32-bit') {
+      this.refuse32Bit(attempt.program);
+      return false;
+    }
     this.#locateNodes();
     const ruling = await ruleOnAttempt(attempt, this.#permissions);
     if (ruling === 'allowed' || attempt.kind === 'listen' || this.#isAnnounced(attempt)) return true;
-    if (ruling === 'absent') return false;
+    if (ruling === 'absent' || isProbe(attempt)) return false;
     if (attempt.kind === 'tcp' && (await isNamedByNodes(attempt, this.seeds))) return true;
     this.refuse(attempt);
     return false;
@@ -122,9 +126,11 @@ export class ClientFence {
       ? 'No node was running yet, so connect only when faultline passes in a host and a port.'
       : 'Connect only to the host and port that faultline passes in. If a node advertises this address, make it ' +
         'advertise its own.';
+    const [deed, outcome] =
+      place.kind === 'udp' ? ['send a datagram', 'It was not sent.'] : ['connect', 'The connection was not made.'];
     return this.#end(
-      `a client tried to connect to ${name}, which is no part of the run`,
-      `The connection was not made. ${cure}\n  ${howToAllow([entry], 'If the test may change what is there', WHERE)}`,
+      `a client tried to ${deed} to ${name}, which is no part of the run`,
+      `${outcome} ${cure}\n  ${howToAllow([entry], 'If the test may change what is there', WHERE)}`,
     );
   }
 
@@ -133,6 +139,13 @@ export class ClientFence {
     return this.#end(
       `faultline cannot keep ${what} from servers outside the run, because ${obstacle}`,
       `The fence needs Linux and python3. ${howToAllow([ANY_ENTRY], 'To run the client without it', WHERE)}`,
+    );
+  }
+
+  refuse32Bit(program: string): FaultlineError {
+    return this.#end(
+      `faultline cannot keep the program ${program} from servers outside the run, because it is a 32-bit program`,
+      `Use a 64-bit build of it. ${howToAllow([ANY_ENTRY], 'To run the client without the fence', WHERE)}`,
     );
   }
 
@@ -155,7 +168,7 @@ export class ClientFence {
   }
 
   #isAnnounced(place: Connection): boolean {
-    if (place.kind !== 'tcp' || !this.expectsMembers) return false;
+    if (!isAddress(place) || !this.expectsMembers) return false;
     const usualPorts = this.seeds.map(({ port }) => port);
     if (!this.#announcements.include(place, usualPorts)) return false;
     this.#permissions.add([addressText(place.host, place.port)]);

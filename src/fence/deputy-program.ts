@@ -6,7 +6,7 @@ import { waitingAt, type DeputyData, type DeputyNews, type DeputyReport } from '
 import { KernelFence, type Attempt } from './kernel-fence.js';
 import { fencedListeners } from './listeners.js';
 import { Permissions } from './permissions.js';
-import { addressText } from './places.js';
+import { addressText, isAddress, isProbe } from './places.js';
 import { ruleOnAttempt } from './rule.js';
 
 const { channel, port, ready } = workerData as DeputyData;
@@ -16,7 +16,7 @@ const vouched = new Permissions();
 
 function learn(news: DeputyNews): void {
   if ('vouched' in news)
-    return vouched.add(news.vouched.map((one) => (one.kind === 'tcp' ? addressText(one.host, one.port) : one.path)));
+    return vouched.add(news.vouched.map((one) => (isAddress(one) ? addressText(one.host, one.port) : one.path)));
   permissions = new Permissions(news.entries);
   seeds = news.seeds;
   for (const inode of news.listeners) fencedListeners.add(inode);
@@ -24,11 +24,16 @@ function learn(news: DeputyNews): void {
 
 async function permit(attempt: Attempt): Promise<boolean> {
   if (attempt.kind === 'unreadable' || attempt.kind === 'file') return false;
+  if (attempt.kind === '32-bit') {
+    port.postMessage(attempt satisfies DeputyReport);
+    return false;
+  }
   for (const news of waitingAt<DeputyNews>(port)) learn(news);
   if (attempt.kind !== 'listen' && vouched.cover(attempt)) return true;
   const ruling = await ruleOnAttempt(attempt, permissions);
   if (ruling === 'foreign' && attempt.kind === 'tcp' && (await isNamedByNodes(attempt, seeds))) return true;
-  if (ruling === 'foreign' || attempt.kind === 'listen') port.postMessage(attempt satisfies DeputyReport);
+  if (attempt.kind === 'listen' || (ruling === 'foreign' && !isProbe(attempt)))
+    port.postMessage(attempt satisfies DeputyReport);
   return ruling === 'allowed';
 }
 

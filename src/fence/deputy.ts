@@ -4,7 +4,7 @@ import type { Endpoint } from '../control/endpoint.js';
 import { stretched } from '../time/timeout-factor.js';
 import { builtFile } from './callers.js';
 import type { ClientFence } from './client-fence.js';
-import { newChannel } from './kernel-fence.js';
+import { newChannel, type Attempt } from './kernel-fence.js';
 import { fencedListeners, listenerSources } from './listeners.js';
 import type { Connection } from './places.js';
 
@@ -26,8 +26,8 @@ export interface Briefing {
 /** Either that, or connections that this thread has judged itself and is about to make. */
 export type DeputyNews = Briefing | { readonly vouched: readonly Connection[] };
 
-/** A connection that it has refused, or a server that a program has opened. */
-export type DeputyReport = Connection | { readonly kind: 'listen'; readonly inode: string };
+/** What it has refused, or a server that a program has opened. */
+export type DeputyReport = Exclude<Attempt, { kind: 'file' | 'unreadable' }>;
 
 const START_MS = 60_000;
 
@@ -66,6 +66,7 @@ export class Deputy {
 
   #take(report: DeputyReport): void {
     if (report.kind === 'listen') fencedListeners.add(report.inode);
+    else if (report.kind === '32-bit') this.fence.refuse32Bit(report.program);
     else if (!this.fence.covers(report)) this.fence.refuse(report);
   }
 }

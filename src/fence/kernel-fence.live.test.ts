@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type ListenOptions } from 'node:net';
@@ -41,6 +42,31 @@ async function listen(options: ListenOptions) {
 
 const python = (code: string): string => `python3 -B -c 'from socket import *; ${code}'`;
 
+/** `received` sends a datagram of its own, which arrives after all earlier ones. */
+async function receiver() {
+  const socket = createSocket('udp4').bind(0, '127.0.0.1');
+  onTestFinished(() => void socket.close());
+  await once(socket, 'listening');
+  const { port } = socket.address();
+  const texts: string[] = [];
+  socket.on('message', (bytes) => texts.push(String(bytes)));
+  const received = async (): Promise<readonly string[]> => {
+    socket.send('last', port, '127.0.0.1');
+    await expect.poll(() => texts.at(-1)).toBe('last');
+    return texts.slice(0, -1);
+  };
+  return { port, received };
+}
+
+const DATAGRAMS: Record<string, (port: number) => string> = {
+  sendto: (port) => python(`assert socket(type=SOCK_DGRAM).sendto(b"x", ("127.0.0.1", ${port})) == 1`),
+  sendmsg: (port) => python(`assert socket(type=SOCK_DGRAM).sendmsg([b"", b"x"], [], 0, ("127.0.0.1", ${port})) == 1`),
+  'a connected socket': (port) => `bash -c 'printf x > /dev/udp/127.0.0.1/${port}'`,
+  'Node.js': (port) =>
+    `${process.execPath} -e 'const s = dgram.createSocket("udp4");
+      for (const last of [0, 1]) s.send("x", ${port}, (error) => { assert(!error); if (last) s.close(); })'`,
+};
+
 describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 'essential' }, () => {
   it.each([true, false])('lets a connection through only with permission: %s', async (isAllowed) => {
     const server = await listen({ host: '127.0.0.1', port: 0 });
@@ -61,10 +87,31 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
     expect({ stdout, ...server }).toMatchObject({ stdout: 'ECONNREFUSED', connections: 0 });
   });
 
-  it('does not ask about datagrams', async () => {
-    const line = python('socket(AF_INET, SOCK_DGRAM).connect(("127.0.0.1", 9))');
-    const { exitCode } = await fenced(line, ({ kind }) => kind !== 'tcp');
-    expect(exitCode).toBe(0);
+  describe.each(Object.entries(DATAGRAMS))('a datagram from %s', (_, lineFor) => {
+    it.each([true, false])('arrives only with permission, and causes no error: %s', async (isAllowed) => {
+      const { port, received } = await receiver();
+      const { exitCode, all, attempts } = await fenced(lineFor(port), ({ kind }) => kind !== 'udp' || isAllowed);
+      expect(exitCode, all).toBe(0);
+      const asked = { kind: 'udp', host: '127.0.0.1', port, ...(!isAllowed && { sends: true }) };
+      expect(attempts).toContainEqual(expect.objectContaining(asked));
+      expect(new Set(await received())).toEqual(new Set(isAllowed ? ['x'] : []));
+    });
+  });
+
+  it('lets a program learn its own address from a UDP socket that may not send', async () => {
+    const line = python('s = socket(type=SOCK_DGRAM); s.connect(("127.0.0.1", 9)); print(s.getsockname()[0])');
+    const { stdout, attempts } = await fenced(line, () => false);
+    expect(stdout).toBe('127.0.0.1');
+    expect(attempts).toEqual([expect.objectContaining({ kind: 'udp', sends: false })]);
+  });
+
+  it.runIf(process.arch === 'x64')('kills a program at its first 32-bit call', async ({ skip }) => {
+    const cwd = scratch();
+    writeFileSync(join(cwd, 'old.c'), 'void _start(void) { __asm__("int $0x80" : : "a"(1), "b"(0)); }');
+    const build = spawnSync('sh', ['-c', 'cc -m32 -nostdlib -static -o old old.c && ./old'], { cwd });
+    skip(build.status !== 0, 'missing: 32-bit programs');
+    const { signal, attempts } = await fenced('exec ./old', () => false, cwd);
+    expect({ signal, attempts }).toEqual({ signal: 'SIGKILL', attempts: [{ kind: '32-bit', program: 'old' }] });
   });
 
   it.each([

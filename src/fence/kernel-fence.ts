@@ -1,6 +1,6 @@
 /**
- * Lets a program connect, or change an existing file, only with permission. Linux suspends each such system call of the
- * program and of its descendants, whatever their language, and `fence-supervisor/` asks about it.
+ * Lets a program connect, send a datagram or change an existing file only with permission. Linux suspends each such
+ * system call of the program and of its descendants, whatever their language, and `fence-supervisor/` asks about it.
  * This needs no privileges. It guards against mistakes, and not against a program that wants to escape.
  */
 import { spawnSync } from 'node:child_process';
@@ -20,10 +20,15 @@ export type Attempt =
   | Place
   /** The program opens a server. The inode identifies its socket in the kernel's tables. */
   | { readonly kind: 'listen'; readonly inode: string }
+  /** The filter cannot read the calls of such a program. It is killed unless this is allowed. */
+  | { readonly kind: '32-bit'; readonly program: string }
   /** It could be any of these, because the supervisor may not look into the process, such as one of another user. */
   | { readonly kind: 'unreadable' };
 
-/** A program may repeat an allowed attempt without asking. Any other fails with ECONNREFUSED or EACCES. */
+/**
+ * A program may repeat an allowed attempt without asking. Any other fails with ECONNREFUSED or EACCES, except that a
+ * datagram is just lost.
+ */
 export type Permit = (attempt: Attempt) => boolean | Promise<boolean>;
 
 /** Folders whose changes only the program sees, if the machine allows that. They then need no permission. */

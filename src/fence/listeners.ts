@@ -1,35 +1,43 @@
 /** Finds out from the kernel's tables whose server a connection on this machine would reach. See proc(5). */
+import type { Socket } from 'node:dgram';
 import { subscribe } from 'node:diagnostics_channel';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
-import { isNew, plainAddress, type Address, type Connection } from './places.js';
+import { isAddress, isNew, plainAddress, type Address, type Connection } from './places.js';
 
 export type Owner = 'run' | 'user' | 'nobody';
 
 /** A connection to one of these goes to the loopback address. */
 const LOOPBACK_OF: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
 /** The address, the port and the inode of a socket that listens. */
-const LISTENING_ROW = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
+const LISTENING_ROW = {
+  tcp: /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm,
+  udp: /^ *\d+: (\w+):(\w+)(?: +\S+){7} +(\d+)/gm,
+};
 
 /** The sockets that fenced programs have opened. A daemon among them is no descendant of this process. */
 export const fencedListeners = new Set<string>();
 /** Each adds those that another thread has learned of. */
 export const listenerSources = new Set<() => void>();
 /** The servers of this thread. Without the tables, they are all that is known. */
-const ownServers = new Set<Server>();
+const ownServers = new Set<Server | Socket>();
 
 export function watchOwnServers(): void {
   subscribe('tracing:net.server.listen:asyncEnd', (message) => {
     const { server } = message as { readonly server: Server };
     ownServers.add(server.once('close', () => ownServers.delete(server)));
   });
+  subscribe('udp.socket', (message) => {
+    const { socket } = message as { readonly socket: Socket };
+    socket.once('listening', () => ownServers.add(socket)).once('close', () => ownServers.delete(socket));
+  });
 }
 
 /** A server belongs to the run if this process, or any that it has started, holds its socket. */
 export function ownerOf(connection: Connection): Owner {
   if (connection.kind === 'socket' && !connection.path.startsWith('@')) return ownerOfFile(connection.path);
-  if (process.platform !== 'linux') return connection.kind === 'tcp' && isOwnServer(connection) ? 'run' : 'user';
-  const inodes = connection.kind === 'tcp' ? listenersAt(connection) : abstractSocketsAt(connection.path);
+  if (process.platform !== 'linux') return isAddress(connection) && isOwnServer(connection) ? 'run' : 'user';
+  const inodes = isAddress(connection) ? listenersAt(connection) : abstractSocketsAt(connection.path);
   if (inodes.length === 0) return 'nobody';
   // A socket is reported before it listens, so one that is in the tables is known after this.
   for (const update of listenerSources) update();
@@ -48,8 +56,8 @@ function isOwnServer({ port }: Address): boolean {
   return addresses.some((address) => typeof address === 'object' && address?.port === port);
 }
 
-function listenersAt({ host, port }: Address): readonly string[] {
-  const rows = (textOf('/proc/net/tcp') + textOf('/proc/net/tcp6')).matchAll(LISTENING_ROW);
+function listenersAt({ kind, host, port }: Address): readonly string[] {
+  const rows = (textOf(`/proc/net/${kind}`) + textOf(`/proc/net/${kind}6`)).matchAll(LISTENING_ROW[kind]);
   const listeners = [...rows].filter(([, , digits = '']) => Number.parseInt(digits, 16) === port);
   const at = (address: string): readonly string[] =>
     listeners.flatMap(([, digits = '', , inode = '']) => (hostIn(digits) === address ? inode : []));

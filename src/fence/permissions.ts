@@ -2,7 +2,7 @@
 import dns from 'node:dns';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
-import { isWithin, plainAddress, realPathOf, type Address, type Place } from './places.js';
+import { isAddress, isWithin, plainAddress, realPathOf, type Address, type Place } from './places.js';
 
 /** The entry for Docker and Podman. */
 export const ENGINE_ENTRY = 'docker';
@@ -45,7 +45,7 @@ export class Permissions {
   /** An IP address matches a name only after `resolveNames`. */
   cover(place: Place): boolean {
     if (place.kind !== 'file' && this.entries.has(ANY_ENTRY)) return true;
-    if (place.kind === 'tcp') return this.#coverAddress(place);
+    if (isAddress(place)) return this.#coverAddress(place);
     const { path } = place;
     if (this.entries.has(path) || (this.entries.has(ENGINE_ENTRY) && ENGINE_SOCKET.test(path))) return true;
     return this.paths.some((one) => isWithin(path, one) || isWithin(path.replace(COMPANION, ''), one));

@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os';
 import { isAbsolute, relative, sep } from 'node:path';
 
 export interface Address {
-  readonly kind: 'tcp';
+  readonly kind: 'tcp' | 'udp';
   /** An IP address, as `plainAddress` writes it. */
   readonly host: string;
   readonly port: number;
@@ -13,6 +13,8 @@ export interface Address {
   readonly name?: string;
   /** The name of the executable that connects, unless that is this process. */
   readonly program?: string;
+  /** False if a UDP socket is only being connected, which programs also do to learn a route. That is no breach. */
+  readonly sends?: boolean;
 }
 
 /** Paths are absolute and free of links, and an abstract socket begins with `@`. */
@@ -24,6 +26,15 @@ export type Place = Connection | { readonly kind: 'file'; readonly path: string 
 const LOCAL_HOST = /^(localhost|.*\.localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?)$/i;
 const MAPPED_IPV4 = /^::ffff:(?=\d+\.)/;
 const ZONE = /%.*/;
+
+export function isAddress(place: { readonly kind: string }): place is Address {
+  return place.kind === 'tcp' || place.kind === 'udp';
+}
+
+/** Whether the attempt alone would bring nothing to its place. */
+export function isProbe(place: Place): boolean {
+  return isAddress(place) && place.sends === false;
+}
 
 /** The one spelling of an IP address. */
 export function plainAddress(ip: string): string {
@@ -66,7 +77,7 @@ export function addressText(host: string, port: number | '*'): string {
 
 /** As a user would write it in `mayReach`, for code that runs in `folder`. */
 export function nameOfPlace(place: Place, folder: string): string {
-  if (place.kind === 'tcp') {
+  if (isAddress(place)) {
     const { host, name = host === '127.0.0.1' || host === '::1' ? 'localhost' : host, port } = place;
     return addressText(name, port);
   }

@@ -5,7 +5,7 @@
 import type { Attempt } from './kernel-fence.js';
 import { fencedListeners, ownerOf } from './listeners.js';
 import type { Permissions } from './permissions.js';
-import { isNew, isThisMachine, realPathOf, type Place } from './places.js';
+import { isAddress, isNew, isThisMachine, realPathOf, type Place } from './places.js';
 
 /** Nothing listens at an `absent` place, so the attempt fails as it would without a fence. */
 export type Ruling = 'allowed' | 'absent' | 'foreign';
@@ -24,12 +24,15 @@ export function ruleOn(place: Place, permissions: Permissions): Ruling {
   if (place.kind === 'file') return isNew(place.path) || DISPOSABLE_FILE.test(place.path) ? 'allowed' : 'foreign';
   if (place.kind === 'socket') return isOfSystem(place.path) ? 'allowed' : RULING_BY_OWNER[ownerOf(place)];
   if (place.port === DNS_PORT || PACKAGE_MANAGERS.includes(place.program ?? '')) return 'allowed';
-  return isThisMachine(place.host) ? RULING_BY_OWNER[ownerOf(place)] : 'foreign';
+  if (!isThisMachine(place.host)) return 'foreign';
+  const ruling = RULING_BY_OWNER[ownerOf(place)];
+  // A UDP socket may be connected before its server of the run has started.
+  return place.kind === 'udp' && ruling === 'absent' ? 'allowed' : ruling;
 }
 
 /** The same for what the kernel reports, which has IP addresses in place of names. */
 export async function ruleOnAttempt(
-  attempt: Exclude<Attempt, { kind: 'unreadable' }>,
+  attempt: Exclude<Attempt, { kind: 'unreadable' | '32-bit' }>,
   permissions: Permissions,
 ): Promise<Ruling> {
   if (attempt.kind === 'listen') {
@@ -37,7 +40,7 @@ export async function ruleOnAttempt(
     return 'allowed';
   }
   const ruling = ruleOn(attempt, permissions);
-  if (ruling === 'allowed' || attempt.kind !== 'tcp') return ruling;
+  if (ruling === 'allowed' || !isAddress(attempt)) return ruling;
   await permissions.resolveNames();
   return permissions.cover(attempt) ? 'allowed' : ruling;
 }

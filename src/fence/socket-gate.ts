@@ -3,7 +3,7 @@ import dns from 'node:dns';
 import { isIP, Socket, type LookupFunction, type TcpNetConnectOpts } from 'node:net';
 import { resolve } from 'node:path';
 import type { Hook } from './callers.js';
-import { plainAddress, realPathOf, type Connection } from './places.js';
+import { isAddress, plainAddress, realPathOf, type Connection } from './places.js';
 
 /** Gets the places to which a connection may lead, and returns those that it may use. Throws if there are none. */
 export type Choose = (candidates: readonly Connection[]) => readonly Connection[];
@@ -36,8 +36,8 @@ export function gateSockets(gate: SocketGate): Disposable {
 
 /** The error of a connection to a place where nothing listens. */
 export function connectionRefused(place: Connection): Error {
-  const [code, where] = place.kind === 'tcp' ? ['ECONNREFUSED', `${place.host}:${place.port}`] : ['ENOENT', place.path];
-  const address = place.kind === 'tcp' ? { address: place.host, port: place.port } : { address: place.path };
+  const [code, where] = isAddress(place) ? ['ECONNREFUSED', `${place.host}:${place.port}`] : ['ENOENT', place.path];
+  const address = isAddress(place) ? { address: place.host, port: place.port } : { address: place.path };
   return Object.assign(new Error(`connect ${code} ${where}`), { code, syscall: 'connect', ...address });
 }
 

@@ -1,6 +1,7 @@
 /** Each worker thread of a client loads this first. Everything that such a thread does is the client's. */
 import { gateChildren } from './child-gate.js';
 import { overhear } from './client-fence.js';
+import { gateDatagrams } from './datagram-gate.js';
 import type { Argv } from './kernel-fence.js';
 import type { Connection } from './places.js';
 import { connectionRefused, gateSockets } from './socket-gate.js';
@@ -24,6 +25,7 @@ gateSockets((socket) => {
   overhear(socket, (text) => main.hear(text));
   return choose;
 });
+gateDatagrams(() => choose);
 gateChildren({
   program: supervisorFor,
   blockingProgram: (file) => ({ words: supervisorFor(file), [Symbol.dispose]: () => undefined }),

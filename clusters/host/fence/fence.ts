@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import type { ClusterContext, Deployment, FaultlineError } from '../../../src/index.js';
 import {
   ENGINE_ENTRY,
+  isProbe,
   isThisMachine,
   KernelFence,
   nameOfPlace,
@@ -15,7 +16,15 @@ import {
 import type { HostNode } from '../node.js';
 import type { Variables } from '../variables.js';
 import { engineEntries, openDecoy } from './engine.js';
-import { engineRefusal, explained, noFenceRefusal, serverRefusal, warningsAbout, type Project } from './messages.js';
+import {
+  engineRefusal,
+  explained,
+  noFenceRefusal,
+  refusalOf32Bit,
+  serverRefusal,
+  warningsAbout,
+  type Project,
+} from './messages.js';
 import { removeFolder, viewOf } from './view.js';
 
 const MAX_NOTED = 100;
@@ -107,16 +116,20 @@ export class Fence {
   }
 
   /**
-   * A server on this machine ends the run. The application may well do without anything else, such as the telemetry of
-   * its framework, or the socket of a desktop.
+   * A TCP server on this machine ends the run. The application may well do without anything else, such as the telemetry
+   * of its framework, its datagrams for statsd, or the socket of a desktop.
    */
   async #permit(attempt: Attempt, permissions: Permissions): Promise<boolean> {
     if (attempt.kind === 'unreadable') {
       this.#wasUnreadable = true;
       return false;
     }
+    if (attempt.kind === '32-bit') {
+      this.#end(refusalOf32Bit(attempt.program));
+      return false;
+    }
     const ruling = await ruleOnAttempt(attempt, permissions);
-    if (ruling !== 'foreign' || attempt.kind === 'listen') return ruling === 'allowed';
+    if (ruling !== 'foreign' || attempt.kind === 'listen' || isProbe(attempt)) return ruling === 'allowed';
     const { project } = this.request;
     const name = nameOfPlace(attempt, project.folder);
     if (attempt.kind !== 'file' && this.#engine.cover(attempt)) this.#end(engineRefusal());

@@ -39,6 +39,14 @@ export function noFenceRefusal(obstacle: string): FaultlineError {
   );
 }
 
+export function refusalOf32Bit(program: string): FaultlineError {
+  return refusal(
+    `--start: faultline cannot keep ${program} from your own servers and files, because it is a 32-bit program`,
+    'It was stopped before it did anything. Use a 64-bit build of it.\n  To run the commands without a fence, add to ' +
+      'the test file: export const needsPrivileges = true;',
+  );
+}
+
 export function engineRefusal(): FaultlineError {
   return refusal(
     '--start: the application or a command of prepare has called Docker or Podman',

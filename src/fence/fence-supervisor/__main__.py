@@ -79,9 +79,10 @@ def hold(name: str) -> None:
         print(supervisor)
         return
     release_streams()
+    handlers = {**gate.news(), calls.fileno(): gate.take_call}
     while True:
-        for source in select.select([calls, gate.channel], [], [])[0]:
-            gate.take_call() if source is calls else gate.take_rulings()
+        for source in select.select(list(handlers), [], [])[0]:
+            handlers[source]()
 
 
 def connect(name: str) -> socket.socket:
@@ -137,15 +138,16 @@ def supervise(gate: Gate, program: int, stands_in: bool) -> NoReturn:
     signal.pthread_sigmask(signal.SIG_UNBLOCK, SURVIVED)
     signal.raise_signal(signal.SIGCHLD)
     sources = select.poll()
-    for source in (signals, gate.calls.fileno(), gate.channel.fileno()):
+    news = gate.news()
+    for source in (signals, gate.calls.fileno(), *news):
         sources.register(source, select.POLLIN)
     while True:
         for source, events in sources.poll():
             if source == signals:
-                if not take_signals(os.read(signals, 4096), program, stands_in):
+                if not take_signals(os.read(signals, 4096), gate, program, stands_in):
                     sources.unregister(signals)
-            elif source != gate.calls.fileno():
-                gate.take_rulings()
+            elif source in news:
+                news[source]()
             elif events & select.POLLIN:
                 gate.take_call()
             elif not has_children():
@@ -160,7 +162,7 @@ def release_streams() -> None:
             os.dup2(nothing, descriptor)
 
 
-def take_signals(numbers: bytes, program: int, stands_in: bool) -> bool:
+def take_signals(numbers: bytes, gate: Gate, program: int, stands_in: bool) -> bool:
     """Ends this process once the program has ended. Returns false in the copy that then serves its daemons."""
     for number in numbers:
         if stands_in and number != signal.SIGCHLD:
@@ -171,6 +173,7 @@ def take_signals(numbers: bytes, program: int, stands_in: bool) -> bool:
             return True
         if child != program:
             continue
+        gate.settle()
         if stands_in and has_children() and os.fork() == 0:
             signal.set_wakeup_fd(-1)
             return False

@@ -74,7 +74,7 @@ class Router:
         for generation, process in enumerate(lineage_of(call.thread)):
             for supervisor, charge in self.supervisors.items():
                 if (charge.process, charge.descendants) == (process, generation > 0):
-                    return supervisor if charge.watches_files or call.name in seccomp.SOCKET_CALLS else None
+                    return supervisor if charge.watches_files or call.name not in seccomp.FILE_CALLS else None
         return None
 
 

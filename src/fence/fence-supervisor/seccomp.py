@@ -5,6 +5,7 @@ import ctypes
 import errno
 import fcntl
 import os
+import socket
 import struct
 from typing import NamedTuple
 
@@ -13,22 +14,32 @@ ARCHITECTURES = {
     'x86_64': (0xC000003E, {
         'seccomp': 317, 'connect': 42, 'listen': 50, 'open': 2, 'openat': 257, 'creat': 85, 'truncate': 76,
         'unlink': 87, 'unlinkat': 263, 'rename': 82, 'renameat': 264, 'renameat2': 316,
+        'socket': 41, 'bind': 49, 'sendto': 44, 'sendmsg': 46, 'sendmmsg': 307,
     }),
     'aarch64': (0xC00000B7, {
         'seccomp': 277, 'connect': 203, 'listen': 201, 'openat': 56, 'truncate': 45,
         'unlinkat': 35, 'renameat': 38, 'renameat2': 276,
+        'socket': 198, 'bind': 200, 'sendto': 206, 'sendmsg': 211, 'sendmmsg': 269,
     }),
 }
 AUDIT_CODE, NUMBERS = ARCHITECTURES[os.uname().machine]
 NAMES = {number: name for name, number in NUMBERS.items() if name != 'seccomp'}
-SOCKET_CALLS = ('connect', 'listen')
+# The name of every call of a 32-bit program. Those have other numbers and other structures.
+FOREIGN_CALL = 'foreign'
+FILE_CALLS = ('open', 'openat', 'creat', 'truncate', 'unlink', 'unlinkat', 'rename', 'renameat', 'renameat2')
+# A filter cannot see the address of `sendmsg`, and TCP must not pay for a look at each call. So UDP sockets get these
+# descriptors, the last that `select` can take, and the filter suspends `sendmsg` only on them.
+DATAGRAM_DESCRIPTORS = range(896, 1024)
+# The numbers of the 32-bit ABI of x86-64. A debugger uses the number -1 to skip a call.
+X32_BIT, SKIPPED = 0x40000000, 0xFFFFFFFF
+SOCKET_TYPE_MASK, ALL_BITS = 0xF, 0xFFFFFFFF
 # io_uring_setup and openat2 would bypass the filter. Programs do without them, as they must on older kernels.
 HIDDEN_CALLS = (425, 437)
 # Which argument has the flags. These calls matter only if they open a file for writing.
 FLAGS_ARGUMENT = {'open': 1, 'openat': 2}
 WRITING = os.O_WRONLY | os.O_RDWR | os.O_TRUNC
 
-LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN = 0x20, 0x15, 0x45, 0x06
+LOAD, AND, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN = 0x20, 0x54, 0x15, 0x45, 0x06
 NUMBER_OFFSET, ARCHITECTURE_OFFSET, ARGUMENTS_OFFSET = 0, 4, 16
 ALLOW, NOTIFY, FAIL = 0x7FFF0000, 0x7FC00000, 0x00050000
 SET_MODE_FILTER = 1
@@ -36,8 +47,9 @@ SET_MODE_FILTER = 1
 NEW_LISTENER, SPEC_ALLOW = 8, 4
 # With this flag of Linux 5.19, a signal does not interrupt a call that the supervisor has received.
 WAIT_KILLABLE = 32
-RECEIVE, SEND = 0xC0502100, 0xC0182101
+RECEIVE, SEND, ADD_DESCRIPTOR = 0xC0502100, 0xC0182101, 0x40182103
 CONTINUE = 1
+AT_THIS_NUMBER = 1
 NOTIFICATION = struct.Struct('QIIiIQ6Q')
 RESPONSE = struct.Struct('QqiI')
 SET_NO_NEW_PRIVS = 38
@@ -87,10 +99,13 @@ def instructions(watches_files: bool) -> list[bytes]:
     program = [
         instruction(LOAD, ARCHITECTURE_OFFSET),
         instruction(JUMP_IF_EQUAL, AUDIT_CODE, skip_if_true=1),
-        instruction(RETURN, ALLOW),
+        instruction(RETURN, NOTIFY),
         instruction(LOAD, NUMBER_OFFSET),
+        instruction(JUMP_IF_EQUAL, SKIPPED, skip_if_true=2),
+        instruction(JUMP_IF_SET, X32_BIT, skip_if_false=1),
+        instruction(RETURN, NOTIFY),
     ]
-    rules = {number: rule_for(name) for number, name in NAMES.items() if watches_files or name in SOCKET_CALLS}
+    rules = {number: rule_for(name) for number, name in NAMES.items() if watches_files or name not in FILE_CALLS}
     rules.update({number: [instruction(RETURN, FAIL | errno.ENOSYS)] for number in HIDDEN_CALLS})
     for number, rule in rules.items():
         program += [instruction(JUMP_IF_EQUAL, number, skip_if_false=len(rule)), *rule]
@@ -98,11 +113,23 @@ def instructions(watches_files: bool) -> list[bytes]:
 
 
 def rule_for(name: str) -> list[bytes]:
-    if name not in FLAGS_ARGUMENT:
-        return [instruction(RETURN, NOTIFY)]
+    if name in FLAGS_ARGUMENT:
+        return notify_if(FLAGS_ARGUMENT[name], JUMP_IF_SET, WRITING)
+    if name == 'socket':
+        return notify_if(1, JUMP_IF_EQUAL, socket.SOCK_DGRAM, SOCKET_TYPE_MASK)
+    if name == 'sendto':
+        # The length of the address is 0 on a connected socket.
+        return notify_if(5, JUMP_IF_SET, ALL_BITS)
+    if name == 'sendmsg':
+        return notify_if(0, JUMP_IF_EQUAL, DATAGRAM_DESCRIPTORS.start, ALL_BITS - (len(DATAGRAM_DESCRIPTORS) - 1))
+    return [instruction(RETURN, NOTIFY)]
+
+
+def notify_if(argument: int, test: int, value: int, mask: int = ALL_BITS) -> list[bytes]:
     return [
-        instruction(LOAD, ARGUMENTS_OFFSET + 8 * FLAGS_ARGUMENT[name]),
-        instruction(JUMP_IF_SET, WRITING, skip_if_false=1),
+        instruction(LOAD, ARGUMENTS_OFFSET + 8 * argument),
+        instruction(AND, mask),
+        instruction(test, value, skip_if_false=1),
         instruction(RETURN, NOTIFY),
         instruction(RETURN, ALLOW),
     ]
@@ -119,13 +146,27 @@ def receive(listener: int) -> Call | None:
         fcntl.ioctl(listener, RECEIVE, buffer)
     except (FileNotFoundError, InterruptedError):
         return None
-    call_id, thread, _flags, number, _architecture, _pointer, *arguments = NOTIFICATION.unpack(buffer)
-    return Call(call_id, thread, NAMES[number], tuple(arguments))
+    call_id, thread, _flags, number, architecture, _pointer, *arguments = NOTIFICATION.unpack(buffer)
+    name = NAMES.get(number, FOREIGN_CALL) if architecture == AUDIT_CODE else FOREIGN_CALL
+    return Call(call_id, thread, name, tuple(arguments))
 
 
 def answer(listener: int, call: Call, error: int) -> None:
     """Makes the call fail with this error number, or lets it proceed if that is 0."""
-    response = RESPONSE.pack(call.id, 0, -error, 0 if error else CONTINUE)
+    respond(listener, RESPONSE.pack(call.id, 0, -error, 0 if error else CONTINUE))
+
+
+def finish(listener: int, call: Call, result: int) -> None:
+    """Makes the call return this result without being carried out."""
+    respond(listener, RESPONSE.pack(call.id, result, 0, 0))
+
+
+def place(listener: int, call: Call, descriptor: int, number: int, flags: int) -> None:
+    """Gives the caller a copy of our descriptor under this number. Raises OSError before Linux 5.9."""
+    fcntl.ioctl(listener, ADD_DESCRIPTOR, struct.pack('QIIII', call.id, AT_THIS_NUMBER, descriptor, number, flags))
+
+
+def respond(listener: int, response: bytes) -> None:
     while True:
         try:
             fcntl.ioctl(listener, SEND, response)
