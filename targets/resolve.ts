@@ -18,6 +18,7 @@ import type { TestOptions } from '../src/options/test-options.js';
 import { clusters, nemeses } from '../runner/registry/built-ins.js';
 import { ownershipOn } from '../runner/registry/cluster-facts.js';
 import { BUNDLED_SYSTEM, impliedSystem, refuseIdleDatabases } from '../runner/registry/implied-system.js';
+import { filesProviding, namesFromPlugins } from '../runner/registry/registered.js';
 import type { Target } from '../runner/run/target.js';
 import { withCaveat } from '../runner/shared/caveat.js';
 import { notice, type CliContext } from '../runner/shared/context.js';
@@ -207,7 +208,10 @@ export class TargetResolver {
     options: TargetOptions,
   ): Promise<Findings> {
     const { context } = this;
-    const candidate = { provider: lookUp('cluster', cluster, clusters), deployment: hinted(deployment), layout };
+    const { client, app, workload = [] } = options;
+    const plugins = filesProviding({ cluster: [cluster], database: namesFromPlugins('database'), workload });
+    const files = [client ?? [], app ?? [], plugins].flat();
+    const candidate = { provider: lookUp('cluster', cluster, clusters), deployment: hinted(deployment), layout, files };
     try {
       return { layout, database: await check(candidate), ports: deployment.answers?.ports };
     } catch (error) {

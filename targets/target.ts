@@ -1,6 +1,7 @@
 import { clusters } from '../runner/registry/built-ins.js';
 import { impliedSystem } from '../runner/registry/implied-system.js';
-import type { Target } from '../runner/run/target.js';
+import { filesProviding, type PartNames } from '../runner/registry/registered.js';
+import type { Target, TargetSystem } from '../runner/run/target.js';
 import { lookUp } from '../runner/shared/suggest.js';
 import { adapterTarget } from './adapter-target.js';
 import { deploymentTarget } from './deployment-target.js';
@@ -17,8 +18,26 @@ export function targetOf(source: TargetSource, code?: UserCode): Target {
   const { cluster = 'local', deployed, systemOptions = source.option } = source;
   const provider = lookUp('cluster', cluster, clusters);
   const sources: Target['sources'] = (plan, signal) => sourcesOf(plan, code?.commands ?? {}, signal);
-  if (deployed !== undefined)
-    return { ...deploymentTarget(deployed, provider, code, systemOptions), ...outlineOf(source, code?.test), sources };
+  if (deployed !== undefined) {
+    const target = deploymentTarget(deployed, provider, code, systemOptions);
+    const forRun = withFiles(target, code, { database: deployed.database ? [deployed.database.name] : [] });
+    return { ...target, ...outlineOf(source, code?.test), sources, forRun };
+  }
   const system = source.system ?? impliedSystem();
-  return { ...adapterTarget(system, provider, code, source.ownNodes), ...outlineOf({ ...source, system }), sources };
+  const target = adapterTarget(system, provider, code, source.ownNodes);
+  const forRun = withFiles(target, code, { system: [system] });
+  return { ...target, ...outlineOf({ ...source, system }), sources, forRun };
+}
+
+/** Adds the user's files that a run uses. A suite loads those of all its entries. */
+function withFiles(target: TargetSystem, code: UserCode | undefined, named: PartNames): Target['forRun'] {
+  return (plan) => {
+    const plugins = filesProviding({
+      ...named,
+      cluster: [plan.cluster],
+      workload: [plan.workload],
+      nemesis: plan.nemeses,
+    });
+    return { ...target.forRun(plan), files: code === undefined ? plugins : [code.path, ...plugins] };
+  };
 }

@@ -26,6 +26,7 @@ async function serve(options: ListenOptions = { host: '127.0.0.1', port: 0 }) {
     const { method, url = '' } = request;
     void text(request).then((body) => response.end((method === 'PUT' ? values.set(url, body) : values).get(url)));
   });
+  server.keepAliveTimeout = 60_000;
   await once(server.listen(options), 'listening');
   afterAll(() => server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
@@ -102,6 +103,19 @@ async function expectValid(run: ReturnType<typeof faultline>): Promise<void> {
   expect(exitCode, output).toBe(EXIT.valid);
 }
 
+/** Runs a suite whose two clients turn to the user's server in this way. Only the first has the `entry`. */
+async function expectApart(way: string, entry: string): Promise<void> {
+  const code = IMPORTS + inSetup(`try { ${way} } catch {}`, 'process.env.MINE') + OPERATIONS;
+  const entries = [
+    { name: 'listed', client: file('listed.mjs', `export const mayReach = ['${entry}'];\n${code}`) },
+    { name: 'unlisted', client: file('unlisted.mjs', code) },
+  ];
+  const suite = file('suite.json', JSON.stringify({ name: 'two', defaults: { at: node.address }, entries }));
+  const { exitCode, output } = await faultline(['--suite', suite]);
+  expect(output).toMatch(/valid listed.*crashed unlisted.*, which is no part of the run/);
+  expect([exitCode, mine.connections]).toEqual([EXIT.usage, 1]);
+}
+
 beforeEach(() => {
   mine.connections = 0;
   values.clear();
@@ -148,6 +162,9 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
     expect(mine.connections).toBe(1);
   });
 
+  it("gets nothing from another entry's mayReach in a suite, not even an open connection", () =>
+    expectApart("await send(to, 'orders')", '*'));
+
   it('reaches a member that the cluster announces', async () => {
     values.set('/leader', mine.address);
     await expectValid(client(''));
@@ -158,6 +175,12 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
 describe.skipIf(obstacle !== undefined)(`a client that is being loaded${skipped}`, { tags: 'long' }, () => {
   it.for(Object.entries(WAYS))('cannot reach another server with %s', ([, way]) =>
     expectRefusal(client(`const to = process.env.MINE; try { ${way} } catch {}`)),
+  );
+});
+
+describe.skipIf(obstacle !== undefined)(`a client in a suite${skipped}`, { tags: 'long' }, () => {
+  it.for(Object.entries(WAYS))("gets nothing from another entry's mayReach with %s", ([, way]) =>
+    expectApart(way, mine.address),
   );
 });
 

@@ -37,7 +37,8 @@ export async function* examineDeployment(
   if (ownershipIn(first).data === 'users') announce(footprintText(target, first, runId, plans.length));
   const shared = await provision(first, partsOf(target, first), { runId, runDir, waiting }, signal);
   await using _cluster = shared.cluster;
-  using clients = admitClients(shared.cluster, shared.system.ports, target.provider);
+  const files = plans.flatMap((plan) => partsOf(target, plan).files ?? []);
+  using clients = admitClients(shared.cluster, shared.system.ports, target.provider, files);
   for (const [index, plan] of plans.entries()) {
     const parts = partsOf(target, plan);
     const run = buildRun(examinationOf(plan, runDir).plan, parts, { ...shared, id: `${runId}-${index}` });

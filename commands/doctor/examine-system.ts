@@ -142,7 +142,7 @@ async function* findings(
   const parts = partsOf(target, plan);
   const { workload } = parts;
   const run = await provision(plan, parts, place, signal);
-  using clients = admitClients(run.cluster, run.system.ports, target.provider);
+  using clients = admitClients(run.cluster, run.system.ports, target.provider, parts.files);
   const fenced = (step: (run: Run, limit: AbortSignal) => Promise<unknown>): Promise<unknown> =>
     unlessBreached(run.cluster, signal, (limit) => clients.run(() => step(run, limit)));
   let disposed = false;

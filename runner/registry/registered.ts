@@ -6,7 +6,10 @@ import { bugCatalogues } from './bug-catalogues.js';
 import { checkers, clusters, databases, nemeses, systems, workloads } from './built-ins.js';
 import type { PluginKind } from '../../src/plugin/kinds.js';
 import { loadPlugin } from './load.js';
+import { pluginFiles } from '../shared/plugin-files.js';
 import { fileModels, promisesOf } from './models.js';
+
+export type PartNames = { readonly [Kind in PluginKind]?: readonly string[] };
 
 /** The names of the loaded plug-ins, in load order. */
 const loaded = new Set<string>();
@@ -51,6 +54,12 @@ export function hasPluginOf(...kinds: readonly PluginKind[]): boolean {
 export function namesFromPlugins(kind: PluginKind): readonly string[] {
   const start = `${kind} `;
   return [...parts.keys()].filter((label) => label.startsWith(start)).map((label) => label.slice(start.length));
+}
+
+/** The files of the plug-ins that provide any of these parts. */
+export function filesProviding(names: PartNames): readonly string[] {
+  const labels = Object.entries(names).flatMap(([kind, all]) => all.map((name) => `${kind} ${name}`));
+  return pluginFiles(labels.flatMap((label) => parts.get(label)?.plugin ?? []));
 }
 
 /** One sentence for each built-in part that a plug-in replaces, for the header of a run. */

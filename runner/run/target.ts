@@ -67,7 +67,7 @@ export interface TargetSystem {
   /** Completes the sentence "It writes ...". */
   footprint(plan: Plan, runId: string): string;
   /** Builds the system for one run. Its client may keep state, which must not reach the next run. */
-  forRun(plan: Plan): Pick<RunParts, 'system' | 'complete' | 'rejoined'>;
+  forRun(plan: Plan): Pick<RunParts, 'system' | 'complete' | 'rejoined' | 'files'>;
 }
 
 /** The test: what the clients do, which faults they meet, and how the verdict is worded. */

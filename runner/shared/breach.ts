@@ -4,6 +4,7 @@ import type { ClusterProvider } from '../../src/control/provider.js';
 import { hasClientFiles } from '../../src/fence/callers.js';
 import { withinFence } from '../../src/fence/client-code.js';
 import { clientFence, isBreach } from '../../src/fence/client-fence.js';
+import { reachOfRun } from '../../src/fence/reach.js';
 
 type Kind = Pick<ClusterProvider, 'hosts' | 'pods' | 'virtual'>;
 
@@ -13,8 +14,16 @@ export interface Admission extends Disposable {
   run<T>(work: () => T): T;
 }
 
-/** Opens the fence to the nodes. From now on, a client that turns elsewhere aborts the cluster's `lost`. */
-export function admitClients(cluster: Cluster, ports: readonly string[], { hosts, pods, virtual }: Kind): Admission {
+/**
+ * Opens the fence to the nodes, and to what these of the user's files list, which are by default all that were loaded.
+ * From now on, a client that turns elsewhere aborts the cluster's `lost`.
+ */
+export function admitClients(
+  cluster: Cluster,
+  ports: readonly string[],
+  { hosts, pods, virtual }: Kind,
+  files: readonly string[] | undefined,
+): Admission {
   // faultline's own drivers go astray only in a copy, whose servers may advertise the addresses of the original.
   const isCopy = hasDisposableData(cluster) && cluster.nodes.some(({ instance }) => instance !== undefined);
   if (virtual !== undefined || !(isCopy || hasClientFiles()))
@@ -26,9 +35,10 @@ export function admitClients(cluster: Cluster, ports: readonly string[], { hosts
   // The address of a pod may belong to another host in this machine's network.
   const hasWholeHosts = hosts !== true && pods !== true && !isAddressedByUser(ownershipOf(cluster));
   const parts = new DisposableStack();
-  parts.use(clientFence.admit({ cluster, ports, hasWholeHosts }));
+  const reach = reachOfRun(files);
+  parts.use(clientFence.admit({ cluster, ports, hasWholeHosts, reach }));
   parts.use(clientFence.onBreach((breach) => breached.abort(breach)));
-  return { run: withinFence, [Symbol.dispose]: () => parts.dispose() };
+  return { run: (work) => withinFence(reach, work), [Symbol.dispose]: () => parts.dispose() };
 }
 
 /**

@@ -17,8 +17,8 @@ export function noteModelFile(name: string): void {
   models.set(name, realpathSync(name));
 }
 
-export function pluginFiles(): readonly string[] {
-  return [...files.values()];
+export function pluginFiles(names: readonly string[] = [...files.keys()]): readonly string[] {
+  return names.flatMap((name) => files.get(name) ?? []);
 }
 
 /** The `--plugin` flags that a suggested command needs, each with a leading space. */

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { realpathSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { reachOfFile, type Reach } from './reach.js';
 
 /** A function that stands in for one of Node.js, and that is running now. */
 export type Hook = (...args: never[]) => unknown;
@@ -14,8 +15,8 @@ const LIBRARY = /\/node_modules\//;
 /** With these, faultline controls nodes and compiles TypeScript, also on behalf of a client. */
 const OWN_LIBRARY = /\/node_modules\/(docker-modem|ssh2|esbuild)\//;
 
-/** Holds a value in everything that an import or a run has started, however long that lives. */
-const scope = new AsyncLocalStorage<true>();
+/** Everything that an import or a run has started keeps its reach, however long that lives. */
+const scope = new AsyncLocalStorage<Reach>();
 const clientFiles = new Set<string>();
 /** The plug-ins with a cluster. They reach its machines as faultline does. */
 const providerFiles = new Set<string>();
@@ -25,8 +26,13 @@ export function builtFile(name: string): string {
   return fileURLToPath(`${HOME}dist/bundle/${name}`);
 }
 
-export function asClient<T>(work: () => T): T {
-  return scope.run(true, work);
+export function asClient<T>(reach: Reach, work: () => T): T {
+  return scope.run(reach, work);
+}
+
+/** The reach of the import or the run that has started the current work, if one has. */
+export function reachInScope(): Reach | undefined {
+  return scope.getStore();
 }
 
 export function noteUserFile(path: string, role: 'client' | 'provider'): void {
@@ -38,9 +44,11 @@ export function hasClientFiles(): boolean {
   return clientFiles.size > 0;
 }
 
-/** Whether the current call serves a client. It may still be faultline that makes it. */
-export function servesClient(hook: Hook): boolean {
-  return scope.getStore() === true || (hasClientFiles() && callersOf(hook).some((url) => clientFiles.has(url)));
+/** The reach of the client that the current call serves, if there is one. It may still be faultline that makes it. */
+export function reachServed(hook: Hook): Reach | undefined {
+  if (reachInScope() !== undefined || !hasClientFiles()) return reachInScope();
+  const url = callersOf(hook).findLast((one) => clientFiles.has(one));
+  return url === undefined ? undefined : reachOfFile(fileURLToPath(url));
 }
 
 /** Who has made the current call, apart from libraries. `own` is the rest of faultline, such as its drivers. */

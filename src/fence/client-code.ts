@@ -1,18 +1,21 @@
 /** Puts the sockets, programs, threads and native modules of a client inside the fence, from its import on. */
 import { readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { basename } from 'node:path';
 import { isRecord } from '../history/is-record.js';
-import { asClient, builtFile, callerOf, noteUserFile, servesClient, type Hook } from './callers.js';
+import { asClient, builtFile, callerOf, noteUserFile, reachInScope, reachServed, type Hook } from './callers.js';
 import { canStart, gateChildren, type ChildGate } from './child-gate.js';
 import { clientFence, overhear } from './client-fence.js';
-import { gateDatagrams } from './datagram-gate.js';
+import { gateDatagrams, type DatagramGate } from './datagram-gate.js';
 import { declaredIn } from './declared.js';
 import { Deputy } from './deputy.js';
 import { KernelFence, supervisorOf, type Argv } from './kernel-fence.js';
 import { watchOwnServers } from './listeners.js';
+import type { Connection } from './places.js';
 import { holdThisProcess } from './process-fence.js';
+import { isOpen, reachOfFile, reachOfRun, type Reach } from './reach.js';
 import { gateSockets, type Choose, type SocketGate } from './socket-gate.js';
-import { answerThreads } from './threads.js';
+import { answerThreads, giveToNextThread, type ThreadSettings } from './threads.js';
 
 type Module = Readonly<Record<string, unknown>>;
 
@@ -24,21 +27,25 @@ const IS_ENCLOSED = process.env['FAULTLINE_INSIDE'] !== undefined;
 /** How soon native modules may reach a node at its new address. */
 const BRIEFING_MS = 100;
 
+const choosers = new Map<Reach, Choose>();
+const kernels = new Map<Reach, KernelFence>();
+const threadSettings = new Map<Reach, ThreadSettings>();
 let isInstalled = false;
-let kernel: KernelFence | undefined;
 let deputy: Deputy | undefined;
-let answersThreads = false;
+let lastLoaded = reachOfRun([]);
 /** Set once a native module has put this whole process inside the kernel's fence. */
 let isHeld = false;
+/** A native module that a file without a fence has loaded. Other files can use it without loading it. */
+let looseModule: string | undefined;
 let mayStartApplication = false;
 
 /** Imports a user's module inside the fence. Throws a usage error if its top-level code turns to a server. */
 export async function importFenced(path: string, load: () => Promise<Module>, roleOf: (module: Module) => Role) {
-  const module = await loadFenced(readFileSync(path, 'utf8'), load);
+  const module = await loadFenced(path, readFileSync(path, 'utf8'), load);
   const role = roleOf(module);
   if (role !== undefined) noteUserFile(path, role);
   const { default: inner, mayReach = isRecord(inner) ? inner['mayReach'] : [] } = module;
-  allowExport(mayReach);
+  allowExport(path, mayReach);
   return module;
 }
 
@@ -48,47 +55,82 @@ export function expectApplication(): void {
 }
 
 /** Runs the first start of a client. Its exports are not known yet, so `mayReach` is taken from its source. */
-export async function loadFenced<T>(source: string, load: () => Promise<T>): Promise<T> {
-  clientFence.allow(declaredIn(source));
+export async function loadFenced<T>(path: string, source: string, load: () => Promise<T>): Promise<T> {
+  lastLoaded = reachOfFile(path);
+  allowExport(path, declaredIn(source));
   const breach = Promise.withResolvers<never>();
   using _listener = clientFence.onBreach(breach.reject);
-  const loading = withinFence(load).finally(() => deputy?.debrief());
+  const loading = withinFence(lastLoaded, load).finally(() => deputy?.debrief());
   return await Promise.race([breach.promise, loading]);
 }
 
 /** Takes the value of the export `mayReach`. Whoever reads the other exports refuses one that is malformed. */
-export function allowExport(mayReach: unknown): void {
-  clientFence.allow([mayReach].flat().filter((entry) => typeof entry === 'string'));
+export function allowExport(path: string, mayReach: unknown): void {
+  reachOfFile(path).add([mayReach].flat().filter((entry) => typeof entry === 'string'));
+  clientFence.onChange?.();
 }
 
 /** Holds `work`, and all that it starts, to the rule. */
-export function withinFence<T>(work: () => T): T {
+export function withinFence<T>(reach: Reach, work: () => T): T {
   if (!isInstalled) {
     isInstalled = true;
     watchOwnServers();
     gateSockets(socketGate);
-    gateDatagrams((hook) =>
-      !clientFence.isOpen && servesClient(hook) && callerOf(hook) !== 'control' ? choose : undefined,
-    );
+    gateDatagrams(datagramGate);
     gateChildren(childGate);
     gateNativeModules();
   }
-  return asClient(work);
+  if (looseModule !== undefined && !isOpen(reach) && KernelFence.obstacle() === undefined) hold(looseModule);
+  return asClient(reach, work);
 }
 
 /** The command that runs a client's program inside the fence. Throws a usage error if this machine has none. */
 export function fencedCommand(argv: Argv, folder?: string): Argv {
-  return canStart(argv[0], folder) && mustFence(programName(argv[0])) ? [...supervisor(), ...argv] : argv;
+  const reach = reachInScope() ?? currentReach();
+  return canStart(argv[0], folder) && mustFence(programName(argv[0]), reach) ? [...supervisor(reach), ...argv] : argv;
+}
+
+/** Native modules get this one, because the kernel cannot tell whom they serve. */
+function currentReach(): Reach {
+  return clientFence.reachOfRun ?? lastLoaded;
 }
 
 const socketGate: SocketGate = (socket, hook, isUnix) => {
-  const caller = clientFence.isOpen || !servesClient(hook) ? 'control' : callerOf(hook);
-  if (caller === 'control' || (caller === 'own' && isUnix)) return isHeld ? vouchFor : undefined;
+  const reach = reachServed(hook);
+  const caller = reach && callerOf(hook);
+  if (reach === undefined || caller === 'control' || (caller === 'own' && isUnix)) return isHeld ? vouchFor : undefined;
   if (clientFence.expectsMembers) overhear(socket, hear);
-  return choose;
+  return (candidates) => {
+    const chosen = chooserFor(reach)(candidates);
+    // Node.js resets the method `write` when it starts to connect.
+    if (chosen.some((place) => reach.cover(place))) socket.once('connect', () => keepFromOthers(socket, reach, chosen));
+    return chosen;
+  };
 };
 
-const choose: Choose = (candidates) => vouchFor(clientFence.choose(candidates));
+/** Files share some pools, such as that of `fetch`. Whoever takes a connection from one needs permission too. */
+function keepFromOthers(socket: Socket, owner: Reach, places: readonly Connection[]): void {
+  const write = socket.write.bind(socket) as (...args: unknown[]) => boolean;
+  socket.write = (...args: unknown[]) => {
+    const reach = reachInScope() ?? owner;
+    try {
+      if (reach !== owner) clientFence.choose(places, reach);
+    } catch (refusal) {
+      socket.destroy(refusal as Error);
+    }
+    return write(...args);
+  };
+}
+
+const datagramGate: DatagramGate = (hook) => {
+  const reach = reachServed(hook);
+  return reach === undefined || callerOf(hook) === 'control' ? undefined : () => chooserFor(reachInScope() ?? reach);
+};
+
+function chooserFor(reach: Reach): Choose {
+  return choosers.getOrInsert(reach, (candidates) => vouchFor(clientFence.choose(candidates, reach)));
+}
+
 const hear = (text: string): void => clientFence.hear(text);
 
 /** The kernel cannot tell the connections of Node.js from those of a native module. */
@@ -98,18 +140,29 @@ const vouchFor: Choose = (places) => {
 };
 
 const childGate: ChildGate = {
-  program: (file, hook) => (isByClient(hook) && mustFence(programName(file)) ? supervisor() : undefined),
+  program(file, hook) {
+    const reach = reachOfCaller(hook);
+    return reach !== undefined && mustFence(programName(file), reach) ? supervisor(reach) : undefined;
+  },
   blockingProgram(file, hook) {
-    if (!isByClient(hook) || !mustFence(programName(file))) return undefined;
+    const reach = reachOfCaller(hook);
+    if (reach === undefined || !mustFence(programName(file), reach)) return undefined;
     const judge = (deputy ??= new Deputy(clientFence));
-    judge.brief();
-    return { words: supervisorOf(judge, { standsIn: true }), [Symbol.dispose]: () => judge.debrief() };
+    judge.brief(reach);
+    return {
+      words: supervisorOf(judge, { standsIn: true }),
+      [Symbol.dispose]() {
+        judge.debrief();
+        clientFence.onChange?.();
+      },
+    };
   },
   thread(hook) {
-    if (!isByClient(hook) || clientFence.isOpen) return undefined;
-    if (!answersThreads)
-      answerThreads({ choose, hear }, KernelFence.obstacle() === undefined ? supervisor() : undefined);
-    answersThreads = true;
+    const reach = reachOfCaller(hook);
+    if (reach === undefined || isOpen(reach)) return undefined;
+    const words = KernelFence.obstacle() === undefined ? supervisor(reach) : undefined;
+    const judge = { choose: chooserFor(reach), hear };
+    giveToNextThread(threadSettings.getOrInsertComputed(reach, () => answerThreads(judge, words)));
     return builtFile('fence-thread.js');
   },
 };
@@ -118,38 +171,43 @@ function gateNativeModules(): void {
   const load = process.dlopen.bind(process);
   process.dlopen = function hook(...args) {
     const what = `the native module ${basename(args[1])}`;
-    if (!isHeld && !IS_ENCLOSED && isByClient(hook) && mustFence(what)) hold(what);
+    const reach = isHeld || IS_ENCLOSED ? undefined : reachOfCaller(hook);
+    if (reach !== undefined && mustFence(what, reach)) hold(what);
+    else if (reach !== undefined) looseModule = what;
     load(...args);
   };
 }
 
 function hold(what: string): void {
+  looseModule = undefined;
   const judge = (deputy ??= new Deputy(clientFence));
   judge.isFenced = true;
-  judge.brief();
+  judge.brief(currentReach());
   const obstacle = holdThisProcess(judge, mayStartApplication);
   if (obstacle !== undefined) throw clientFence.refuseUnfenced(what, obstacle);
   isHeld = true;
-  clientFence.onChange = () => judge.brief();
+  clientFence.onChange = () => judge.brief(currentReach());
   setInterval(clientFence.onChange, BRIEFING_MS).unref();
 }
 
-function isByClient(hook: Hook): boolean {
-  return servesClient(hook) && callerOf(hook) === 'other';
+/** Returns undefined unless it is the code of a client that makes the current call. */
+function reachOfCaller(hook: Hook): Reach | undefined {
+  const reach = reachServed(hook);
+  return reach !== undefined && callerOf(hook) === 'other' ? reach : undefined;
 }
 
 function programName(file: string): string {
   return `the program ${basename(file)}`;
 }
 
-function mustFence(what: string): boolean {
-  if (clientFence.isOpen) return false;
+function mustFence(what: string, reach: Reach): boolean {
+  if (isOpen(reach)) return false;
   const obstacle = KernelFence.obstacle();
   if (obstacle === undefined || IS_ENCLOSED) return obstacle === undefined;
   throw clientFence.refuseUnfenced(what, obstacle);
 }
 
-function supervisor(): Argv {
-  kernel ??= new KernelFence((attempt) => clientFence.permits(attempt));
-  return supervisorOf(kernel, { standsIn: true });
+function supervisor(reach: Reach): Argv {
+  const open = (): KernelFence => new KernelFence((attempt) => clientFence.permits(attempt, reach));
+  return supervisorOf(kernels.getOrInsertComputed(reach, open), { standsIn: true });
 }

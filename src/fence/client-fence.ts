@@ -1,4 +1,4 @@
-/** Holds the clients of this process to the rule. It knows which nodes are running, and what the user's files allow. */
+/** Holds the clients of this process to the rule. It knows which nodes are running. */
 import { isIP, type Socket } from 'node:net';
 import type { Cluster, Endpoint, Node } from '../control/cluster.js';
 import { hasDisposableData } from '../control/ownership.js';
@@ -8,6 +8,7 @@ import { isNamedByNodes } from './ask-members.js';
 import type { Attempt } from './kernel-fence.js';
 import { ANY_ENTRY, ENGINE_ENTRY, howToAllow, isEngineAt, Permissions } from './permissions.js';
 import { addressText, isAddress, isProbe, isThisMachine, nameOfPlace, type Connection } from './places.js';
+import type { Reach } from './reach.js';
 import { ruleOn, ruleOnAttempt, type Ruling } from './rule.js';
 import { connectionRefused } from './socket-gate.js';
 
@@ -19,13 +20,13 @@ export interface Grounds {
   readonly ports: readonly string[];
   /** Whether a node's machine or container runs nothing else, so that all its ports belong to the run. */
   readonly hasWholeHosts: boolean;
+  readonly reach: Reach;
 }
 
 const WHERE = "the client's file";
 
 export class ClientFence {
-  readonly #mayReach = new Permissions();
-  /** What `mayReach` lists, and where the nodes have been. */
+  /** Where the nodes and their members have been. */
   #permissions = new Permissions();
   readonly #grounds = new Set<Grounds>();
   #announcements = new Announcements();
@@ -36,22 +37,15 @@ export class ClientFence {
   /** Is called when the allowed places have grown. */
   onChange: (() => void) | undefined;
 
-  /** Whether a file has turned the fence off. */
-  get isOpen(): boolean {
-    return this.#mayReach.entries.has(ANY_ENTRY);
+  /** The reach of the run in progress, for work whose origin is unknown. */
+  get reachOfRun(): Reach | undefined {
+    return [...this.#grounds].at(-1)?.reach;
   }
 
   /** Everything that is allowed at this moment, for a thread that cannot ask. */
-  get entries(): readonly string[] {
+  entriesWith(reach: Reach): readonly string[] {
     this.#locateNodes();
-    return [...this.#permissions.entries];
-  }
-
-  /** Takes the export `mayReach` of a file. */
-  allow(entries: readonly string[]): void {
-    this.#mayReach.add(entries);
-    this.#permissions.add(entries);
-    this.onChange?.();
+    return [...this.#permissions.entries, ...reach.entries];
   }
 
   /** Lets clients reach these nodes until the result is disposed. */
@@ -62,7 +56,7 @@ export class ClientFence {
       [Symbol.dispose]: () => {
         this.#grounds.delete(grounds);
         this.#former.add(this.#permissions.entries);
-        this.#permissions = new Permissions(this.#mayReach.entries);
+        this.#permissions = new Permissions();
         if (this.#grounds.size === 0) this.#announcements = new Announcements();
       },
     };
@@ -75,8 +69,8 @@ export class ClientFence {
   }
 
   /** The places that a socket may try. Throws if there are none, which is a breach if anything listens there. */
-  choose(candidates: readonly Connection[]): readonly Connection[] {
-    const covered = candidates.filter((place) => this.covers(place));
+  choose(candidates: readonly Connection[], reach: Reach): readonly Connection[] {
+    const covered = candidates.filter((place) => this.covers(place, reach));
     if (covered.length > 0) return covered;
     const rulings = Map.groupBy(candidates, (place) => this.#rule(place));
     const allowed = rulings.get('allowed');
@@ -86,14 +80,14 @@ export class ClientFence {
   }
 
   /** Answers the kernel's fence around a program. */
-  async permits(attempt: Attempt): Promise<boolean> {
+  async permits(attempt: Attempt, reach: Reach): Promise<boolean> {
     if (attempt.kind === 'unreadable' || attempt.kind === 'file') return false;
     if (attempt.kind === '32-bit') {
       this.refuse32Bit(attempt.program);
       return false;
     }
     this.#locateNodes();
-    const ruling = await ruleOnAttempt(attempt, this.#permissions);
+    const ruling = await ruleOnAttempt(attempt, this.#permissions, reach);
     if (ruling === 'allowed' || attempt.kind === 'listen' || this.#isAnnounced(attempt)) return true;
     if (ruling === 'absent' || isProbe(attempt)) return false;
     if (attempt.kind === 'tcp' && (await isNamedByNodes(attempt, this.seeds))) return true;
@@ -156,8 +150,8 @@ export class ClientFence {
   }
 
   /** Whether a node or an entry of `mayReach` is there. */
-  covers(place: Connection): boolean {
-    if (this.#permissions.cover(place)) return true;
+  covers(place: Connection, reach: Reach): boolean {
+    if (this.#permissions.cover(place) || reach.cover(place)) return true;
     this.#locateNodes();
     return this.#permissions.cover(place);
   }

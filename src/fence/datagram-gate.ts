@@ -6,8 +6,11 @@ import type { Hook } from './callers.js';
 import { plainAddress, type Address } from './places.js';
 import type { Choose } from './socket-gate.js';
 
-/** Is called from the code that creates a socket. Returns undefined to leave the socket alone. */
-export type DatagramGate = (hook: Hook) => Choose | undefined;
+/**
+ * Is called from the code that creates a socket, and returns undefined to leave it alone. The result names the judge
+ * of each datagram, who is asked once about each place that it allows.
+ */
+export type DatagramGate = (hook: Hook) => (() => Choose) | undefined;
 
 /** Every way to send ends here, after the lookup of the name. A connected socket passes no port and no address. */
 interface Handle {
@@ -19,24 +22,25 @@ const CHANNEL = 'udp.socket';
 /** Puts every new UDP socket of this thread to the gate, until the result is disposed. */
 export function gateDatagrams(gate: DatagramGate): Disposable {
   function hook(message: unknown): void {
-    const choose = gate(hook);
-    if (choose !== undefined) guard((message as { readonly socket: Socket }).socket, choose);
+    const judge = gate(hook);
+    if (judge !== undefined) guard((message as { readonly socket: Socket }).socket, judge);
   }
   subscribe(CHANNEL, hook);
   return { [Symbol.dispose]: () => void unsubscribe(CHANNEL, hook) };
 }
 
-function guard(socket: Socket, choose: Choose): void {
+function guard(socket: Socket, judge: () => Choose): void {
   const handle = handleOf(socket);
   const send = handle.send.bind(handle);
-  const allowed = new Set<string>();
+  const allowed = new Map<string, Choose>();
   handle.send = (...args) => {
     const [, , , given, ip] = args;
     const { address, port } = typeof ip === 'string' ? { address: ip, port: Number(given) } : socket.remoteAddress();
     const key = `${address} ${port}`;
-    if (!allowed.has(key) && !isAllowed({ kind: 'udp', host: plainAddress(address), port }, choose))
+    const choose = judge();
+    if (allowed.get(key) !== choose && !isAllowed({ kind: 'udp', host: plainAddress(address), port }, choose))
       return -constants.errno.ECONNREFUSED;
-    allowed.add(key);
+    allowed.set(key, choose);
     return send(...args);
   };
 }

@@ -19,6 +19,7 @@ function learn(news: DeputyNews): void {
     return vouched.add(news.vouched.map((one) => (isAddress(one) ? addressText(one.host, one.port) : one.path)));
   permissions = new Permissions(news.entries);
   seeds = news.seeds;
+  if (news.isOtherReach) fence.forget();
   for (const inode of news.listeners) fencedListeners.add(inode);
 }
 
@@ -37,8 +38,8 @@ async function permit(attempt: Attempt): Promise<boolean> {
   return ruling === 'allowed';
 }
 
+using fence = new KernelFence(permit, channel);
 port.on('message', learn);
-using _fence = new KernelFence(permit, channel);
 Atomics.store(ready, 0, 1);
 Atomics.notify(ready, 0);
 await new Promise((resolve) => port.once('close', resolve));

@@ -7,6 +7,7 @@ import type { ClientFence } from './client-fence.js';
 import { newChannel, type Attempt } from './kernel-fence.js';
 import { fencedListeners, listenerSources } from './listeners.js';
 import type { Connection } from './places.js';
+import type { Reach } from './reach.js';
 
 /** What the thread starts with. */
 export interface DeputyData {
@@ -21,6 +22,8 @@ export interface Briefing {
   readonly entries: readonly string[];
   readonly listeners: readonly string[];
   readonly seeds: readonly Endpoint[];
+  /** Whether the entries are those of other files than before. */
+  readonly isOtherReach: boolean;
 }
 
 /** Either that, or connections that this thread has judged itself and is about to make. */
@@ -36,6 +39,7 @@ export class Deputy {
   /** Set if the thread is inside the kernel's fence itself. It would then wait for its own answer if it connected. */
   isFenced = false;
   readonly #port: MessagePort;
+  #reach: Reach | undefined;
 
   /** Blocks until the thread listens. */
   constructor(private readonly fence: ClientFence) {
@@ -49,10 +53,12 @@ export class Deputy {
     if (Atomics.wait(ready, 0, 0, stretched(START_MS)) === 'timed-out') throw new Error('the fence did not start');
   }
 
-  brief(): void {
-    const { entries } = this.fence;
+  brief(reach: Reach): void {
+    const entries = this.fence.entriesWith(reach);
+    const isOtherReach = reach !== this.#reach;
+    this.#reach = reach;
     const seeds = this.isFenced ? [] : this.fence.seeds;
-    this.#port.postMessage({ entries, seeds, listeners: [...fencedListeners] } satisfies Briefing);
+    this.#port.postMessage({ entries, seeds, isOtherReach, listeners: [...fencedListeners] } satisfies Briefing);
   }
 
   vouchFor(vouched: readonly Connection[]): void {
@@ -67,7 +73,7 @@ export class Deputy {
   #take(report: DeputyReport): void {
     if (report.kind === 'listen') fencedListeners.add(report.inode);
     else if (report.kind === '32-bit') this.fence.refuse32Bit(report.program);
-    else if (!this.fence.covers(report)) this.fence.refuse(report);
+    else if (this.#reach === undefined || !this.fence.covers(report, this.#reach)) this.fence.refuse(report);
   }
 }
 

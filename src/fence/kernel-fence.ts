@@ -75,6 +75,11 @@ export class KernelFence implements Disposable {
     return (support ??= tryOut()).obstacle;
   }
 
+  /** Makes the programs ask again about what was allowed. */
+  forget(): void {
+    for (const socket of this.#supervisors) socket.write('forget\n');
+  }
+
   [Symbol.dispose](): void {
     this.#server.close();
     for (const socket of this.#supervisors) socket.destroy();

@@ -19,8 +19,8 @@ const PACKAGE_MANAGERS = ['go', 'cargo', 'rustup', 'uv'];
 const DISPOSABLE_FILE = /^\/proc\/|\/\.[^/]*cache(\/|$)/;
 const RULING_BY_OWNER = { run: 'allowed', nobody: 'absent', user: 'foreign' } as const;
 
-export function ruleOn(place: Place, permissions: Permissions): Ruling {
-  if (permissions.cover(place)) return 'allowed';
+export function ruleOn(place: Place, ...lists: readonly Permissions[]): Ruling {
+  if (lists.some((list) => list.cover(place))) return 'allowed';
   if (place.kind === 'file') return isNew(place.path) || DISPOSABLE_FILE.test(place.path) ? 'allowed' : 'foreign';
   if (place.kind === 'socket') return isOfSystem(place.path) ? 'allowed' : RULING_BY_OWNER[ownerOf(place)];
   if (place.port === DNS_PORT || PACKAGE_MANAGERS.includes(place.program ?? '')) return 'allowed';
@@ -33,16 +33,16 @@ export function ruleOn(place: Place, permissions: Permissions): Ruling {
 /** The same for what the kernel reports, which has IP addresses in place of names. */
 export async function ruleOnAttempt(
   attempt: Exclude<Attempt, { kind: 'unreadable' | '32-bit' }>,
-  permissions: Permissions,
+  ...lists: readonly Permissions[]
 ): Promise<Ruling> {
   if (attempt.kind === 'listen') {
     fencedListeners.add(attempt.inode);
     return 'allowed';
   }
-  const ruling = ruleOn(attempt, permissions);
+  const ruling = ruleOn(attempt, ...lists);
   if (ruling === 'allowed' || !isAddress(attempt)) return ruling;
-  await permissions.resolveNames();
-  return permissions.cover(attempt) ? 'allowed' : ruling;
+  await Promise.all(lists.map((list) => list.resolveNames()));
+  return lists.some((list) => list.cover(attempt)) ? 'allowed' : ruling;
 }
 
 function isOfSystem(path: string): boolean {

@@ -25,7 +25,7 @@ gateSockets((socket) => {
   overhear(socket, (text) => main.hear(text));
   return choose;
 });
-gateDatagrams(() => choose);
+gateDatagrams(() => () => choose);
 gateChildren({
   program: supervisorFor,
   blockingProgram: (file) => ({ words: supervisorFor(file), [Symbol.dispose]: () => undefined }),

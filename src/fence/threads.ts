@@ -1,8 +1,8 @@
 /** How the worker threads of a client ask the main thread about their connections. */
 import { BroadcastChannel, getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import type { ClientFence } from './client-fence.js';
 import { newChannel, type Argv } from './kernel-fence.js';
 import type { Connection } from './places.js';
+import type { Choose } from './socket-gate.js';
 
 /** What every such thread knows. */
 export interface ThreadSettings {
@@ -17,15 +17,17 @@ interface Question {
   readonly answer: Int32Array;
 }
 
-type Judge = Pick<ClientFence, 'choose' | 'hear'>;
+interface Judge {
+  readonly choose: Choose;
+  readonly hear: (text: string) => void;
+}
 
 const SETTINGS = 'faultline:fence';
 const ANSWER_MS = 30_000;
 
-/** Call it once, in the main thread. */
-export function answerThreads(fence: Judge, supervisor: Argv | undefined): void {
+/** Call it in the main thread. The threads that get the result ask this judge. */
+export function answerThreads(fence: Judge, supervisor: Argv | undefined): ThreadSettings {
   const settings: ThreadSettings = { channel: newChannel(), supervisor };
-  setEnvironmentData(SETTINGS, settings);
   const channel = new BroadcastChannel(settings.channel).unref();
   channel.onmessage = ({ data }) => {
     if (typeof data === 'string') return fence.hear(data);
@@ -34,6 +36,11 @@ export function answerThreads(fence: Judge, supervisor: Argv | undefined): void 
     answer.set([1, ...candidates.map((one) => Number(chosen.includes(one)))]);
     Atomics.notify(answer, 0);
   };
+  return settings;
+}
+
+export function giveToNextThread(settings: ThreadSettings): void {
+  setEnvironmentData(SETTINGS, settings);
 }
 
 /** The other end, in a worker thread. */

@@ -26,6 +26,8 @@ export interface Candidate {
   readonly provider: ClusterProvider;
   readonly deployment: Deployment;
   readonly layout: Layout;
+  /** The user's files whose code may ask the nodes. By default, these are all that were loaded. */
+  readonly files?: readonly string[];
 }
 
 /** The runs for which the settings are read, and where a copy may wait for the first of them. */
@@ -101,7 +103,7 @@ export async function startAndAsk<T>(
   try {
     const request = { nodeCount: layout.instances.length, deployment, laterNeeds, waiting, signal };
     const ask = (nodes: Omit<Inspection, 'named'>): Promise<T> => question.ask(nodes, start.runId);
-    answer = await askStarted(await start.provision(provider, request), layout, ask, waiting, signal);
+    answer = await askStarted(await start.provision(provider, request), candidate, ask, waiting, signal);
   } catch (error) {
     if (isCopy) display.waiting('the copy to be removed');
     throw await start.abandon(error);
@@ -153,13 +155,13 @@ function withoutMissingDisks(needs: readonly Capability[], { capabilities }: Hos
 
 async function askStarted<T>(
   cluster: Cluster,
-  { guess, startMs }: Layout,
+  { layout: { guess, startMs }, files }: Candidate,
   ask: (nodes: Omit<Inspection, 'named'>) => Promise<T>,
   showWait: (what: string) => void,
   signal: AbortSignal,
 ): Promise<T> {
   using _hosts = resolveHosts(cluster);
-  using clients = admitClients(cluster, PORTS.ports, traitsOfCluster(cluster.provider));
+  using clients = admitClients(cluster, PORTS.ports, traitsOfCluster(cluster.provider), files);
   const limitMs = firstAnswerMs(cluster.provider, startMs);
   const waiting = mentioningJobs(cluster, realClock(), showWait);
   try {

@@ -43,6 +43,8 @@ export interface RunParts {
   readonly traits: TargetTraits;
   readonly spared: readonly SparedKind[];
   readonly deployment?: Deployment;
+  /** The user's files whose code the run uses. Its clients may reach what those list. */
+  readonly files?: readonly string[];
   /** Whether the cluster must not mount its layer for power failures, as when the system has its own `powerLoss`. */
   readonly skipsLayer?: boolean;
   /** Waits until a deployment is complete again after its faults. Rejects with the reason once `limit` aborts. */

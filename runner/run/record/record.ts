@@ -72,7 +72,7 @@ export async function recordRun(
   const run = await provision(plan, { ...parts, system: claims?.system ?? parts.system }, sinks, signal).catch(
     failedStart(parts),
   );
-  using clients = admitClients(run.cluster, run.system.ports, parts.provider);
+  using clients = admitClients(run.cluster, run.system.ports, parts.provider, parts.files);
   let recording: Recording;
   let outcome: RunOutcome;
   try {

@@ -55,13 +55,17 @@ class Gate:
         self.proceed(call, [json.dumps(attempt) for attempt in attempts if not self.view.absorbs(attempt)])
 
     def take_rulings(self) -> None:
-        """Each line is `allow` or `refuse`, and then the question. Raises ConnectionError once faultline is gone."""
+        """A line is `forget`, or `allow` or `refuse` and a question. Raises ConnectionError once faultline is gone."""
         received = self.channel.recv(65536)
         if not received:
             raise ConnectionError()
         *lines, self.unread = (self.unread + received).split(b'\n')
         for line in lines:
             ruling, _, question = line.decode().partition(' ')
+            if ruling == 'forget':
+                self.allowed.clear()
+                self.dropped_until.clear()
+                continue
             if ruling == 'allow':
                 self.remember(question)
             elif json.loads(question)['kind'] == 'udp':

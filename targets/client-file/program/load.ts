@@ -31,7 +31,7 @@ async function describe(launch: Launch): Promise<Description> {
   noteUserFile(launch.path, 'client');
   const file = readFileSync(launch.path);
   const isSource = !file.includes(0);
-  const description = await loadFenced(isSource ? file.toString() : '', ask);
-  allowExport(description.settings['mayReach']);
+  const description = await loadFenced(launch.path, isSource ? file.toString() : '', ask);
+  allowExport(launch.path, description.settings['mayReach']);
   return description;
 }
