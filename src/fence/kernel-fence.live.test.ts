@@ -133,6 +133,18 @@ describe.skipIf(obstacle !== undefined)(`the kernel's fence${skipped}`, { tags: 
     expect(readFileSync(path, 'utf8')).toBe('mine');
   });
 
+  it.each(['rm -rf link empty', 'ln -sfn other link; rmdir empty'])(
+    'keeps links and empty folders from: %s',
+    async (line) => {
+      const folder = scratch();
+      const paths = ['link', 'empty'].map((name) => join(folder, name));
+      mkdirSync(join(folder, 'empty'));
+      symlinkSync('empty', join(folder, 'link'));
+      await fenced(line, (attempt) => attempt.kind === 'file' && !paths.includes(attempt.path), folder);
+      expect(realpathSync(join(folder, 'link'))).toBe(join(folder, 'empty'));
+    },
+  );
+
   it('asks neither about new files, nor twice about what is allowed', async () => {
     const folder = scratch();
     const { attempts } = await fenced('echo 1 > a; echo 2 > b; echo 3 >> b; echo 4 >> b', () => true, folder);

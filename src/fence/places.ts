@@ -1,5 +1,5 @@
 /** Addresses and paths, in the form in which the fences report them. */
-import { realpathSync, statSync } from 'node:fs';
+import { lstatSync, realpathSync } from 'node:fs';
 import { isIP, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { isAbsolute, relative, sep } from 'node:path';
@@ -20,7 +20,7 @@ export interface Address {
 /** Paths are absolute and free of links, and an abstract socket begins with `@`. */
 export type Connection = Address | { readonly kind: 'socket'; readonly path: string };
 
-/** A `file` would be written, truncated, renamed, replaced or deleted. A folder that would be renamed is one too. */
+/** A `file` would be written, truncated, renamed, replaced or deleted. It may also be a link or a folder. */
 export type Place = Connection | { readonly kind: 'file'; readonly path: string };
 
 const LOCAL_HOST = /^(localhost|.*\.localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?)$/i;
@@ -68,7 +68,7 @@ export function isWithin(path: string, other: string): boolean {
 
 /** Whether a file or a socket was made after faultline began. A file system without times of birth has no such file. */
 export function isNew(path: string): boolean {
-  return (statSync(path, { throwIfNoEntry: false })?.birthtimeMs ?? 0) >= performance.timeOrigin;
+  return (lstatSync(path, { throwIfNoEntry: false })?.birthtimeMs ?? 0) >= performance.timeOrigin;
 }
 
 export function addressText(host: string, port: number | '*'): string {

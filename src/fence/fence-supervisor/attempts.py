@@ -24,6 +24,7 @@ PATHS: dict[str, list[tuple[int | None, int]]] = {
     'creat': [(None, 0)],
     'truncate': [(None, 0)],
     'unlink': [(None, 0)],
+    'rmdir': [(None, 0)],
     'rename': [(None, 0), (None, 1)],
     'openat': [(0, 1)],
     'unlinkat': [(0, 1)],
@@ -43,7 +44,7 @@ def attempts_of(call: Call) -> list[dict[str, object]]:
         is_server = call.name == 'listen' or b'UDP' in protocol_of(call)
         return [{'kind': 'listen', 'inode': str(os.stat(descriptor_of(call)).st_ino)}] if is_server else []
     places = [place_of(call, folder, path) for folder, path in PATHS[call.name]]
-    return [{'kind': 'file', 'path': os.path.realpath(place)} for place in places if is_changed(place, call)]
+    return [{'kind': 'file', 'path': real_path_of(place, call)} for place in places if is_changed(place, call)]
 
 
 def names_in(call: Call) -> list[tuple[int, ...]]:
@@ -126,13 +127,21 @@ def as_seen_by(call: Call, descriptor: int, name: bytes) -> str:
     return os.path.join(process, 'cwd' if descriptor == AT_FDCWD else f'fd/{descriptor}', path)
 
 
+def real_path_of(place: str, call: Call) -> str:
+    if call.name in FOLLOWING_LINKS or not os.path.islink(place):
+        return os.path.realpath(place)
+    return os.path.join(os.path.realpath(os.path.dirname(place)), os.path.basename(place))
+
+
 def is_changed(place: str, call: Call) -> bool:
-    """Whether the call would change an existing file there, or move a folder with all its files."""
+    """Whether the call would change an existing file or link there, or move or remove a folder."""
     try:
         mode = os.stat(place, follow_symlinks=call.name in FOLLOWING_LINKS).st_mode
+        if stat.S_ISDIR(mode):
+            return call.name.startswith('rename') or (call.name in ('rmdir', 'unlinkat') and not os.listdir(place))
     except OSError:
         return False
-    return stat.S_ISREG(mode) or (stat.S_ISDIR(mode) and call.name.startswith('rename'))
+    return stat.S_ISREG(mode) or stat.S_ISLNK(mode)
 
 
 def read(call: Call, pointer: int, length: int) -> bytes:

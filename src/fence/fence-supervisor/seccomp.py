@@ -13,7 +13,7 @@ from typing import NamedTuple
 ARCHITECTURES = {
     'x86_64': (0xC000003E, {
         'seccomp': 317, 'connect': 42, 'listen': 50, 'open': 2, 'openat': 257, 'creat': 85, 'truncate': 76,
-        'unlink': 87, 'unlinkat': 263, 'rename': 82, 'renameat': 264, 'renameat2': 316,
+        'unlink': 87, 'rmdir': 84, 'unlinkat': 263, 'rename': 82, 'renameat': 264, 'renameat2': 316,
         'socket': 41, 'bind': 49, 'sendto': 44, 'sendmsg': 46, 'sendmmsg': 307,
     }),
     'aarch64': (0xC00000B7, {
@@ -26,7 +26,7 @@ AUDIT_CODE, NUMBERS = ARCHITECTURES[os.uname().machine]
 NAMES = {number: name for name, number in NUMBERS.items() if name != 'seccomp'}
 # The name of every call of a 32-bit program. Those have other numbers and other structures.
 FOREIGN_CALL = 'foreign'
-FILE_CALLS = ('open', 'openat', 'creat', 'truncate', 'unlink', 'unlinkat', 'rename', 'renameat', 'renameat2')
+FILE_CALLS = ('open', 'openat', 'creat', 'truncate', 'unlink', 'unlinkat', 'rmdir', 'rename', 'renameat', 'renameat2')
 # A filter cannot see the address of `sendmsg`, and TCP must not pay for a look at each call. So UDP sockets get these
 # descriptors, the last that `select` can take, and the filter suspends `sendmsg` only on them.
 DATAGRAM_DESCRIPTORS = range(896, 1024)
