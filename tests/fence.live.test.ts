@@ -128,9 +128,23 @@ describe.skipIf(obstacle !== undefined)(`a client${skipped}`, { tags: 'essential
     expectRefusal(client(inSetup(`try { ${way} } catch {}`, 'process.env.MINE'))),
   );
 
+  it('cannot reach it with a function that it takes from a package', () => {
+    mkdirSync(join(cwd, 'node_modules/reset'), { recursive: true });
+    file(
+      'node_modules/reset/index.mjs',
+      `${IMPORTS}export const apply = () => execSync('node send.mjs ${mine.address}');`,
+    );
+    return expectRefusal(client("export { apply as setup } from 'reset/index.mjs';"));
+  });
+
   it('cannot send a datagram to another server', () => {
     const way = `(await import('node:dgram')).createSocket('udp4').unref().send('flush_all', to, 'localhost')`;
     return expectRefusal(client(inSetup(way, String(UDP_PORT))), `:${UDP_PORT}`);
+  });
+
+  it('cannot reach an engine with the library that faultline uses itself', () => {
+    const way = "await new (await import('dockerode')).default({ socketPath: to }).ping()";
+    return expectRefusal(client(inSetup(way, "'mine.sock'")), 'mine.sock');
   });
 
   it('cannot reach a Unix socket on import', () =>

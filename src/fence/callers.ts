@@ -10,10 +10,15 @@ export type Hook = (...args: never[]) => unknown;
 const MAX_FRAMES = 60;
 /** The package's folder. This file is two levels below it as a source, and otherwise somewhere in `dist`. */
 const HOME = import.meta.url.replace(/(dist\/(src\/fence|bundle|quick)|src\/fence)\/[^/]+$/, '');
-const OWN_FOLDERS = /^(dist|src|runner|clusters|systems|nemeses|targets|applications|commands)\//;
+/** The built command runs no sources, so any file beside them is a user's. */
+const OWN_FOLDERS = /\/dist\/(bundle|quick)\/[^/]+$/.test(import.meta.url)
+  ? /^dist\//
+  : /^(dist|src|runner|clusters|systems|nemeses|targets|applications|commands)\//;
 const LIBRARY = /\/node_modules\//;
 /** With these, faultline controls nodes and compiles TypeScript, also on behalf of a client. */
 const OWN_LIBRARY = /\/node_modules\/(docker-modem|ssh2|esbuild)\//;
+/** What faultline calls to use those, or to start a program. Work that begins in another package is a client's. */
+const OWN_TOOL = /\/node_modules\/(dockerode|docker-modem|ssh2|esbuild|execa)\//;
 
 /** Everything that an import or a run has started keeps its reach, however long that lives. */
 const scope = new AsyncLocalStorage<Reach>();
@@ -54,13 +59,23 @@ export function reachServed(hook: Hook): Reach | undefined {
 /** Who has made the current call, apart from libraries. `own` is the rest of faultline, such as its drivers. */
 export function callerOf(hook: Hook): 'control' | 'own' | 'other' {
   const urls = callersOf(hook);
-  const index = urls.findIndex((url) => isOwn(url) || providerFiles.has(url) || !LIBRARY.test(url));
+  const index = urls.findIndex((url) => isOwn(url) || !isLibrary(url));
   const url = urls[index];
   if (url !== undefined && !isOwn(url)) return providerFiles.has(url) ? 'control' : 'other';
+  // A provider's packages cannot be told from a client's.
+  if (providerFiles.size === 0 && isForeignWork(index < 0 ? urls : urls.slice(0, index), index >= 0)) return 'other';
   // These libraries call back into faultline before they connect, as with the engine's agent.
-  const foreign = urls.findIndex((one) => !isOwn(one) && !LIBRARY.test(one));
+  const foreign = urls.findIndex((one) => !isOwn(one) && !isLibrary(one));
   if (urls.slice(0, foreign < 0 ? undefined : foreign).some((one) => OWN_LIBRARY.test(one))) return 'control';
-  return url === undefined || urls.slice(0, index).some((one) => clientFiles.has(one)) ? 'other' : 'own';
+  return url === undefined ? 'other' : 'own';
+}
+
+/** Whether these frames of libraries are not faultline's work, even if it `isCaller` of the last. */
+function isForeignWork(libraries: readonly string[], isCaller: boolean): boolean {
+  const outermost = libraries.at(-1);
+  if (outermost === undefined) return false;
+  // faultline's own requests to an engine pass its agent.
+  return !OWN_TOOL.test(outermost) || (!isCaller && libraries[0]?.includes('/docker-modem/') === true);
 }
 
 function callersOf(hook: Hook): readonly string[] {
@@ -70,14 +85,21 @@ function callersOf(hook: Hook): readonly string[] {
   Error.captureStackTrace(trace, hook);
   const { stack = [] } = trace;
   Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  // The trap of a proxy around the hook only passes the call on.
-  const calls = stack.filter((site) => !site.isAsync() && site.getFunctionName() !== 'apply');
-  const names = calls.flatMap((site) => site.getFileName() ?? []);
-  return names.filter((name) => !name.startsWith('node:')).map(urlOf);
+  return stack.flatMap((site) => {
+    const name = site.getFileName();
+    if (site.isAsync() || !name || name.startsWith('node:')) return [];
+    const url = urlOf(name);
+    // The trap of faultline's proxy around the hook only passes the call on.
+    return isOwn(url) && site.getFunctionName() === 'apply' ? [] : url;
+  });
 }
 
 function urlOf(name: string): string {
   return name.startsWith('file:') ? name.replace(/\?.*/, '') : pathToFileURL(name).href;
+}
+
+function isLibrary(url: string): boolean {
+  return LIBRARY.test(url) && !clientFiles.has(url) && !providerFiles.has(url);
 }
 
 function isOwn(url: string): boolean {
