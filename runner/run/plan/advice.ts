@@ -27,11 +27,24 @@ export function withPowerAdvice(plan: Plan, table: FaultTable, provider: Cluster
   const isDiscouraged = table.rule('power', 'system') !== undefined;
   const isTested = plan.nemeses.some((name) => cutsPower(nemeses[name]));
   if (isDiscouraged || isTested) return plan;
+  if (plan.survivesPower === true && plan.links === 'relays') return withAdvice(plan, relaysText(plan, provider));
   const untested = untestedText(plan);
   const caveat = availabilityText(support, plan, provider);
-  if (untested === undefined || caveat === undefined) return plan;
-  const valid = [plan.advice?.valid ?? [], untested + caveat].flat().join(' ');
-  return { ...plan, advice: { ...plan.advice, valid } };
+  return untested === undefined || caveat === undefined ? plan : withAdvice(plan, untested + caveat);
+}
+
+function withAdvice(plan: Plan, text: string): Plan {
+  return { ...plan, advice: { ...plan.advice, valid: [plan.advice?.valid ?? [], text].flat().join(' ') } };
+}
+
+/** A system that promises to survive power failures expects a default run to test that. */
+function relaysText({ linksNote }: Plan, { namespaces }: ClusterProvider): string {
+  const gap =
+    'Power failures and disk errors at single file operations were not tested, although survivesPower is set.';
+  const support = namespaces?.support();
+  if (support?.ok === false) return `${gap} They need packets, but ${support.why}. ${support.remedy ?? ''}`.trim();
+  const byDefault = linksNote === undefined ? '' : ", or links = 'packets' in the client file or adapter";
+  return `${gap} They need --links packets${byDefault}.`;
 }
 
 /** Says what a power failure would add to this run, if anything is known about that. */

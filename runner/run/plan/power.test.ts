@@ -133,6 +133,19 @@ describe('the advice after a valid run', () => {
   ])('for %s under %s', (survivesPower, nemesis, power, advice) => {
     expect(planOf({ ...adapter({ survivesPower }), nemesis }, power).advice?.valid ?? '').toMatch(advice);
   });
+
+  it.each([
+    [{}, YES, "They need --links packets, or links = 'packets' in the client file or adapter."],
+    [{ links: 'relays' as const }, YES, 'They need --links packets.'],
+    [{}, { ok: false as const, why: 'namespaces are off' }, 'They need packets, but namespaces are off.'],
+  ])('names what relays keep from a system that survives power failures, with %o', (options, packets, remedy) => {
+    const namespaces = clusters['local']?.namespaces ?? expect.unreachable();
+    const support = vi.spyOn(namespaces, 'support').mockReturnValue(packets);
+    onTestFinished(() => support.mockRestore());
+    const { advice } = planOf({ ...adapter({ survivesPower: true }), cluster: 'local', ...options }, NO_FUSE);
+    expect(advice?.valid).toMatch(/^Power failures and disk errors at single file operations were not tested/);
+    expect(advice?.valid).toContain(remedy);
+  });
 });
 
 describe('the kinds that need the layer', () => {
