@@ -35,7 +35,8 @@ export async function checkLinks(
       await Promise.all([inspectWhilePaused(node, run, signal), trial.perform(work)]);
   }
   const { used, detours } = await use.seen();
-  const [detour] = detours;
+  // The trial's own relays have a thread whose connections cannot be traced either. The pauses trace those of nodes.
+  const detour = detours.find(({ isUntraced }) => isUntraced !== true);
   if (detour !== undefined) return failure('links', detourWords(detour), `${detour.remedy}.`);
   if (used) return ok('links', 'traffic between the nodes uses the links, so network faults affect it');
   return silence(trial);

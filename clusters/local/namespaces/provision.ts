@@ -17,6 +17,7 @@ import { bundleFolder } from '../../shared/programs/bundle-files.js';
 import { noPort } from '../../shared/programs/node-errors.js';
 import { ProcessNode, type CommonNodeSpec } from '../../shared/programs/process-node.js';
 import { packetCapabilities } from '../examine.js';
+import { UnixDetours } from '../unix-detours.js';
 import { withBootIds } from './boot-id.js';
 import { startHolder } from './holder.js';
 import { NamespaceHome, SHARED_MEMORY } from './home.js';
@@ -82,7 +83,11 @@ export async function provisionNamespaces(
   const capabilities = new Map(packetCapabilities(means, nodeCount));
   if (disks.length === 0) capabilities.delete('full-disk');
   if (layers.length > 0) capabilities.set('power-loss', POWER_LAYER);
-  return { nodes, net, clientLinks: new AgentClientLinks(members, clock), capabilities };
+  const sockets = new UnixDetours(
+    nodes,
+    members.map(({ pid }) => pid),
+  );
+  return { nodes, net, clientLinks: new AgentClientLinks(members, clock), capabilities, detours: () => sockets.look() };
 }
 
 /** The commands that give a node its private folders without hiding what the run needs. */

@@ -1,9 +1,10 @@
 import { within, type Detour } from '../../../src/index.js';
 import { unstretched } from '../../../src/internal.js';
-import { listProcesses, type ProcessInfo } from '../../shared/programs/process-table.js';
+import { holdersDuring, processesOf, type NodeProcesses, type RunningNode } from '../socket-holders.js';
+import { UnixDetours } from '../unix-detours.js';
+import { ClosedConnections, type NodePort } from './closed-connections.js';
 import {
   connectionsIn,
-  dialledByController,
   readLongTable,
   isLoopback,
   readTable,
@@ -18,10 +19,7 @@ import { outgoingRange } from './ports.js';
 const PACKETS = "--links packets, which cuts every connection; needs: ['addresses'] in the adapter selects it";
 
 /** A node whose connections are watched. */
-export interface WatchedNode {
-  readonly name: string;
-  /** The PID of its program, or undefined if none is running. */
-  readonly programId: number | undefined;
+export interface WatchedNode extends RunningNode {
   /** Its ports by name. */
   readonly ports: ReadonlyMap<string, number>;
 }
@@ -38,34 +36,51 @@ export class Detours {
   readonly #peerPorts: readonly string[];
   readonly #aliasHosts: ReadonlyMap<string, string>;
   readonly #found = new Map<string, Detour>();
-  /** The closed connections to nodes that were still listed at the last check. */
-  #closed: ReadonlyMap<string, number> | undefined;
+  readonly #closed: ClosedConnections;
+  readonly #unix: UnixDetours;
+  #hasLooked = false;
   #bursts = 0;
-  readonly #dialled = dialledByController();
 
   /** `aliasHosts` maps each node to its alias address, which is reachable only through a proxy. */
   constructor(nodes: readonly WatchedNode[], peerPorts: readonly string[], aliasHosts: ReadonlyMap<string, string>) {
     this.#nodes = nodes;
     this.#peerPorts = peerPorts;
     this.#aliasHosts = aliasHosts;
+    this.#closed = new ClosedConnections(portsOf(nodes, peerPorts));
+    this.#unix = new UnixDetours(nodes);
   }
 
   /** Checks for connections that bypass the relays, and returns all that were seen so far. */
   async look(): Promise<readonly Detour[]> {
-    const processes = holdersOf(this.#nodes);
-    let closed = await this.#sample(processes, readTable);
-    if (this.#bursts < MAX_BURSTS && this.#areManyNew(closed)) {
+    const processes = processesOf(this.#nodes);
+    const suspected = this.#closed.suspects.length;
+    this.#closed.beforeTable(processes);
+    const closed = await this.#sample(processes, readTable);
+    this.#closed.account(closed, processes);
+    const areMany = Map.groupBy(closed, (port) => port)
+      .values()
+      .some(({ length }) => length >= MANY_CLOSED);
+    const { suspects } = this.#closed;
+    const isDoubtful = suspects.length > 0 || (areMany && this.#hasLooked);
+    // Before a port is reported, its own node gets a chance to be seen connecting to it.
+    if (suspects.length > suspected || (isDoubtful && this.#bursts < MAX_BURSTS)) {
       this.#bursts++;
       const deadline = within(unstretched(BURST_MS));
-      while (this.#found.size === 0 && !deadline.aborted) closed = await this.#sample(processes, readLongTable);
+      while (this.#found.size === 0 && !deadline.aborted) await this.#sample(processes, readLongTable);
     }
-    this.#closed = closed;
+    this.#hasLooked = true;
     await this.#noteDatagrams(processes);
-    return [...this.#found.values()];
+    const found = [...this.#found.values(), ...(await this.#unix.look(processes))];
+    // This check may have run commands itself.
+    if (this.#closed.isClouded) {
+      this.#closed.beforeTable(processes);
+      await this.#sample(processes, readTable);
+    }
+    return found.length > 0 ? found : this.#closed.suspects.flatMap((port) => this.#untraced(port));
   }
 
   /** Relays carry no UDP, and no table says who sends it. So nodes that listen for it may reach each other unseen. */
-  async #noteDatagrams(processes: ReadonlyMap<number, string>): Promise<void> {
+  async #noteDatagrams(processes: NodeProcesses): Promise<void> {
     const [lowest, highest] = outgoingRange();
     const sockets = (await Promise.all(UDP_TABLES.map(readTable))).flatMap(connectionsIn);
     const listeners = sockets.filter(({ local: { port } }) => port < lowest || port > highest);
@@ -87,20 +102,11 @@ export class Detours {
     });
   }
 
-  #areManyNew(closed: ReadonlyMap<string, number>): boolean {
-    const counts = new Map<number, number>();
-    for (const [key, port] of closed)
-      if (this.#closed?.has(key) === false) counts.set(port, (counts.get(port) ?? 0) + 1);
-    return Math.max(...counts.values()) >= MANY_CLOSED;
-  }
-
-  /**
-   * Reads the tables once and notes the detours in them. Returns the closed connections to nodes, each with the node's
-   * port: the kernel lists them for a minute, but no longer knows which process made them. Those of relays and clients
-   * in this process are left out.
-   */
-  async #sample(processes: ReadonlyMap<number, string>, read: typeof readTable): Promise<ReadonlyMap<string, number>> {
-    const { text, holders } = await this.#tables(processes, read);
+  /** Reads the tables once and notes the detours in them. Returns the result of `ClosedConnections.newIn`. */
+  async #sample(processes: NodeProcesses, read: typeof readTable): Promise<readonly number[]> {
+    const reading = Promise.all(TABLES.map(read));
+    const holders = await holdersDuring(reading, processes);
+    const text = await reading;
     const all = text.flatMap(connectionsIn);
     const nodeOf = (inode: string): WatchedNode | undefined =>
       this.#nodes.find(({ name }) => name === holders.get(inode));
@@ -115,17 +121,18 @@ export class Detours {
       if (from === undefined) continue;
       const isHere = isLoopback(remote) || ends.has(`${keyOf(remote)} ${keyOf(local)}`);
       const to = isHere ? listeners.find(({ at }) => leadsTo(remote, at))?.node : this.#aliased(remote);
-      if (to === undefined || to.name === from) continue;
-      this.#note(from, to, remote, isHere);
+      if (to?.name === from) this.#closed.noteOwnConnection(remote.port);
+      else if (to !== undefined) this.#note(from, to, remote, isHere);
     }
-    const ports = new Set(listeners.map(({ at }) => at.port));
-    return new Map(
-      all.flatMap(({ inode, local, remote }) => {
-        const [from, to] = ports.has(local.port) ? [remote.port, local.port] : [local.port, remote.port];
-        const key = `${from}>${to}`;
-        return inode === '0' && ports.has(to) && !this.#dialled.has(key) ? [[key, to] as const] : [];
-      }),
-    );
+    return this.#closed.newIn(all, new Set(listeners.map(({ at }) => at.port)));
+  }
+
+  /** The connections to a port that were all too brief to show who made them. */
+  #untraced(port: number): readonly Detour[] {
+    const to = this.#nodes.find(({ ports }) => ports.values().some((each) => each === port));
+    if (to === undefined) return [];
+    const remedy = `${this.#remedyFor(to, port)}. Or use ${PACKETS}`;
+    return [{ from: to.name, to: to.name, address: `127.0.0.1:${port}`, isUntraced: true, remedy }];
   }
 
   /** The node that has this alias address. */
@@ -139,23 +146,6 @@ export class Detours {
       ? this.#remedyFor(to, place.port)
       : `That address reaches ${to.name} only through node.alias.proxy. Configure the program to use that proxy`;
     this.#found.set(`${from} ${address}`, { from, to: to.name, address, remedy: `${remedy}. Or use ${PACKETS}` });
-  }
-
-  /**
-   * Reads the tables and keeps polling the sockets' owners meanwhile, because some connections are shorter than a read.
-   */
-  async #tables(
-    processes: ReadonlyMap<number, string>,
-    read: typeof readTable,
-  ): Promise<{ readonly text: readonly string[]; readonly holders: ReadonlyMap<string, string> }> {
-    const holders = new Map<string, string>();
-    let text: readonly string[] | undefined;
-    const made = Promise.all(TABLES.map(read)).then((texts) => (text = texts));
-    while (text === undefined) {
-      for (const [pid, holder] of processes) for (const inode of socketsOf(pid)) holders.set(inode, holder);
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-    return { text: await made, holders };
   }
 
   #remedyFor({ name, ports }: WatchedNode, number: number): string {
@@ -173,6 +163,18 @@ export class Detours {
   }
 }
 
+/** Clients use the first port of a node, and perhaps any other that is not a peer port. */
+function portsOf(nodes: readonly WatchedNode[], peerPorts: readonly string[]): ReadonlyMap<number, NodePort> {
+  return new Map(
+    nodes.flatMap(({ name: node, ports }) =>
+      [...ports].map(([name, port], i) => {
+        const isForPeers = i > 0 && name !== 'client' && peerPorts.includes(name);
+        return [port, { node, isForPeers }] as const;
+      }),
+    ),
+  );
+}
+
 function keyOf({ address, port }: Place): string {
   return `${address}:${port}`;
 }
@@ -180,26 +182,4 @@ function keyOf({ address, port }: Place): string {
 /** Whether a connection to this address reaches the socket listening at `at`. */
 function leadsTo({ address, port }: Place, at: Place): boolean {
   return port === at.port && (address === at.address || /^0+$/.test(at.address));
-}
-
-/** The processes of the nodes' programs, each with the name of its node. */
-function holdersOf(nodes: readonly WatchedNode[]): ReadonlyMap<number, string> {
-  const programs = new Map(
-    nodes.flatMap(({ name, programId }) => (programId === undefined ? [] : [[programId, name] as const])),
-  );
-  const processes = new Map(listProcesses().map((info) => [info.pid, info]));
-  const holderOf = (info: ProcessInfo | undefined): string | undefined => {
-    if (info === undefined) return undefined;
-    return (
-      programs.get(info.pid) ??
-      programs.get(info.session) ??
-      (info.pid === process.pid ? undefined : holderOf(processes.get(info.parent)))
-    );
-  };
-  return new Map(
-    [...processes.values()].flatMap((info) => {
-      const holder = holderOf(info);
-      return holder === undefined ? [] : [[info.pid, holder] as const];
-    }),
-  );
 }
