@@ -347,6 +347,29 @@ it.each([
 });
 
 it.each([
+  [['kill', 'clock'], false, true],
+  [['kill', 'clock'], true, 'unknown'],
+  [['clock'], false, 'unknown'],
+])(
+  'a clock that the program never reads leaves a run of %j (named: %s) %s',
+  async (nemeses, namesNemeses, expected) => {
+    const effect = { observed: false, evidence: '' };
+    const unread = fault('clock', 'n1', 30, 31).map((event): Event => ({
+      ...event,
+      value: {
+        kind: 'bump',
+        targets: ['n1'],
+        effect,
+        ...(event.f === 'stop' && { isUnnoticed: true, obstacle: 'it was not read' }),
+      },
+    }));
+    const others = nemeses.includes('kill') ? [fault('kill', 'n1', 2, 3)] : [];
+    const { valid, summary } = await judge([...others, unread], { failover: false }, { nemeses, namesNemeses });
+    expect([valid, summary]).toEqual([expected, expect.stringContaining('nemesis clock: it was not read')]);
+  },
+);
+
+it.each([
   [2, 'A longer run helps to test this kind too.'],
   [3, 'The last of 3 tries reported "n1: 0 calls of fsync failed with EIO".'],
 ])('advises on a nemesis that had no effect in %i tries', async (tries, words) => {

@@ -20,6 +20,7 @@ const RUN_LONGER = 'A longer run helps to test this kind too.';
 const NOT_DURABLE = 'the data of its target would not survive a restart';
 
 const obstacleNote = z.looseObject({ obstacle: z.string() });
+const unnoticedNote = z.looseObject({ isUnnoticed: z.literal(true) });
 
 /** A requested nemesis that had no observed effect, and the finding that says so. */
 interface Untested {
@@ -31,7 +32,7 @@ interface Untested {
 export interface UntestedNemeses {
   /** Findings that make the verdict unknown. */
   readonly gaps: readonly Anomaly[];
-  /** Takes the place of `gaps` if there are only a few among many nemeses. */
+  /** Takes the place of `gaps` if there are only a few among many nemeses, and for those that went unnoticed. */
   readonly warnings: readonly Anomaly[];
   /** The names of the optional nemeses that did not get a fair chance, and of those that were pointless. */
   readonly excused: readonly string[];
@@ -46,17 +47,27 @@ export function untestedNemeses(
   const threw = new Set(failed.map(({ nemesis }) => nemesis));
   const untested: Untested[] = [];
   const excused: string[] = [];
+  const unnoticed: Anomaly[] = [];
   for (const nemesis of context.nemeses) {
     const finding = findingAbout(nemesis, faults, history, context);
     if (finding === undefined) continue;
     const isOptional = context.optionalNemeses?.includes(nemesis) === true;
     const lackedChance = isOptional && !threw.has(nemesis) && !hadFairChance(nemesis, finding, context);
     const isDispensable = wasPointless(nemesis, faults) && faults.some(tookEffect);
-    if (lackedChance || isDispensable) excused.push(nemesis);
+    if (context.namesNemeses !== true && wentUnnoticed(nemesis, faults, history))
+      unnoticed.push({ ...asWarning({ nemesis, finding }), kind: 'fault-unnoticed' });
+    else if (lackedChance || isDispensable) excused.push(nemesis);
     else untested.push({ nemesis, finding });
   }
-  if (isTolerated(untested, context)) return { gaps: [], warnings: untested.map(asWarning), excused };
-  return { gaps: untested.map(({ finding }) => finding), warnings: [], excused };
+  if (isTolerated(untested, context))
+    return { gaps: [], warnings: [...untested.map(asWarning), ...unnoticed], excused };
+  return { gaps: untested.map(({ finding }) => finding), warnings: unnoticed, excused };
+}
+
+/** Whether the program made no use of what the faults of this nemesis change, while other faults did affect it. */
+function wentUnnoticed(nemesis: string, faults: readonly RecordedFault[], history: History): boolean {
+  const isUnnoticed = stopsOf(nemesis, history).some((value) => unnoticedNote.safeParse(value).success);
+  return isUnnoticed && faults.some((fault) => fault.nemesis !== nemesis && tookEffect(fault));
 }
 
 /** Whether its faults only met nodes whose data would not have survived them. The run's warnings say so. */
@@ -108,8 +119,14 @@ function whatWasSeen(started: readonly RecordedFault[]): Pick<Anomaly, 'advice'>
 
 /** Why a nemesis cannot work here, if one of its stops says so. That includes the stop after a failed start. */
 function obstacleOf(nemesis: string, history: History): string | undefined {
+  return stopsOf(nemesis, history)
+    .flatMap((value) => obstacleNote.safeParse(value).data?.obstacle ?? [])
+    .at(-1);
+}
+
+function stopsOf(nemesis: string, history: History): readonly unknown[] {
   const stops = history.notes.filter(({ process, f }) => f === 'stop' && process === `nemesis/${nemesis}`);
-  return stops.flatMap(({ value }) => obstacleNote.safeParse(value).data?.obstacle ?? []).at(-1);
+  return stops.map(({ value }) => value);
 }
 
 /** A nemesis that cannot work here, or that missed the leader, has had its chance. */

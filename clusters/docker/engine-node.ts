@@ -162,6 +162,10 @@ export abstract class EngineNode {
     return wallMs;
   }
 
+  async seenClocks(): Promise<Record<string, string>> {
+    return this.programClocks.seen();
+  }
+
   async exhaustMemory(signal: AbortSignal): Promise<void> {
     this.#spec.beforeSignal?.('SIGKILL');
     await this.turns.take(async () => {

@@ -168,6 +168,10 @@ export class PodNode extends ForeignNode implements Node {
     return this.#ask((helper) => helper.readClock());
   }
 
+  async seenClocks(): Promise<Record<string, string>> {
+    return (await this.#ask((helper) => helper.seenClocks())) ?? {};
+  }
+
   exec(...[argv, options]: Parameters<Node['exec']>): Promise<ExecResult> {
     const pod = this.seat.pod ?? this.seat.target.pod;
     const command = ['exec', '--stdin', pod.metadata.name, '-c', this.#container, '--', ...argv];

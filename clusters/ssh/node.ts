@@ -145,6 +145,10 @@ export class SshNode implements Node {
     return this.#spec.keeper.programWallMs();
   }
 
+  async seenClocks(): Promise<Record<string, string>> {
+    return this.#spec.keeper.seenClocks();
+  }
+
   async exhaustMemory(): Promise<void> {
     throw new FaultlineError('unsupported', `${this.name}: a program on an SSH host has no memory limit of its own`);
   }

@@ -38,5 +38,6 @@ async function measure(run: Run, node: Node, signal: AbortSignal): Promise<Basel
     if (reading === undefined) break;
     if (reading.errorMs < (best?.errorMs ?? Infinity)) best = reading;
   }
-  return best;
+  if (best === undefined || best.isOwn === true || node.seenClocks === undefined) return best;
+  return { ...best, seen: await node.seenClocks().catch(() => undefined) };
 }

@@ -14,6 +14,7 @@ import { stretched } from '../../src/internal.js';
 import { evidenceOf } from '../shared/node-fault.js';
 import { baselineOf } from './baseline.js';
 import { DriftWatch, hasMoved, OffsetWatch, readClock, stateOf, type Baseline, type Watch } from './observe.js';
+import { ClockUse, UNNOTICED } from './use.js';
 
 /**
  * How much longer to watch a fault that has not been observed by its end. Also the time limit for observing healing.
@@ -23,7 +24,12 @@ const EXTRA_WATCH_MS = 1500;
 const MAX_WATCH_MS = 120_000;
 /** The pauses between readings. They are uneven so that they cannot fall into step with a strobe. */
 const PAUSES_MS = [7, 23, 13, 31, 19, 11];
+/** The pause between two looks for a sign that the program reads its clock. */
+const USE_PAUSE_MS = 100;
 const UNREADABLE = 'its clock cannot be read';
+
+/** The nodes whose programs did not read the clock in their last fault. No later one is prolonged for them. */
+const indifferent = new WeakSet<Node>();
 
 /** The value of a clock fault's `start`. */
 export interface ClockAim extends FaultStart {
@@ -41,6 +47,7 @@ interface Target {
   readonly offsetMs: number;
   readonly baseline: Baseline;
   readonly watch: Watch;
+  readonly use: ClockUse;
   /** Whether any reading differed from the baseline. */
   moved: boolean;
 }
@@ -60,6 +67,7 @@ export class ClockFault implements Fault {
   readonly #failures = new Map<Watch, string>();
   readonly #watching = new AbortController();
   #watches: Promise<unknown> = Promise.resolve();
+  #uses: readonly Promise<void>[] = [];
   #untilNs = 0;
   #sinceNs = 0;
   #ending = false;
@@ -84,7 +92,8 @@ export class ClockFault implements Fault {
     for (const [i, node] of nodes.entries()) {
       const offsetMs = this.#offsetOf(i);
       const baseline = baselines[i] ?? { offsetMs: 0, errorMs: 0 };
-      const target = { node, offsetMs, baseline, watch: this.#watchFor(offsetMs, baseline), moved: false };
+      const use = new ClockUse(node, baseline.seen);
+      const target = { node, offsetMs, baseline, watch: this.#watchFor(offsetMs, baseline), use, moved: false };
       this.#targets.push(target);
       this.#wrong.add(target);
       await node
@@ -102,6 +111,9 @@ export class ClockFault implements Fault {
     this.#watches = Promise.all(
       this.#targets.map((target) => this.#follow(target, target.watch, () => this.#untilNs, this.#watching.signal)),
     );
+    this.#uses = this.#targets
+      .filter(({ use }) => !use.isSeen)
+      .map((target) => this.#awaitUse(target, () => this.#untilNs, this.#watching.signal));
     return this.#value;
   }
 
@@ -111,6 +123,7 @@ export class ClockFault implements Fault {
     if (signal.aborted) this.#watching.abort();
     else signal.addEventListener('abort', () => this.#watching.abort(), { once: true });
     await this.#watches;
+    for (const use of this.#uses) await use;
     // The strobe must have stopped before the clocks are reset.
     this.#strobeOver.abort();
     await this.#strobing;
@@ -122,13 +135,17 @@ export class ClockFault implements Fault {
         ),
       ),
     );
-    const verdicts = this.#targets.map(({ watch }) => watch.verdict);
     const after = new Map<string, string>();
     const healed = await Promise.all([...this.#wrong].map((target) => this.#reset(target, after, signal)));
+    const unnoticed = this.#targets.filter(({ watch, use }) => watch.verdict === true && !use.isSeen);
+    for (const { node, use } of unnoticed) effects.set(node.name, use.lack);
+    const verdicts = this.#targets.filter((target) => !unnoticed.includes(target)).map(({ watch }) => watch.verdict);
+    const isUnnoticed = unnoticed.length > 0 && verdicts.every((verdict) => verdict === undefined);
     return {
       ...this.#value,
       effect: { observed: verdicts.includes(true) && !verdicts.includes(false), evidence: evidenceOf(effects) },
       healed: { observed: !healed.includes(false), evidence: evidenceOf(after) },
+      ...(isUnnoticed && { isUnnoticed, obstacle: UNNOTICED }),
       ...(this.#obstacles.size === 0 ? {} : { obstacle: evidenceOf(this.#obstacles) }),
     };
   }
@@ -207,6 +224,12 @@ export class ClockFault implements Fault {
     const watch = new OffsetWatch('correct again', baseline, [0], left);
     const untilNs = this.#run.clock.now() + stretched(EXTRA_WATCH_MS) * NS_PER_MS;
     await this.#follow(target, watch, () => untilNs, signal);
+    if (target.watch.verdict === true) {
+      // A process that was first seen during the fault shows its use of the clock only when the setting changes again.
+      if (!target.use.isSeen) await this.#awaitUse(target, () => untilNs, signal);
+      if (target.use.isSeen) indifferent.delete(node);
+      else indifferent.add(node);
+    }
     const words = await this.#wordsOf(node, watch);
     const isUnreadable = words.startsWith(UNREADABLE);
     if (isUnreadable && target.watch.evidence === undefined) this.#obstacles.set(node.name, words);
@@ -224,12 +247,26 @@ export class ClockFault implements Fault {
     for (let i = 0; !watch.shown && !signal.aborted && this.#run.clock.now() < untilNs(); i++) {
       const reading = await readClock(this.#run, node, signal, (why) => this.#failures.set(watch, why));
       target.moved ||= reading !== undefined && hasMoved(reading, baseline);
+      if (reading?.isOwn === true && watch === target.watch) target.use.confirm();
       if (reading !== undefined) watch.take(reading);
       // While the fault lasts, a stopped node may still restart. Once it is ending, wait only for a paused node, which
       // will soon resume with the wrong time.
       else if (this.#ending && !['running', 'paused'].includes(await stateOf(node))) return;
       if (!watch.shown)
         await this.#run.clock.sleep(PAUSES_MS[i % PAUSES_MS.length] ?? 10, signal).catch(() => undefined);
+    }
+  }
+
+  /** Looks at least once, and then until the program has read its clock or time runs out. */
+  async #awaitUse({ node, use, baseline }: Target, untilNs: () => number, signal: AbortSignal): Promise<void> {
+    // The readings of such a program are the evidence, and looking would slow them down.
+    if (baseline.isOwn === true) return;
+    const { clock } = this.#run;
+    for (;;) {
+      const isLast = this.#ending && (indifferent.has(node) || (await stateOf(node)) === 'stopped');
+      await use.look();
+      if (use.isSeen || isLast || signal.aborted || clock.now() >= untilNs()) return;
+      await clock.sleep(USE_PAUSE_MS, signal).catch(() => undefined);
     }
   }
 

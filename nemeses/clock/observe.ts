@@ -1,5 +1,6 @@
 import { messageOf, NS_PER_MS, type Node, type NodeStatus, type ProgramState, type Run } from '../../src/index.js';
 import { stretched } from '../../src/internal.js';
+import type { SeenClocks } from './use.js';
 
 const ANSWER_MS = 400;
 /** Both clocks are read in whole milliseconds. */
@@ -11,10 +12,14 @@ export interface Reading {
   readonly errorMs: number;
   /** The midpoint of the round trip, on the run's clock. */
   readonly atNs: number;
+  /** Set if the program has reported this time by itself. */
+  readonly isOwn?: true;
 }
 
 /** A clock's reading before the fault. */
-export type Baseline = Omit<Reading, 'atNs'>;
+export interface Baseline extends Omit<Reading, 'atNs'> {
+  readonly seen?: SeenClocks | undefined;
+}
 
 /**
  * Reads a node's clock from the system's status, or failing that from the program's processes. `date` is only for a
@@ -35,7 +40,7 @@ export async function readClock(
       status = await run.system.status?.(node, run, inTime);
       return status?.wallMs;
     });
-    if (reading !== undefined) return reading;
+    if (reading !== undefined) return { ...reading, isOwn: true };
     if (status !== undefined || run.system.status === undefined)
       return await timed(run, () => node.programWallMs?.() ?? dateOn(node));
     onFailure?.(`it returned no status within ${stretched(ANSWER_MS)} ms`);

@@ -186,6 +186,11 @@ export interface Node {
    */
   programWallMs?(): Promise<number | undefined>;
   /**
+   * Describes the setting of the clock that each of the program's processes last read. An entry changes only when its
+   * process reads the wall clock after `setClock`. Omit it only if no program can get past that clock.
+   */
+  seenClocks?(): Promise<Readonly<Record<string, string>>>;
+  /**
    * Makes the program run out of memory, waits for the kernel to kill it, and restores the memory limit. Requires the
    * `out-of-memory` capability. Throws FaultlineError `still-alive` if the signal aborts first.
    */

@@ -239,6 +239,8 @@ export interface CheckContext {
   readonly nemeses: readonly string[];
   /** Those of `nemeses` that nobody asked for by name, and that the rounds of one run need not reach. */
   readonly optionalNemeses?: readonly string[];
+  /** Whether the user has chosen the nemeses by name. */
+  readonly namesNemeses?: boolean;
   /** The traits that each nemesis declares, if the plan records them. */
   readonly nemesisTraits?: TraitsByNemesis | undefined;
   /** What is known about the system's failover. Undefined for a history without a plan, and for older runs. */

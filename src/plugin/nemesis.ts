@@ -29,6 +29,8 @@ export interface FaultEnd extends FaultValue {
   readonly healed: { readonly observed: boolean; readonly evidence: string };
   /** Why this fault cannot be injected or verified here, however long the run is. An unknown verdict quotes it. */
   readonly obstacle?: string;
+  /** Set if the program made no use of what the fault changes. Only a run that names the nemesis then requires it. */
+  readonly isUnnoticed?: true;
 }
 
 /** Which groups of nodes a kind of fault takes. If only one is named, the other nodes form a second. */

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
+import { seenClocks } from '../../shared/clocks/seen-clocks.js';
 import { ProcessClocks } from '../../shared/clocks/vdso/process-clocks.js';
 import { readOrEmpty } from '../../shared/fallback.js';
 import { dispatcher, serveStandardInput, type Failure } from '../../shared/helpers/requests.js';
@@ -28,6 +29,7 @@ function main(): void {
       const offsetMs = clocks.offsetMs();
       return offsetMs === undefined ? undefined : realClock().wallMs() + offsetMs;
     },
+    seenClocks: () => seenClocks(programs()),
   });
   serveStandardInput(perform, describeFailure).on('close', () => process.exit(0));
 }

@@ -19,4 +19,6 @@ export const CLOCK_REQUESTS = {
   replace: request({ offsetMs: z.number() }, clocksStateSchema),
   /** The time seen by a process with a replaced clock, if any, in milliseconds since 1970. */
   read: request({}, maybe(z.number())),
+  /** See `Node.seenClocks`. */
+  seenClocks: request({}, z.record(z.string(), z.string())),
 };

@@ -74,6 +74,11 @@ export class ProgramClocks {
     return wallMs;
   }
 
+  /** See `Node.seenClocks`. Nothing is known before the helper has started. */
+  async seen(): Promise<Record<string, string>> {
+    return (await this.#helper?.agent.seenClocks()) ?? {};
+  }
+
   /**
    * Replaces the missing clocks, calling `offsetMs` at that moment. This freezes the program for tens of milliseconds.
    * With `hasJustBegun` it is frozen immediately, so that it never sees the true time. The caller must not signal the

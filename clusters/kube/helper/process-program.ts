@@ -5,6 +5,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { FaultlineError, messageOf, realClock } from '../../../src/index.js';
 import { Turns } from '../../shared/async.js';
+import { seenClocks } from '../../shared/clocks/seen-clocks.js';
 import { ProcessClocks } from '../../shared/clocks/vdso/process-clocks.js';
 import { dispatcher, serveStandardInput, type Failure, type Handlers } from '../../shared/helpers/requests.js';
 import { familyOf, statusField } from './family.js';
@@ -35,6 +36,7 @@ class Program {
       this.#clocks.look(familyOf(this.containerId));
       return realClock().wallMs() + (this.#clocks.offsetMs() ?? 0);
     },
+    seenClocks: () => seenClocks(familyOf(this.containerId)),
   };
 
   /** A process loses its offset when it executes another program. */

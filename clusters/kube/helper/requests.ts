@@ -15,4 +15,6 @@ export const PROCESS_REQUESTS = {
   setClock: request({ offsetMs: z.number() }, DONE),
   /** The time that the program sees, in milliseconds since 1970. */
   readClock: request({}, z.number()),
+  /** See `Node.seenClocks`. */
+  seenClocks: request({}, z.record(z.string(), z.string())),
 };

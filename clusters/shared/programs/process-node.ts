@@ -21,6 +21,7 @@ import { Turns } from '../async.js';
 import { emptyFolder } from '../disks/files.js';
 import { forgetFaketime, NodeClock } from '../clocks/node-clock.js';
 import { FileClock } from '../clocks/file-clock.js';
+import { seenClocks } from '../clocks/seen-clocks.js';
 import { runCommand } from './command.js';
 import type { DirectClocks } from '../clocks/direct-clocks.js';
 import { FolderDisk } from '../disks/folder-disk.js';
@@ -235,6 +236,10 @@ export class ProcessNode implements Node, AsyncDisposable {
     const offsetMs = this.#directClocks() && this.#imposedClock?.seenOffsetMs();
     // The caller assumes that the clock was read halfway through the call.
     return offsetMs === undefined ? undefined : (askedMs + clock.wallMs()) / 2 + offsetMs;
+  }
+
+  async seenClocks(): Promise<Record<string, string>> {
+    return this.#imposedClock === undefined ? {} : seenClocks(this.processIds());
   }
 
   async exhaustMemory(): Promise<void> {

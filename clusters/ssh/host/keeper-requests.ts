@@ -55,6 +55,7 @@ export const KEEPER_REQUESTS = {
   wipe: request({}, DONE),
   setClock: request({ setting: clockSetting }, DONE, SLOW_MS),
   programWallMs: request({}, maybe(z.number()), SLOW_MS),
+  seenClocks: request({}, z.record(z.string(), z.string()), SLOW_MS),
   /** Slows fsync down or, without a delay, makes it fail. Answers with the number that `endSync` takes. */
   strainSync: request({ delayMs: z.number().positive().nullable() }, z.number(), SLOW_MS),
   endSync: request(

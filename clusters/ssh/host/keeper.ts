@@ -75,6 +75,7 @@ export class Keeper {
       wipe: () => node.wipe(),
       setClock: ({ setting }) => node.setClock(setting),
       programWallMs: () => node.programWallMs(),
+      seenClocks: () => node.seenClocks(),
       strainSync: async ({ delayMs }) =>
         this.#strains.push(await (delayMs === null ? disk.failSync() : disk.slow(delayMs))),
       endSync: ({ strain }) => this.#strains[strain - 1]?.end() ?? Promise.reject(new Error(`no disk fault ${strain}`)),

@@ -132,6 +132,7 @@ async function runCheckers(
     ...planContext(plan, notes),
     deadline: deadline && leavingTime(deadline, paired.length),
     optionalNemeses: optional,
+    namesNemeses: plan.namesNemeses === true,
   };
   const context = { ...setting, brokenKeys: workload.brokenKeys?.(paired, setting) };
   const fair = withOwnSideChecked(unlessCopiesUnseen(checkers, paired), paired, { ...facts, plan });
@@ -224,7 +225,7 @@ function resultsOf(
     ...defined({ exercised: facts.exercised }),
     ...roundsAndPortion(plan, rounds, notes),
     ...defined({ crashPoints: crashPointsIn(plan, notes), errorPoints: errorPointsIn(plan, notes) }),
-    ...defined({ unstartedUsers: traits.unstartedUsers, untestedNote: plan.untestedNote }),
+    ...defined({ unstartedUsers: traits.unstartedUsers, untestedNote: untestedNoteOf(plan, judgement) }),
     troubles: [
       ...facts.troubles,
       ...shortageWarnings(history.notes, plan),
@@ -354,4 +355,11 @@ function storedChecker(outcome: CheckerOutcome): StoredChecker {
   const { valid, summary, reason, extent, figures, details } = outcome.result;
   const anomalies = outcome.result.anomalies.map((anomaly) => ({ ...anomaly, ops: [...anomaly.ops] }));
   return { name, judges, valid, summary, anomalies, ...defined({ reason, extent, figures, details }) };
+}
+
+/** Adds the faults that the program did not notice to what the plan has left out. */
+function untestedNoteOf({ untestedNote }: Plan, { outcomes }: Judgement): string | undefined {
+  const anomalies = outcomes.flatMap((outcome) => (outcome.status === 'crash' ? [] : outcome.result.anomalies));
+  const unnoticed = anomalies.filter(({ kind }) => kind === 'fault-unnoticed');
+  return [...unnoticed.map(({ brief }) => brief), untestedNote].filter(Boolean).join(' ') || undefined;
 }

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   CHOICE_AT,
-  CODE,
   CODE_BYTES,
+  codeFor,
   ENTRIES,
   jump,
   JUMP_BYTES,
@@ -36,6 +36,13 @@ describe('an offset in memory', () => {
 });
 
 describe('the code', () => {
+  const CODE = codeFor(0x7ffe_1234_5ff8);
+
+  it('writes its receipt only if the process has a place for it', () => {
+    expect(CODE.toString('hex', 0x26, 0x33)).toBe('48baf85f3412fe7f000048890a');
+    expect(codeFor(undefined).toString('hex', 0x26, 0x33)).toBe('90'.repeat(13));
+  });
+
   it('is followed by its data, where the instructions expect it', () => {
     expect(CODE).toHaveLength(CODE_BYTES);
     expect(CODE.subarray(OFFSETS_AT).every((byte) => byte === 0)).toBe(true);

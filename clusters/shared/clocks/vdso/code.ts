@@ -6,25 +6,27 @@ const LISTING = `
 00: b8 e4 00 00 00         mov   eax, 228            clock_gettime(edi: clock, rsi: struct timespec *)
 05: 0f 05                  syscall
 07: 85 c0                  test  eax, eax
-09: 75 46                  jne   51                  return errors to the caller
+09: 75 53                  jne   5e                  return errors to the caller
 0b: 85 ff                  test  edi, edi
 0d: 74 05                  je    14                  CLOCK_REALTIME
 0f: 83 ff 05               cmp   edi, 5
-12: 75 3d                  jne   51                  not CLOCK_REALTIME_COARSE
+12: 75 4a                  jne   5e                  not CLOCK_REALTIME_COARSE
 14: 48 8d 15 c5 00 00 00   lea   rdx, [e0]
 1b: 0f b6 0d ce 00 00 00   movzx ecx, byte [f0]
 22: 48 8b 0c ca            mov   rcx, [rdx + 8*rcx]  the active offset, read atomically
-26: 48 89 ca               mov   rdx, rcx
-29: 48 c1 fa 1e            sar   rdx, 30             its seconds
-2d: 81 e1 ff ff ff 3f      and   ecx, 2^30 - 1       its nanoseconds
-33: 48 03 4e 08            add   rcx, [rsi + 8]
-37: 48 81 f9 00 ca 9a 3b   cmp   rcx, 1000000000
-3e: 7c 0a                  jl    4a
-40: 48 81 e9 00 ca 9a 3b   sub   rcx, 1000000000
-47: 48 ff c2               inc   rdx
-4a: 48 01 16               add   [rsi], rdx
-4d: 48 89 4e 08            mov   [rsi + 8], rcx
-51: c3                     ret
+26: 48 ba                  mov   rdx, ...            the address of the receipt, which codeFor fills in
+30: 48 89 0a               mov   [rdx], rcx
+33: 48 89 ca               mov   rdx, rcx
+36: 48 c1 fa 1e            sar   rdx, 30             its seconds
+3a: 81 e1 ff ff ff 3f      and   ecx, 2^30 - 1       its nanoseconds
+40: 48 03 4e 08            add   rcx, [rsi + 8]
+44: 48 81 f9 00 ca 9a 3b   cmp   rcx, 1000000000
+4b: 7c 0a                  jl    57
+4d: 48 81 e9 00 ca 9a 3b   sub   rcx, 1000000000
+54: 48 ff c2               inc   rdx
+57: 48 01 16               add   [rsi], rdx
+5a: 48 89 4e 08            mov   [rsi + 8], rcx
+5e: c3                     ret
 
 60: 56                     push  rsi                 gettimeofday(rdi: struct timeval *, rsi: struct timezone *)
 61: 48 83 ec 10            sub   rsp, 16
@@ -79,13 +81,20 @@ export const OFFSETS_AT = 0xe0;
 export const CHOICE_AT = 0xf0;
 export const CODE_BYTES = 0xf1;
 
-/** The code and its data, with both offsets 0. It can be placed at any multiple of 16. */
-export const CODE: Buffer = assembled();
+/** The two instructions that write the receipt. */
+const RECEIPT = { from: 0x26, address: 0x28, to: 0x33 } as const;
+const NO_OPERATION = 0x90;
 
-function assembled(): Buffer {
+/**
+ * The code and its data, with both offsets 0. It can be placed at any multiple of 16. Each reading of the wall clock
+ * stores its offset at the address `receipt`, if there is one.
+ */
+export function codeFor(receipt: number | undefined): Buffer {
   const code = Buffer.alloc(CODE_BYTES);
   for (const [, place = '', bytes = ''] of LISTING.matchAll(/^([0-9a-f]{2}): ((?:[0-9a-f]{2} )+)/gm))
     Buffer.from(bytes.replaceAll(' ', ''), 'hex').copy(code, Number.parseInt(place, 16));
+  if (receipt === undefined) code.fill(NO_OPERATION, RECEIPT.from, RECEIPT.to);
+  else code.writeBigUInt64LE(BigInt(receipt), RECEIPT.address);
   return code;
 }
 

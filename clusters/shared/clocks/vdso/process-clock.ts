@@ -3,8 +3,8 @@ import { FaultlineError, messageOf } from '../../../../src/index.js';
 import { tryOr } from '../../fallback.js';
 import {
   CHOICE_AT,
-  CODE,
   CODE_BYTES,
+  codeFor,
   ENTRIES,
   jump,
   JUMP_BYTES,
@@ -13,6 +13,7 @@ import {
   unpackOffset,
 } from './code.js';
 import { readVdso } from './image.js';
+import { receiptOf } from './receipt.js';
 
 /** How much of a thread's stack to search for a signal handler that will return into a function's first bytes. */
 const STACK_BYTES = 8192;
@@ -108,7 +109,8 @@ export class ProcessClock implements Disposable {
       const stands = standsOf(this.#pid);
       if (stands === undefined) return 'running';
       if (!this.#areFree(stands)) return 'in-the-way';
-      this.#write(this.#code, CODE);
+      const receipt = tryOr(() => receiptOf(this.#pid, (at, bytes) => this.#read(at, bytes)), undefined);
+      this.#write(this.#code, codeFor(receipt));
       this.set(offsetMs);
       for (const [from, to] of this.#functions) {
         // Functions are 16-byte aligned. Write eight bytes at once, of which the last three are unchanged.
